@@ -53,12 +53,13 @@ final class ChaosCluster implements AutoCloseable {
     Network network = network(ids, clientIds);
     onClose(network::close);
     Shims shims = Shims.compile(work);
-    TimeSpace time = TimeSpace.probe();
+    TimeNamespaces time = TimeNamespaces.probe();
     notes.put("network", network.means());
     notes.put("clocks", time.means());
     Path guarded = Files.createDirectories(work.resolve("guarded"));
-    Surroundings env =
-        new Surroundings(settings, work, network, shims, time, log, ProgramCommand.node(), guarded);
+    RunEnvironment env =
+        new RunEnvironment(
+            settings, work, network, shims, time, log, ProgramCommand.node(), guarded);
     List<Double> rates = rates();
     Optional<Path> images = images();
     for (int place = 0; place < ids.size(); place++) {

@@ -24,7 +24,7 @@ final class ChaosNode {
 
   private final String id;
   private final NodeLaunch launch;
-  private final Surroundings env;
+  private final RunEnvironment env;
   private final Rejoin rejoin;
   private final Deque<NodeRecording> recordings = new ArrayDeque<>();
   private int run;
@@ -92,7 +92,8 @@ final class ChaosNode {
       worker.endsWithin(END_LIMIT);
     }
     if (rejoin.isPending() && worker != null && worker.hasSent("dismissed")) {
-      // It received the start of its addition, which a new leader then discarded.
+      // The node received the configuration entry that adds it, but a new leader discarded that
+      // entry.
       env.log().say("%s was dismissed during its addition; emptying it again", id);
       rejoin.begin();
     }
@@ -133,7 +134,8 @@ final class ChaosNode {
   }
 
   /**
-   * A member's first start includes the first election, so the checker's settle time follows it.
+   * Returns false during a member's first start until the member knows a leader, so that the
+   * checker's settle time begins after the first election.
    */
   private boolean isBootstrapped() {
     if (run > 1 || launch.disk() == null) {
@@ -240,14 +242,16 @@ final class ChaosNode {
    */
   void exhaustHeap(Duration length) throws IOException {
     heapExhausted = true;
-    env.log().life(id, run, Step.PAUSE); // The workload, with its loss handlers, waits meanwhile.
+    // Recorded as a pause, because the workload and its loss handlers wait while the heap is full.
+    env.log().life(id, run, Step.PAUSE);
     tell("heap " + length.toMillis());
   }
 
   /** Waits until the workload responds again or its process has ended. */
   void awaitHeap() {
     if (!heapExhausted) {
-      return; // It was restarted meanwhile.
+      // The process has been restarted since exhaustHeap.
+      return;
     }
     heapExhausted = false;
     int attempts = HEAP_ATTEMPTS;

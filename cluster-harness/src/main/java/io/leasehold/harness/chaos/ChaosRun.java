@@ -176,12 +176,15 @@ final class ChaosRun implements AutoCloseable {
     return cluster.members().stream().filter(ChaosNode::leads).map(ChaosNode::id).findFirst();
   }
 
-  /** No fault follows for three TTLs, so that the checker cannot excuse a loss. */
+  /**
+   * Builds a large session, then runs without faults for three TTLs (at most {@link
+   * #RECOVER_LIMIT}), so that the checker cannot attribute a lost lease to a fault.
+   */
   private void largeSession(RunLog log, FaultRunner faults) throws IOException {
     Optional<ChaosNode> holder = faults.buildLargeSession();
     if (holder.isPresent()) {
-      Duration calm = Collections.min(List.of(settings.ttl().multipliedBy(3), RECOVER_LIMIT));
-      workUntil(log, log.now(), calm);
+      Duration faultFree = Collections.min(List.of(settings.ttl().multipliedBy(3), RECOVER_LIMIT));
+      workUntil(log, log.now(), faultFree);
       log.say("%s holds %s leases", holder.get().id(), holder.get().ask("held", RECOVER_LIMIT));
     }
   }
@@ -205,8 +208,8 @@ final class ChaosRun implements AutoCloseable {
     log.mark(Mark.What.FAULTS_OVER);
     log.say("fault injection finished");
     RecipeRecovery recipes = RecipeRecovery.begin(cluster.nodes());
-    Duration calm = FaultPlan.finalFaultFreePeriod(settings.duration());
-    workUntil(log, begin, Duration.ofNanos(log.now() - begin).plus(calm));
+    Duration faultFree = FaultPlan.finalFaultFreePeriod(settings.duration());
+    workUntil(log, begin, Duration.ofNanos(log.now() - begin).plus(faultFree));
     if (!await(
         log, begin, RECOVER_LIMIT.plus(settings.ttl().multipliedBy(2)), recipes::isComplete)) {
       log.say("not every recipe or HTTP holder recovered; see the results below");
@@ -309,7 +312,8 @@ final class ChaosRun implements AutoCloseable {
       }
     }
     workUntil(log, begin, Duration.ofSeconds(3));
-    shutDown(cluster.clients(), log); // First, because closing a session needs a quorum.
+    // Clients shut down before the members, because closing a session needs a quorum.
+    shutDown(cluster.clients(), log);
     shutDown(cluster.members(), log);
   }
 

@@ -26,7 +26,7 @@ record FaultPlan(List<Planned> faults, Duration end) {
   private static final String TASK = "task";
 
   /** About half of these faults target the node that runs the singleton's task. */
-  private static final Set<FaultKind> AIMED =
+  private static final Set<FaultKind> MAY_TARGET_SINGLETON =
       EnumSet.of(FaultKind.KILL, FaultKind.PAUSE, FaultKind.PARTITION, FaultKind.RESTART);
 
   /**
@@ -110,9 +110,9 @@ record FaultPlan(List<Planned> faults, Duration end) {
       while (!kinds.isEmpty() && at.compareTo(end) < 0) {
         Planned fault = fault(at, end.minus(at));
         faults.add(fault);
-        boolean calmNext = faults.size() % BURST_SIZE == 0;
+        boolean endsBurst = faults.size() % BURST_SIZE == 0;
         at =
-            calmNext
+            endsBurst
                 ? latestEnd(faults).plusMillis(7_000 + random.nextInt(3_000))
                 : at.plusMillis(400 + random.nextInt(2_600));
       }
@@ -193,13 +193,16 @@ record FaultPlan(List<Planned> faults, Duration end) {
             }
             case DRIFT, LARGE_SESSION -> throw new IllegalStateException(kind + " is not planned");
           };
-      if (AIMED.contains(kind) && aim.nextBoolean()) {
+      if (MAY_TARGET_SINGLETON.contains(kind) && aim.nextBoolean()) {
         parameters.put(AT, TASK);
       }
       return new Planned(kind, at, min(length, left), random.nextInt(nodes), parameters);
     }
 
-    /** Ratis reacts to pauses of ten and of sixty seconds. */
+    /**
+     * Draws the length of a pause. Long runs include pauses beyond 10 s and 60 s, the thresholds at
+     * which Ratis reacts.
+     */
     private Duration pause() {
       boolean roomForLong = duration.compareTo(Duration.ofSeconds(90)) >= 0;
       boolean roomForVeryLong = duration.compareTo(Duration.ofMinutes(5)) >= 0;

@@ -89,7 +89,8 @@ final class FaultRunner {
 
   /**
    * Builds a large session on a follower, whose replies cross the network, and starts a burst of
-   * hand-overs to it. This excuses no loss or delay. A later fault ends the session.
+   * hand-overs to it. The checker tolerates no loss or delay because of this. A later fault ends
+   * the session.
    *
    * @return the follower; empty if the cluster has none
    */

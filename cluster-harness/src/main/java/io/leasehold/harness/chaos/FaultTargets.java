@@ -51,7 +51,7 @@ final class FaultTargets {
                   chosen, node -> node.isReady() && !node.leads() && !hasActiveFault.test(node));
       case PAUSE, RESTART, HEAP, CLIENT_PAUSE, CLIENT_PARTITION, CLIENT_LINK ->
           chosenOr(chosen, ChaosNode::isReady);
-      // Without a leader, use the planned node, which may become the next one.
+      // Without a leader, use the planned node, which may become the next leader.
       case LEADER -> List.of(members.stream().filter(ChaosNode::leads).findFirst().orElse(chosen));
       // All nodes hold leases nearly all the time; a follower is the more revealing target.
       case HOLDER, LARGE_SESSION -> chosenOr(chosen, node -> node.isReady() && !node.leads());
@@ -68,7 +68,10 @@ final class FaultTargets {
         .orElse(members.get(fault.victim() % members.size()));
   }
 
-  /** The process that the plan names. Aimed faults and client faults prefer the singleton's. */
+  /**
+   * Returns the process that the plan names. Client faults and faults that target the singleton
+   * prefer the process that runs the singleton's task.
+   */
   private ChaosNode chosen(Planned fault) {
     boolean ofClient = fault.kind().targetsClient();
     List<ChaosNode> candidates = ofClient ? clients : members;

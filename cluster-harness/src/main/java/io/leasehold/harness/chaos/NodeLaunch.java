@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param rate the speed of its clock
  * @param disk null for a remote client
  */
-record NodeLaunch(String id, int place, double rate, @Nullable NodeDisk disk, Surroundings env) {
+record NodeLaunch(String id, int place, double rate, @Nullable NodeDisk disk, RunEnvironment env) {
 
   /** The directory whose files control the preloaded library. */
   Path control() {

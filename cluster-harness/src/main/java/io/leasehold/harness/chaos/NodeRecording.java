@@ -34,33 +34,36 @@ final class NodeRecording {
     RunLog log = node.env().log();
     for (int i = 0; i < READINGS; i++) {
       long before = log.now();
-      long theirs;
+      long nodeNanos;
       try {
-        theirs = Long.parseLong(worker.ask("clock", RESPONSE_LIMIT));
+        nodeNanos = Long.parseLong(worker.ask("clock", RESPONSE_LIMIT));
       } catch (IOException e) {
         if (worker.isAlive()) {
           throw e;
         }
-        return; // It exited, as on a full disk; the next poll records that.
+        // The process exited, for example on a full disk. The next poll records the exit.
+        return;
       }
-      observe(before, theirs, log.now());
+      observe(before, nodeNanos, log.now());
     }
   }
 
-  private void observe(long before, long theirs, long after) throws IOException {
+  private void observe(long before, long nodeNanos, long after) throws IOException {
     if (node.rate() == 1) {
-      long ours = clock.toHarnessTime(theirs);
-      if (ours < before || ours > after) {
+      long harnessNanos = clock.toHarnessTime(nodeNanos);
+      if (harnessNanos < before || harnessNanos > after) {
         throw new IOException(
             "the clock of %s differs from its expected value by %s ns"
-                .formatted(node.id(), ours < before ? ours - before : ours - after));
+                .formatted(
+                    node.id(),
+                    harnessNanos < before ? harnessNanos - before : harnessNanos - after));
       }
       return;
     }
     if (isUncalibrated()) {
-      clock = new NodeClock(node.rate(), theirs, before);
+      clock = new NodeClock(node.rate(), nodeNanos, before);
     }
-    clock.observe(before, theirs, after);
+    clock.observe(before, nodeNanos, after);
     if (!clock.isConsistent()) {
       throw new IOException("the clock of " + node.id() + " does not run at " + node.rate());
     }
@@ -77,8 +80,8 @@ final class NodeRecording {
           .hello()
           .ifPresent(
               hello -> {
-                clock = new NodeClock(node.rate(), hello.theirs(), startedAt);
-                clock.observe(startedAt, hello.theirs(), hello.heardAt());
+                clock = new NodeClock(node.rate(), hello.nodeNanos(), startedAt);
+                clock.observe(startedAt, hello.nodeNanos(), hello.receivedAt());
               });
     }
     return new HistoryMerge.Part(file, clock);

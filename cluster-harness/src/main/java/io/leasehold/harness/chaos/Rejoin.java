@@ -12,11 +12,11 @@ final class Rejoin {
   private static final Duration RESPONSE_LIMIT = Duration.ofSeconds(2);
 
   private final ChaosNode node;
-  private final Surroundings env;
+  private final RunEnvironment env;
   private boolean pending;
   private long requestedAt;
 
-  Rejoin(ChaosNode node, Surroundings env) {
+  Rejoin(ChaosNode node, RunEnvironment env) {
     this.node = node;
     this.env = env;
   }
@@ -40,7 +40,10 @@ final class Rejoin {
     return !pending;
   }
 
-  /** Until then, a second wipe would destroy the majority of the old configuration. */
+  /**
+   * Returns whether the member's addition is committed. Before that, wiping another member would
+   * destroy the majority of the old configuration.
+   */
   private boolean isAdditionCommitted() {
     try {
       return Boolean.parseBoolean(node.ask("committed", RESPONSE_LIMIT));

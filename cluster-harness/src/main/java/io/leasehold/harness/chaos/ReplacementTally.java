@@ -15,7 +15,7 @@ final class ReplacementTally {
   /** The members' {@code auto-replace-after}. */
   static final Duration DELAY = Duration.ofSeconds(2);
 
-  /** A replacement is missed after this long without a fault. */
+  /** A replacement counts as missed if it has not happened after this long without a fault. */
   static final Duration DUE = DELAY.plusSeconds(15);
 
   /** The members whose replacement a leader has started at some time in the run. */
@@ -54,7 +54,8 @@ final class ReplacementTally {
       return false;
     }
     if (line.contains("process or disk stalled")) {
-      disturbedNanos = nowNanos; // The host is overloaded, and a leader restarts its wait.
+      // The host is overloaded. After a stall, a leader restarts its auto-replace-after delay.
+      disturbedNanos = nowNanos;
     } else if (line.contains("replacing member " + member + "=")) {
       started.add(member);
       if (state == State.WAITING) {
@@ -73,11 +74,11 @@ final class ReplacementTally {
   /**
    * Notes that the wiped member is still outside the cluster.
    *
-   * @param calm whether all members run, one leads and no fault is active
+   * @param stable whether all members run, one leads and no fault is active
    * @return whether its replacement has just become overdue
    */
-  boolean stillOutside(boolean calm, long nowNanos) {
-    if (!calm) {
+  boolean stillOutside(boolean stable, long nowNanos) {
+    if (!stable) {
       disturbedNanos = nowNanos;
     }
     if (needsOperator() || nowNanos - disturbedNanos <= DUE.toNanos()) {

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ReplacementWatch {
 
-  /** The victims, in turn. */
+  /** The roles of the members to kill during successive replacements, in rotation. */
   private static final List<String> ROLES = List.of("leader", "wiped", "other");
 
   private static final Duration DOWNTIME = Duration.ofSeconds(1);
@@ -56,11 +56,11 @@ final class ReplacementWatch {
     if (leader.isPresent()) {
       return Optional.of(kill(leader.get(), outside, at));
     }
-    boolean calm =
+    boolean stable =
         faultless
             && members.stream().allMatch(ChaosNode::isServingCommands)
             && members.stream().anyMatch(ChaosNode::leads);
-    if (!outside.status().contains("member") && tally.stillOutside(calm, log.now())) {
+    if (!outside.status().contains("member") && tally.stillOutside(stable, log.now())) {
       log.say(
           "%s was NOT REPLACED within %s s without faults; adding it manually",
           outside.id(), ReplacementTally.DUE.toSeconds());

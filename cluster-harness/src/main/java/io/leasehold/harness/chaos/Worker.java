@@ -81,10 +81,10 @@ final class Worker {
   /**
    * The process' first message, sent before it records any event.
    *
-   * @param theirs a reading of the process' clock
-   * @param heardAt the harness' time when the message arrived
+   * @param nodeNanos a reading of the process' clock
+   * @param receivedAt the harness' time when the message arrived
    */
-  record Hello(long theirs, long heardAt) {}
+  record Hello(long nodeNanos, long receivedAt) {}
 
   /** Returns the process' first message; empty until it arrives. */
   Optional<Hello> hello() {

@@ -8,7 +8,7 @@ sealed interface Check
         FencedWrites,
         JustifiedRejections,
         HttpProgress,
-        Latch,
+        NoRevival,
         LeaseTime,
         Linearizability,
         LossesHaveCauses,
@@ -21,11 +21,11 @@ sealed interface Check
         RecipeProgress,
         Recovery,
         ReplicaDigests,
-        SilenceAfterRelease,
+        NotAliveAfterRelease,
         SingletonTasks,
         TokenIdentity,
         TokenOrder,
-        TracelessFailures,
+        FailuresHaveNoEffect,
         WellFormed {
 
   void check(History history, Findings findings);

@@ -22,7 +22,7 @@ final class Durability implements Check {
     for (Hold hold : acknowledged(history)) {
       Hold greatest = greatestBy.isEmpty() ? null : greatestBy.lastEntry().getValue();
       if (greatest == null || hold.token() > greatest.token()) {
-        greatestBy.put(history.calm().after(hold.grantedAt(), answer), hold);
+        greatestBy.put(history.faultFree().after(hold.grantedAt(), answer), hold);
       }
     }
     for (Digest digest : history.digests()) {
@@ -50,7 +50,7 @@ final class Durability implements Check {
         history.nodes().getOrDefault(new NodeRun(digest.node(), digest.run()), NodeHistory.UNKNOWN);
     long started = Math.max(0, run.startedAt());
     long answer = history.header().parameters().answerNanos();
-    return history.calmOf(digest.node()).after(started, answer) >= digest.before();
+    return history.faultFreeOf(digest.node()).after(started, answer) >= digest.before();
   }
 
   /** Returns the acknowledged holds, sorted by the return time of their acquires. */

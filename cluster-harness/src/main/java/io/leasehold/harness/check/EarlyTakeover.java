@@ -20,12 +20,12 @@ final class EarlyTakeover implements Check {
           continue;
         }
         long taken = successor.provenAt();
-        if (Ending.byIntent(history, lease, hold) <= taken || lease.endedUnsafely(i)) {
+        if (EarliestEnd.byIntent(history, lease, hold) <= taken || lease.endedUnsafely(i)) {
           continue;
         }
         findings.checked(Rule.S5, 1);
-        Call renewal = Ending.lastRenewal(hold.acquire(), hold.confirms(), taken);
-        long earliest = Ending.byExpiry(renewal, drift);
+        Call renewal = EarliestEnd.lastRenewal(hold.acquire(), hold.confirms(), taken);
+        long earliest = EarliestEnd.byExpiry(renewal, drift);
         if (taken < earliest) {
           findings.violated(
               Rule.S5,

@@ -26,8 +26,8 @@ import java.util.Map;
  * @param tasks the singleton's task runs, unordered
  * @param grants the recipes' grants, unordered
  * @param malformed calls with inconsistent events
- * @param calm the time in which no member and no client had a fault
- * @param calmByNode the time in which neither that node nor any member had a fault
+ * @param faultFree the time in which no member and no client had a fault
+ * @param faultFreeByNode the time in which neither that node nor any member had a fault
  * @param faultsOverAt the end of fault injection; the end of the history if not recorded
  * @param drainedAt when the workload was asked to stop; {@link Call#NEVER} in an interrupted run or
  *     in format 1
@@ -50,8 +50,8 @@ record History(
     List<TaskRun> tasks,
     Map<Recipe, List<TaskRun>> grants,
     List<Malformed> malformed,
-    Calm calm,
-    Map<String, Calm> calmByNode,
+    FaultFreeTime faultFree,
+    Map<String, FaultFreeTime> faultFreeByNode,
     long faultsOverAt,
     long drainedAt,
     long endedAt,
@@ -64,8 +64,8 @@ record History(
   record Malformed(Call call, String why) {}
 
   /** Returns the fault-free time of one node, ignoring the faults of other remote clients. */
-  Calm calmOf(String node) {
-    return calmByNode.getOrDefault(node, calm);
+  FaultFreeTime faultFreeOf(String node) {
+    return faultFreeByNode.getOrDefault(node, faultFree);
   }
 
   /** Returns the life cycle of the process that owns a handle. */

@@ -1,6 +1,6 @@
 package io.leasehold.harness.check;
 
-import io.leasehold.harness.check.Calm.Disturbance;
+import io.leasehold.harness.check.FaultFreeTime.Disturbance;
 import io.leasehold.harness.check.History.Malformed;
 import io.leasehold.harness.check.History.NodeRun;
 import io.leasehold.harness.check.history.Handle;
@@ -165,8 +165,8 @@ final class HistoryIndex {
         List.copyOf(ofSingleton),
         grants,
         List.copyOf(malformed),
-        new Calm(disturbances(spans, Set.of()), header.parameters().settleNanos()),
-        calmByNode(header, spans),
+        new FaultFreeTime(disturbances(spans, Set.of()), header.parameters().settleNanos()),
+        faultFreeByNode(header, spans),
         Math.min(faultsOverAt, endedAt),
         drainedAt,
         endedAt,
@@ -221,16 +221,17 @@ final class HistoryIndex {
         .toList();
   }
 
-  private Map<String, Calm> calmByNode(HistoryHeader header, List<FaultSpan> spans) {
+  private Map<String, FaultFreeTime> faultFreeByNode(HistoryHeader header, List<FaultSpan> spans) {
     String clients = header.notes().getOrDefault(HistoryHeader.CLIENTS_NOTE, "");
-    Map<String, Calm> calms = new HashMap<>();
+    Map<String, FaultFreeTime> byNode = new HashMap<>();
     for (String node : header.nodes()) {
       Set<String> otherClients = new HashSet<>(List.of(clients.split(",")));
       otherClients.remove(node);
-      calms.put(
-          node, new Calm(disturbances(spans, otherClients), header.parameters().settleNanos()));
+      byNode.put(
+          node,
+          new FaultFreeTime(disturbances(spans, otherClients), header.parameters().settleNanos()));
     }
-    return calms;
+    return byNode;
   }
 
   private List<Disturbance> disturbances(List<FaultSpan> spans, Set<String> ignoredNodes) {

@@ -5,8 +5,8 @@ import java.util.List;
 
 /**
  * S8: an acquire is rejected only if another owner may have held the lease between its invocation
- * (for a waiter, the earliest end of its wait) and its return. S9: the same, where the previous
- * holder's release had been acknowledged.
+ * (for a waiter, the earliest end of its wait) and its return. S9: a hold whose release had been
+ * acknowledged by then does not justify a rejection.
  */
 final class JustifiedRejections implements Check {
 

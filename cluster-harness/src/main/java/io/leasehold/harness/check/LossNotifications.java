@@ -121,7 +121,7 @@ final class LossNotifications implements Check {
     }
     long latest =
         history
-            .calmOf(hold.handle().node())
+            .faultFreeOf(hold.handle().node())
             .after(over, history.header().parameters().callbackNanos());
     if (lost.from() - latest > node.pausedBetween(over, lost.from())) {
       findings.violated(

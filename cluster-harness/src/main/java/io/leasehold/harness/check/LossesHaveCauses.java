@@ -55,6 +55,6 @@ final class LossesHaveCauses implements Check {
       return true;
     }
     long since = lost.from() - acquire.invoke().ttlNanos();
-    return !history.calmOf(hold.handle().node()).between(since, lost.at());
+    return !history.faultFreeOf(hold.handle().node()).between(since, lost.at());
   }
 }

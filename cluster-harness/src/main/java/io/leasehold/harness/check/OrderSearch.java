@@ -82,7 +82,9 @@ final class OrderSearch {
       return Long.MIN_VALUE;
     }
     long end =
-        Math.min(Ending.byIntent(history, lease, hold), Ending.byExpiry(hold.acquire(), drift));
+        Math.min(
+            EarliestEnd.byIntent(history, lease, hold),
+            EarliestEnd.byExpiry(hold.acquire(), drift));
     return Math.max(end, hold.lastAliveAt());
   }
 
@@ -91,7 +93,7 @@ final class OrderSearch {
       long abandonedAt = Math.min(call.returnedAt(), history.nodeOf(call.handle()).endedAt());
       long ttl = (long) (call.invoke().ttlNanos() * (1 + drift));
       long due =
-          history.calm().after(abandonedAt, ttl + history.header().parameters().answerNanos());
+          history.faultFree().after(abandonedAt, ttl + history.header().parameters().answerNanos());
       return new HiddenHold(number(call.handle()), call.invokedAt(), due);
     }
     return call.isRefusal() && call.invoke().waitNanos() > 0
@@ -205,8 +207,8 @@ final class OrderSearch {
   }
 
   /**
-   * Every state that can come next. A refusal changes nothing, so it takes effect as early as it
-   * can; trying each subset of concurrent refusals would exceed the state limit.
+   * Passes each successor of a state to {@code next}. A refusal changes nothing, so it takes effect
+   * as early as it can; trying each subset of concurrent refusals would exceed the state limit.
    */
   private void follow(State state, Consumer<State> next) {
     long refused = state.effective() | refusalsExplainedBy(state.holder());

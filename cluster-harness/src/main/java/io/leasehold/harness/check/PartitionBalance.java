@@ -9,12 +9,15 @@ import java.util.stream.LongStream;
 
 /**
  * L4: at the end of the workload, every partition has a valid task, and the loads of all processes
- * differ by at most one. If the end was disturbed, any instant since the last fault counts. The run
- * waits for this balance, so no time bound is needed here.
+ * differ by at most one. If the last second was not fault-free, a balance at any instant since
+ * fault injection ended is enough. The run waits for this balance, so no time bound is needed here.
  */
 final class PartitionBalance implements Check {
 
-  /** The length of the end, which covers the pause between samples and the clocks' errors. */
+  /**
+   * The length of the final window in which the partitions must be balanced at some instant. It
+   * covers the pause between samples and the clocks' errors.
+   */
   private static final long END_NANOS = 1_000_000_000L;
 
   @Override
@@ -24,7 +27,7 @@ final class PartitionBalance implements Check {
       return;
     }
     long over = history.faultsOverAt();
-    long from = history.calm().between(end - END_NANOS, end) ? end - END_NANOS : over;
+    long from = history.faultFree().between(end - END_NANOS, end) ? end - END_NANOS : over;
     LongStream starts = history.grantsOf(Recipe.PARTITION).stream().mapToLong(TaskRun::aliveAt);
     findings.checked(Rule.L4, 1);
     if (LongStream.concat(LongStream.of(from), starts)

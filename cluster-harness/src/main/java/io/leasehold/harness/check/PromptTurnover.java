@@ -124,7 +124,7 @@ final class PromptTurnover implements Check {
                         kept.begunBy(moment.to(), moment.holder()),
                         moments.ofOthers(moment.holder()));
                 if (before != null
-                    && history.calm().after(before.to(), answerNanos) >= moment.from()) {
+                    && history.faultFree().after(before.to(), answerNanos) >= moment.from()) {
                   moments.add(moment);
                   possible.add(moment);
                 }
@@ -143,7 +143,9 @@ final class PromptTurnover implements Check {
     }
 
     private long dueAfter(long abandonedAt, Call acquire) {
-      return history.calm().after(abandonedAt, (long) (acquire.invoke().ttlNanos() * (1 + drift)));
+      return history
+          .faultFree()
+          .after(abandonedAt, (long) (acquire.invoke().ttlNanos() * (1 + drift)));
     }
 
     private void checkRefusal(Call refusal) {
@@ -155,7 +157,7 @@ final class PromptTurnover implements Check {
       }
       Rule rule = rule(last);
       findings.checked(rule, 1);
-      if (history.calm().after(last.to(), answerNanos) < since) {
+      if (history.faultFree().after(last.to(), answerNanos) < since) {
         violated(rule, last, "still rejected", refusal);
       }
     }
@@ -167,7 +169,7 @@ final class PromptTurnover implements Check {
       Rule rule = rule(last);
       findings.checked(rule, 1);
       long free = Math.max(last.to(), acquire.invokedAt());
-      if (history.calm().after(free, answerNanos) < acquire.returnedAt()) {
+      if (history.faultFree().after(free, answerNanos) < acquire.returnedAt()) {
         violated(rule, last, "granted late", acquire);
       }
     }

@@ -78,7 +78,7 @@ final class QueueOrder implements Check {
       History history, LeaseHistory lease, Call waiter, Call later, Findings findings) {
     long from = Math.min(waiter.invokedAt(), later.invokedAt());
     long to = Math.max(waiter.returnedAt(), later.returnedAt());
-    if (!history.calmOf(waiter.handle().node()).between(from, to)) {
+    if (!history.faultFreeOf(waiter.handle().node()).between(from, to)) {
       return;
     }
     findings.checked(Rule.FIFO, 1);

@@ -43,7 +43,7 @@ final class RecipeExclusion implements Check {
   private static void checkReaders(
       List<TaskRun> readers, List<TaskRun> writers, Findings findings) {
     findings.checked(Rule.S21, readers.size());
-    readers.forEach(new Succession(Rule.S21, findings)::checkLatch);
+    readers.forEach(new Succession(Rule.S21, findings)::checkNoRevival);
     forEachOverlap(
         Stream.concat(readers.stream(), writers.stream()),
         (grant, others) -> {
@@ -60,7 +60,7 @@ final class RecipeExclusion implements Check {
     return Recipe.of(grant.handle().lease()).orElseThrow() == Recipe.WRITER;
   }
 
-  /** Passes each grant with the earlier ones that were certainly valid at the same time. */
+  /** Calls the action with each grant and the earlier grants that certainly overlapped it. */
   private static void forEachOverlap(
       Stream<TaskRun> grants, BiConsumer<TaskRun, List<TaskRun>> action) {
     List<TaskRun> open = new ArrayList<>();

@@ -1,6 +1,6 @@
 package io.leasehold.harness.check;
 
-import io.leasehold.harness.check.Calm.Disturbance;
+import io.leasehold.harness.check.FaultFreeTime.Disturbance;
 import io.leasehold.harness.check.History.NodeRun;
 import io.leasehold.harness.check.history.Recipe;
 import java.util.Arrays;
@@ -45,9 +45,12 @@ final class RecipeProgress implements Check {
     private final Recipe recipe;
     private final Findings findings;
     private final List<TaskRun> competing;
-    private final Calm calm;
+    private final FaultFreeTime faultFree;
 
-    /** A dead holder's lease expires, and then one that was handed over to a dead waiter. */
+    /**
+     * The time allowed for two expiries in a row: a dead holder's lease expires, is handed over to
+     * a dead waiter, and expires again.
+     */
     private final long expiriesNanos;
 
     Waits(History history, Recipe recipe, Findings findings) {
@@ -64,7 +67,7 @@ final class RecipeProgress implements Check {
               .filter(grant -> grant.seenUntil() - grant.begunAt() > LONG_HOLD_NANOS)
               .map(grant -> new Disturbance(grant.begunAt(), grant.seenUntil()))
               .toList();
-      calm = history.calm().without(longHolds);
+      faultFree = history.faultFree().without(longHolds);
       expiriesNanos = 2 * history.longestTtlNanos();
     }
 
@@ -86,7 +89,9 @@ final class RecipeProgress implements Check {
       return process.equals(new NodeRun(grant.handle().node(), grant.handle().run()));
     }
 
-    /** Checks the gaps between grants, each of which may last the given number of turns. */
+    /**
+     * Checks the gaps between grants. The limit allows for {@code turns} processes being served.
+     */
     private void checkGaps(String who, Stream<TaskRun> grants, long start, long end, int turns) {
       long[] instants =
           LongStream.concat(LongStream.of(start, end), grants.mapToLong(TaskRun::aliveAt))
@@ -99,13 +104,13 @@ final class RecipeProgress implements Check {
         long to = instants[i];
         findings.checked(Rule.L5, 1);
         // Measuring the round trip reads all calls, so it is done for long gaps only.
-        if (calm.after(from, fixed) < to) {
+        if (faultFree.after(from, fixed) < to) {
           long limit = fixed + roundTripNanos(from, to) * TURN_ROUND_TRIPS * turns;
-          if (calm.after(from, limit) < to) {
+          if (faultFree.after(from, limit) < to) {
             findings.violated(
                 Rule.L5,
                 "",
-                calm.after(from, limit),
+                faultFree.after(from, limit),
                 "%s had no %s grant in %s without a fault or a long hold"
                     .formatted(who, recipe.word(), CallText.duration(limit)),
                 List.of(new Evidence("waiting", who, CallText.span(from, to), from, to)));
@@ -125,7 +130,7 @@ final class RecipeProgress implements Check {
               .flatMap(lease -> lease.calls().stream())
               .filter(call -> call.isOk() && call.invoke().waitNanos() == 0)
               .filter(call -> call.returnedAt() >= from && call.invokedAt() <= to)
-              .filter(call -> history.calm().between(call.returnedAt(), call.returnedAt()))
+              .filter(call -> history.faultFree().between(call.returnedAt(), call.returnedAt()))
               .mapToDouble(call -> (double) (call.returnedAt() - call.invokedAt()))
               .toArray();
       double sum = Arrays.stream(durations).sum();

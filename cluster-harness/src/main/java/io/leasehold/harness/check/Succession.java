@@ -27,7 +27,7 @@ final class Succession {
 
   void check(List<TaskRun> runs) {
     findings.checked(rule, runs.size());
-    runs.forEach(this::checkLatch);
+    runs.forEach(this::checkNoRevival);
     groups(runs, run -> run.handle().lease()).forEach(this::checkTokens);
     groups(runs, TaskRun::handle).forEach(this::checkProcess);
   }
@@ -40,7 +40,7 @@ final class Succession {
   }
 
   /** Checks that a run is not alive again after it was over. */
-  void checkLatch(TaskRun run) {
+  void checkNoRevival(TaskRun run) {
     if (run.over() != null && run.aliveUntil() > run.over().at()) {
       violated(
           run,

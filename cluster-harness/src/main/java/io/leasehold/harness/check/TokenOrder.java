@@ -9,7 +9,7 @@ import java.util.Objects;
 
 /**
  * S2: an acquire that was invoked after another one's grant had returned gets a greater token, over
- * all leases of the store. S4: also where a node was started in between.
+ * all leases of the store. S4: tokens also increase if a node was started between the two acquires.
  */
 final class TokenOrder implements Check {
 

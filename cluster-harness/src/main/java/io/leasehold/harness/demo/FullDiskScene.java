@@ -22,11 +22,11 @@ final class FullDiskScene {
   private static final int DISK_MEGABYTES = 96;
 
   private final Stage stage;
-  private final Holdings holdings;
+  private final HeldLeases heldLeases;
 
   FullDiskScene(Stage stage) {
     this.stage = stage;
-    this.holdings = new Holdings(stage);
+    this.heldLeases = new HeldLeases(stage);
   }
 
   void play() {
@@ -37,7 +37,7 @@ final class FullDiskScene {
     Path store = stage.cluster().plan(full).store();
     moveToSmallDisk(full, store);
     try {
-      others.forEach(holdings::acquire);
+      others.forEach(heldLeases::acquire);
       play(full, others, store);
     } finally {
       stage.cluster().kill(full);
@@ -57,7 +57,7 @@ final class FullDiskScene {
           full + " reports the full disk and stops serving",
           "after " + Figures.of(Stage.since(start)));
       stage.say("Status: " + failure);
-      holdings.checkHeld(others);
+      heldLeases.checkHeld(others);
 
       stage.cluster().kill(full);
       delete(ballast);
@@ -67,10 +67,10 @@ final class FullDiskScene {
           true,
           "After freeing space and a restart, %s is serving again".formatted(full),
           "after " + Figures.of(Stage.since(again)));
-      holdings.checkHeld(others);
+      heldLeases.checkHeld(others);
       load.checkServed();
     }
-    holdings.acquire(full);
+    heldLeases.acquire(full);
     stage.checkSameTables(stage.cluster().ids());
   }
 

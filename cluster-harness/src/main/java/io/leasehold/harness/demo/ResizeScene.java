@@ -21,22 +21,22 @@ final class ResizeScene {
 
   private final Stage stage;
   private final Path folder;
-  private final Holdings holdings;
+  private final HeldLeases heldLeases;
 
   ResizeScene(Stage stage, Path folder) {
     this.stage = stage;
     this.folder = folder;
-    this.holdings = new Holdings(stage);
+    this.heldLeases = new HeldLeases(stage);
   }
 
   void play() {
     stage.scene("resize", "Three members become five");
     List<String> leaderLast = stage.leaderLast();
     String survivor = leaderLast.get(0);
-    holdings.acquire(survivor);
+    heldLeases.acquire(survivor);
     stage.say(
         "%s holds %s leases (TTL %s), and all nodes are under load."
-            .formatted(survivor, Holdings.LEASES, Figures.of(Holdings.TTL)));
+            .formatted(survivor, HeldLeases.LEASES, Figures.of(HeldLeases.TTL)));
     List<NodePlan> newNodes = newNodes();
     try (Load load = Load.on(stage)) {
       newNodes.forEach(this::add);
@@ -46,14 +46,14 @@ final class ResizeScene {
               EXIT_MAX,
               () -> Optional.of(members(survivor)).filter(members -> members.size() == 5));
       stage.check(true, "All five are members", String.join(", ", all));
-      holdings.checkHeld(List.of(survivor));
+      heldLeases.checkHeld(List.of(survivor));
 
       stage.scene("shrink", "Five members become three");
       leaderLast.subList(1, 3).forEach(id -> remove(id, survivor));
       List<String> left =
           Stream.concat(Stream.of(survivor), newNodes.stream().map(NodePlan::id)).sorted().toList();
       stage.check(members(survivor).equals(left), "Three members remain", String.join(", ", left));
-      holdings.checkHeld(List.of(survivor));
+      heldLeases.checkHeld(List.of(survivor));
       load.checkServed();
       stage.checkSameTables(left);
     }
@@ -64,7 +64,7 @@ final class ResizeScene {
           "kill -9 %s: the leader, %s, dies."
               .formatted(stage.cluster().process(leader).pid(), leader));
       String next = stage.cluster().leaderOtherThan(leader);
-      holdings.checkHeld(List.of(survivor));
+      heldLeases.checkHeld(List.of(survivor));
       stage.check(
           NodeClient.await(stage.acquire(next, "after", Stage.TTL, Duration.ZERO)).acquired(),
           "The remaining two grant leases; the leader is " + next,

@@ -10,20 +10,20 @@ final class RollingRestartScene {
   private static final Duration EXIT_MAX = Duration.ofSeconds(20);
 
   private final Stage stage;
-  private final Holdings holdings;
+  private final HeldLeases heldLeases;
 
   RollingRestartScene(Stage stage) {
     this.stage = stage;
-    this.holdings = new Holdings(stage);
+    this.heldLeases = new HeldLeases(stage);
   }
 
   void play() {
     stage.scene("rolling-restart", "Rolling restart");
     List<String> nodes = stage.leaderLast();
-    nodes.forEach(holdings::acquire);
+    nodes.forEach(heldLeases::acquire);
     stage.say(
         "Each node holds %s leases (TTL %s) and is under load."
-            .formatted(Holdings.LEASES, Figures.of(Holdings.TTL)));
+            .formatted(HeldLeases.LEASES, Figures.of(HeldLeases.TTL)));
     try (Load load = Load.on(stage)) {
       for (String restarted : nodes) {
         restart(restarted, nodes);
@@ -48,7 +48,7 @@ final class RollingRestartScene {
                 Figures.of(Stage.since(start))));
     stage.cluster().restart(node);
     stage.say("%s is serving again after %s".formatted(node, Figures.of(Stage.since(start))));
-    holdings.checkHeld(nodes.stream().filter(other -> !other.equals(node)).toList());
-    holdings.acquire(node);
+    heldLeases.checkHeld(nodes.stream().filter(other -> !other.equals(node)).toList());
+    heldLeases.acquire(node);
   }
 }

@@ -16,11 +16,11 @@ final class WipedDiskScene {
   private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(30);
 
   private final Stage stage;
-  private final Holdings holdings;
+  private final HeldLeases heldLeases;
 
   WipedDiskScene(Stage stage) {
     this.stage = stage;
-    this.holdings = new Holdings(stage);
+    this.heldLeases = new HeldLeases(stage);
   }
 
   void play() {
@@ -28,14 +28,14 @@ final class WipedDiskScene {
     List<String> nodes = stage.leaderLast();
     String wiped = nodes.get(0);
     List<String> others = nodes.subList(1, nodes.size());
-    others.forEach(holdings::acquire);
+    others.forEach(heldLeases::acquire);
     NodePlan plan = stage.cluster().plan(wiped);
     stage.cluster().kill(wiped);
     WorkFolder.remove(plan.store());
     stage.say(
         ("kill -9 %s, and the data directory of %s is deleted. The other nodes hold"
                 + " %s leases each and are under load.")
-            .formatted(stage.cluster().process(wiped).pid(), wiped, Holdings.LEASES));
+            .formatted(stage.cluster().process(wiped).pid(), wiped, HeldLeases.LEASES));
     try (Load load = Load.on(stage)) {
       stage.cluster().launch(wiped);
       StatusView seen = awaitWaiting(wiped);
@@ -44,7 +44,7 @@ final class WipedDiskScene {
           wiped + " restarts but does not serve, because it has lost its Raft log and vote",
           "");
       stage.say("Status: " + seen.waitsFor());
-      holdings.checkHeld(others);
+      heldLeases.checkHeld(others);
 
       long start = System.nanoTime();
       StatusView after =
@@ -57,8 +57,8 @@ final class WipedDiskScene {
           after.members().size() == nodes.size(),
           "%s is serving again, and the member count is unchanged".formatted(wiped),
           "after " + Figures.of(Stage.since(start)));
-      holdings.checkHeld(others);
-      holdings.acquire(wiped);
+      heldLeases.checkHeld(others);
+      heldLeases.acquire(wiped);
       load.checkServed();
     }
     stage.checkSameTables(nodes);
@@ -67,8 +67,8 @@ final class WipedDiskScene {
     stage.say(
         "kill -9 %s: %s dies, so the quorum now needs %s."
             .formatted(stage.cluster().process(other).pid(), other, wiped));
-    holdings.acquire(wiped);
-    holdings.checkHeld(List.of(wiped, others.get(0)));
+    heldLeases.acquire(wiped);
+    heldLeases.checkHeld(List.of(wiped, others.get(0)));
   }
 
   private StatusView awaitWaiting(String node) {

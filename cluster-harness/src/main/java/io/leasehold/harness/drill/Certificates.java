@@ -49,7 +49,7 @@ final class Certificates {
     install("ca", ca.certificatePem());
   }
 
-  /** Uses SPIFFE names in further settings and member certificates. */
+  /** Uses SPIFFE names in the TLS settings and member certificates that are created from now on. */
   void mapIdentities() {
     mapped = true;
   }
@@ -79,7 +79,10 @@ final class Certificates {
     return Objects.requireNonNull(installed.get(owner));
   }
 
-  /** Clients have the mapping from the start, so that they keep running when members adopt it. */
+  /**
+   * Returns the TLS settings of a member or the client. The client has the SPIFFE identity mapping
+   * from the start, so that it keeps running when the members adopt the mapping.
+   */
   TlsFiles files(String cluster, String owner) {
     TlsFiles files = new TlsFiles(file(owner), file(owner), file("ca"));
     return mapped || owner.equals(CLIENT)

@@ -129,7 +129,10 @@ final class Checks {
     awaitTolerance(reporter, cluster.model().tolerance());
   }
 
-  /** A lower claim may be temporary, but a higher one is false. */
+  /**
+   * Waits until a member reports the actual failure tolerance. A lower value may be temporary, but
+   * a higher value fails the check immediately.
+   */
   private void awaitTolerance(Node reporter, int actual) {
     retry.until(
         reporter.id() + " reports a failure tolerance of " + actual,

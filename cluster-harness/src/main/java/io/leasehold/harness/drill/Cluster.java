@@ -124,7 +124,10 @@ final class Cluster implements AutoCloseable {
     return nodes().stream().map(Node::member).toList();
   }
 
-  /** Replaces the stopped nodes with the model's, under a new cluster name. Starts none. */
+  /**
+   * Replaces the stopped nodes with a new, stopped node for each voter of the model, under a new
+   * cluster name.
+   */
   void recreate() {
     generation++;
     nodes.clear();
@@ -133,7 +136,7 @@ final class Cluster implements AutoCloseable {
     certificates.install(Certificates.CLIENT, certificates.issueClient(name()));
   }
 
-  /** Creates a stopped node with a new address, an empty directory and the current list. */
+  /** Creates a stopped node with a new address, an empty directory and the current member list. */
   Node create(String name, boolean listener) {
     Node node =
         new Node(new Member(prefix + name, HOST, ports.next()), listener, newPath(name), ledger);

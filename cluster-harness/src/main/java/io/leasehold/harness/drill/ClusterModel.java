@@ -117,7 +117,9 @@ record ClusterModel(
         nextVoters.remove(step.target());
         nextListeners.remove(step.target());
       }
-      case WIPE -> nextReplaced.add(step.target()); // The leader may be faster than the operator.
+      // Any wipe may use up the automatic replacement, because the leader may act before the
+      // operator.
+      case WIPE -> nextReplaced.add(step.target());
       default -> {}
     }
     return new ClusterModel(

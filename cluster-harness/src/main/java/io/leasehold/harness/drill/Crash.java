@@ -46,7 +46,8 @@ final class Crash {
       if (after.term() <= before.term() && after.appliedIndex() <= before.appliedIndex()) {
         image.restore();
       } else {
-        // The image might roll back a vote or an acknowledged entry, which no crash does.
+        // Restoring the earlier files might roll back a vote or an acknowledged entry, which no
+        // crash does.
         LOG.info("{} advanced during its crash, and keeps its closed files", after.node());
       }
     } catch (ReflectiveOperationException | IOException e) {

@@ -84,7 +84,10 @@ final class Holder {
     kept = acquire(LeaseSettings.of(ANCHOR, owner, LONG_TTL).withReclaim(true));
   }
 
-  /** Checks that this holder still has its long lease, which the first call acquires if needed. */
+  /**
+   * Checks that this holder still has its lease with the long TTL, which the first call acquires if
+   * needed.
+   */
   void checkKept() {
     Lease lease = kept;
     if (lease == null) {

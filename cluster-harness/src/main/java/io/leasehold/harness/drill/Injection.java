@@ -68,7 +68,8 @@ final class Injection implements AutoCloseable {
     }
     LOG.info("{} begins on {}", Words.of(type), victim.id());
     if (type == Fault.Type.WRITE_ERROR) {
-      changeLeader(); // A new term needs a new segment.
+      // A new term makes Ratis create a log segment, which triggers the write error.
+      changeLeader();
     }
     boolean failed = Retry.occurs(DAMAGE_TIME, victim::needsRestart);
     victim.repairLog();

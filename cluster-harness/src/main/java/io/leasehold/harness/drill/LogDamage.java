@@ -25,7 +25,8 @@ final class LogDamage {
     try (var closed = Files.newDirectoryStream(segments, "log_[0-9]*")) {
       for (Path segment : closed) {
         try {
-          // Stays open, so that the repair cannot bring back a purged segment.
+          // The repair reuses this open channel, so that it cannot recreate a segment that was
+          // purged.
           FileChannel file =
               FileChannel.open(segment, StandardOpenOption.READ, StandardOpenOption.WRITE);
           invertFirstByte(file);

@@ -22,7 +22,10 @@ final class MemberProcedures {
 
   private static final Logger LOG = LoggerFactory.getLogger(MemberProcedures.class);
 
-  /** A rolling move cannot wait for a quorum, which may need the remaining restarts. */
+  /**
+   * The longest wait for a leader after each restart while members move to new addresses. A quorum
+   * may be impossible until the remaining members have restarted.
+   */
   private static final Duration MOVE_PAUSE = Duration.ofMillis(700);
 
   private final Cluster cluster;

@@ -19,7 +19,7 @@
 
 #define REREAD_NANOS 50000000LL
 
-/* Straight to the kernel: another preloaded library may fake the clock as well. */
+/* Uses a raw system call, because another preloaded library may fake the clock as well. */
 static long long monotonic_nanos(void) {
   struct timespec now;
   syscall(SYS_clock_gettime, CLOCK_MONOTONIC, &now);

@@ -262,7 +262,7 @@
     say(byId("lease-count"), !state.leases ? "" : matching > leases.length ? `${total}; showing the ${leases.length} newest` : total);
     byId("leases-note").hidden = !state.leasesNote;
     say(byId("leases-note"), state.leases ? state.leasesNote || "" : "The current holders are unknown.");
-    // The load's rows come and go, and would keep moving the button that stops it.
+    // The load generator's leases come and go, which would keep moving its stop button.
     const card = byId("leases-title").closest("section");
     card.style.minHeight = state.isLoaded ? card.offsetHeight + "px" : "";
     countDown();

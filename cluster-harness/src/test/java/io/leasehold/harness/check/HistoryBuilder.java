@@ -37,7 +37,7 @@ final class HistoryBuilder {
   private long calls;
   private int faults;
 
-  /** Above the task numbers that tests choose. */
+  /** Generates the task IDs of recipe grants, starting above the IDs that tests choose. */
   private long grants = 1_000;
 
   /** Adds an acquire that is granted without waiting. */

@@ -50,22 +50,22 @@ class LossRulesTest {
   @Test
   @DisplayName("S13 paused time does not count toward the notification delay")
   void pausedTimeDoesNotCountTowardTheNotificationDelay() {
-    HistoryBuilder story =
+    HistoryBuilder builder =
         heldDuringFault()
             .notAlive(A, 900)
             .life("n1", 1, 950, Life.Step.PAUSE)
             .life("n1", 1, 2_950, Life.Step.RESUME);
 
-    assertThat(story.lost(A, 7, 3_000, Reason.UNREACHABLE).violatedRulesAt(4_000)).isEmpty();
+    assertThat(builder.lost(A, 7, 3_000, Reason.UNREACHABLE).violatedRulesAt(4_000)).isEmpty();
   }
 
   @Test
   @DisplayName("S13 unreported loss is allowed if the process was paused until killed")
   void unreportedLossIsAllowedIfTheProcessWasPausedUntilKilled() {
-    HistoryBuilder story = heldDuringFault().notAlive(A, 900);
+    HistoryBuilder builder = heldDuringFault().notAlive(A, 900);
 
     assertThat(
-            story
+            builder
                 .life("n1", 1, 950, Life.Step.PAUSE)
                 .life("n1", 1, 3_950, Life.Step.KILL)
                 .violatedRulesAt(6_000))
@@ -196,9 +196,9 @@ class LossRulesTest {
   @Test
   @DisplayName("L2 loss without a fault is a violation")
   void lossWithoutAFaultIsAViolation() {
-    HistoryBuilder calm = new HistoryBuilder().granted(A, 10, 20, 7);
+    HistoryBuilder faultFree = new HistoryBuilder().granted(A, 10, 20, 7);
 
-    assertThat(calm.lost(A, 7, 2_000, Reason.UNREACHABLE).violatedRulesAt(3_000))
+    assertThat(faultFree.lost(A, 7, 2_000, Reason.UNREACHABLE).violatedRulesAt(3_000))
         .containsExactly(Rule.L2);
     assertThat(
             new HistoryBuilder()
@@ -230,11 +230,11 @@ class LossRulesTest {
   @Test
   @DisplayName("S13 reordered or duplicate watch event is a violation")
   void reorderedOrDuplicateWatchEventIsAViolation() {
-    HistoryBuilder story =
+    HistoryBuilder builder =
         new HistoryBuilder().granted(A, 10, 20, 7).released(A, 30, 40).granted(B, 50, 60, 8);
 
     assertThat(
-            story
+            builder
                 .observed(C, 70, Kind.GRANTED, B, 8)
                 .observed(C, 80, Kind.RELEASED, A, 7)
                 .violatedRulesAt(100))

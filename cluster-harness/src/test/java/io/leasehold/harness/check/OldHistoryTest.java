@@ -19,7 +19,7 @@ final class OldHistoryTest {
 
   @ParameterizedTest(name = "format {0}")
   @CsvSource({"1, 203, 37084, 3, 0, 0, 0, 0", "2, 605, 130387, 7, 43, 83, 25, 63"})
-  void releasedFormatIsReadWhole(
+  void historyInAReleasedFormatKeepsItsVerdictAndTotals(
       int format,
       long calls,
       long samples,

@@ -96,11 +96,14 @@ class OrderRulesTest {
         .contains(Rule.S15);
   }
 
-  /** A's own hold came after B's, so B's release does not show since when the lease was free. */
+  /**
+   * C may have been granted the lease just before its wait timed out, which explains A's rejection.
+   * The lease had been free only since A's own release, not since B's much earlier release.
+   */
   @Test
   @DisplayName("S15 possible grant just before a wait timeout explains a rejection")
   void possibleGrantJustBeforeAWaitTimeoutExplainsARejection() {
-    HistoryBuilder story =
+    HistoryBuilder builder =
         new HistoryBuilder()
             .granted(B, 10, 20, 7)
             .released(B, 30, 40)
@@ -108,8 +111,8 @@ class OrderRulesTest {
             .refused(C, 600, 1_600, 1_000)
             .released(A, 1_590, 1_595);
 
-    assertThat(story.refused(A, 1_597, 1_605).violatedRulesAt(2_000)).isEmpty();
-    assertThat(story.refused(A, 2_601, 2_605).violatedRulesAt(3_000)).isNotEmpty();
+    assertThat(builder.refused(A, 1_597, 1_605).violatedRulesAt(2_000)).isEmpty();
+    assertThat(builder.refused(A, 2_601, 2_605).violatedRulesAt(3_000)).isNotEmpty();
   }
 
   @Test
@@ -123,7 +126,7 @@ class OrderRulesTest {
                 .refused(C, 601, 2_601, 2_000)
                 .violatedRulesAt(3_000))
         .contains(Rule.S15);
-    // Freed a moment before their waits end, and passed on from one to the other.
+    // Valid: B releases just before both waits end, so each waiter may have held the lease briefly.
     assertThat(
             new HistoryBuilder()
                 .granted(B, 10, 20, 7)

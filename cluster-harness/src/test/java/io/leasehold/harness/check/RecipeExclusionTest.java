@@ -37,12 +37,12 @@ final class RecipeExclusionTest {
   @CsvSource({"PARTITION, S19", "PERMIT, S20", "READER, S21", "WRITER, S21", "SCOPE, S22"})
   void grantMustNotRevive(Recipe recipe, Rule rule) {
     Handle handle = new Handle("n1", 1, "n1", recipe.lease(0));
-    HistoryBuilder story =
+    HistoryBuilder builder =
         new HistoryBuilder()
             .task(handle, 1, 7, 100, Moment.NOT_ALIVE)
             .task(handle, 1, 7, 200, Moment.ALIVE);
 
-    assertThat(story.violatedRulesAt(900)).containsExactly(rule);
+    assertThat(builder.violatedRulesAt(900)).containsExactly(rule);
   }
 
   @Test
@@ -73,12 +73,12 @@ final class RecipeExclusionTest {
 
   @Test
   void readersOverlapEachOther() {
-    HistoryBuilder story =
+    HistoryBuilder builder =
         first(READER.lease(0))
             .valid("n2", READER.lease(0), 6, 150, 300)
             .valid("n3", WRITER.lease(0), 9, 301, 400);
 
-    assertThat(story.violatedRulesAt(900)).isEmpty();
+    assertThat(builder.violatedRulesAt(900)).isEmpty();
   }
 
   @Test
@@ -100,13 +100,13 @@ final class RecipeExclusionTest {
 
   @Test
   void scopeMustNotStayValidWithoutOneOfItsNames() {
-    HistoryBuilder story =
+    HistoryBuilder builder =
         first(SCOPE.lease(0))
             .valid("n1", SCOPE.lease(1), 8, 100, 200)
             .valid("n2", SCOPE.lease(1), 9, 150, 300)
             .valid("n2", SCOPE.lease(2), 10, 150, 300);
 
-    assertThat(story.checkAt(900).verdict().violations())
+    assertThat(builder.checkAt(900).verdict().violations())
         .extracting(Violation::rule, Violation::lease)
         .containsExactly(tuple(Rule.S22, SCOPE.lease(1)));
   }

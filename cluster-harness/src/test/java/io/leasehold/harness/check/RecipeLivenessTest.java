@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * L4 and L5: a planted violation of each statement, and the nearest valid history. With a TTL of 1
- * s, the next grant is due after 4 s, and that of one process after 6 s.
+ * s, some process must get a grant every 4 s, and each process every 6 s.
  */
 final class RecipeLivenessTest {
 
@@ -43,7 +43,7 @@ final class RecipeLivenessTest {
   }
 
   @Test
-  void balanceMustLastUnlessTheEndIsDisturbed() {
+  void earlierBalanceCountsOnlyIfAFaultOverlapsTheLastSecond() {
     assertThat(score(Rule.L4, assigned(18_000, 4, 4, 4))).isEqualTo(new Score(1, 1));
     assertThat(score(Rule.L4, assigned(18_000, 4, 4, 4).fault(17_000, 19_500)))
         .isEqualTo(new Score(1, 0));
@@ -54,14 +54,14 @@ final class RecipeLivenessTest {
   @ParameterizedTest
   @EnumSource(Recipe.class)
   void recipeWithoutAnyGrantFailsDespiteFaults(Recipe idle) {
-    HistoryBuilder story = started().fault(0, END);
+    HistoryBuilder builder = started().fault(0, END);
     for (Recipe recipe : Recipe.values()) {
       if (recipe != idle) {
-        story.valid("n1", recipe.lease(0), 1, 100, 200);
+        builder.valid("n1", recipe.lease(0), 1, 100, 200);
       }
     }
 
-    assertThat(messages(Rule.L5, story)).containsExactly("no " + idle.word() + " was ever valid");
+    assertThat(messages(Rule.L5, builder)).containsExactly("no " + idle.word() + " was ever valid");
   }
 
   @Test
@@ -106,9 +106,9 @@ final class RecipeLivenessTest {
 
   @Test
   void slowStoreExtendsTheBound() {
-    HistoryBuilder story = starving(Recipe.WRITER).refused(HistoryBuilder.B, 13_000, 13_100);
+    HistoryBuilder builder = starving(Recipe.WRITER).refused(HistoryBuilder.B, 13_000, 13_100);
 
-    assertThat(messages(Rule.L5, story)).isEmpty();
+    assertThat(messages(Rule.L5, builder)).isEmpty();
   }
 
   @ParameterizedTest
@@ -130,40 +130,40 @@ final class RecipeLivenessTest {
 
   /** The nodes run the given numbers of partitions until the given time. */
   private static HistoryBuilder assigned(long until, int... loads) {
-    HistoryBuilder story = started();
+    HistoryBuilder builder = started();
     int partition = 0;
     for (int node = 0; node < loads.length; node++) {
       for (int i = 0; i < loads[node]; i++) {
-        story.valid("n" + (node + 1), Recipe.PARTITION.lease(partition++), 1, 2_000, until);
+        builder.valid("n" + (node + 1), Recipe.PARTITION.lease(partition++), 1, 2_000, until);
       }
     }
-    return story;
+    return builder;
   }
 
-  /** n1 gets each recipe every 3 s, but the given one only until the given time. */
+  /** Grants n1 each recipe every 3 s. The grants of {@code stalled} stop after {@code until}. */
   private static HistoryBuilder stalling(Recipe stalled, long until) {
-    HistoryBuilder story = started();
+    HistoryBuilder builder = started();
     for (Recipe recipe : Recipe.values()) {
       for (long at = 3_000; at <= (recipe == stalled ? until : END); at += 3_000) {
-        story.valid("n1", recipe.lease(0), at, at, at + 10);
+        builder.valid("n1", recipe.lease(0), at, at, at + 10);
       }
     }
-    return story;
+    return builder;
   }
 
-  /** n1 gets the given recipe for the last time at 12 s, and n2 from then on. */
+  /** Grants the recipe to n1 until 12 s, and only to n2 after that. */
   private static HistoryBuilder starving(Recipe recipe) {
     return stalling(recipe, 12_000)
         .valid("n2", recipe.lease(0), 15_500, 15_500, 15_510)
         .valid("n2", recipe.lease(0), 18_500, 18_500, 18_510);
   }
 
-  private static Score score(Rule rule, HistoryBuilder story) {
-    return story.drained(END).checkAt(END + 100).verdict().rules().get(rule);
+  private static Score score(Rule rule, HistoryBuilder builder) {
+    return builder.drained(END).checkAt(END + 100).verdict().rules().get(rule);
   }
 
-  private static List<String> messages(Rule rule, HistoryBuilder story) {
-    return story.drained(END).checkAt(END + 100).verdict().violations().stream()
+  private static List<String> messages(Rule rule, HistoryBuilder builder) {
+    return builder.drained(END).checkAt(END + 100).verdict().violations().stream()
         .filter(violation -> violation.rule() == rule)
         .map(Violation::what)
         .toList();

@@ -33,12 +33,12 @@ final class RemoteClientRulesTest {
 
   @Test
   void linearizabilityIsStillCheckedAfterManyConcurrentRefusals() {
-    HistoryBuilder story = new HistoryBuilder().granted(A, 10, 20, 7);
+    HistoryBuilder builder = new HistoryBuilder().granted(A, 10, 20, 7);
     for (int owner = 0; owner < 30; owner++) {
-      story.refused(new Handle(B.node(), 1, "owner" + owner, B.lease()), 30, 40 + owner);
+      builder.refused(new Handle(B.node(), 1, "owner" + owner, B.lease()), 30, 40 + owner);
     }
 
-    assertThat(story.released(A, 100, 110).refused(C, 200, 210).violatedRulesAt(300))
+    assertThat(builder.released(A, 100, 110).refused(C, 200, 210).violatedRulesAt(300))
         .contains(Rule.LIN);
   }
 

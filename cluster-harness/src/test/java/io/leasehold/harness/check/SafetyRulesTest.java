@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 /** Each rule of safety: a history that breaks it, and the nearest one that does not. */
 class SafetyRulesTest {
 
-  /** A holds 7 from 20 ms, and is taken over by B at 2020 ms, well after its time to live. */
+  /** A holds token 7 from 20 ms. B acquires the lease at 2020 ms, well after A's TTL. */
   private static HistoryBuilder takeover() {
     return new HistoryBuilder()
         .granted(A, 10, 20, 7)
@@ -42,14 +42,14 @@ class SafetyRulesTest {
   @Test
   @DisplayName("S1 overlap is detected before the next acquire returns")
   void overlapIsDetectedBeforeTheNextAcquireReturns() {
-    HistoryBuilder story =
+    HistoryBuilder builder =
         new HistoryBuilder()
             .granted(A, 10, 20, 7)
             .fault(100, 5_000)
             .granted(B, 2_000, 2_500, 8)
             .alive(B, 8, 2_100);
 
-    assertThat(story.alive(A, 7, 2_101).violatedRulesAt(2_600)).contains(Rule.S1);
+    assertThat(builder.alive(A, 7, 2_101).violatedRulesAt(2_600)).contains(Rule.S1);
   }
 
   @Test
@@ -63,7 +63,7 @@ class SafetyRulesTest {
   @Test
   @DisplayName("S1 overlap after an unsafe revocation is allowed")
   void overlapAfterAnUnsafeRevocationIsAllowed() {
-    HistoryBuilder story =
+    HistoryBuilder builder =
         new HistoryBuilder()
             .granted(A, 10, 20, 7)
             .revoked(C, 100, 110, 7, true)
@@ -71,7 +71,7 @@ class SafetyRulesTest {
             .alive(A, 7, 140)
             .lost(A, 7, 150, Reason.REVOKED);
 
-    assertThat(story.violatedRulesAt(400)).isEmpty();
+    assertThat(builder.violatedRulesAt(400)).isEmpty();
   }
 
   @Test
@@ -128,28 +128,28 @@ class SafetyRulesTest {
   @Test
   @DisplayName("S3 acquisition with two tokens is a violation")
   void acquisitionWithTwoTokensIsAViolation() {
-    HistoryBuilder story = new HistoryBuilder().granted(A, 10, 20, 5).released(A, 30, 40);
+    HistoryBuilder builder = new HistoryBuilder().granted(A, 10, 20, 5).released(A, 30, 40);
     for (int call = 100; call < 102; call++) {
       long at = nanos(call * 10L);
-      story
+      builder
           .and(Invoke.acquire(at, call, call == 100 ? B : C, nanos(1_000), 0))
           .and(new Return(at + 1, call, Outcome.OK, true, call, 0, "x1", null));
     }
 
-    assertThat(story.violatedRulesAt(3_000)).contains(Rule.S3);
+    assertThat(builder.violatedRulesAt(3_000)).contains(Rule.S3);
   }
 
   @Test
   @DisplayName("S4 smaller token after a restart is a violation")
   void smallerTokenAfterARestartIsAViolation() {
-    HistoryBuilder story =
+    HistoryBuilder builder =
         new HistoryBuilder()
             .granted(A, 10, 20, 7)
             .released(A, 25, 30)
             .life("n2", 2, 40, Life.Step.START)
             .granted(B, 50, 60, 6);
 
-    assertThat(story.violatedRulesAt(70)).contains(Rule.S4).doesNotContain(Rule.S2);
+    assertThat(builder.violatedRulesAt(70)).contains(Rule.S4).doesNotContain(Rule.S2);
   }
 
   @Test
@@ -198,10 +198,10 @@ class SafetyRulesTest {
   @Test
   @DisplayName("S6 becoming alive again is a violation")
   void becomingAliveAgainIsAViolation() {
-    HistoryBuilder story =
+    HistoryBuilder builder =
         new HistoryBuilder().granted(A, 10, 20, 7).alive(A, 7, 30).notAlive(A, 40);
 
-    assertThat(story.alive(A, 7, 41).violatedRulesAt(50)).contains(Rule.S6);
+    assertThat(builder.alive(A, 7, 41).violatedRulesAt(50)).contains(Rule.S6);
     assertThat(
             new HistoryBuilder()
                 .notAlive(A, 5)
@@ -215,10 +215,11 @@ class SafetyRulesTest {
   @Test
   @DisplayName("S6 second notification or alive sample after a loss is a violation")
   void secondNotificationOrAliveSampleAfterALossIsAViolation() {
-    HistoryBuilder story =
+    HistoryBuilder builder =
         new HistoryBuilder().fault(0, 100).granted(A, 10, 20, 7).lost(A, 7, 50, Reason.UNREACHABLE);
 
-    assertThat(story.lost(A, 7, 60, Reason.EXPIRED).violatedRulesAt(200)).containsExactly(Rule.S6);
+    assertThat(builder.lost(A, 7, 60, Reason.EXPIRED).violatedRulesAt(200))
+        .containsExactly(Rule.S6);
     assertThat(
             new HistoryBuilder()
                 .fault(0, 100)
@@ -232,9 +233,9 @@ class SafetyRulesTest {
   @Test
   @DisplayName("S7 hold alive after the release call is a violation")
   void holdAliveAfterTheReleaseCallIsAViolation() {
-    HistoryBuilder story = new HistoryBuilder().granted(A, 10, 20, 7).released(A, 50, 90);
+    HistoryBuilder builder = new HistoryBuilder().granted(A, 10, 20, 7).released(A, 50, 90);
 
-    assertThat(story.alive(A, 7, 52).violatedRulesAt(100)).contains(Rule.S7);
+    assertThat(builder.alive(A, 7, 52).violatedRulesAt(100)).contains(Rule.S7);
     assertThat(
             new HistoryBuilder()
                 .granted(A, 10, 20, 7)
@@ -267,9 +268,9 @@ class SafetyRulesTest {
   @Test
   @DisplayName("S9 rejection after a completed release is a violation")
   void rejectionAfterACompletedReleaseIsAViolation() {
-    HistoryBuilder story = new HistoryBuilder().granted(A, 10, 20, 7).released(A, 30, 40);
+    HistoryBuilder builder = new HistoryBuilder().granted(A, 10, 20, 7).released(A, 30, 40);
 
-    assertThat(story.refused(B, 41, 50).violatedRulesAt(60)).contains(Rule.S9);
+    assertThat(builder.refused(B, 41, 50).violatedRulesAt(60)).contains(Rule.S9);
     assertThat(
             new HistoryBuilder()
                 .granted(A, 10, 20, 7)
@@ -282,9 +283,9 @@ class SafetyRulesTest {
   @Test
   @DisplayName("S9 rejection of a waiter is checked at the end of its wait")
   void rejectionOfAWaiterIsCheckedAtTheEndOfItsWait() {
-    HistoryBuilder story = new HistoryBuilder().granted(A, 10, 20, 7).released(A, 30, 40);
+    HistoryBuilder builder = new HistoryBuilder().granted(A, 10, 20, 7).released(A, 30, 40);
 
-    assertThat(story.refused(B, 35, 140, 100).violatedRulesAt(150)).contains(Rule.S9);
+    assertThat(builder.refused(B, 35, 140, 100).violatedRulesAt(150)).contains(Rule.S9);
   }
 
   @Test

@@ -39,7 +39,7 @@ class SingletonTasksTest {
   @Test
   @DisplayName("S18 consecutive tasks that end before their releases are allowed")
   void consecutiveTasksThatEndBeforeTheirReleasesAreAllowed() {
-    HistoryBuilder story =
+    HistoryBuilder builder =
         firstTask()
             .task(A, 1, 7, 710, Moment.CANCEL)
             .task(A, 1, 7, 720, Moment.NOT_ALIVE)
@@ -51,7 +51,7 @@ class SingletonTasksTest {
             .task(B, 2, 8, 750, Moment.END)
             .released(B, 751, 760);
 
-    Verdict verdict = story.checkAt(800).verdict();
+    Verdict verdict = builder.checkAt(800).verdict();
 
     assertThat(verdict.violations()).isEmpty();
     assertThat(verdict.rules().get(Rule.S18)).isEqualTo(new Verdict.Score(2, 0));
@@ -60,14 +60,14 @@ class SingletonTasksTest {
   @Test
   @DisplayName("S18 old task may keep running if it is not alive")
   void oldTaskMayKeepRunningIfItIsNotAlive() {
-    HistoryBuilder story =
+    HistoryBuilder builder =
         takeover()
             .lost(A, 7, 2_010, Reason.EXPIRED)
             .task(A, 1, 7, 2_010, Moment.CANCEL)
             .task(A, 1, 7, 2_200, Moment.NOT_ALIVE)
             .task(A, 1, 7, 2_400, Moment.END);
 
-    assertThat(story.violatedRulesAt(6_000)).isEmpty();
+    assertThat(builder.violatedRulesAt(6_000)).isEmpty();
   }
 
   @Test
@@ -104,13 +104,13 @@ class SingletonTasksTest {
   @Test
   @DisplayName("S18 later task with a smaller token is a violation")
   void laterTaskWithASmallerTokenIsAViolation() {
-    HistoryBuilder story =
+    HistoryBuilder builder =
         firstTask()
             .task(A, 1, 7, 730, Moment.END)
             .task(B, 2, 6, 750, Moment.START)
             .task(B, 2, 6, 760, Moment.ALIVE);
 
-    assertThat(story.checkAt(800).verdict().violations())
+    assertThat(builder.checkAt(800).verdict().violations())
         .singleElement()
         .satisfies(
             violation -> {
@@ -123,19 +123,19 @@ class SingletonTasksTest {
   @Test
   @DisplayName("S18 two tasks with one token are a violation")
   void twoTasksWithOneTokenAreAViolation() {
-    HistoryBuilder story =
+    HistoryBuilder builder =
         firstTask()
             .task(A, 1, 7, 730, Moment.END)
             .task(A, 2, 7, 750, Moment.START)
             .task(A, 2, 7, 760, Moment.ALIVE);
 
-    assertThat(story.violatedRulesAt(800)).containsExactly(Rule.S18);
+    assertThat(builder.violatedRulesAt(800)).containsExactly(Rule.S18);
   }
 
   @Test
   @DisplayName("S18 overlap in one process is a violation even if the old task is not alive")
   void overlapInOneProcessIsAViolationEvenIfTheOldTaskIsNotAlive() {
-    HistoryBuilder story =
+    HistoryBuilder builder =
         firstTask()
             .lost(A, 7, 1_900, Reason.EXPIRED)
             .fault(100, 5_000)
@@ -143,8 +143,8 @@ class SingletonTasksTest {
             .task(A, 2, 8, 2_020, Moment.START)
             .task(A, 2, 8, 2_100, Moment.ALIVE);
 
-    assertThat(story.task(A, 1, 7, 2_010, Moment.END).violatedRulesAt(6_000)).isEmpty();
-    assertThat(story.task(A, 1, 7, 2_030, Moment.NOT_ALIVE).violatedRulesAt(6_000))
+    assertThat(builder.task(A, 1, 7, 2_010, Moment.END).violatedRulesAt(6_000)).isEmpty();
+    assertThat(builder.task(A, 1, 7, 2_030, Moment.NOT_ALIVE).violatedRulesAt(6_000))
         .containsExactly(Rule.S18);
   }
 
@@ -161,17 +161,17 @@ class SingletonTasksTest {
   @Test
   @DisplayName("S18 release while the task runs is a violation")
   void releaseWhileTheTaskRunsIsAViolation() {
-    HistoryBuilder story = firstTask().task(A, 1, 7, 710, Moment.CANCEL).released(A, 720, 725);
+    HistoryBuilder builder = firstTask().task(A, 1, 7, 710, Moment.CANCEL).released(A, 720, 725);
 
-    assertThat(story.task(A, 1, 7, 720, Moment.END).violatedRulesAt(800)).isEmpty();
-    assertThat(story.task(A, 1, 7, 722, Moment.NOT_ALIVE).violatedRulesAt(800))
+    assertThat(builder.task(A, 1, 7, 720, Moment.END).violatedRulesAt(800)).isEmpty();
+    assertThat(builder.task(A, 1, 7, 722, Moment.NOT_ALIVE).violatedRulesAt(800))
         .containsExactly(Rule.S18);
   }
 
   @Test
   @DisplayName("faults on the node of a running task are counted")
   void faultsOnTheNodeOfARunningTaskAreCounted() {
-    HistoryBuilder story =
+    HistoryBuilder builder =
         firstTask()
             .and(fault(1, 650, "pause", "n1"))
             .and(fault(2, 650, "kill", "n2"))
@@ -179,7 +179,7 @@ class SingletonTasksTest {
             .task(A, 1, 7, 710, Moment.END)
             .and(fault(4, 720, "kill", "n1"));
 
-    Verdict.Totals totals = story.checkAt(800).verdict().totals();
+    Verdict.Totals totals = builder.checkAt(800).verdict().totals();
 
     assertThat(totals.taskRuns()).isEqualTo(1);
     assertThat(totals.struckTasks()).isEqualTo(Map.of("kill", 1L, "pause", 1L));

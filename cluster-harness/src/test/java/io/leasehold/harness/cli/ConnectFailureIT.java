@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The online commands while members fail. */
 final class ConnectFailureIT {
   @Test
-  void operatorFollowsAnOutageAndReplacesALostDisk(@TempDir Path root) {
+  void commandsReportAnOutageAndReplaceAMemberThatLostItsDisk(@TempDir Path root) {
     try (EmbeddedCluster cluster = new EmbeddedCluster(root)) {
       Map<String, String> ops = cluster.environment("ops");
       Lease lease = cluster.node("n2").lease(LeaseSettings.of("job", "a", Duration.ofMinutes(5)));

@@ -90,7 +90,7 @@ final class DeploymentIT {
   }
 
   @Test
-  void rolloutIsRejectedButClientsTakeTurnsWhileAMemberIsDown() throws Exception {
+  void rolloutIsRejectedButClientsFailOverWhileAMemberIsDown() throws Exception {
     try (LocalPods pods = pods("members.yaml", "clients.yaml")) {
       pods.start("leasehold-0");
       waiting(pods).until(() -> pods.probe("leasehold-0", Container::getStartupProbe) == 200);

@@ -53,7 +53,7 @@ final class LocalPods implements AutoCloseable {
 
     public static void main(String[] args) throws InterruptedException {
       String pod = System.getenv("POD");
-      // The instances of an autoscaled application all work at once.
+      // The pods of an autoscaled application all work at once, so each acquires its own lease.
       String name = System.getenv("LEASEHOLD_ROLE") == null ? "orders" : pod;
       Lease lease =
           Leasehold.startFromEnvironment()
@@ -223,7 +223,8 @@ final class LocalPods implements AutoCloseable {
             .replaceAll(number -> ports.getOrDefault(number.group(), number.group()));
     for (VolumeMount mount : pod.container().getVolumeMounts()) {
       if (mount.getMountPath().equals("/tmp")) {
-        continue; // no setting names it, but the local paths may
+        // No setting refers to /tmp, and replacing it could corrupt local paths that contain it.
+        continue;
       }
       Path local = Files.createDirectories(directory.resolve(name + "/lost+found")).getParent();
       for (Volume volume : pod.template().getSpec().getVolumes()) {

@@ -26,7 +26,7 @@ final class RandomDrillIT {
   }
 
   @Test
-  void memberIsReplacedAfterGrowthAfterAMoveAndDespiteAReadError() throws Exception {
+  void wipedMemberIsReplacedAfterScaleUpOrAddressChangeOrDuringALogReadError() throws Exception {
     assertThat(
             run(
                 "--replay=start 1; add n2; add n3; wipe n1 stale",

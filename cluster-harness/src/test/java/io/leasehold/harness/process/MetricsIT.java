@@ -137,7 +137,8 @@ final class MetricsIT {
       queried.addAll(metricNames(expression));
     }
 
-    series.addAll(documented(true).keySet()); // MetersDocumentTest compares these with a worker
+    // MetersDocumentTest checks that a partition worker exports its documented metrics.
+    series.addAll(documented(true).keySet());
     queried.remove("leasehold_remote_connected"); // only clients export it; see RemoteLeasesIT
 
     assertThat(queried).hasSizeGreaterThan(30);

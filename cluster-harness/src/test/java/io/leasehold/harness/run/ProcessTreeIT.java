@@ -1,7 +1,7 @@
 package io.leasehold.harness.run;
 
 import static io.leasehold.harness.run.Runs.NEW_GROUP;
-import static io.leasehold.harness.run.Runs.PATIENCE;
+import static io.leasehold.harness.run.Runs.WAIT_LIMIT;
 import static io.leasehold.harness.run.Runs.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -32,7 +32,7 @@ final class ProcessTreeIT {
         """;
     ProcessBuilder shell =
         new ProcessBuilder("sh", "-c", script).redirectOutput(directory.resolve("out").toFile());
-    try (ProcessTree tree = ProcessTree.start(shell, NEW_GROUP, () -> PATIENCE, err::write)) {
+    try (ProcessTree tree = ProcessTree.start(shell, NEW_GROUP, () -> WAIT_LIMIT, err::write)) {
       await().untilAsserted(() -> assertThat(directory.resolve("out")).hasContent("ready"));
 
       tree.deliver(new Signal("HUP", 1), false);
@@ -52,7 +52,7 @@ final class ProcessTreeIT {
   void trackingDoesNotScanAllProcessesForEachOrphan() throws Exception {
     String script = "for i in $(seq 200); do sleep 120 & done";
     ProcessBuilder shell = new ProcessBuilder("sh", "-c", script);
-    try (ProcessTree tree = ProcessTree.start(shell, List.of(), () -> PATIENCE, err::write)) {
+    try (ProcessTree tree = ProcessTree.start(shell, List.of(), () -> WAIT_LIMIT, err::write)) {
       await()
           .until(
               () -> {

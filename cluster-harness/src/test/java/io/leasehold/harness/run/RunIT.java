@@ -1,7 +1,7 @@
 package io.leasehold.harness.run;
 
 import static io.leasehold.harness.run.Runs.CURRENT_JDK;
-import static io.leasehold.harness.run.Runs.PATIENCE;
+import static io.leasehold.harness.run.Runs.WAIT_LIMIT;
 import static io.leasehold.harness.run.Runs.await;
 import static io.leasehold.harness.run.Runs.send;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -132,7 +132,8 @@ final class RunIT {
     Process run = runs.spawn(arguments.toArray(String[]::new));
     List<String> expected = new ArrayList<>();
     awaitOutput(expected, "ready");
-    send(run.pid(), "USR1"); // once this is relayed, run has all its handlers
+    // Once USR1 has been relayed, `run` has installed all its signal handlers.
+    send(run.pid(), "USR1");
     awaitOutput(expected, "USR1");
 
     for (long target : new long[] {run.pid(), -run.pid()}) {
@@ -147,7 +148,8 @@ final class RunIT {
     }
     send(-run.pid(), "INT");
     awaitOutput(expected, "INT");
-    send(run.pid(), "PROF"); // would follow a duplicate or a SIGTERM
+    // PROF is a marker: a duplicate SIGINT or an unwanted SIGTERM would be printed before it.
+    send(run.pid(), "PROF");
     awaitOutput(expected, "PROF");
     assertThat(member.status(runs.lease())).isPresent();
     run.getOutputStream().close();
@@ -173,7 +175,7 @@ final class RunIT {
 
     Process run = runs.spawn(container, CURRENT_JDK, "--ttl=1h", "sh", "-c", script);
 
-    assertThat(run.onExit()).succeedsWithin(PATIENCE);
+    assertThat(run.onExit()).succeedsWithin(WAIT_LIMIT);
     assertThat(run.exitValue()).isEqualTo(1);
     assertThat(directory.resolve("err")).isEmptyFile();
   }

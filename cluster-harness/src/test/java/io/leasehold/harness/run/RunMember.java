@@ -1,6 +1,6 @@
 package io.leasehold.harness.run;
 
-import static io.leasehold.harness.run.Runs.PATIENCE;
+import static io.leasehold.harness.run.Runs.WAIT_LIMIT;
 import static io.leasehold.harness.run.Runs.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -60,7 +60,7 @@ final class RunMember implements AutoCloseable {
   /** Queues for the lease, and returns the processes that still run when it is granted. */
   CompletableFuture<List<ProcessHandle>> survivorsAtHandOver(
       String lease, List<ProcessHandle> tree) {
-    var granted = leases.lease(LeaseSettings.of(lease, "next", PATIENCE)).acquire(PATIENCE);
+    var granted = leases.lease(LeaseSettings.of(lease, "next", WAIT_LIMIT)).acquire(WAIT_LIMIT);
     await()
         .until(
             () ->

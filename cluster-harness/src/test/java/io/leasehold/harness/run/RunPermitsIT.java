@@ -1,6 +1,6 @@
 package io.leasehold.harness.run;
 
-import static io.leasehold.harness.run.Runs.PATIENCE;
+import static io.leasehold.harness.run.Runs.WAIT_LIMIT;
 import static io.leasehold.harness.run.Runs.await;
 import static java.util.stream.Collectors.toMap;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -128,9 +128,9 @@ final class RunPermitsIT {
   }
 
   @Test
-  void ownerWithoutRoomForTheSuffixIsAUsageError() {
+  void ownerTooLongForASemaphoreIsAUsageError() {
     assertThat(runs.run("--permits=2", "--owner=" + "x".repeat(256), "true"))
-        .succeedsWithin(PATIENCE)
+        .succeedsWithin(WAIT_LIMIT)
         .isEqualTo(2);
     assertThat(runs.err()).contains("owner").hasLineCount(1);
   }

@@ -30,7 +30,10 @@ final class RunStopIT {
 
   private static RunMember member;
 
-  /** Starts before all tests, so that they run while its connection attempts time out. */
+  /**
+   * A {@code run} whose cluster is unreachable. It starts before all tests, so that its connection
+   * attempts time out while the other tests run.
+   */
   private static EarlyRun early;
 
   private record EarlyRun(int port, Runs runs, CompletableFuture<Integer> exitCode) {}

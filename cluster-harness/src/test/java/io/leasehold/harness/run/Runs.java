@@ -22,7 +22,7 @@ import org.awaitility.core.ConditionFactory;
 /** Starts {@code run} commands under one new lease name, and kills their processes on close. */
 final class Runs implements AutoCloseable {
 
-  static final Duration PATIENCE = Duration.ofMinutes(1);
+  static final Duration WAIT_LIMIT = Duration.ofMinutes(1);
 
   static final Path CURRENT_JDK = Path.of(System.getProperty("java.home"));
 
@@ -57,7 +57,7 @@ final class Runs implements AutoCloseable {
   }
 
   static ConditionFactory await() {
-    return Awaitility.await().atMost(PATIENCE).pollInterval(Duration.ofMillis(10));
+    return Awaitility.await().atMost(WAIT_LIMIT).pollInterval(Duration.ofMillis(10));
   }
 
   /** A negative target is a process group. */
@@ -126,7 +126,7 @@ final class Runs implements AutoCloseable {
             .directory(directory.toFile())
             .redirectOutput(directory.resolve("out").toFile())
             .redirectError(directory.resolve("err").toFile());
-    // The JVM announces these on stderr.
+    // The JVM would print a notice about these variables on stderr.
     builder.environment().keySet().removeIf(name -> name.matches(".*JAVA.*_OPTIONS"));
     Process process = builder.start();
     started.add(process.toHandle());

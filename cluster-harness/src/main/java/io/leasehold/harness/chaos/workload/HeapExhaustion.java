@@ -26,7 +26,9 @@ final class HeapExhaustion {
     synchronized (GATE) {
       Patience.rest(TIME_TO_REACH_GATE);
       long end = System.nanoTime() + length.toNanos();
-      LockSupport.parkNanos(1); // Linking a call allocates.
+      // Call parkNanos once before the heap is full, because the JVM allocates when it links a
+      // call.
+      LockSupport.parkNanos(1);
       try {
         do {
           fill();

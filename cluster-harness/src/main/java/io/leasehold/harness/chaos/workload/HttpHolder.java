@@ -27,8 +27,9 @@ final class HttpHolder {
   private static final int RENEWALS_PER_TTL = 8;
 
   /**
-   * Each acquire is a separate holder, so a hold that was not released can block the next. The
-   * checker expects that only of another owner. Owners are reused to keep its search small.
+   * The number of owner names in rotation. Each acquire is a separate holder, so an unreleased hold
+   * can block the next acquire, which the checker accepts only if their owners differ. Reusing the
+   * names keeps the checker's search small.
    */
   private static final int OWNERS = 4;
 
@@ -50,7 +51,7 @@ final class HttpHolder {
   private int owner;
   private boolean stopped;
 
-  /** When the latest acquire was sent whose hold was then renewed and released. */
+  /** The send time of the acquire that began the last complete acquire-renew-release cycle. */
   private volatile long lastCycleStart = Long.MIN_VALUE;
 
   HttpHolder(String lease, Context context) {

@@ -41,7 +41,9 @@ final class LargeSession {
     return leaseName.startsWith(PREFIX);
   }
 
-  /** On the other node: acquires the contended leases, and returns how many it holds. */
+  /**
+   * Acquires the contended leases on the node that will hand them over. Returns the number held.
+   */
   long block() {
     // The cluster has only just started, and its first requests may time out.
     for (int attempt = 0; attempt < BLOCK_ATTEMPTS && held() < CONTENDED; attempt++) {
@@ -60,7 +62,7 @@ final class LargeSession {
     return held();
   }
 
-  /** On the other node: releases the contended leases together. */
+  /** Releases all leases of {@link #block} at once, which hands them over to the large session. */
   void unblock() {
     handles.forEach(Lease::release);
   }

@@ -47,17 +47,17 @@ final class LockClient {
     later(mix.thinkBetweenGrants(), this::acquire);
   }
 
-  /** Makes no further requests; on any thread. */
+  /** Makes no further requests. Thread-safe. */
   void stop() {
     stopped = true;
   }
 
-  /** Resets {@link #hadGrant()}; on any thread. */
+  /** Resets {@link #hadGrant()}. Thread-safe. */
   void forgetGrants() {
     hadGrant = false;
   }
 
-  /** Returns whether a valid grant has been recorded; on any thread. */
+  /** Returns whether a valid grant has been recorded. Thread-safe. */
   boolean hadGrant() {
     return hadGrant;
   }

@@ -76,8 +76,10 @@ final class MemberRole implements Role {
   }
 
   /**
-   * A node is a member as soon as it has received the joint configuration. Reads go through the
-   * log, so the first commits that configuration and the second the final one. Does not block.
+   * Returns, without blocking, whether this node's addition is committed. A node counts as a member
+   * earlier, once it has received the joint configuration. Reads go through the log, so one
+   * completed read proves that the joint configuration is committed, and a second read proves it
+   * for the final configuration.
    */
   private boolean isAdditionCommitted() {
     if (committed.isDone() && !committed.join()) {

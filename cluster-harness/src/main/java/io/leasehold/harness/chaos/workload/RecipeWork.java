@@ -79,7 +79,8 @@ final class RecipeWork {
   }
 
   /**
-   * Stands in for the timeout of acquires that lost a step to a full heap. Their clients try again.
+   * Cancels all pending acquires. An acquire whose callback was lost to a full heap would otherwise
+   * wait for its long timeout. Clients that have not been stopped try again.
    */
   void cancelAcquires() {
     pending.forEach(acquire -> acquire.cancel(false));
@@ -105,7 +106,8 @@ final class RecipeWork {
   }
 
   /**
-   * Returns the partitions' load, or -1 until each client has had a grant that is not forgotten.
+   * Returns the number of partitions that this process runs, or -1 until each client has had a
+   * grant since {@link #forgetGrants}.
    */
   int recoveredLoad() {
     return clients.stream().allMatch(LockClient::hadGrant) ? tasks.lasting() : -1;
@@ -130,7 +132,7 @@ final class RecipeWork {
         .thenApply(held -> Acquired.of(held, Recipe.WRITER.lease(0)));
   }
 
-  /** Asks for up to three names in random order. */
+  /** Acquires a scope of up to three lease names, given in random order. */
   private CompletionStage<Acquired> scope(Duration maxWait) {
     List<String> names =
         Stream.generate(() -> Recipe.SCOPE.lease(mix.oneOf(SCOPE_NAMES)))

@@ -111,7 +111,7 @@ public final class WorkloadCommand implements Callable<Integer> {
 
   private final PrintStream responses = new PrintStream(System.out, true, StandardCharsets.UTF_8);
   private final WorkTimer timer = new WorkTimer("workload");
-  private long calmSince = System.nanoTime();
+  private long faultFreeSince = System.nanoTime();
 
   @Override
   public Integer call() throws IOException {
@@ -164,7 +164,9 @@ public final class WorkloadCommand implements Callable<Integer> {
     return Optional.ofNullable(certificates).map(RunCertificates::new);
   }
 
-  /** Plaintext is safe too, because the network namespaces are private. */
+  /**
+   * Returns this process' TLS files; empty for plaintext, which is safe on a run's private network.
+   */
   private Optional<TlsFiles> tls() {
     return certificates().map(files -> files.filesOf(id));
   }
@@ -222,10 +224,10 @@ public final class WorkloadCommand implements Callable<Integer> {
             responses.println(
                 "@status " + role.status() + (work.singleton().isRunning() ? " task" : " idle"));
         case "calm" -> {
-          calmSince = System.nanoTime();
+          faultFreeSince = System.nanoTime();
           work.recipes().forgetGrants();
         }
-        case "recipes" -> responses.println("@recipes " + work.recoveredLoad(calmSince));
+        case "recipes" -> responses.println("@recipes " + work.recoveredLoad(faultFreeSince));
         case "drain" -> {
           var unused = timer.schedule(Duration.ZERO, work::stop);
         }

@@ -156,10 +156,10 @@ public sealed interface HistoryEvent {
    * One or more consecutive equal results of {@code checkAlive()}.
    *
    * @param token the token read before and after each call; 0 when there was none
-   * @param before timestamped before the first
-   * @param after timestamped after the first
-   * @param lastBefore timestamped before the last
-   * @param lastAfter timestamped after the last
+   * @param before timestamped before the first call
+   * @param after timestamped after the first call
+   * @param lastBefore timestamped before the last call
+   * @param lastAfter timestamped after the last call
    * @param count the number of calls
    */
   record Sample(
@@ -351,8 +351,8 @@ public sealed interface HistoryEvent {
   /**
    * A write to a resource that compares tokens.
    *
-   * @param at timestamped after it
-   * @param before timestamped before it
+   * @param at a timestamp taken after the write
+   * @param before a timestamp taken before the write
    * @param resource the resource's name
    * @param accepted whether the resource accepted the write
    * @param value the resource's count after an accepted write
@@ -377,12 +377,12 @@ public sealed interface HistoryEvent {
   /**
    * A digest of a node's replicated table after one log entry.
    *
-   * @param at timestamped after it was read
-   * @param before timestamped before it was read
-   * @param index of the entry
-   * @param leaseTimeNanos the replicated clock after it
+   * @param at a timestamp taken after reading the digest
+   * @param before a timestamp taken before reading the digest
+   * @param index the entry's log index
+   * @param leaseTimeNanos the replicated clock after the entry
    * @param lastToken the greatest token granted by then
-   * @param digest of the whole table
+   * @param digest the hash of the whole table
    */
   record Digest(
       long at,

@@ -82,8 +82,8 @@ public record HistoryHeader(
     }
 
     /**
-     * The default margin's drift of a ninth; 6 s to settle; 3 s for a response; 1 s for a handler;
-     * 30 s to recover.
+     * Returns the default bounds: a drift of 1/9, which the default margin tolerates, 6 s to
+     * settle, 3 s for a response, 1 s for a loss handler, and 30 s to recover.
      */
     public static Parameters defaults() {
       return new Parameters(

@@ -84,11 +84,11 @@ public final class HistoryReader {
       String next = lines.readLine();
       if (!line.isBlank()) {
         boolean isLast = next == null;
-        boolean mayBreakOff = isLast && linesBefore == 0;
+        boolean mayBeTruncated = isLast && linesBefore == 0;
         try {
           events.accept(event(line));
         } catch (IOException | IllegalArgumentException e) {
-          if (!mayBreakOff) {
+          if (!mayBeTruncated) {
             String what = isLast ? ": truncated line" : ": invalid history line";
             throw new UnreadableHistoryException(file + ":" + number + what + reason(e), e);
           }

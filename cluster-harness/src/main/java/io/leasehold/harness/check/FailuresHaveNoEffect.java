@@ -13,7 +13,7 @@ import java.util.Set;
  * returned its token or has an unknown outcome. A waiter that timed out also matches, because it
  * may have been granted the lease at the last moment and released it.
  */
-final class TracelessFailures implements Check {
+final class FailuresHaveNoEffect implements Check {
 
   private record Claimant(String lease, String node, String owner) {}
 

@@ -10,7 +10,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 
 /** Leases that nodes hold throughout a scene. Their tokens are recorded to detect a loss. */
-final class Holdings {
+final class HeldLeases {
 
   static final Duration TTL = Duration.ofSeconds(10);
 
@@ -22,7 +22,7 @@ final class Holdings {
   /** The fencing tokens by lease name. */
   private final Map<String, Long> tokens = new TreeMap<>();
 
-  Holdings(Stage stage) {
+  HeldLeases(Stage stage) {
     this.stage = stage;
   }
 

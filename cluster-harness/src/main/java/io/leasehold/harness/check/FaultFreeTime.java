@@ -6,12 +6,13 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Measures <em>calm time</em>: time outside faults and the settle time that follows each. Time
- * bounds are checked in calm time, so that delays caused by faults do not count. Immutable.
+ * Measures <em>fault-free time</em>: time outside faults and the settle time that follows each.
+ * Time bounds are checked in fault-free time, so that delays caused by faults do not count.
+ * Immutable.
  */
-final class Calm {
+final class FaultFreeTime {
 
-  /** A period that does not count as calm time, such as a fault or a node's startup. */
+  /** A period that does not count as fault-free time, such as a fault or a node's startup. */
   record Disturbance(long from, long to) {}
 
   /** Starts and ends of the disturbances, merged and in order. */
@@ -19,7 +20,7 @@ final class Calm {
 
   private final long[] ends;
 
-  Calm(List<Disturbance> disturbances, long settleNanos) {
+  FaultFreeTime(List<Disturbance> disturbances, long settleNanos) {
     List<Disturbance> sorted = new ArrayList<>(disturbances);
     sorted.sort(Comparator.comparingLong(Disturbance::from));
     List<long[]> merged = new ArrayList<>();
@@ -37,27 +38,29 @@ final class Calm {
   }
 
   /** Returns a copy that also excludes the given periods, without settle time after them. */
-  Calm without(List<Disturbance> periods) {
+  FaultFreeTime without(List<Disturbance> periods) {
     List<Disturbance> all = new ArrayList<>(periods);
     for (int i = 0; i < starts.length; i++) {
       all.add(new Disturbance(starts[i], ends[i]));
     }
-    return new Calm(all, 0);
+    return new FaultFreeTime(all, 0);
   }
 
-  /** The instant at which {@code calmNanos} of fault-free time have passed since {@code from}. */
-  long after(long from, long calmNanos) {
+  /**
+   * The instant at which {@code faultFreeNanos} of fault-free time have passed since {@code from}.
+   */
+  long after(long from, long faultFreeNanos) {
     if (from == Call.NEVER) {
       return Call.NEVER;
     }
     long now = from;
-    long left = calmNanos;
+    long left = faultFreeNanos;
     for (int i = firstEndingAfter(from); i < starts.length; i++) {
-      long calmUntil = Math.max(starts[i], now);
-      if (calmUntil - now >= left) {
+      long faultFreeUntil = Math.max(starts[i], now);
+      if (faultFreeUntil - now >= left) {
         return plus(now, left);
       }
-      left -= calmUntil - now;
+      left -= faultFreeUntil - now;
       now = ends[i];
       if (now == Call.NEVER) {
         return Call.NEVER;

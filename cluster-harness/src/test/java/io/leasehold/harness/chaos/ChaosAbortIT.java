@@ -22,7 +22,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 /** A terminated run keeps its partial history, prints the path and deletes its temporary files. */
 @Tag("chaos")
 @Isolated
-class ChaosBreakOffIT {
+class ChaosAbortIT {
 
   @TempDir Path folder;
 

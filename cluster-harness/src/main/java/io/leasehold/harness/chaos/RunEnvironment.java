@@ -8,12 +8,12 @@ import java.nio.file.Path;
  * @param work the directory for temporary files
  * @param guarded the directory of the fenced resource
  */
-record Surroundings(
+record RunEnvironment(
     ChaosSettings settings,
     Path work,
     Network network,
     Shims shims,
-    TimeSpace time,
+    TimeNamespaces time,
     RunLog log,
     ProgramCommand program,
     Path guarded) {}

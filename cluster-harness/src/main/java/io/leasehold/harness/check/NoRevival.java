@@ -7,7 +7,7 @@ import java.util.List;
  * S6: a hold that has stopped being alive never revives, its loss is reported at most once, and it
  * is not alive once the loss handler is entered.
  */
-final class Latch implements Check {
+final class NoRevival implements Check {
 
   @Override
   public void check(History history, Findings findings) {

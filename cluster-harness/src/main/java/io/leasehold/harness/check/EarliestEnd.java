@@ -6,9 +6,9 @@ import io.leasehold.harness.check.history.HttpOwners;
 import java.util.List;
 
 /** Computes the earliest time at which a hold can have ended in the store. */
-final class Ending {
+final class EarliestEnd {
 
-  private Ending() {}
+  private EarliestEnd() {}
 
   /**
    * Returns the time of the first event that may have ended a hold before its expiry, or {@link

@@ -9,7 +9,7 @@ import java.util.List;
  * code that compares the clocks of two nodes. Without time namespaces, all nodes share one clock.
  * Immutable.
  */
-final class TimeSpace {
+final class TimeNamespaces {
 
   private static final long NANOS = 1_000_000_000L;
 
@@ -20,23 +20,23 @@ final class TimeSpace {
   private final List<String> launcher;
   private final String means;
 
-  private TimeSpace(List<String> launcher, String means) {
+  private TimeNamespaces(List<String> launcher, String means) {
     this.launcher = List.copyOf(launcher);
     this.means = means;
   }
 
-  static TimeSpace probe() {
+  static TimeNamespaces probe() {
     String why = "";
     for (List<String> launcher : LAUNCHERS) {
       try {
         Shell.run(command(launcher, "1000", "--fork", "true"));
-        return new TimeSpace(
+        return new TimeNamespaces(
             launcher, "time namespaces: a different clock origin on every node start");
       } catch (IOException e) {
         why = String.valueOf(e.getMessage());
       }
     }
-    return new TimeSpace(List.of(), "all nodes share one clock: " + why);
+    return new TimeNamespaces(List.of(), "all nodes share one clock: " + why);
   }
 
   private static List<String> command(List<String> launcher, String ahead, String... more) {

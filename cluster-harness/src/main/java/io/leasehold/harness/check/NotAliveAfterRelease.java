@@ -6,7 +6,7 @@ import java.util.List;
  * S7: a hold is not alive once release has been called, even before the request is sent. If the
  * acquire was still in flight at that time, this applies from the release's return.
  */
-final class SilenceAfterRelease implements Check {
+final class NotAliveAfterRelease implements Check {
 
   @Override
   public void check(History history, Findings findings) {
