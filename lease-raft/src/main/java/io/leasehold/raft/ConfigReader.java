@@ -38,7 +38,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds configurations from any source, and holds the rules between keys.
+ * Builds configurations from any source, and checks the rules that involve several settings.
  *
  * @hidden
  */
@@ -49,7 +49,10 @@ public record ConfigReader(SettingValues values) {
     this(new SettingValues(source));
   }
 
-  /** Returns the choice that the role makes; empty if no role is set. */
+  /**
+   * Returns the choice between member and client that {@code leasehold.role} makes; empty if no
+   * role is set.
+   */
   public Optional<RoleChoice> readRole() {
     if (!hasRole(Role.AUTO)) {
       return values.get(ROLE, Role::parse).map(RoleChoice::fixed);
@@ -81,7 +84,7 @@ public record ConfigReader(SettingValues values) {
     values.require(CLUSTER, ID, MEMBERS, DIR);
     Path dir = read(DIR, Path::of);
     List<Member> members = read(MEMBERS, Member::parseAll);
-    // Each step adds one setting, so that an error names that one.
+    // Each step validates one more setting, so that an error names the setting that caused it.
     String first =
         read(MEMBERS, text -> StoreConfig.of("any", members.get(0).id(), members, dir)).nodeId();
     String cluster = read(CLUSTER, text -> StoreConfig.of(text, first, members, dir)).cluster();
@@ -90,7 +93,7 @@ public record ConfigReader(SettingValues values) {
   }
 
   /**
-   * Adds the settings that the record cannot hold.
+   * Adds the settings that {@link RaftLeasesConfig} cannot hold.
    *
    * @param warning a problem for the member's health to report
    */
@@ -148,7 +151,9 @@ public record ConfigReader(SettingValues values) {
     return set(config, ID, RemoteLeasesConfig::withName);
   }
 
-  /** Whether the client key replaces the shared one. */
+  /**
+   * Whether this instance uses the separate TLS key for the client role instead of {@code tls.key}.
+   */
   public boolean usesClientKey(Role role) {
     return role == Role.CLIENT
         && values.has(ROLE)

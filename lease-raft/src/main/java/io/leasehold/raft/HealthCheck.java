@@ -29,7 +29,7 @@ final class HealthCheck {
   }
 
   /** Completes within the timeout, on any thread; never fails. */
-  CompletionStage<NodeHealth> look() {
+  CompletionStage<NodeHealth> run() {
     NodeHealth before = NodeHealth.of(status.get());
     if (!before.serves()) {
       return CompletableFuture.completedFuture(before);

@@ -44,7 +44,10 @@ public final class Leasehold {
     return builderFromEnvironment().start();
   }
 
-  /** Returns a builder that tells the role, and sets metrics, an executor or a shutdown hook. */
+  /**
+   * Returns a builder for querying the chosen role, and for setting metrics, a callback executor or
+   * a shutdown hook.
+   */
   public static Builder builder(Map<String, String> properties) {
     return new Builder(TextSource.ofProperties(properties));
   }

@@ -16,7 +16,8 @@ import java.util.regex.Pattern;
 final class PrefixRules {
 
   /**
-   * These more often show a wrong separator, a wildcard or an unresolved placeholder than a name.
+   * Characters that must be percent-encoded. Unencoded, they are more likely a wrong separator, a
+   * wildcard or an unresolved placeholder than part of a name.
    */
   private static final Pattern RESERVED =
       Pattern.compile("[\\h\\v=;|*\"'$\\[\\]{}]|%(?!\\p{XDigit}{2})");

@@ -252,7 +252,7 @@ public final class RaftLeases implements LeaseProvider {
    *     readiness probe, and only {@link NodeHealth#needsRestart} for a liveness probe
    */
   public CompletionStage<NodeHealth> health() {
-    return onCallbacks(healthCheck.look());
+    return onCallbacks(healthCheck.run());
   }
 
   /**
@@ -388,7 +388,10 @@ public final class RaftLeases implements LeaseProvider {
     return (StoreNode) store;
   }
 
-  /** Returns a view of this provider that administers through another view of its store. */
+  /**
+   * Returns a provider that shares this provider's leases, but sends its administrative requests
+   * through the given view of the store.
+   */
   RaftLeases through(StoreNode view) {
     return new RaftLeases(view, provider, holds);
   }
@@ -481,7 +484,8 @@ public final class RaftLeases implements LeaseProvider {
               shutdownHook);
       SystemClocks.detectSuspends(timer, provider.client()::distrustClock)
           .ifPresent(assembly::closeFirst);
-      WarmUp.run(); // while the replica looks for a leader
+      // The warm-up uses the time in which the replica is still looking for a leader.
+      WarmUp.run();
       return new RaftLeases(store, provider, Optional.of(holds));
     }
 

@@ -79,7 +79,10 @@ public record RoleChoice(Role configured, String id, List<Member> members) {
                     .formatted(Quoted.text(id), cause));
   }
 
-  /** Matches another case or separator, and a host name in place of the id. */
+  /**
+   * Whether the id differs from the member's only in case, separators or a domain suffix, or is the
+   * member's host name.
+   */
   private boolean resembles(Member member) {
     return SettingNames.letters(id).equals(SettingNames.letters(member.id()))
         || id.startsWith(member.id() + ".")

@@ -270,21 +270,21 @@ public enum Setting {
   TLS_BUNDLE(SPRING, NAME, "", "SSL bundle with the key and trusted CAs, instead of TLS files."),
   TLS_CLIENT_BUNDLE(SPRING, NAME, "", "SSL bundle to use instead in the client role.");
 
-  /** What a setting configures. */
+  /** The component that a setting applies to. */
   public enum Scope {
-    /** How the other settings are read. */
+    /** Controls how the other settings are read. */
     READER,
-    /** A member or a client. */
+    /** Applies to members and to remote clients. */
     BOTH,
-    /** A member, as part of the frozen record {@link RaftLeasesConfig}. */
+    /** Applies to members, and is part of the frozen record {@link RaftLeasesConfig}. */
     REPLICA,
-    /** A member, outside that record. */
+    /** Applies to members, and exists only in {@link MemberConfig}. */
     MEMBER,
     CLIENT,
     TLS,
-    /** The key that replaces a member's in the client role. */
+    /** Configures the TLS key that is used instead of the member's key in the client role. */
     CLIENT_KEY,
-    /** The Spring Boot integration. */
+    /** Applies only to the Spring Boot integration. */
     SPRING
   }
 

@@ -17,7 +17,10 @@ import java.util.stream.Stream;
 @Internal
 public final class SettingNames {
 
-  /** Logging, Pekko, the HTTP commands' token, and what {@code run} passes to its job. */
+  /**
+   * Names that have the prefix but belong to other components: logging, Pekko, the token file of
+   * the HTTP commands, and the variables that {@code run} passes to its job.
+   */
   private static final Pattern OTHER_COMPONENTS =
       Pattern.compile(
           "(?i)leasehold.(token[._]file|fencing[._]token|locks[._]slot|(logging|pekko)[._].+)");

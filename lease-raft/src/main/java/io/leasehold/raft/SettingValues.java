@@ -33,7 +33,10 @@ public final class SettingValues {
 
   private static final Logger LOG = LoggerFactory.getLogger(SettingValues.class);
 
-  /** If a setting's default is one of these, each of them unsets it. YAML turns off into false. */
+  /**
+   * Synonyms for "off". If a setting's default is one of these words, any of them leaves the
+   * setting unset. "false" is included because YAML converts "off" to it.
+   */
   private static final Set<String> OFF = Set.of("off", "closed", "none", "never", "no", "false");
 
   private final SettingSource source;
@@ -97,7 +100,10 @@ public final class SettingValues {
     }
   }
 
-  /** Checks the syntax of values that the role might not read. Files may exist on other hosts. */
+  /**
+   * Checks the syntax of values that this instance's role might not read. Skips paths, because
+   * their files may exist only on other hosts.
+   */
   public void checkSyntax(Predicate<Setting> group) {
     for (Setting setting : given(it -> group.test(it) && !it.syntax().isPath())) {
       var unused = get(setting, setting.syntax()::parse);

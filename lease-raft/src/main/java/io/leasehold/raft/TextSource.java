@@ -44,7 +44,11 @@ public final class TextSource implements SettingSource {
   private final Map<Setting, Value> blanks = new EnumMap<>(Setting.class);
   private final List<String> unknown = new ArrayList<>();
 
-  /** Creates an empty source, with the spelling of missing settings. */
+  /**
+   * Creates an empty source.
+   *
+   * @param spelling gives the name under which an error message reports a missing setting
+   */
   public TextSource(Function<Setting, String> spelling) {
     this.spelling = spelling;
   }

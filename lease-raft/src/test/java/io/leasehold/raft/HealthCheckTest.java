@@ -69,7 +69,7 @@ final class HealthCheckTest {
 
   /** Returns the result of a check whose quorum probe succeeds. */
   private NodeHealth checkWithQuorum() {
-    CompletionStage<NodeHealth> health = check.look();
+    CompletionStage<NodeHealth> health = check.run();
     probes.get(probes.size() - 1).complete("free");
     return result(health);
   }
@@ -82,7 +82,7 @@ final class HealthCheckTest {
 
   @Test
   void nodeThatStopsDuringTheCheckReportsItsFailure() {
-    CompletionStage<NodeHealth> health = check.look();
+    CompletionStage<NodeHealth> health = check.run();
     status = with(Optional.empty(), Optional.empty(), Optional.of("a thread has ended"));
 
     time.advance(LIMIT);
@@ -107,8 +107,8 @@ final class HealthCheckTest {
             },
             LIMIT);
 
-    assertThat(failing.look()).isCompletedWithValueMatching(health -> !health.serves());
-    assertThat(failing.look()).isCompletedWithValueMatching(NodeHealth::serves);
+    assertThat(failing.run()).isCompletedWithValueMatching(health -> !health.serves());
+    assertThat(failing.run()).isCompletedWithValueMatching(NodeHealth::serves);
   }
 
   @Test
@@ -124,7 +124,7 @@ final class HealthCheckTest {
             Optional.of("n2"),
             Optional.empty(),
             Optional.of("the disk is slow"),
-            Map.of("n3", "has not answered for 12 s: see to it"),
+            Map.of("n3", "has not responded for 12 s: check its process"),
             Optional.empty());
 
     NodeHealth health = checkWithQuorum();
@@ -133,16 +133,18 @@ final class HealthCheckTest {
     assertThat(health.serves()).isTrue();
     assertThat(health.needsRestart()).isFalse();
     assertThat(health.reason())
-        .isEqualTo("the disk is slow; member n3 has not answered for 12 s: see to it");
+        .isEqualTo("the disk is slow; member n3 has not responded for 12 s: check its process");
   }
 
   @Test
   void knownCauseOfAnOutageSkipsTheQuorumProbe() {
-    status = with(Optional.of("n2"), Optional.of("add it elsewhere"), Optional.empty());
-    assertNotServing(result(check.look()), "this node is not serving yet: add it elsewhere");
+    status =
+        with(Optional.of("n2"), Optional.of("add it through another member"), Optional.empty());
+    assertNotServing(
+        result(check.run()), "this node is not serving yet: add it through another member");
     status = with(Optional.empty(), Optional.empty(), Optional.empty());
     assertNotServing(
-        result(check.look()),
+        result(check.run()),
         "no leader is known: n1 is waiting for a majority of its 3 members; check that they are"
             + " running and reachable");
     status =
@@ -150,11 +152,11 @@ final class HealthCheckTest {
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
-            Map.of("n2", "has not answered for 12 s: see its TLS files"),
+            Map.of("n2", "has not responded for 12 s: check its TLS files"),
             Optional.empty());
-    assertThat(result(check.look()).reason())
+    assertThat(result(check.run()).reason())
         .startsWith("no leader is known: ")
-        .endsWith("; member n2 has not answered for 12 s: see its TLS files");
+        .endsWith("; member n2 has not responded for 12 s: check its TLS files");
 
     assertThat(probes).isEmpty();
   }
@@ -162,12 +164,12 @@ final class HealthCheckTest {
   @Test
   void onlyAPermanentlyFailedNodeNeedsARestart() {
     status = with(Optional.empty(), Optional.empty(), Optional.of("the disk is full"));
-    NodeHealth ended = result(check.look());
+    NodeHealth ended = result(check.run());
     assertNotServing(ended, "this node has stopped serving: the disk is full");
     assertThat(ended.needsRestart()).isTrue();
 
     status = with(Optional.empty(), Optional.empty(), Optional.empty());
-    assertThat(result(check.look()).needsRestart()).as("without a majority").isFalse();
+    assertThat(result(check.run()).needsRestart()).as("without a majority").isFalse();
   }
 
   /** Otherwise a liveness probe would restart the node forever. */
@@ -191,7 +193,7 @@ final class HealthCheckTest {
             ended.failure(),
             true);
 
-    NodeHealth removed = result(check.look());
+    NodeHealth removed = result(check.run());
 
     assertNotServing(removed, "this node has stopped serving: it is not a member any more");
     assertThat(removed.needsRestart()).isFalse();
@@ -200,7 +202,7 @@ final class HealthCheckTest {
   /** The node still knows a leader, or considers itself the leader. */
   @Test
   void partitionedNodeIsNotServing() {
-    CompletionStage<NodeHealth> health = check.look();
+    CompletionStage<NodeHealth> health = check.run();
     time.advance(LIMIT.minusNanos(1));
     assertThat(health.toCompletableFuture()).isNotDone();
     time.advance(Duration.ofNanos(1));
@@ -212,27 +214,27 @@ final class HealthCheckTest {
 
   @Test
   void probeFailureIsReportedAsTheReason() {
-    CompletionStage<NodeHealth> health = check.look();
-    probes.get(0).completeExceptionally(new IllegalStateException("no answer: too much to do"));
+    CompletionStage<NodeHealth> health = check.run();
+    probes.get(0).completeExceptionally(new IllegalStateException("no response: overloaded"));
 
-    assertNotServing(result(health), "no answer: too much to do");
+    assertNotServing(result(health), "no response: overloaded");
   }
 
   @Test
   void concurrentChecksShareOneProbe() {
-    List<CompletionStage<NodeHealth>> checks = List.of(check.look(), check.look(), check.look());
+    List<CompletionStage<NodeHealth>> checks = List.of(check.run(), check.run(), check.run());
     assertThat(probes).hasSize(1);
     probes.get(0).complete("free");
 
     assertThat(checks).allSatisfy(health -> assertThat(result(health).serves()).isTrue());
-    CompletionStage<NodeHealth> unused = check.look();
+    CompletionStage<NodeHealth> unused = check.run();
     assertThat(probes).as("a later check starts a new probe").hasSize(2);
   }
 
   /** The node may have lost its leader while the probe was in flight. */
   @Test
   void statusIsReadAgainWhenTheProbeCompletes() {
-    CompletionStage<NodeHealth> health = check.look();
+    CompletionStage<NodeHealth> health = check.run();
     status = with(Optional.empty(), Optional.empty(), Optional.of("the node is closed"));
     probes.get(0).complete("free");
 
@@ -258,7 +260,7 @@ final class HealthCheckTest {
             Duration.ZERO,
             diskStall,
             StoreFigures.DiskUse.NOT_MEASURED);
-    CompletionStage<NodeHealth> health = check.look();
+    CompletionStage<NodeHealth> health = check.run();
     time.advance(LIMIT);
     return result(health);
   }

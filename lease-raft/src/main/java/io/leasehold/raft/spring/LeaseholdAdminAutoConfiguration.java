@@ -19,7 +19,7 @@ import org.springframework.context.annotation.Lazy;
 public final class LeaseholdAdminAutoConfiguration {
 
   @Bean
-  @Lazy // like the provider, if the application defines it so
+  @Lazy // so that a lazy provider of the application is not started early
   @ConditionalOnSingleCandidate(RaftLeases.class)
   @ConditionalOnMissingBean
   ClusterAdmin leaseholdClusterAdmin(

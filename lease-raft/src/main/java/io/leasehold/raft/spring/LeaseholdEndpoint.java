@@ -23,8 +23,8 @@ import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
 import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
 
 /**
- * Shows this instance's health and partitions, and the status of all members. Maps suit every JSON
- * library.
+ * Shows this instance's health and partitions, and the status of all members. The response consists
+ * of maps, which every JSON library can serialize.
  */
 @Endpoint(id = "leasehold")
 final class LeaseholdEndpoint {

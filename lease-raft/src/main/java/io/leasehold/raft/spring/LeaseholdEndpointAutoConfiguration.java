@@ -29,7 +29,7 @@ import org.springframework.core.type.AnnotatedTypeMetadata;
 public final class LeaseholdEndpointAutoConfiguration {
 
   @Bean
-  @Lazy // like the provider, if the application defines it so
+  @Lazy // so that a lazy provider of the application is not started early
   @ConditionalOnSingleCandidate(RaftLeases.class)
   @Conditional(IdIsFree.class)
   @ConditionalOnMissingBean(name = "leaseholdEndpoint")

@@ -21,7 +21,8 @@ import org.springframework.context.annotation.DependsOn;
 @AutoConfiguration
 public final class LeaseholdLifecycleAutoConfiguration {
 
-  // Neither is an autowire candidate, so an application's own lifecycle bean stays unambiguous.
+  // The starter and the stopper are not autowire candidates, so that injecting an application's own
+  // lifecycle bean stays unambiguous.
   @Bean(name = WorkStarter.NAME, autowireCandidate = false)
   static WorkStarter leaseholdWorkStarter(ConfigurableListableBeanFactory beans) {
     return new WorkStarter(beans);
@@ -33,7 +34,10 @@ public final class LeaseholdLifecycleAutoConfiguration {
     return new WorkStopper(context, context.getBean(WorkStarter.NAME, WorkStarter.class));
   }
 
-  /** Such beans are rarely injected, so global lazy initialization would never create them. */
+  /**
+   * Singleton and Partitions beans are rarely injected, so global lazy initialization would never
+   * create them.
+   */
   @Bean
   static LazyInitializationExcludeFilter leaseholdEagerWork() {
     return LazyInitializationExcludeFilter.forBeanTypes(Singleton.class, Partitions.class);

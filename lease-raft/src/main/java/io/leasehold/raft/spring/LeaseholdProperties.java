@@ -64,7 +64,8 @@ final class LeaseholdProperties {
           if (values.isStrict()) {
             UnknownProperties.report(source);
           }
-          // Spring has always rejected a malformed number or boolean, also of the other role.
+          // As in earlier releases, a malformed number or boolean fails the start even if this
+          // instance's role does not use the setting.
           values.checkSyntax(
               it ->
                   OnLeaseholdCondition.enables(it)

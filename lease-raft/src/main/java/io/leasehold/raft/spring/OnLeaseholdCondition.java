@@ -35,7 +35,10 @@ final class OnLeaseholdCondition extends SpringBootCondition {
         .isEmpty();
   }
 
-  /** Keys that earlier releases ignored must start nothing. The lock keys apply to any provider. */
+  /**
+   * Whether setting this property turns on the auto-configuration. Keys that earlier releases
+   * ignored must not, and neither do the lock keys, which apply to any provider.
+   */
   static boolean enables(Setting setting) {
     return switch (setting.scope()) {
       case BOTH, TLS, CLIENT -> true;

@@ -90,7 +90,10 @@ final class RunTimeRole implements BeanFactoryPostProcessor {
                 beans.getBeanProvider(MeterRegistry.class)));
   }
 
-  /** The configurations only become lazy, because the application's own may have the same names. */
+  /**
+   * Removes the provider's bean. Its configuration beans are only made lazy, because beans with
+   * those names may be the application's own.
+   */
   private static void remove(
       ConfigurableListableBeanFactory beans, String provider, String... configurations) {
     ((BeanDefinitionRegistry) beans).removeBeanDefinition(provider);

@@ -57,8 +57,8 @@ final class SpringSource implements SettingSource {
   static final ConfigurationPropertyName PREFIX = ConfigurationPropertyName.of("leasehold");
 
   /**
-   * Earlier releases ignored these, and an application that sets them must still start. Never add a
-   * key.
+   * The settings whose unusable values cause only a warning. Earlier releases ignored them, and an
+   * application that sets them must still start. Never add a key.
    */
   private static final Set<Setting> LENIENT =
       EnumSet.of(
@@ -86,7 +86,10 @@ final class SpringSource implements SettingSource {
     applicationBinder = beans == null ? binder : ApplicationBinder.of(environment, beans);
   }
 
-  /** Only the keys that were released as configuration properties see the application's hooks. */
+  /**
+   * Chooses the binder for a property. The application's placeholder files and bind advisors apply
+   * only to the keys that earlier releases bound as configuration properties.
+   */
   private Binder binder(Setting setting, String property) {
     boolean bound =
         setting.scope() != Scope.READER
@@ -218,7 +221,10 @@ final class SpringSource implements SettingSource {
     }
   }
 
-  /** Earlier releases ignored the role, so one without members must not stop a client. */
+  /**
+   * Parses the role, and rejects member or auto if there are seeds but no members. Earlier releases
+   * ignored the role, so such a configuration must still select a client.
+   */
   Role parseRole(String text) {
     Role role = Role.parse(Padding.strip(text));
     if (role != Role.CLIENT && find(CONNECT).isPresent() && find(MEMBERS).isEmpty()) {
@@ -240,8 +246,9 @@ final class SpringSource implements SettingSource {
   }
 
   /**
-   * Returns the role's choice. Only the beans report errors, since the application may replace
-   * them.
+   * Returns the choice between member and client; empty if the role is unset or its settings are
+   * invalid. Errors are left to the auto-configured beans, because the application may replace
+   * those beans.
    */
   Optional<RoleChoice> choice() {
     try {

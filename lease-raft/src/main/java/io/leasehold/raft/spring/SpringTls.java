@@ -30,8 +30,9 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.ssl.SslBundles;
 
 /**
- * Adds SSL bundles and the flags' spellings to the security settings. Earlier releases ignored
- * these properties, so an unusable value causes only a warning.
+ * Adds SSL bundles and the aliases that match the command-line flags, such as {@code
+ * leasehold.insecure}, to the security settings. Earlier releases ignored these properties, so an
+ * unusable value causes only a warning.
  *
  * @param bundles supplies null if the application has no SSL bundles
  * @param check returns why this instance could not start with some files
@@ -68,7 +69,8 @@ record SpringTls(
             : TLS_BUNDLE;
     List<String> problems = new ArrayList<>();
     if (clientKey || (bundle == TLS_BUNDLE && values.has(TLS_KEY))) {
-      // With a client key, the shared bundle can still be the members'.
+      // If a client has its own key file, tls.bundle is not reported as unused, because members
+      // with the same properties may use it.
       values.reportUnused(
           it -> it == bundle && (!clientKey || it == TLS_CLIENT_BUNDLE),
           "a key file replaces %s; remove one");

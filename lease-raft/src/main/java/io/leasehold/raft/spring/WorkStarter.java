@@ -49,7 +49,10 @@ final class WorkStarter implements SmartLifecycle, BeanPostProcessor {
         && other.getPhase() == getPhase();
   }
 
-  /** Spring does not start such a bean. It may be a proxy that fails outside its scope. */
+  /**
+   * Whether a {@link FactoryBean} created this bean. Spring does not start such a bean, and it may
+   * be a proxy that fails outside its scope.
+   */
   private boolean isFactoryProduct(Object bean, String name) {
     return !(bean instanceof FactoryBean<?>) && beans.isFactoryBean(name);
   }

@@ -28,7 +28,10 @@ final class HoldAcquisition {
   /** Limits how long a session without a claim is kept, and how long its close is retried. */
   private static final Duration SESSION_TTL_MAX = Duration.ofMinutes(1);
 
-  /** The leader learns the version of a member that has just started within about a second. */
+  /**
+   * Retries of an acquire whose log format some member may not support. They give the leader time
+   * to learn the version of a member that has just started, which takes about a second.
+   */
   private static final int FORMAT_RETRIES = 5;
 
   private static final Duration FORMAT_RETRY_DELAY = Duration.ofMillis(200);

@@ -15,8 +15,8 @@ import java.util.regex.Pattern;
 
 /**
  * All that a member needs to know about a hold: a random secret, the TTL and the fencing token.
- * Members of different versions read each other's ids, so the text and the session's derivation are
- * formats.
+ * Members of different versions read each other's ids, so the text form and the derivation of the
+ * session id must not change.
  */
 record HoldId(long secretHigh, long secretLow, long ttlNanos, long token) {
 
@@ -60,8 +60,8 @@ record HoldId(long secretHigh, long secretLow, long ttlNanos, long token) {
   }
 
   /**
-   * Derives the session with a one-way hash. An id finds no session with another lease's name, with
-   * an altered TTL, or in a restored cluster, which has a new name.
+   * Derives the session id with a one-way hash. The result matches no session if the hold id is
+   * used for another lease, with an altered TTL, or in a restored cluster, which has a new name.
    */
   SessionId session(String cluster, String lease) {
     String input = withToken(0).text() + cluster.length() + ":" + cluster + lease;

@@ -15,7 +15,7 @@ record AcquireCaller(Completion<Boolean> future, boolean waits, long waitUntilNa
     return future.isDone();
   }
 
-  AcquireCaller waitingNoMore() {
+  AcquireCaller withoutWaiting() {
     return new AcquireCaller(future, false, waitUntilNanos);
   }
 

@@ -47,7 +47,7 @@ final class AcquireCallers {
   }
 
   /** Returns the time until the first wait ends, capped at {@code atMost}. */
-  long untilNextWaitsEndNanos(long nowNanos, long atMost) {
+  long untilFirstWaitEndsNanos(long nowNanos, long atMost) {
     long until = atMost;
     for (AcquireCaller caller : callers) {
       if (caller.waits()) {
@@ -62,22 +62,22 @@ final class AcquireCallers {
     List<AcquireCaller> over =
         callers.stream().filter(caller -> caller.waits() && caller.isOverAt(nowNanos)).toList();
     callers.removeAll(over);
-    List<AcquireCaller> waitNoMore = over.stream().map(AcquireCaller::waitingNoMore).toList();
-    callers.addAll(waitNoMore);
-    return waitNoMore;
+    List<AcquireCaller> noLongerWaiting = over.stream().map(AcquireCaller::withoutWaiting).toList();
+    callers.addAll(noLongerWaiting);
+    return noLongerWaiting;
   }
 
-  void forgetGone() {
+  void removeCancelled() {
     callers.removeIf(AcquireCaller::isGone);
   }
 
   /** Completes a caller with false; returns whether it was still pending. */
   boolean refuse(AcquireCaller caller) {
-    boolean there = callers.remove(caller);
-    if (there) {
+    boolean wasPending = callers.remove(caller);
+    if (wasPending) {
       caller.future().answer(false);
     }
-    return there;
+    return wasPending;
   }
 
   void refuseEach(Predicate<AcquireCaller> which) {

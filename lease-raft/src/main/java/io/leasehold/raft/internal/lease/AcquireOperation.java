@@ -32,7 +32,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class AcquireOperation implements QueuedAcquire.Outcome {
 
-  /** The leader learns the version of a member that has just started within about a second. */
+  /**
+   * Retries of an acquire whose log format some member may not support. They give the leader time
+   * to learn the version of a member that has just started, which takes about a second.
+   */
   private static final int FORMAT_RETRIES = 5;
 
   private static final Duration FORMAT_RETRY_DELAY = Duration.ofMillis(200);
@@ -401,7 +404,7 @@ final class AcquireOperation implements QueuedAcquire.Outcome {
   }
 
   void callerGone() {
-    callers.forgetGone();
+    callers.removeCancelled();
     if (callers.isEmpty() && state != State.ENDED && !isLeaving()) {
       withdraw();
       end(Optional.empty());
@@ -411,7 +414,8 @@ final class AcquireOperation implements QueuedAcquire.Outcome {
   /** Fails a waiting operation. An outstanding request learns of the stop from its result. */
   void storeStopped(String why) {
     if (state == State.QUEUED && !isLeaving()) {
-      fail(failures.stopped(why, true)); // it may be granted before its session ends
+      // The outcome is indeterminate: the waiter may be granted the lease before its session ends.
+      fail(failures.stopped(why, true));
     } else if (state == State.PAUSING) {
       fail(failures.stopped(why, false));
     }

@@ -3,8 +3,9 @@ package io.leasehold.raft.internal.lease;
 import io.leasehold.Lease;
 
 /**
- * For a lease that this process renews for another, which relies on the remaining time that it last
- * read and may not learn of a loss before then (correctness.md, P25).
+ * Protects a lease that this process renews on behalf of another process. That process relies on
+ * the remaining time that it last read, and may not learn of a loss before this time has elapsed
+ * (correctness.md, P25).
  */
 public final class ExternalHolder {
 

@@ -47,7 +47,7 @@ final class GrantTable {
     grants.add(grant);
     grant.slot = grants.size() - 1;
     meters.held(++count);
-    wakeUpInTime();
+    scheduleDeadlineCheck();
     schedule.add(grant.renewalIntervalNanos(), grant.validityNanos(), runtime.nowNanos());
   }
 
@@ -112,7 +112,7 @@ final class GrantTable {
     }
   }
 
-  private void wakeUpInTime() {
+  private void scheduleDeadlineCheck() {
     if (byValidity.isEmpty()) {
       return;
     }
@@ -132,7 +132,7 @@ final class GrantTable {
   private void woken() {
     wakeUp = null;
     endOverdue();
-    wakeUpInTime();
+    scheduleDeadlineCheck();
   }
 
   /** Schedules the next deadline check again, in case an error has dropped it. */

@@ -163,14 +163,15 @@ public final class LeaseClient {
   }
 
   private void close(boolean workStopped, CompletableFuture<Boolean> closed) {
-    grants.endOverdue(); // these count as lost, not as released
+    grants.endOverdue(); // overdue grants count as lost, not as released
     registry.forEach(LeaseState::providerClosed);
     List<Grant> ended = new ArrayList<>();
     List<Grant> toRelease = new ArrayList<>();
     boolean keepSession = registry.anyMatch(LeaseState::hasDeferredRelease);
     for (Grant grant : grants.all()) {
       if (!grant.holder().endForClose(grant)) {
-        toRelease.add(grant); // its release has not reached the strand yet
+        // The application has released this grant, but that call has not reached the strand yet.
+        toRelease.add(grant);
       } else if (workStopped && !grant.holder().expiresOnClose()) {
         toRelease.add(grant);
         ended.add(grant);

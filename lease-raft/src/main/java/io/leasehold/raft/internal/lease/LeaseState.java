@@ -243,7 +243,10 @@ final class LeaseState implements AcquireOperation.Owner {
     return false;
   }
 
-  /** Reports all acquisition ids that the store had queued at this index. */
+  /**
+   * Requests the lease again if this owner's queued acquire is missing from {@code waiting}, the
+   * acquisition ids that the store had queued at this index.
+   */
   void queuedOnlyIf(Set<Long> waiting, long index) {
     if (operation != null) {
       operation.queuedOnlyIf(waiting, index);
@@ -267,7 +270,8 @@ final class LeaseState implements AcquireOperation.Owner {
   }
 
   void sessionLost() {
-    sendDeferredRelease(); // has no effect in the next session
+    // A deferred release can be sent now, because it has no effect in the next session.
+    sendDeferredRelease();
     if (operation != null) {
       operation.sessionLost();
     }
@@ -317,7 +321,10 @@ final class LeaseState implements AcquireOperation.Owner {
 
   private record DeferredRelease(long token, Timer.Cancellable timer) {}
 
-  /** Only the margin remains of an overdue grant. Any other may have been renewed just now. */
+  /**
+   * Delays the release of a lost grant until its TTL has elapsed. That takes only the margin if the
+   * grant is past its deadline, and otherwise a full TTL, because it may have just been renewed.
+   */
   private void deferRelease(Grant lost, boolean overdue) {
     sendDeferredRelease();
     long ttlNanos = (long) (lost.validityNanos() / (1 - client.config().margin()));
@@ -362,9 +369,9 @@ final class LeaseState implements AcquireOperation.Owner {
   /** Ends a grant without releasing it; returns false if it had already ended. */
   @Override
   public boolean endForClose(Grant ending) {
-    boolean lived = ending.end();
+    boolean wasLive = ending.end();
     forget(ending);
-    return lived;
+    return wasLive;
   }
 
   /** Reports that the provider closed without releasing this grant. */

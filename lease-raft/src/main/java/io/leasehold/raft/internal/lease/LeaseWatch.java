@@ -62,7 +62,7 @@ final class LeaseWatch implements LeaseStore.Watcher {
   /** Set by the closing thread, so that a running task delivers no further event. */
   private volatile boolean unsubscribed;
 
-  /** Null until this round has a view of the table. */
+  /** Null from each start or restart of the watch until a view of the table is available. */
   private @Nullable InitialState state;
 
   private Timer.@Nullable Cancellable retry;
@@ -221,7 +221,9 @@ final class LeaseWatch implements LeaseStore.Watcher {
       switch (next.kind()) {
         case CURRENT, GRANTED -> reportedHeld.add(next.name());
         case FREE, RELEASED, EXPIRED, TAKEN_OVER -> reportedHeld.remove(next.name());
-        case REVOKED -> {} // still held; the end follows, as FREE if its event is missed
+        // A revoked lease is still held. Its end is reported later, as FREE if that event is
+        // missed.
+        case REVOKED -> {}
       }
       events.add(next);
     }

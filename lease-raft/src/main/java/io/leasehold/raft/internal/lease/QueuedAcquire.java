@@ -118,7 +118,7 @@ final class QueuedAcquire {
   private void scheduleCheck() {
     cancelWakeUp();
     long nowNanos = client.nowNanos();
-    long delayNanos = callers.untilNextWaitsEndNanos(nowNanos, untilExpiryNanos(nowNanos));
+    long delayNanos = callers.untilFirstWaitEndsNanos(nowNanos, untilExpiryNanos(nowNanos));
     wakeUp = client.runtime().after(Duration.ofNanos(Math.max(0, delayNanos)), this::check);
   }
 
@@ -163,7 +163,8 @@ final class QueuedAcquire {
     if (result instanceof CommandResult.Stopped stopped) {
       outcome.fail(failures.stopped(stopped.why(), true));
     } else if (closing) {
-      // Unless it left the queue, the lease may have been handed over first.
+      // Unless the store confirms that the waiter left the queue, the lease may have been handed
+      // over first.
       outcome.fail(failures.stopped(ClientRuntime.CLOSED, !hasLeft(result)));
     } else if (hasLeft(result)) {
       outcome.refuse(); // another owner held the lease throughout

@@ -73,7 +73,9 @@ final class RaftTimedLease implements TimedLease {
                 measure.endedByOwner();
               }
             });
-    return result; // not a dependent stage, whose cancellation would not reach the call
+    // Returns the call's own future, because cancelling a dependent stage would not cancel the
+    // call.
+    return result;
   }
 
   @Override

@@ -4,7 +4,7 @@ import io.leasehold.LeaseDeniedException;
 import io.leasehold.LeaseUnavailableException;
 import io.leasehold.store.core.Placeholders;
 
-/** Tells a missing right from the store's other rejections. */
+/** Distinguishes rejections for a missing access right from the store's other rejections. */
 final class Rejections {
 
   private Rejections() {}

@@ -43,7 +43,10 @@ public final class TimedCalls {
     this.newIds = newIds;
   }
 
-  /** A session counts against limits, so it lasts no longer than its lease or the call needs it. */
+  /**
+   * Creates a session that lasts for the lease's duration or the request timeout, whichever is
+   * longer. Sessions count against limits, so they must not last longer than needed.
+   */
   TimedSession newSession(Duration duration) {
     Duration timeout = config.requestTimeout();
     return new TimedSession(

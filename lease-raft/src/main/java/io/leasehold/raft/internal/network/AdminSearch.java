@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds a member for one administrative request, by sending a query without effect to one address
- * after another. A silent address delays the next by a second. Blocks; not thread-safe.
+ * after another. If an address does not respond within a second, the next one is tried in parallel.
+ * Blocks; not thread-safe.
  */
 final class AdminSearch implements AutoCloseable {
 
@@ -49,10 +50,13 @@ final class AdminSearch implements AutoCloseable {
 
   /** How well a member suits a request. */
   enum Fit {
-    /** It has not joined or has stopped, so it can only explain that. */
+    /**
+     * The node has not joined its cluster or has stopped, so it can only report why it does not
+     * serve.
+     */
     OUTSIDE,
     MEMBER,
-    /** Ends the search. */
+    /** The best fit. The search ends at the first such member. */
     PREFERRED
   }
 
@@ -132,7 +136,7 @@ final class AdminSearch implements AutoCloseable {
           .formatted(DurationText.of(timeout));
     }
     if (status.getCode() == Status.Code.UNIMPLEMENTED
-        && "there is no such method".equals(status.getDescription())) { // from release 9e6e8d9
+        && "there is no such method".equals(status.getDescription())) { // from release 2
       return "this member does not support administration; upgrade it, or use --http if it is a standalone node";
     }
     Metadata trailers = Status.trailersFromThrowable(failure);

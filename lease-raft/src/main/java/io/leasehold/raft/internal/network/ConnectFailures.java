@@ -20,7 +20,7 @@ final class ConnectFailures {
 
   /**
    * Explains a failure before the member's first response. The member's rejection of a certificate
-   * carries no reason, so this checks the dates of the client's own.
+   * carries no reason, so this checks the dates of the client's certificate.
    *
    * @param fromServer whether a gRPC server has responded
    * @param elapsed the time since the connection attempt began
@@ -80,7 +80,8 @@ final class ConnectFailures {
       case PEER_CERTIFICATE -> ConnectCause.certificateProblem(status);
       case HANDSHAKE -> "the TLS handshake failed (%s); %s".formatted(detail, CHECK_PORT);
       case HANDSHAKE_TIMEOUT -> ConnectCause.SLOW_HANDSHAKE;
-      case OTHER -> fromServer ? detail : detail + "; " + CHECK_PORT; // a member gives the remedy
+      // A member's own error message already includes the remedy.
+      case OTHER -> fromServer ? detail : detail + "; " + CHECK_PORT;
     };
   }
 

@@ -161,9 +161,11 @@ public final class GrpcNetwork implements Network {
     return NettyChannelBuilder.forAddress(new InetSocketAddress(ip, address.port()))
         .proxyDetector(target -> null)
         .disableRetry()
-        // Turns the timer off. It would take every other event loop, and leave those idle.
+        // Disables gRPC's idle timer. Timers and connections take the event loops in turn, so with
+        // the timer, connections would use only every second loop.
         .idleTimeout(31, TimeUnit.DAYS)
-        .flowControlWindow(NettyChannelBuilder.DEFAULT_FLOW_CONTROL_WINDOW) // no pings to tune it
+        // A fixed window disables the pings with which gRPC would tune it.
+        .flowControlWindow(NettyChannelBuilder.DEFAULT_FLOW_CONTROL_WINDOW)
         .directExecutor()
         .offloadExecutor(HANDSHAKES::proceed)
         .maxInboundMessageSize(ClientProtocol.RESPONSE_BYTES_MAX);

@@ -30,7 +30,7 @@ final class TlsRefresh implements AutoCloseable {
   void start() {
     try {
       blocking.execute(() -> schedule(tls.refresh()));
-    } catch (OutOfMemoryError noThread) { // on the timer, this would stop the client
+    } catch (OutOfMemoryError noThread) { // if uncaught on the timer, it would stop the client
       schedule(RETRY_DELAY);
     }
   }

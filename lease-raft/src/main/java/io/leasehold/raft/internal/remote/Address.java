@@ -7,7 +7,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** The host name or IP address, and the number, of a client port. */
+/** The address of a client port: a host name or IP address, and a port number. */
 public record Address(String host, int port) {
 
   private static final Pattern FORM =
@@ -70,8 +70,8 @@ public record Address(String host, int port) {
   }
 
   /**
-   * Written out, like {@link #hashCode}, because linking the generated one slows each command's
-   * start.
+   * Implemented explicitly, like {@link #hashCode}, because linking a record's generated methods
+   * slows the start of each CLI command.
    */
   @Override
   public boolean equals(@Nullable Object other) {

@@ -12,12 +12,15 @@ import java.time.Duration;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 
 /**
- * A new stream or the standby, and the test of whether its member commits and applies a batch.
- * Confined to the strand.
+ * A stream that the client may switch to, either newly opened or the standby. Tests the stream's
+ * member by having it commit and apply a no-op batch. Confined to the strand.
  */
 final class Candidate implements MemberStream.Owner {
 
-  /** Long, since repeating slow handshakes would keep an overloaded member from recovering. */
+  /**
+   * The timeout of a connection attempt. It is long, because repeating slow handshakes would keep
+   * an overloaded member from recovering.
+   */
   static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   final MemberStream stream;

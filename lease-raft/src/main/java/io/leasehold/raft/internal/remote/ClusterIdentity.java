@@ -23,7 +23,11 @@ final class ClusterIdentity {
 
   private static final Logger LOG = LoggerFactory.getLogger(ClusterIdentity.class);
 
-  /** Longer than a restart, during which a load balancer or a reused IP address may mislead. */
+  /**
+   * How long the client's cluster must be unreachable before another cluster at one of its
+   * addresses is accepted. Longer than a restart, during which a load balancer or a reused IP
+   * address may lead to an unrelated cluster.
+   */
   private static final Duration ABSENCE = Duration.ofSeconds(30);
 
   private final String client;
@@ -33,7 +37,9 @@ final class ClusterIdentity {
   /** The seeds that have led to the cluster, each with the IP address that did so last. */
   private final Map<Address, Address> ownSeeds = new HashMap<>();
 
-  /** The other clusters at the members' own addresses, by member. */
+  /**
+   * Maps a member's id to the id of a different cluster that now responds at that member's address.
+   */
   private final Map<String, String> replacements = new HashMap<>();
 
   private final Set<String> reported = new HashSet<>();

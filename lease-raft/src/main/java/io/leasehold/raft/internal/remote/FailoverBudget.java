@@ -7,11 +7,14 @@ import java.util.random.RandomGenerator;
 
 /**
  * Derives every failover delay as a fraction of the time left until the client's nearest deadline,
- * so that their sum stays below it. Confined to the strand.
+ * so that their sum stays below that time. Confined to the strand.
  */
 final class FailoverBudget {
 
-  /** The most time that counts as left; half of it while a call waits, since calls time out. */
+  /**
+   * The cap on the remaining time from which delays are derived. It is halved while an application
+   * call is waiting, because calls time out.
+   */
   static final long HORIZON_NANOS = 4_800_000_000L;
 
   private static final long SLOW_NANOS = HORIZON_NANOS / 8;
@@ -58,12 +61,18 @@ final class FailoverBudget {
     lastLeftNanos = Long.MAX_VALUE;
   }
 
-  /** Notes a move to a member that works. If the batch is slow there too, it needs more time. */
+  /**
+   * Notes a switch to a working member. If a batch is still pending, the batch itself may be slow,
+   * so the cap on {@link #failoverTimeoutNanos} doubles, up to three times.
+   */
   void moved() {
     moves = batchWaits ? Math.min(moves + 1, 3) : 0;
   }
 
-  /** Whether this is a long outage with no deadline left to meet, so haste would only add load. */
+  /**
+   * Whether a batch is pending although the nearest deadline has passed, or during a long outage
+   * with no deadline left to meet. Fast retries would then only add load.
+   */
   boolean isSpent() {
     if (!batchWaits) {
       return false;
@@ -94,7 +103,7 @@ final class FailoverBudget {
     return !isSpent() && nanosLeft.getAsLong() < HORIZON_NANOS;
   }
 
-  /** Whether only enough time is left for a handshake and a commit, or none. */
+  /** Whether the time until the nearest deadline allows at most one handshake and one commit. */
   boolean isAlmostSpent() {
     return isSpent() || nanosLeft.getAsLong() < HORIZON_NANOS / 4;
   }
@@ -116,11 +125,11 @@ final class FailoverBudget {
   }
 
   /** Returns how long a member may take to serve a request before others are tried. */
-  long patienceNanos() {
+  long failoverTimeoutNanos() {
     return leftNanos(moves) / 2;
   }
 
-  /** Returns how long an attempt runs before further ones start beside it. */
+  /** Returns how long a connection attempt runs before further attempts start in parallel. */
   long stepNanos() {
     return leftNanos() / 3;
   }
@@ -136,8 +145,9 @@ final class FailoverBudget {
   }
 
   /**
-   * Returns a random pause before a client of a failed member reconnects. Renewals end it early, so
-   * the first part is left to the clients with the nearest deadlines, and to the election.
+   * Returns a random pause before a client of a failed member reconnects. The first quarter of the
+   * range is reserved for the election and for the clients with the nearest deadlines, whose
+   * renewals end their pause early.
    */
   long spreadNanos(long memberSpreadNanos) {
     long wanted = Math.max(retryPause().toNanos() / 2, memberSpreadNanos);
@@ -145,7 +155,7 @@ final class FailoverBudget {
     return random.nextLong(limit / 4, limit);
   }
 
-  /** Returns a random time from half of the given one up to it. */
+  /** Returns a random duration between {@code nanos / 2} and {@code nanos}. */
   long jitter(long nanos) {
     return random.nextLong(nanos / 2, nanos);
   }

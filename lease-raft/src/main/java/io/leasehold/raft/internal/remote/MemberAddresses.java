@@ -49,7 +49,9 @@ final class MemberAddresses {
   /** Records the addresses that a stream's member advertises. */
   void update(MemberStream source) {
     if (source.isReady()) {
-      advertised.clear(); // any other member may know only part of the cluster
+      // Only a ready member's list replaces the known addresses. A member that is not ready may
+      // know only part of the cluster.
+      advertised.clear();
     }
     for (Endpoint endpoint : source.topology().getMembersList()) {
       try {

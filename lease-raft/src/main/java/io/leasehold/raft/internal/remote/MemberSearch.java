@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Tries the standby, and then opens candidates in rounds. Slow ones stay open beside later ones.
- * Confined to the strand.
+ * Searches for a member to connect to. Tries the standby first, and then opens new connections in
+ * rounds. Slow attempts continue in parallel with those of later rounds. Confined to the strand.
  */
 final class MemberSearch implements Candidate.Observer {
   /** The pause after a busy member's rejection. It doubles up to four times. */
@@ -23,7 +23,10 @@ final class MemberSearch implements Candidate.Observer {
   /** The age at which an attempt may be repeated if no deadline is near. */
   private static final long REPEAT_NANOS = FailoverBudget.HORIZON_NANOS / 2;
 
-  /** Longer, because a new JVM's first handshakes are slow. */
+  /**
+   * Replaces {@link #REPEAT_NANOS} until the first connection, because a new JVM's first handshakes
+   * are slow.
+   */
   private static final long FIRST_REPEAT_NANOS = 4_000_000_000L;
 
   final RecentFailures failures = new RecentFailures();
@@ -93,7 +96,10 @@ final class MemberSearch implements Candidate.Observer {
     }
   }
 
-  /** Starts after a lost stream: at a random time, so that the member's clients do not collide. */
+  /**
+   * Starts a search after the stream was lost. The delay is random, so that the member's clients do
+   * not all reconnect at once.
+   */
   void restart(long memberSpreadNanos) {
     if (phase == Phase.IDLE && backoffs == 0) {
       backoffs++; // the next member may drop the stream too
@@ -119,7 +125,11 @@ final class MemberSearch implements Candidate.Observer {
     return policy.isUrgent() && budget.isDeadlineNear();
   }
 
-  /** A client that has never been connected has no lease to lose. */
+  /**
+   * Returns the time until the next round, including the backoff from busy members. The nearest
+   * deadline limits that backoff, unless the client has never been connected and so has no lease to
+   * lose.
+   */
   private long stepNanos() {
     long busyNanos = busy == 0 ? 0 : BUSY_NANOS << Math.min(busy - 1, 4);
     return Math.max(
@@ -175,12 +185,14 @@ final class MemberSearch implements Candidate.Observer {
     MemberStream spare = standby.take(policy.target());
     if (spare != null) {
       open.add(new Candidate(dialer, spare, this));
-      // The more clients a member has, the more their handshakes would cost.
+      // Waits for the standby before opening new connections, and longer if its member has many
+      // clients, whose handshakes would add load.
       long pauseNanos = Math.max(budget.retryPause().toNanos(), spare.spreadNanos());
       enter(Phase.WAITING, Math.min(stepNanos(), pauseNanos), this::resolve);
       return;
     }
-    enter(Phase.RESOLVING, budget.combineNanos(), this::round); // a slow lookup serves a later one
+    // The round does not wait for a slow name lookup, whose result a later round will use.
+    enter(Phase.RESOLVING, budget.combineNanos(), this::round);
     addresses.refresh(this::round, failures::add);
   }
 
@@ -193,14 +205,17 @@ final class MemberSearch implements Candidate.Observer {
         .forEach(candidate -> failures.add(candidate.stream.address(), Network.NO_RESPONSE));
     boolean urgent = isUrgent();
     List<Address> all = policy.addresses();
-    // A load balancer may pick a failed member several times in a row, so its attempts double.
+    // A load balancer may pick a failed member several times in a row, so each urgent round doubles
+    // the number of parallel attempts through it.
     List<Address> shared = addresses.select(all, String::isEmpty).toList();
     int wanted =
         urgent && busy == 0 && !shared.isEmpty() ? Math.min(DOUBLED_MAX, 2 * open.size()) : 0;
     while (open.size() < wanted) {
       connect(shared.get(open.size() % shared.size()));
     }
-    Set<Address> order = new LinkedHashSet<>(rejected); // a load balancer may pick another member
+    // Retries the addresses that rejected this client first, because a load balancer may now pick
+    // another member.
+    Set<Address> order = new LinkedHashSet<>(rejected);
     order.addAll(untried);
     order.addAll(all);
     order.retainAll(all);
@@ -228,7 +243,10 @@ final class MemberSearch implements Candidate.Observer {
     return false;
   }
 
-  /** Only an address that may lead to different members gets a second attempt beside the first. */
+  /**
+   * Whether an open attempt rules out another to the same address. Only an address that may lead to
+   * different members gets parallel attempts.
+   */
   private boolean isInUse(Address address, boolean urgent) {
     boolean shared = addresses.memberAt(address).isEmpty();
     long repeatNanos = addresses.knowsMembers() ? REPEAT_NANOS : FIRST_REPEAT_NANOS;
@@ -253,7 +271,7 @@ final class MemberSearch implements Candidate.Observer {
     open.remove(candidate);
     failures.add(candidate.stream.address(), reason);
     if (reason.equals(Network.NO_RESPONSE)) {
-      timeouts++; // the next round is scheduled
+      timeouts++; // the next round is already scheduled
     } else if (reason.equals(Network.BUSY)) {
       busy++;
       if (!isUrgent()) {

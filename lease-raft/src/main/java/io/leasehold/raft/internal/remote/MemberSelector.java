@@ -18,8 +18,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the client connected to a member that serves it. A member that still responds stays in use
- * until another has passed the search's test, so a false alarm costs nothing. Confined to the
- * strand.
+ * until another member has committed and applied a test batch, so a false alarm costs nothing.
+ * Confined to the strand.
  */
 final class MemberSelector implements MemberSearch.Policy, MemberStream.Owner {
 
@@ -62,10 +62,10 @@ final class MemberSelector implements MemberSearch.Policy, MemberStream.Owner {
     CONNECT
   }
 
-  /** Follows the selected stream. */
+  /** Receives the changes of the selected stream, and the messages that its member pushes. */
   interface Listener {
 
-    /** Must close the previous stream. */
+    /** A new stream has been selected. The listener must close the previous stream. */
     void connected(MemberStream stream, boolean recreated);
 
     void pushed(Response message);
@@ -268,7 +268,8 @@ final class MemberSelector implements MemberSearch.Policy, MemberStream.Owner {
 
   @Override
   public List<Address> addresses() {
-    runtime.run(this::review); // ends a search whose reason has passed
+    // Ends the search if it is no longer needed.
+    runtime.run(this::review);
     List<Address> all = addresses.inOrder(latest);
     if (goal == Goal.RELOCATE) {
       String target = target();
@@ -312,7 +313,10 @@ final class MemberSelector implements MemberSearch.Policy, MemberStream.Owner {
         && !budget.isAlmostSpent();
   }
 
-  /** If a majority is healthy, any majority includes one of its members. */
+  /**
+   * Whether a majority of the voters respond to this client. Further connections cannot help then:
+   * if a healthy quorum exists, one of these members belongs to it.
+   */
   private boolean reachesMajority(MemberStream current) {
     int voters = current.topology().getVoters();
     return voters > 0
@@ -377,7 +381,9 @@ final class MemberSelector implements MemberSearch.Policy, MemberStream.Owner {
     listener.connected(stream, identity.selected(stream));
     review();
     if (spare != null) {
-      standby.offer(spare); // last, since its member may have failed
+      // The previous stream is offered as the standby after the search's streams, because its
+      // member may have failed.
+      standby.offer(spare);
     }
   }
 

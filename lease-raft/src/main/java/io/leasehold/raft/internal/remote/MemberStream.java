@@ -36,7 +36,10 @@ final class MemberStream {
   private boolean silent;
   private boolean closed;
 
-  /** A candidate, the standby or the selector. */
+  /**
+   * The stream's current user: a {@link Candidate}, the {@link Standby} or the {@link
+   * MemberSelector}.
+   */
   interface Owner {
 
     /** Receives the welcome and each pushed message. */
@@ -80,8 +83,8 @@ final class MemberStream {
   }
 
   /**
-   * Takes over the connection of an open stream. Closing that one then only fails its pending
-   * requests.
+   * Takes over the connection of an open stream. Closing {@code previous} afterwards fails its
+   * pending requests, but leaves the connection open.
    */
   MemberStream(MemberStream previous) {
     this.address = previous.address;
@@ -102,7 +105,10 @@ final class MemberStream {
     owner = newOwner;
   }
 
-  /** Whether the member gives a standby's place to a client that needs it. */
+  /**
+   * Whether the member recognizes standby streams, and so can close one to make room for an active
+   * client.
+   */
   boolean supportsStandby() {
     return welcome.getStandbys();
   }
@@ -115,7 +121,10 @@ final class MemberStream {
     }
   }
 
-  /** Takes effect on the member with the next request. */
+  /**
+   * Marks this stream as active instead of a standby. The member learns of this with the next
+   * request.
+   */
   void promote() {
     standby = false;
   }
@@ -143,7 +152,10 @@ final class MemberStream {
     return !topology.getLeader().isEmpty() && topology.getNotReady().isEmpty();
   }
 
-  /** Returns the time in which the member can take in its clients; zero if it has only a few. */
+  /**
+   * Returns the period over which this member's clients should spread their reconnects; zero if it
+   * has only a few clients.
+   */
   long spreadNanos() {
     return Math.max(0, topology.getReconnectSpreadMillis()) * 1_000_000L;
   }
@@ -180,7 +192,7 @@ final class MemberStream {
     }
   }
 
-  /** Considers the member unresponsive until its next message, and asks for one. */
+  /** Sends a ping, and considers the member unresponsive until its next message arrives. */
   void probe(Runnable onResponse) {
     silent = true;
     sendPing(committed -> onResponse.run());
@@ -230,7 +242,8 @@ final class MemberStream {
     Consumer<Response> handler = pending.get(response.getId());
     if (handler != null) {
       handler.accept(response);
-      pending.remove(response.getId()); // last, so that a handler that throws receives the failure
+      // The handler is removed only now, so that it receives the stream's failure if it throws.
+      pending.remove(response.getId());
       return;
     }
     if (response.hasWelcome()) {

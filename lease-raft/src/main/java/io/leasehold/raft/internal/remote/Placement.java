@@ -4,9 +4,9 @@ import io.leasehold.time.Ticker;
 import java.util.random.RandomGenerator;
 
 /**
- * Decides when a well-served client moves. A busy one moves to the leader, which saves a hop per
- * batch. Any other returns to its first member, so that clients spread out again after a restart.
- * Not thread-safe.
+ * Decides when a client leaves a healthy member. A busy client moves to the leader, which saves a
+ * hop per batch. After a failover, any other client returns to the member that it used before, so
+ * that clients spread out again after a restart. Not thread-safe.
  */
 final class Placement {
 
@@ -14,10 +14,16 @@ final class Placement {
   private static final long SECOND_NANOS = 1_000_000_000L;
   private static final long MOVE_NANOS = 2 * SECOND_NANOS;
 
-  /** The leader may be full, or unreachable from here. */
+  /**
+   * The pause between attempts to move to the leader, which may be at its connection limit or
+   * unreachable from this client.
+   */
   private static final long LEADER_RETRY_NANOS = 15 * SECOND_NANOS;
 
-  /** A return waits one to four times this long; twice as long after each failure. */
+  /**
+   * A client waits one to four times this long before it returns to its original member. The wait
+   * doubles after each failed attempt.
+   */
   private static final long RETURN_NANOS = 10 * SECOND_NANOS;
 
   private static final int RETURN_DOUBLINGS_MAX = 4;

@@ -37,8 +37,9 @@ final class ReadQueue {
   private static final int ROWS_PER_READ_MIN = 10;
 
   /**
-   * Further equal queries wait, and then share one request. A member runs a client's queries one at
-   * a time, so the callers of a busy lock would otherwise queue faster than a slow member responds.
+   * The limit on identical queries in flight. Further ones wait, and then share one request. A
+   * member runs a client's queries one at a time, so the callers of a busy lock would otherwise
+   * queue faster than a slow member responds.
    */
   private static final int EQUAL_IN_FLIGHT_MAX = 2;
 
@@ -89,7 +90,10 @@ final class ReadQueue {
     }
   }
 
-  /** The request follows every submission and has the highest index, so it is valid for all. */
+  /**
+   * Sends one request for several identical reads. Its response is valid for all of them, because
+   * it is sent after all were submitted and asks for the highest of their log indexes.
+   */
   private void send(MemberStream member, List<PendingRead<?>> equal) {
     PendingRead<?> first = equal.get(0);
     long index =

@@ -77,7 +77,9 @@ public final class RemoteTransport implements Transport, AutoCloseable {
     byte[] secret = new byte[ClientProtocol.SECRET_BYTES];
     random.nextBytes(secret);
     sessions = SessionRange.derive(secret);
-    sessionCounter = new AtomicInteger(random.nextInt()); // timed leases need 64 random low bits
+    // The counter starts at a random value, because a timed lease's owner is made unique with the
+    // low 64 bits of a session id.
+    sessionCounter = new AtomicInteger(random.nextInt());
     Hello hello =
         Hello.newBuilder()
             .setCluster(settings.cluster())
@@ -152,7 +154,8 @@ public final class RemoteTransport implements Transport, AutoCloseable {
     } else if (earlier != null
         && earlier.batch().equals(batch)
         && runtime.nowNanos() - earlier.resendNanos() < 0) {
-      // The stream is reliable, and the member fails an attempt when the leader changes.
+      // Waits for the attempt in flight instead of resending the batch. The stream is reliable, and
+      // the member fails an attempt when the leader changes.
       var unused =
           earlier
               .result()
@@ -207,7 +210,11 @@ public final class RemoteTransport implements Transport, AutoCloseable {
     fail(batch, new ProposeException(why, true, null), result);
   }
 
-  /** A routine batch fails only after a pause or a change, so that idle clients do not poll. */
+  /**
+   * Fails an attempt. For a {@linkplain #isRoutine routine} batch, the failure is delayed by a
+   * retry pause, or until the member or the topology changes, so that idle clients do not retry in
+   * a tight loop.
+   */
   private void fail(Batch batch, ProposeException failure, CompletableFuture<BatchReply> result) {
     releaseRejection();
     heldRejection = () -> result.completeExceptionally(failure);
@@ -238,7 +245,8 @@ public final class RemoteTransport implements Transport, AutoCloseable {
 
   private BatchReply onReply(ByteString encoded, long seenBeforeSend) {
     BatchReply reply = replies.decode(encoded);
-    // Unlike the reply to a retry, this status always has the index of a new entry.
+    // A reply with SESSION_UNKNOWN always has the index of a new entry, unlike the stored reply to
+    // a retry. A lower index than already seen therefore means that the log has restarted.
     if (reply.status() == BatchReply.Status.SESSION_UNKNOWN
         && reply.index() > 0
         && reply.index() < seenBeforeSend) {
@@ -273,7 +281,10 @@ public final class RemoteTransport implements Transport, AutoCloseable {
         Read.newBuilder().setIndex(index), response -> new RemoteView(reads, index));
   }
 
-  /** Saves a round trip, since every query carries the index. */
+  /**
+   * Returns the view without waiting for the index. That saves a round trip, and is safe because
+   * every query carries the index.
+   */
   @Override
   public CompletionStage<View> viewAt(long index) {
     return CompletableFuture.completedFuture(new RemoteView(reads, index));

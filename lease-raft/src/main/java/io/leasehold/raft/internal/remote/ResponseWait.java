@@ -7,8 +7,9 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Detects that a kind of request is not served within the budget. It waits in two halves, so that
- * one pause of this process does not count against the member. Confined to the strand.
+ * Detects that the member does not serve one kind of request, commits or reads, within the failover
+ * timeout. The timeout runs as two consecutive halves, so that one pause of this process does not
+ * count against the member. Confined to the strand.
  */
 final class ResponseWait {
 
@@ -25,7 +26,8 @@ final class ResponseWait {
   private boolean stalled;
 
   /**
-   * @param onCheck receives the length of each half that ends, and of further ones while overdue
+   * @param onCheck is called after each half of the timeout, and periodically while the request is
+   *     overdue, with the length of the period that has just ended
    */
   ResponseWait(ClientRuntime runtime, FailoverBudget budget, LongConsumer onCheck) {
     this.runtime = runtime;
@@ -38,7 +40,7 @@ final class ResponseWait {
     if (!waiting) {
       waiting = true;
       slowUntilNanos = runtime.nowNanos();
-      halfNanos = budget.patienceNanos() / 2;
+      halfNanos = budget.failoverTimeoutNanos() / 2;
       checkAt(runtime.nowNanos() + halfNanos);
     }
   }
@@ -63,11 +65,11 @@ final class ResponseWait {
   /**
    * Notes whether the member has served other clients since the previous check.
    *
-   * @return whether that shows it to be stalled, for the first time
+   * @return whether this report has changed {@link #isStalled} to true
    */
   boolean reportProgress(boolean served) {
     if (served) {
-      slowUntilNanos = runtime.nowNanos() + budget.patienceNanos();
+      slowUntilNanos = runtime.nowNanos() + budget.failoverTimeoutNanos();
     }
     boolean before = stalled;
     stalled = isOverdue() && runtime.nowNanos() - slowUntilNanos >= 0;

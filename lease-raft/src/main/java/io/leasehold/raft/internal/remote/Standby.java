@@ -19,23 +19,33 @@ final class Standby implements MemberStream.Owner {
   private static final Logger LOG = LoggerFactory.getLogger(Standby.class);
 
   /**
-   * No member has this id, so members of release f9b15d6 end the stream before it takes a place.
-   * Earlier ones accept it, and the client closes it on their welcome.
+   * The member id that a standby's hello asks for. No member has it, so members of release 3, which
+   * do not support standbys, end the stream before it counts against their connection limit.
+   * Earlier releases accept the stream, and the client closes it on their welcome.
    */
   private static final String NO_MEMBER = "/";
 
   private static final long SECOND_NANOS = 1_000_000_000L;
 
-  /** A short-lived client has ended by then, and an election is over. */
+  /**
+   * The minimum delay before a standby is opened. By then, a short-lived client has exited and an
+   * election is over.
+   */
   private static final long DELAY_NANOS = 2 * SECOND_NANOS;
 
   private static final long SPREAD_NANOS_MAX = 30 * SECOND_NANOS;
   private static final long RETRY_NANOS_MAX = 300 * SECOND_NANOS;
 
-  /** Below the members' keepalive interval, so that these pings replace theirs. */
+  /**
+   * The longest time between two pings. It is below the members' keepalive interval, so that
+   * members need not send pings of their own.
+   */
   private static final long CHECK_NANOS = 18 * SECOND_NANOS;
 
-  /** Spares a client that holds leases intermittently a handshake for each. */
+  /**
+   * How long the standby stays open after it was last needed, so that a client that holds leases
+   * intermittently does not repeat the handshake for each lease.
+   */
   private static final long LINGER_NANOS = 60 * SECOND_NANOS;
 
   /** The retries without backoff, since a load balancer may pick the member in use. */
@@ -85,7 +95,8 @@ final class Standby implements MemberStream.Owner {
   }
 
   /**
-   * Lends the stream to a search. No other is opened until that has {@link #searchEnded ended}.
+   * Lends the stream to a search. No new standby is opened until the search has {@link #searchEnded
+   * ended}.
    *
    * @param member the only acceptable member; empty for any
    * @return null unless there is an established stream to such a member
@@ -144,7 +155,8 @@ final class Standby implements MemberStream.Owner {
       return false;
     }
     if (spare.member().isEmpty()) {
-      // Through a load balancer, a search's hello could still replace the stream in use.
+      // A stream that is still connecting is kept only if its address belongs to another member.
+      // Through a load balancer, it could reach the current member and replace the stream in use.
       String member = addresses.memberAt(spare.address());
       return selected.supportsStandby() && !member.isEmpty() && !member.equals(selected.member());
     }
@@ -252,7 +264,10 @@ final class Standby implements MemberStream.Owner {
         budget.jitter(Math.min(RETRY_NANOS_MAX, retryNanos)) + (affectsMany ? delayNanos() : 0));
   }
 
-  /** Grows with the member's number of clients, which may all need a standby at once. */
+  /**
+   * Returns the period over which clients spread the opening of their standbys. It grows with the
+   * member's number of clients, which may all need a standby at once.
+   */
   private long spreadNanos() {
     return selected == null ? 0 : Math.min(SPREAD_NANOS_MAX, 4 * selected.spreadNanos());
   }

@@ -136,7 +136,8 @@ final class Subscriptions {
 
   /**
    * Handles a new entry whose index had been seen before it was proposed. The cluster has been
-   * recreated by members that report no id, and its events would otherwise be dropped as repeats.
+   * recreated by members that report no cluster id, and its events would otherwise be dropped as
+   * repeats.
    */
   void logRestarted(long index) {
     LOG.warn(

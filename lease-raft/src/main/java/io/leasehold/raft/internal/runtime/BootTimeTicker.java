@@ -25,7 +25,7 @@ final class BootTimeTicker implements Ticker {
   private static final long NANOS_PER_SECOND = 1_000_000_000L;
 
   /** {@code int clock_gettime(int clock, Object timespec)}; null if unavailable. */
-  @SuppressWarnings("NullAway") // read only after open() has seen it
+  @SuppressWarnings("NullAway") // used only after open() has checked that it is not null
   private static final MethodHandle CLOCK_GETTIME = find().orElse(null);
 
   /**

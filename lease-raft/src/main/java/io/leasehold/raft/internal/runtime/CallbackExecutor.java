@@ -31,7 +31,10 @@ public final class CallbackExecutor implements Executor, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(CallbackExecutor.class);
   private static final int THREADS = 256;
 
-  /** Enough to end a deadlock, without a thread for each task of a slow backlog. */
+  /**
+   * The minimum number of queued tasks to start per tick. It is enough to end a deadlock, but does
+   * not create a thread for each task of a slow backlog.
+   */
   private static final int STARTS_PER_TICK = 16;
 
   private static final Duration IDLE = Duration.ofSeconds(10);
@@ -237,7 +240,10 @@ public final class CallbackExecutor implements Executor, AutoCloseable {
     }
   }
 
-  /** Replaces the timer, which stops with the provider. */
+  /**
+   * Runs the ticks on the calling thread during the close, because the timer stops with the
+   * provider.
+   */
   private void tickUntilEmpty() {
     while (!tasks.isEmpty() && !awaitTermination(TICK)) {
       tick();

@@ -23,7 +23,10 @@ public final class FallbackExecutor implements Executor {
   /** The longest that a loss handler waits for the application's executor. */
   static final Duration LOSS_WAIT = Duration.ofMillis(250);
 
-  /** Other tasks move only after the executor has started none of them for this long. */
+  /**
+   * Tasks other than loss handlers move to the fallback only after the application's executor has
+   * started none of them for this long.
+   */
   static final Duration STALL = Duration.ofSeconds(5);
 
   /** Waits are counted in ticks, so that a pause of the whole process counts as only one. */
@@ -53,7 +56,10 @@ public final class FallbackExecutor implements Executor {
     this.tick = (forLosses ? LOSS_WAIT : STALL).dividedBy(TICKS_PER_WAIT);
   }
 
-  /** Returns an executor whose tasks stay in a backlog for as long as it advances. */
+  /**
+   * Returns an executor whose tasks stay queued on {@code primary} for as long as it keeps starting
+   * them.
+   */
   public static FallbackExecutor forCallbacks(Executor primary, Executor fallback, Timer timer) {
     return new FallbackExecutor(primary, fallback, timer, false);
   }
@@ -115,7 +121,10 @@ public final class FallbackExecutor implements Executor {
     }
   }
 
-  /** Blocks until every task has started or moved. Replaces the timer once that has stopped. */
+  /**
+   * Blocks until every task has started or has moved to the fallback. For the shutdown, when the
+   * timer no longer moves overdue tasks.
+   */
   public void awaitStarts() {
     for (int i = 0; i < TICKS_PER_WAIT && !submitted.stream().allMatch(Once::hasBegun); i++) {
       LockSupport.parkNanos(tick.toNanos());

@@ -96,7 +96,7 @@ public final class AdminClient {
       } else if (result instanceof CommandResult.Stopped stopped) {
         unanswered(stopped.why(), stopped.mayHaveBeenApplied());
       } else if (runtime.isClosing()) {
-        unanswered(ClientRuntime.CLOSED, false); // no other session is opened
+        unanswered(ClientRuntime.CLOSED, false); // a closing client opens no new session
       } else {
         send();
       }

@@ -35,7 +35,7 @@ final class BatchLinger {
 
   void callerAnswered() {
     long nowNanos = ticker.nanos();
-    answered = isLately(answeredNanos, nowNanos) ? answered + 1 : 1;
+    answered = isWithinWindow(answeredNanos, nowNanos) ? answered + 1 : 1;
     answeredNanos = nowNanos;
   }
 
@@ -48,19 +48,19 @@ final class BatchLinger {
   void onReply(int waiting, long sentNanos) {
     repliedNanos = ticker.nanos();
     windowNanos = Math.max(WINDOW_NANOS_MIN, Math.min(WINDOW_NANOS_MAX, repliedNanos - sentNanos));
-    int together = isLately(answeredNanos, repliedNanos) ? answered : 0;
+    int together = isWithinWindow(answeredNanos, repliedNanos) ? answered : 0;
     expected = together > 1 ? together + waiting : 0;
     answered = 0;
     seen = 0;
   }
 
-  private boolean isLately(long nanos, long nowNanos) {
+  private boolean isWithinWindow(long nanos, long nowNanos) {
     return nowNanos - nanos < windowNanos;
   }
 
   /** Whether a batch of this size should be sent now. */
   boolean isComplete(int calls) {
-    return calls >= expected || !isLately(repliedNanos, ticker.nanos());
+    return calls >= expected || !isWithinWindow(repliedNanos, ticker.nanos());
   }
 
   /** Like {@link #isComplete}, but also true if no command arrived during the pause. */

@@ -34,9 +34,9 @@ final class BatchSender {
   private static final long BACKOFF_NANOS_MAX = 250_000_000L;
 
   /** Retries stay frequent for the duration of an election, because all callers are waiting. */
-  private static final int FAILURES_OF_AN_ELECTION = 12;
+  private static final int ELECTION_FAILURES_MAX = 12;
 
-  private static final long BACKOFF_NANOS_IN_AN_ELECTION = 40_000_000L;
+  private static final long ELECTION_BACKOFF_NANOS = 40_000_000L;
 
   private static final int FAILURES_REFUSED = Integer.MAX_VALUE / 2;
 
@@ -228,8 +228,7 @@ final class BatchSender {
   }
 
   private long backoffNanos() {
-    long most =
-        failures <= FAILURES_OF_AN_ELECTION ? BACKOFF_NANOS_IN_AN_ELECTION : BACKOFF_NANOS_MAX;
+    long most = failures <= ELECTION_FAILURES_MAX ? ELECTION_BACKOFF_NANOS : BACKOFF_NANOS_MAX;
     int doublings = Math.min(failures - 1, 10);
     return Math.min(most, BACKOFF_NANOS_FIRST << doublings);
   }

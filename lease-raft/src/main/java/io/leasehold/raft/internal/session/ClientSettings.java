@@ -40,7 +40,10 @@ public record ClientSettings(
     requireNonNull(closeTimeout, "closeTimeout");
   }
 
-  /** The most claims of a session that is listed or closed by a single command. */
+  /**
+   * Returns the most claims (held or awaited leases) with which a session is still listed or closed
+   * by a single command.
+   */
   int smallSessionMax() {
     return 2 * batchSize;
   }

@@ -32,7 +32,7 @@ final class LargeSessionClose {
       abandon = new PendingCommand(new Command.AbandonSession(), this::answered);
       return List.of(abandon);
     }
-    abandon.withdraw(); // it was rejected and is back in the outbox
+    abandon.withdraw(); // AbandonSession was rejected and is back in the outbox
     abandon = null;
     for (int i = 0; i < size && releases.hasNext(); i++) {
       outbox.add(releases.next());

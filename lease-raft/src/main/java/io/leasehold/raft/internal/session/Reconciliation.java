@@ -136,7 +136,9 @@ final class Reconciliation {
     reply.replies().forEach(ledger::note);
     for (Event event : reply.news()) {
       if (!(event instanceof Event.Granted)) {
-        ledger.note(event); // a later batch of the entry may have ended a grant of this one
+        // Records the ended grants again, because a later batch in the same log entry may have
+        // ended a grant that this batch received.
+        ledger.note(event);
       }
     }
     boolean agreed = ledger.agreesWith(reply.heldDigest());
@@ -228,7 +230,8 @@ final class Reconciliation {
       }
       endAllBut(held, index);
       ledger.note(held);
-      listener.held(held, index + 1); // the scan also covers acquires queued by that entry
+      // Adds one, because the scan also covers the acquires that the entry at this index queued.
+      listener.held(held, index + 1);
       eventsMissing = false;
       sender.send(new PendingCommand(Placeholders.BARRIER, answer -> {}));
     } finally {

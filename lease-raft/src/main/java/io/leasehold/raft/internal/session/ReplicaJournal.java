@@ -58,7 +58,8 @@ final class ReplicaJournal {
     List<Event> restored = new ArrayList<>();
     while (!events.isEmpty() && events.element().index() <= reply.index()) {
       Indexed next = events.remove();
-      if (next.index() < reply.index()) { // the response covers its own entry
+      // The response already contains the events of its own entry.
+      if (next.index() < reply.index()) {
         restored.add(next.event());
       }
     }

@@ -291,7 +291,8 @@ public final class SessionClient implements BatchSender.Owner, Reconciliation.Se
       sendBatch(newIds.get(), List.of(opening), List.of());
       return;
     }
-    if (commandsRejected && isRenewalDue()) { // they may be rejected again
+    // Renews with an empty batch, because the commands may be rejected again.
+    if (commandsRejected && isRenewalDue()) {
       sendBatch(open.id(), List.of(), List.of());
       return;
     }
@@ -334,7 +335,8 @@ public final class SessionClient implements BatchSender.Owner, Reconciliation.Se
   @Override
   public void rejected(BatchSender.InFlightBatch sent) {
     ended(sent, RenewalOutcome.REJECTED);
-    lastRejected = true; // it renewed nothing, so the next batch must not wait for an interval
+    // The rejected batch renewed nothing, so the next one must not wait for a renewal interval.
+    lastRejected = true;
     commandsRejected = !sent.calls.isEmpty();
     requeue(sent.calls);
     sendWhenReady();
@@ -508,7 +510,8 @@ public final class SessionClient implements BatchSender.Owner, Reconciliation.Se
       runtime.run(
           () -> {
             reconciliation.journal().snapshotInstalled(index);
-            send(Placeholders.BARRIER, result -> {}); // its response has the skipped events
+            // The response to this no-op contains the events that were skipped.
+            send(Placeholders.BARRIER, result -> {});
           });
     }
 

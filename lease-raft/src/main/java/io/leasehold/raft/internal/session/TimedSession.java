@@ -21,7 +21,10 @@ import java.util.function.BooleanSupplier;
  */
 public final class TimedSession {
 
-  /** The longest that the store keeps a session without a lease. One with a lease always stays. */
+  /**
+   * The cap on the session's TTL. It matters only without a lease, because the store never expires
+   * a session that holds one.
+   */
   private static final Duration TTL_MAX = Duration.ofMinutes(1);
 
   private final ClientRuntime runtime;
@@ -76,7 +79,10 @@ public final class TimedSession {
         .thenApply(reply -> reply.orElseThrow(TimedSession::unconfirmed));
   }
 
-  /** Only a closing provider still has a caller to report to. */
+  /**
+   * Returns the failure for a batch whose retries have stopped. It names the close as the cause,
+   * because in every other case no caller is waiting any more.
+   */
   private static LeaseIndeterminateException unconfirmed() {
     return new LeaseIndeterminateException(
         "Request for a timed lease was not confirmed: " + ClientRuntime.CLOSED);

@@ -34,7 +34,8 @@ public interface Transport {
   CompletionStage<BatchReply> propose(Batch batch, int attempt);
 
   /**
-   * Like {@link #propose(Batch, int)}, for the session with renewals.
+   * Like {@link #propose(Batch, int)}, for the client's main session, which is renewed
+   * periodically.
    *
    * @param nanosLeft the time until its nearest deadline, which limits how long the transport may
    *     delay a batch or wait for a failed member; may be read on the strand at any later time
@@ -43,7 +44,9 @@ public interface Transport {
     return propose(batch, attempt);
   }
 
-  /** Returns the longest pause between two batches that this transport needs. For the strand. */
+  /**
+   * Returns the longest pause between two batches that this transport allows. Call on the strand.
+   */
   default long idleNanosMax() {
     return Long.MAX_VALUE;
   }
