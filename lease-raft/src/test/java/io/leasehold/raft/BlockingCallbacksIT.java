@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Blocked application code, on the threads of a real member and its remote clients. */
 final class BlockingCallbacksIT {
 
-  /** More than a pool has threads without growing. */
+  /** More tasks than a callback pool runs at once before it has to grow. */
   private static final int MANY = 300;
 
   private static final Executor BLOCKED = task -> {};

@@ -60,7 +60,7 @@ final class BusyMembersTest {
   }
 
   @Test
-  void oneMissedDeadlineDoesNotExtendThePauseBeyondTheNext() {
+  void lossOfAShortLeaseDoesNotExtendTheBackoffPastALongerLeasesDeadline() {
     List<Lease> longer = new ArrayList<>();
     for (int i = 0; i < 20; i++) {
       RemoteLeases client = members.connect("n2:1");

@@ -92,9 +92,9 @@ final class ClientMetricsTest {
     assertThat(count("leasehold.attempts.failed", "cause", "unanswered")).isPositive();
   }
 
-  /** The calls of a ShedLock job that ends before its lockAtLeastFor. */
+  /** Makes the same calls as a ShedLock job that ends before its lockAtLeastFor. */
   @Test
-  void timedLeaseIsCountedAndItsNewExpiryIsNoTakeover() {
+  void timedLeaseCallsAreCountedAndAnExpiryChangeIsNotCountedAsATakeover() {
     TimedLease lock = fixture.holder.node().timedLease("report", "a");
     TimedLease other = fixture.holder.node().timedLease("report", "b");
 

@@ -100,7 +100,10 @@ final class CloseTest {
     fixture.assertNothingLost();
   }
 
-  /** A call that waits for an earlier one of the same hold must not begin during the shutdown. */
+  /**
+   * An acquire that waits for an earlier acquire of the same lease and owner must not begin during
+   * the shutdown.
+   */
   @Test
   void acquireBehindAPendingQueueExitFailsAndLeavesNothingHeld() {
     fixture.otherAcquires();

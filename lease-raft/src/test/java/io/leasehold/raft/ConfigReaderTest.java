@@ -37,7 +37,7 @@ final class ConfigReaderTest {
         NODE + "leasehold.members.n1=a:1\nleasehold.members.n2=b:2",
         NODE + "leasehold.members[0]=n1=a:1\nleasehold.members[1]=n2=b:2"
       })
-  void requiredKeysGiveTheDefaults(String text) throws IOException {
+  void configWithOnlyTheRequiredKeysHasTheDefaults(String text) throws IOException {
     assertThat(read(text)).isEqualTo(DEFAULTS);
   }
 
@@ -95,7 +95,7 @@ final class ConfigReaderTest {
   }
 
   @Test
-  void inheritedAndNonStringPropertiesCount() throws IOException {
+  void inheritedAndNonStringPropertiesAreRead() throws IOException {
     Properties properties = new Properties(load(REQUIRED));
     properties.putAll(Map.of("leasehold.calls-max", 7));
 
@@ -112,7 +112,7 @@ final class ConfigReaderTest {
     "LEASEHOLD_TOKEN_FILE, token",
     "PATH, /bin"
   })
-  void injectedVariablesAreIgnored(String name, String value) {
+  void kubernetesAndUnrelatedVariablesAreIgnored(String name, String value) {
     Map<String, String> variables =
         Map.of(
             "LEASEHOLD_CLUSTER",

@@ -93,9 +93,9 @@ final class ElectionTest {
   }
 
   /** Rejects every proposal for the given time, and returns their number. */
-  private int outage(Duration lasts) {
+  private int outage(Duration duration) {
     int rejected = 0;
-    for (long millis = 0; millis < lasts.toMillis(); millis++) {
+    for (long millis = 0; millis < duration.toMillis(); millis++) {
       fixture.advance(Duration.ofMillis(1));
       while (!fixture.store.arrived().isEmpty()) {
         fixture.store.next().reject();

@@ -24,7 +24,7 @@ final class ExternalHolderTest {
   }
 
   @Test
-  void closeReleasesOnlyTheOtherLeases() {
+  void closeKeepsAnExternallyHeldLeaseAndReleasesTheOthers() {
     assertThat(
             fixture.result(
                 fixture.holder.lease(LeaseSettings.of("own", "a", ClientFixture.TTL)).acquire()))
@@ -35,14 +35,14 @@ final class ExternalHolderTest {
   }
 
   @Test
-  void closeReleasesOnRequest() {
+  void closeReleasesTheLeaseIfExpireOnCloseIsOff() {
     ExternalHolder.protect(lease, false);
     fixture.result(fixture.holder.close());
     assertThat(fixture.holderInStore()).isEmpty();
   }
 
   @Test
-  void revokedGrantOutlastsAClose() {
+  void revokedGrantStaysInTheStoreForItsTtlAfterAClose() {
     fixture.otherRevokes();
     fixture.assertLost(LeaseLost.Reason.REVOKED);
     fixture.result(fixture.holder.close());
@@ -50,7 +50,7 @@ final class ExternalHolderTest {
   }
 
   @Test
-  void revokedGrantOutlastsItsOwnersAcquires() {
+  void revokedGrantStaysInTheStoreForItsTtlIfItsOwnerAcquiresAgain() {
     fixture.store.holdEvents(); // The acquire's confirmation finds the loss.
     fixture.otherRevokes();
     assertThat(fixture.result(lease.acquire())).isFalse();
@@ -78,13 +78,13 @@ final class ExternalHolderTest {
   }
 
   @Test
-  void grantOutlastsASuspend() {
+  void grantStaysInTheStoreForItsTtlAfterASuspend() {
     fixture.holder.distrustClock();
     assertKeptForOneTtl();
   }
 
   @Test
-  void grantOutlastsALostSession() {
+  void grantStaysInTheStoreForItsTtlAfterTheSessionIsLost() {
     fixture.store.rewind(fixture.session(), 1_000);
     assertKeptForOneTtl();
     fixture.assertLost(LeaseLost.Reason.SESSION_LOST);

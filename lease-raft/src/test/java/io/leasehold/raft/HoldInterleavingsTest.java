@@ -170,7 +170,7 @@ final class HoldInterleavingsTest {
     void transmit(ManualStore.Proposal proposal) {
       switch (random.nextInt(20)) {
         case 0 -> proposal.reject();
-        case 1 -> {} // lost
+        case 1 -> {} // the proposal is lost
         case 2 -> {
           proposal.fail();
           later(proposal::apply);

@@ -23,7 +23,7 @@ final class RaftExpireOnCloseTest {
   private final ClientFixture fixture = new ClientFixture();
 
   @Test
-  void markedLeaseIsLostLocallyAndExpiresInTheStore() {
+  void expireOnCloseLeaseIsLostLocallyAndExpiresInTheStore() {
     fixture.held().expireOnClose();
 
     assertThat(fixture.result(fixture.holder.close())).isTrue();
@@ -35,7 +35,7 @@ final class RaftExpireOnCloseTest {
   }
 
   @Test
-  void reconciliationDuringCloseDoesNotReleaseAMarkedLease() {
+  void reconciliationDuringCloseDoesNotReleaseAnExpireOnCloseLease() {
     fixture.held().expireOnClose();
     fixture.store.holdProposals();
     fixture.store.replace();

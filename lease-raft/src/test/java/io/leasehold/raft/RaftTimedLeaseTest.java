@@ -93,7 +93,10 @@ final class RaftTimedLeaseTest {
     assertExpiresAfter(ofSeconds(9));
   }
 
-  /** A member replaces a remote client's acquires in a mixed cluster, and beyond its limit. */
+  /**
+   * A member replaces a remote client's acquires with no-ops if an older member cannot read them,
+   * or if the client is at its lease limit.
+   */
   @ParameterizedTest
   @CsvSource({"1, true, log format 2", "1, false, may expire", "0, false, may expire"})
   void rejectedChangeKeepsTheLeaseAndItsExpiry(int acquiresLeft, boolean mixed, String cause) {

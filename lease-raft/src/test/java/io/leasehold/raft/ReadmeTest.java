@@ -15,7 +15,10 @@ import org.junit.jupiter.api.io.TempDir;
 /** Compiles the Java examples of the README and the manual, and checks the documented versions. */
 final class ReadmeTest {
 
-  /** Compiled where their libraries are: in lease-api, and in the example application. */
+  /**
+   * The pages whose examples are compiled elsewhere, with the libraries that they need: in
+   * lease-api, and in the example application.
+   */
   private static final Set<String> ELSEWHERE = Set.of("backends.md", "quickstart.md");
 
   private static final String CONTEXT =

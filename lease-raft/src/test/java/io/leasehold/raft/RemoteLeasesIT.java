@@ -189,7 +189,7 @@ final class RemoteLeasesIT {
   }
 
   @Test
-  @Order(Integer.MAX_VALUE) // changes the members
+  @Order(Integer.MAX_VALUE) // runs last, because it changes the membership
   void leavesARemovedMemberAndFollowsTheLeadershipToANewOneWhenBusy() {
     String removed = cluster.follower();
     RemoteLeases client = connect(via(removed));

@@ -56,7 +56,7 @@ final class RemoteTransportTest {
   }
 
   @Test
-  void aLaggingMemberCannotTakeTheClientBackInTime() {
+  void failoverToALaggingMemberYieldsNoRepeatedEventOrStaleRead() {
     members.stream().applied(10, List.of());
     failOver(); // the next member is at index 0
     members.stream().replaced(7);
@@ -103,7 +103,7 @@ final class RemoteTransportTest {
   }
 
   @Test
-  void onlyAPureRenewalMayBeDelayedAndLessSoNearItsDeadline() {
+  void onlyAnEmptyBatchMayBeDelayedAndTheDelayShrinksNearTheDeadline() {
     assertThat(delayMillis(renewal, 0, 30_000)).isEqualTo(100);
     assertThat(delayMillis(renewal, 0, 480)).isEqualTo(10);
     assertThat(

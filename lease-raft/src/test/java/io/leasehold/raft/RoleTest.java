@@ -39,7 +39,7 @@ final class RoleTest {
   }
 
   @Test
-  void variablesSelectTheRoleToo() {
+  void environmentVariablesSelectTheRole() {
     Map<String, String> variables =
         Map.of(
             "LEASEHOLD_ROLE",

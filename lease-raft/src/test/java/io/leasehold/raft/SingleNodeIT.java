@@ -16,7 +16,7 @@ final class SingleNodeIT {
   @TempDir Path root;
 
   @Test
-  void continuesItsTokensAfterARestart() throws Exception {
+  void fencingTokensKeepIncreasingAfterARestart() throws Exception {
     long first = startAndAcquire();
 
     assertThat(startAndAcquire()).isEqualTo(first + 1);

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 final class StoppedStoreTest {
 
   private static final Duration HOUR = Duration.ofHours(1);
-  private static final String CAUSE = "the disk of n1 is full, make room on it";
+  private static final String CAUSE = "the disk of n1 is full; free some space";
 
   private final ClientFixture fixture = new ClientFixture();
 

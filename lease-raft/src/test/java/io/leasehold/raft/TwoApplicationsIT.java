@@ -195,7 +195,7 @@ final class TwoApplicationsIT {
       Response response =
           client.ask(
               Requests.read(
-                  switch (kind) { // no default, so a new kind does not compile
+                  switch (kind) { // no default case, so an untested kind fails to compile
                     case FIND -> read.setFind(name);
                     case PAGE -> read.setPage(Read.Page.newBuilder().setPrefix(name).setLimit(9));
                     case CLAIMS ->
@@ -273,7 +273,7 @@ final class TwoApplicationsIT {
   }
 
   @Test
-  void denialsEndTheWaitAndCostNoLeaseOrConnection() {
+  void deniedCallsFailWithoutWaitingAndTheClientKeepsItsLeasesAndConnection() {
     MeterRegistry meters = new SimpleMeterRegistry();
     try (RemoteLeases billing = RemoteLeases.builder(remote("billing")).meters(meters).connect();
         RecordedLog log = RecordedLog.of(Partitions.class)) {

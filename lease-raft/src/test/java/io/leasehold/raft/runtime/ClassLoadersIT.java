@@ -40,7 +40,8 @@ final class ClassLoadersIT {
         loaders.add(deploy(root.resolve("deployment" + i)));
       }
 
-      // Java 17's method handle caches hold their latest users: the last to start and to close.
+      // Java 17's method handle caches keep the class loaders that used them last: those of the
+      // last deployment to start and the last to close.
       Nodes.await("the class loaders are collected")
           .pollInterval(Duration.ofMillis(500))
           .untilAsserted(
@@ -95,7 +96,7 @@ final class ClassLoadersIT {
       List<RaftLeases> nodes = Nodes.cluster(root, "n1", "n2");
       serving.complete(true);
       Nodes.close(nodes);
-      // A request that outlives its server can do this.
+      // Schedules a Ratis timeout after the close, as a request that outlives its server can.
       TimeoutTimer.getInstance().onTimeout(TimeDuration.ZERO, () -> {}, e -> {});
     }
   }

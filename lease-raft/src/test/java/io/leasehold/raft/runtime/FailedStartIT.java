@@ -67,7 +67,7 @@ final class FailedStartIT {
         Nodes.awaitServing(started);
       }
 
-      // The JDK keeps a reaper for a minute after RocksDB has run ldd.
+      // The JDK keeps a process reaper thread for a minute after RocksDB has run ldd.
       Nodes.await("all new threads have ended")
           .untilAsserted(
               () ->

@@ -24,7 +24,7 @@ final class QuietLoggingIT {
   void documentedLevelsKeepANodeQuietButReportFaults(@TempDir Path root) throws Exception {
     List<String> output =
         Scenario.runInChild(
-            Life.class,
+            ClusterLifecycle.class,
             root,
             "-Dlogback.configurationFile=" + configuration(root),
             "-Ddown.seconds=" + Long.getLong("down.seconds", 5));
@@ -35,7 +35,7 @@ final class QuietLoggingIT {
     }
     assertThat(between(output, "DOWN", "BACK"))
         .anyMatch(line -> line.matches("WARN .*n3 does not respond.*"));
-    // The last node has really lost its majority, and may be the leader.
+    // The last node to close has lost its quorum. If it is the leader, it correctly reports that.
     assertThat(between(output, "CLOSE", "END"))
         .filteredOn(line -> !line.endsWith("node n3 lost contact with the majority and steps down"))
         .isNotEmpty()
@@ -67,14 +67,14 @@ final class QuietLoggingIT {
         .toList();
   }
 
-  /** A line that names no node counts for all of them. */
+  /** Returns the log lines of one node. A line that names no node counts for every node. */
   private static List<String> of(String id, List<String> lines) {
     return lines.stream()
         .filter(line -> line.contains("node " + id) || !line.contains("node n"))
         .toList();
   }
 
-  static final class Life implements Scenario {
+  static final class ClusterLifecycle implements Scenario {
 
     @Override
     public void run(Path root) {

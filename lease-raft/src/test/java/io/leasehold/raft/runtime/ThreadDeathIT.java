@@ -18,7 +18,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** Ends one essential thread per node. None of them reaches the node as an exception. */
+/**
+ * Ends one essential thread per node. The node receives no exception, so it has to detect the
+ * thread's death itself.
+ */
 @Execution(ExecutionMode.CONCURRENT)
 final class ThreadDeathIT {
 

@@ -130,7 +130,8 @@ final class BadWorkerSimulation implements SimulatedNode.NodeWatcher {
     switch (next) {
       case THROWS_AT_ONCE, THROWS_LATER -> List.copyOf(runs).forEach(this::failIfFaulty);
       case CRASH_LOOP, TAKES_NO_SHARE -> restart(victim);
-      case DROPS_CALLBACKS -> restart(world.anyOf(nodes)); // causes callbacks
+      // A restart triggers callbacks for the victim to drop.
+      case DROPS_CALLBACKS -> restart(world.anyOf(nodes));
     }
     world.advance(TTL.dividedBy(2));
     for (SimulatedNode node : nodes) {

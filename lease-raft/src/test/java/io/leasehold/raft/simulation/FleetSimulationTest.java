@@ -21,7 +21,10 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 final class FleetSimulationTest {
 
-  /** Each fault, kind of seed, cluster size and discovery setting, on a follower and the leader. */
+  /**
+   * The number of combinations of fault, kind of seed address, cluster size, discovery setting and
+   * role of the failed member.
+   */
   private static final int COMBINATIONS = Fault.values().length * Seed.values().length * 8;
 
   private static final Duration TTL = Duration.ofSeconds(10);

@@ -27,7 +27,7 @@ enum LoadedLock {
   LEASE(1, 8, 50),
   /** Ends its wait by cancellation, like {@code LeaseLock} and Spring's lock registries. */
   CANCELLED_LEASE(1, 8, 50),
-  /** Has a hold that is shorter than a hand-over. */
+  /** A lease that is held for less time than a hand-over takes. */
   BRIEF_LEASE(1, 30, 1),
   ONE_NAME(1, 8, 50),
   SEVERAL_NAMES(1, 8, 50),
@@ -58,7 +58,7 @@ enum LoadedLock {
     CompletionStage<Grant> acquire(boolean write);
   }
 
-  /** Access to some names or slots. */
+  /** A granted call, with the lease names or semaphore slots that it holds. */
   record Grant(List<?> resources, boolean shared, BooleanSupplier alive, Runnable release) {
 
     static Grant of(List<?> resources, boolean shared, HeldLease held) {
@@ -79,7 +79,8 @@ enum LoadedLock {
       case ONE_NAME, SEVERAL_NAMES -> write -> acquireScope(leases, timer, random);
       case ONE_PERMIT, FOUR_PERMITS, MANY_PERMITS -> {
         LeaseSemaphore semaphore = LeaseSemaphore.of(leases, SETTINGS, permits, timer, random);
-        // The remainder makes a permit beyond the count conflict with another.
+        // Slots are taken modulo the permit count, so that an excess permit conflicts with a valid
+        // one.
         yield write ->
             semaphore
                 .acquireAsync(MAX_WAIT)

@@ -93,7 +93,7 @@ final class LogInvariants implements SimulatedGroup.Observer {
       }
       if (event instanceof Event.Granted granted) {
         checkToken(granted);
-        checkLiving(granted, replica.table());
+        checkSessionAlive(granted, replica.table());
       }
     }
     count(batches.get(0), outcome.events());
@@ -141,8 +141,8 @@ final class LogInvariants implements SimulatedGroup.Observer {
     lastToken = granted.token();
   }
 
-  private void checkLiving(Event.Granted granted, MapLeaseTable table) {
-    boolean living =
+  private void checkSessionAlive(Event.Granted granted, MapLeaseTable table) {
+    boolean alive =
         table
             .session(granted.holder().session())
             .filter(
@@ -150,7 +150,7 @@ final class LogInvariants implements SimulatedGroup.Observer {
                     table.state().leaseTimeNanos() - session.renewedNanos() < granted.ttlNanos())
             .isPresent();
     boolean ended = table.lease(granted.name()).filter(l -> l.token() == granted.token()).isEmpty();
-    if (!living && !ended) {
+    if (!alive && !ended) {
       throw new Violation(
           Rule.LIVING_HOLDER,
           "%s went to a session that has not renewed within the TTL".formatted(granted));

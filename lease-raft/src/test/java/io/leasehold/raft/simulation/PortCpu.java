@@ -19,7 +19,7 @@ final class PortCpu {
 
   enum Model {
     UNLIMITED,
-    /** Handshakes run on the event loop and there are no standbys, as in release f9b15d6. */
+    /** Handshakes run on the event loop and there are no standbys, as in release 3. */
     SHARED_LOOP,
     /** Handshakes pass the production queue, and their thread takes turns with the event loop. */
     BOUNDED

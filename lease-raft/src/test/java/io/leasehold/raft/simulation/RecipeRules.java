@@ -9,7 +9,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
 
-/** Runs the contract kit's rules for recipes without JUnit, so that a {@link FaultyBuild} can. */
+/**
+ * Runs the contract kit's rules for recipes without JUnit, so that a {@link FaultyBuild} can run
+ * them on its patched classes.
+ */
 public record RecipeRules(Scene scene) implements PartitionRules, LockRecipeRules {
 
   static Map<Integer, Method> byNumber() {

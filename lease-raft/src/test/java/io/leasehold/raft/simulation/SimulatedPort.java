@@ -36,7 +36,10 @@ final class SimulatedPort implements Backend {
   private final InMemoryPort port;
   private final Queue<Runnable> tasks = new ArrayDeque<>();
 
-  /** Sent in connection order, because the port notifies its clients in hash order. */
+  /**
+   * The unsent messages by connection number. Sorting them keeps runs deterministic, because the
+   * port notifies its clients in hash order.
+   */
   private final TreeMap<Integer, List<Runnable>> output = new TreeMap<>();
 
   private final TreeMap<Long, CompletableFuture<BatchReply>> forwarded = new TreeMap<>();
@@ -100,7 +103,7 @@ final class SimulatedPort implements Backend {
         () -> write(connection, onClose));
   }
 
-  /** Keeps the order of tasks, unlike the process. */
+  /** Runs tasks in submission order, which {@link SimulatedProcess#execute} does not guarantee. */
   private void execute(Runnable task) {
     tasks.add(task);
     process().execute(() -> tasks.remove().run());

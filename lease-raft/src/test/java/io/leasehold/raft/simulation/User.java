@@ -138,14 +138,14 @@ final class User {
   private void refused(long calledNanos) {
     world.count(Occurrence.ACQUIRE_FALSE);
     Optional<SessionId> session = node.holder().session();
-    boolean honest =
+    boolean justified =
         history.anySince(
             settings.name(),
             calledNanos,
             period ->
                 !period.holder.owner().equals(settings.owner())
                     || session.filter(period.holder.session()::equals).isEmpty());
-    if (!honest) {
+    if (!justified) {
       world.fail(
           new Violation(
               Rule.HONEST_REFUSAL, this + " was rejected, but the lease had no other holder"));

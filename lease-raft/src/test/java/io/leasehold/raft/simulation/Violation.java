@@ -101,7 +101,10 @@ public final class Violation extends AssertionError {
     BALANCE,
     /** After settling, a partition moves only if a join or a leave requires it. */
     MINIMAL_MOVES,
-    /** Live holds never exceed the permits, include a writer and another, or share a name. */
+    /**
+     * Live holds never exceed a semaphore's permits, a writer never overlaps with another holder,
+     * and two scopes never share a name.
+     */
     ADMISSION,
     /** S15: the store keeps no grant or queue entry that its client has abandoned. */
     NO_ORPHAN,

@@ -207,7 +207,7 @@ final class ClientPropertiesTest {
     "strict=true tls=true, leasehold.tls",
     "strict=true bind-host=\"a\", quotes"
   })
-  void strictRejectsOtherMistakes(String text, String message) {
+  void strictModeRejectsMistypedKeysAndMalformedValues(String text, String message) {
     assertThatThrownBy(() -> member(environment(properties(NODE + text))))
         .hasMessageContaining(message);
   }
@@ -224,7 +224,7 @@ final class ClientPropertiesTest {
         "_CLIENT_ADMINS_1",
         "_TLS"
       })
-  void variablesOfAnyServiceChangeNothing(String service) {
+  void kubernetesServiceVariablesAreIgnoredForAnyServiceName(String service) {
     String prefix = "LEASEHOLD" + service;
     Map<String, String> links =
         Map.of(
@@ -251,7 +251,7 @@ final class ClientPropertiesTest {
   }
 
   @Test
-  void flagsSpellingsAreAcceptedWithoutSpring() {
+  void aliasesThatMatchTheCliFlagsAreAcceptedWithoutSpring() {
     String tls = NODE + "tls.key=k tls.trusted=t ";
 
     assertThat(MemberConfig.fromProperties(properties(tls + "tls.certificate=c insecure=true")))

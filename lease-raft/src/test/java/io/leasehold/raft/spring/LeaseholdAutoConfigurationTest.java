@@ -85,7 +85,8 @@ final class LeaseholdAutoConfigurationTest {
   private static FailureAnalysis analysisOf(Throwable failure) {
     List<FailureAnalyzer> analyzers =
         SpringFactoriesLoader.forDefaultResourceLocation()
-            .load(FailureAnalyzer.class, (type, name, some) -> {}); // some need a bean factory
+            // Skips the analyzers that cannot be created without a bean factory.
+            .load(FailureAnalyzer.class, (type, name, some) -> {});
     return analyzers.stream()
         .filter(analyzer -> analyzer.getClass().getName().startsWith("io.leasehold."))
         .map(analyzer -> analyzer.analyze(failure))
@@ -113,7 +114,7 @@ final class LeaseholdAutoConfigurationTest {
   }
 
   @Test
-  void remoteClientBacksOffLikeANode() {
+  void remoteClientIsConfiguredUnlessDisabledOrTheApplicationHasAProvider() {
     String connect = "leasehold.connect=invalid";
     application
         .withPropertyValues(connect)
@@ -318,7 +319,7 @@ final class LeaseholdAutoConfigurationTest {
   }
 
   @Test
-  void locksAreConfigured() {
+  void lockRegistryUsesTheConfiguredPrefixAndOwner() {
     withLeases
         .withPropertyValues(
             "leasehold.locks.prefix=app:", "leasehold.locks.owner=pod-7", "leasehold.locks.ttl=3s")

@@ -43,7 +43,7 @@ final class LeaseholdPartitionsAutoConfigurationTest {
   }
 
   @Test
-  void metersStartNoLazyOrPrototypeWorker() {
+  void registeringMetersDoesNotStartLazyOrPrototypeWorkers() {
     runner
         .withBean("lazy", Partitions.class, () -> start("lazy"), it -> it.setLazyInit(true))
         .withBean("each", Partitions.class, () -> start("each"), it -> it.setScope("prototype"))

@@ -232,7 +232,7 @@ final class LeaseholdPropertiesTest {
 
   @ParameterizedTest
   @CsvSource({"300ms, 1000", "2s, 4000", "45s, 60000"})
-  void longestElectionTimeoutFollowsTheShortest(String min, long maxMillis) {
+  void unsetMaximumElectionTimeoutIsDerivedFromTheMinimum(String min, long maxMillis) {
     RaftLeasesConfig config = with(Map.of("leasehold.election-timeout-min", min)).memberRecord();
 
     assertThat(config.store().electionTimeoutMax()).hasMillis(maxMillis);

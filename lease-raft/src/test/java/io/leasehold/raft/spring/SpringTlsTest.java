@@ -46,7 +46,7 @@ import org.springframework.core.env.SystemEnvironmentPropertySource;
 import org.springframework.core.io.ByteArrayResource;
 import org.springframework.util.FileSystemUtils;
 
-/** SSL bundles, resource locations and the flags' spellings. */
+/** SSL bundles, resource locations and the property aliases that match the command-line flags. */
 final class SpringTlsTest {
 
   private static final Duration LIMIT = Duration.ofSeconds(30);
@@ -159,7 +159,7 @@ final class SpringTlsTest {
         "tls.certificate=a",
         "insecure=maybe"
       })
-  void unusableValueThatEarlierReleasesIgnoredStillStarts(String property) {
+  void unusableValueThatEarlierReleasesIgnoredDoesNotFailTheStart(String property) {
     with(client, property)
         .run(context -> assertThat(context.getBean(RemoteLeasesConfig.class).tls()).isEmpty());
   }
@@ -251,7 +251,7 @@ final class SpringTlsTest {
   }
 
   @Test
-  void certificateOfAnotherKeyThatEarlierReleasesIgnoredStillStarts() {
+  void certificateAliasThatDoesNotMatchTheKeyIsIgnored() {
     with(
             client,
             "tls.key=classpath:tls/ec-combined.pem tls.trusted=classpath:tls/ca.crt"
@@ -263,7 +263,7 @@ final class SpringTlsTest {
   }
 
   @Test
-  void insecureIsTheFlagsSpellingOfInsecureNetwork() {
+  void insecureIsAnAliasOfInsecureNetwork() {
     with(client, "insecure=true")
         .run(
             context ->

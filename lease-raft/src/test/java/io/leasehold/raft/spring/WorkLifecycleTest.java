@@ -83,7 +83,7 @@ final class WorkLifecycleTest {
   }
 
   @Test
-  void failedStartRunsNoBuiltTask() {
+  void failedRefreshDoesNotRunTheTaskOfAnUnstartedBean() {
     context.registerBean(Singleton.class, () -> singleton().buildAsync(this::task));
     context.registerBean(Resource.class, () -> new Resource("broken"));
 
@@ -93,7 +93,7 @@ final class WorkLifecycleTest {
   }
 
   @Test
-  void failedStartStopsAStartedTaskFirst() {
+  void failedRefreshStopsARunningTaskBeforeOtherBeans() {
     context.registerBean(Singleton.class, () -> singleton().startAsync(this::task));
     context.registerBean("database", Resource.class, () -> new Resource("database"));
     context.registerBean("broken", Resource.class, () -> new Resource("broken"));
@@ -104,7 +104,7 @@ final class WorkLifecycleTest {
   }
 
   @Test
-  void globalLazyInitializationDoesNotApply() {
+  void workBeansStartDespiteGlobalLazyInitialization() {
     context.addBeanFactoryPostProcessor(new LazyInitializationBeanFactoryPostProcessor());
     context.registerBean(Singleton.class, () -> singleton().startAsync(this::task));
     context.registerBean(Partitions.class, () -> partitions().buildAsync(this::task));

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 final class WarmUpTest {
 
   @Test
-  void completesACycleOnTheCallingThread() {
+  void warmUpAcquiresAndReleasesALeaseOnTheCallingThread() {
     assertThat(WarmUp.run()).isTrue();
   }
 }

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 final class WatchBacklogTest {
 
   @Test
-  void longestValuesFillTheBacklogEarly() {
+  void backlogRejectsEventsOnceTheirValuesReachTheSizeLimit() {
     WatchBacklog backlog = new WatchBacklog();
     var grant =
         new WatchBacklog.Indexed(

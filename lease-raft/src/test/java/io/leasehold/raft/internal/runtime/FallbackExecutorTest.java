@@ -55,13 +55,14 @@ final class FallbackExecutorTest {
 
   @Test
   void taskRunsOnceIfTheExecutorRunsItAndThenThrows() {
-    Executor confused =
+    Executor runsThenThrows =
         task -> {
           task.run();
           throw new IllegalStateException("thrown after running the task");
         };
 
-    FallbackExecutor.forCallbacks(confused, Runnable::run, time).execute(() -> ran.add("task"));
+    FallbackExecutor.forCallbacks(runsThenThrows, Runnable::run, time)
+        .execute(() -> ran.add("task"));
 
     assertThat(ran).containsExactly("task");
   }

@@ -72,7 +72,10 @@ final class PollerIT {
     }
   }
 
-  /** The client must ignore the proxy, where nothing listens. */
+  /**
+   * Sets the JVM's proxy properties to unused ports, so that the client connects only if it ignores
+   * them.
+   */
   private static JavaProcess startPoller(Path directory, int port) throws IOException {
     return JavaProcess.start(
         directory,

@@ -45,7 +45,10 @@ final class CheckpointIT {
     }
   }
 
-  /** Waits for the job, which tries its lock only once, the singleton and the six partitions. */
+  /**
+   * Waits until the export job, the singleton and the six partitions run. The job tries its lock
+   * only once, so it runs only if the lock was free at the start.
+   */
   private static List<String> awaitTasks(JavaProcess application) {
     await()
         .atMost(JavaProcess.TIMEOUT)

@@ -29,7 +29,8 @@ import org.junit.jupiter.api.io.TempDir;
 final class OldestVersionsIT {
 
   @Test
-  void locksMeasuresSnapshotsAndRestarts(@TempDir Path directory) throws Exception {
+  void locksMetersSnapshotsAndARestartWorkWithTheOldestVersions(@TempDir Path directory)
+      throws Exception {
     RaftLeasesConfig config = config(directory, FreePorts.next());
     MeterRegistry meters = new SimpleMeterRegistry();
     var report =
