@@ -74,7 +74,7 @@ public interface AcquireRules {
     assertThat(scene.find(N3).orElseThrow().waiters()).isZero();
   }
 
-  /** cases.md, 101. */
+  /** Guards against a failure seen in other systems; see cases.md, 101. */
   @Test
   @DisplayName("R4 Different owners on one node exclude each other")
   default void ownersOnOneNodeExcludeEachOther() {
@@ -172,7 +172,7 @@ public interface AcquireRules {
     assertThat(scene.await("the second attempt", second)).isTrue();
   }
 
-  /** cases.md, 101. */
+  /** Guards against a failure seen in other systems; see cases.md, 101. */
   @Test
   @DisplayName("R10 Concurrent acquires of one hold share one attempt and result")
   default void concurrentAcquiresShareOneAttempt() {
@@ -190,7 +190,7 @@ public interface AcquireRules {
     assertThat(scene.acquired(after)).as("one release frees the lease").isTrue();
   }
 
-  /** cases.md, 101. */
+  /** Guards against a failure seen in other systems; see cases.md, 101. */
   @Test
   @DisplayName("R11 Handles with the same provider, name and owner share one hold")
   default void twoHandlesAreOneHold() {
@@ -208,7 +208,7 @@ public interface AcquireRules {
     assertThat(scene.acquired(scene.lease(N2))).isTrue();
   }
 
-  /** cases.md, 100. */
+  /** Guards against a failure seen in other systems; see cases.md, 100. */
   @Test
   @DisplayName("R12 Any thread may acquire, check and release a hold")
   default void holdIsNotTiedToAThread() {

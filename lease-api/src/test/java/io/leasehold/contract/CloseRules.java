@@ -127,7 +127,7 @@ public interface CloseRules {
     assertThat(scene.acquired(scene.lease(N1))).isTrue();
   }
 
-  /** cases.md, 61, 23. */
+  /** Guards against a failure seen in other systems; see cases.md, 61, 23. */
   @Test
   @DisplayName("R67 Closing fails pending acquires and leaves their queues")
   default void closeEndsAcquiresUnderWay() {

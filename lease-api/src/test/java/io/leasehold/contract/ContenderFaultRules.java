@@ -17,7 +17,7 @@ public interface ContenderFaultRules {
 
   Scene scene();
 
-  /** cases.md, 13, 57, 121. */
+  /** Guards against a failure seen in other systems; see cases.md, 13, 57, 121. */
   @Test
   @DisplayName("R57 A partitioned node's acquire fails and leaves no grant")
   default void cutOffAcquireFails() {
@@ -40,7 +40,7 @@ public interface ContenderFaultRules {
     losses.assertNone();
   }
 
-  /** cases.md, 1, 58, 64. */
+  /** Guards against a failure seen in other systems; see cases.md, 1, 58, 64. */
   @Test
   @DisplayName("R59 A waiter that is partitioned for its TTL is skipped")
   default void cutOffWaiterIsSkipped() {
@@ -84,7 +84,7 @@ public interface ContenderFaultRules {
     assertThat(next.checkAlive()).isTrue();
   }
 
-  /** cases.md, 1, 2. */
+  /** Guards against a failure seen in other systems; see cases.md, 1, 2. */
   @Test
   @DisplayName("R61 A waiter that is paused for its TTL is skipped")
   default void pausedWaiterIsSkipped() {
@@ -127,7 +127,7 @@ public interface ContenderFaultRules {
     scene.always(scene.ttls(1.2), "the lease is held", waiter::checkAlive);
   }
 
-  /** cases.md, 2, 62. */
+  /** Guards against a failure seen in other systems; see cases.md, 2, 62. */
   @Test
   @DisplayName("R63 A grant that arrives after its deadline is released")
   default void lateGrantIsNone() {

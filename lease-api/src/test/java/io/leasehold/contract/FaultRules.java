@@ -155,7 +155,7 @@ public interface FaultRules {
     losses.assertNone();
   }
 
-  /** cases.md, 5, 20. */
+  /** Guards against a failure seen in other systems; see cases.md, 5, 20. */
   @Test
   @DisplayName("R54 A loss is final for its token")
   default void lostHoldDoesNotComeBack() {
@@ -222,7 +222,7 @@ public interface FaultRules {
     losses.assertOnce(lease, token, LeaseLost.Reason.UNREACHABLE);
   }
 
-  /** cases.md, 86. */
+  /** Guards against a failure seen in other systems; see cases.md, 86. */
   @Test
   @DisplayName("R56 Each lease of a node expires by its own TTL")
   default void shortLeaseRunsOutBesideALongOne() {
@@ -245,7 +245,7 @@ public interface FaultRules {
     assertThat(scene.acquired(contender)).as("the long lease").isFalse();
   }
 
-  /** cases.md, 73, 74. */
+  /** Guards against a failure seen in other systems; see cases.md, 73, 74. */
   @Test
   @DisplayName("R58 A partitioned node's release takes effect locally, and later in the store")
   default void cutOffReleaseTakesEffectLater() {

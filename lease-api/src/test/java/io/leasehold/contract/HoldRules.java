@@ -21,7 +21,7 @@ public interface HoldRules {
     return Math.max(2, scene.cluster().rounds() / 25.0);
   }
 
-  /** cases.md, 52. */
+  /** Guards against a failure seen in other systems; see cases.md, 52. */
   @Test
   @DisplayName("R45 A hold is renewed, with the same token, while its node runs")
   default void holdIsRenewed() {
@@ -37,7 +37,7 @@ public interface HoldRules {
     losses.assertNone();
   }
 
-  /** cases.md, 43. */
+  /** Guards against a failure seen in other systems; see cases.md, 43. */
   @Test
   @DisplayName("R46 A lease acquired after a loss is renewed too")
   default void holdAfterALossIsRenewed() {

@@ -61,7 +61,7 @@ public interface InspectorRules {
         .containsExactly(scene.name() + "/a", scene.name() + "/b", scene.name() + "/c");
   }
 
-  /** cases.md, 116. */
+  /** Guards against a failure seen in other systems; see cases.md, 116. */
   @Test
   @DisplayName("R77 A read on any node sees all completed changes")
   default void readsAreLinearizable() {

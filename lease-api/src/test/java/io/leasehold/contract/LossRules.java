@@ -42,7 +42,7 @@ public interface LossRules {
     second.assertOnce(lease, token, LeaseLost.Reason.REVOKED);
   }
 
-  /** cases.md, 23. */
+  /** Guards against a failure seen in other systems; see cases.md, 23. */
   @Test
   @DisplayName("R22 A lease that was never held is never reported lost")
   default void nothingIsToldOfAHoldThatNeverWas() {
@@ -126,7 +126,7 @@ public interface LossRules {
     assertThat(scene.token(lease)).isGreaterThan(before);
   }
 
-  /** cases.md, 28. */
+  /** Guards against a failure seen in other systems; see cases.md, 28. */
   @Test
   @DisplayName("R26 A release inside a handler does nothing")
   default void handlerMayRelease() {
@@ -242,7 +242,7 @@ public interface LossRules {
         .containsExactly(first, second);
   }
 
-  /** cases.md, 101. */
+  /** Guards against a failure seen in other systems; see cases.md, 101. */
   @Test
   @DisplayName("R32 A loss notifies the handlers of all its handles, and no others")
   default void handlersBelongToTheHold() {

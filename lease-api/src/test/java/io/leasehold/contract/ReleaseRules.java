@@ -102,7 +102,7 @@ public interface ReleaseRules {
     assertThat(lease.checkAlive()).isFalse();
   }
 
-  /** cases.md, 80. */
+  /** Guards against a failure seen in other systems; see cases.md, 80. */
   @Test
   @DisplayName("R18 An acquire during a release gets a new token")
   default void acquireAfterReleaseIsNotUndone() {

@@ -54,7 +54,7 @@ public interface RevokeRules {
     assertThat(scene.token(holder)).isGreaterThan(token);
   }
 
-  /** cases.md, 103. */
+  /** Guards against a failure seen in other systems; see cases.md, 103. */
   @Test
   @DisplayName("R84 A revocation with another token does nothing")
   default void wrongTokenRevokesNothing() {

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Contention between the threads of two nodes, in real time. */
 @Timeout(value = 30, threadMode = ThreadMode.SEPARATE_THREAD)
-@SuppressWarnings("LockNotBeforeTry") // The lock itself is under test.
+@SuppressWarnings("LockNotBeforeTry") // The tests omit try/finally on purpose.
 final class LeaseLockContentionTest {
 
   private static final LeaseSettings PRINTER =
@@ -112,7 +112,7 @@ final class LeaseLockContentionTest {
     assertThat(other.tryLock()).isTrue();
   }
 
-  /** cases.md, 100. */
+  /** Guards against a failure seen in other systems; see cases.md, 100. */
   @Test
   void virtualThreadsThatWaitHoldNoCarrierThread() throws Exception {
     int threads = 4 * Runtime.getRuntime().availableProcessors();

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Locking, unlocking and failures. Leases use virtual time; threads wait in real time. */
 @Timeout(value = 30, threadMode = ThreadMode.SEPARATE_THREAD)
-@SuppressWarnings("LockNotBeforeTry") // The lock itself is under test.
+@SuppressWarnings("LockNotBeforeTry") // The tests omit try/finally on purpose.
 final class LeaseLockTest {
 
   private final SharedPrinter printer = new SharedPrinter();
@@ -196,7 +196,7 @@ final class LeaseLockTest {
 
   // --- Failing --------------------------------------------------------------------------------
 
-  /** cases.md, 61. */
+  /** Guards against a failure seen in other systems; see cases.md, 61. */
   @Test
   void lockOnAClosedProviderThrowsAndLocksNothing() {
     other.lock();

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Timeout.ThreadMode;
 
 /** Waiting for a lock, including interrupts and timeouts. */
 @Timeout(value = 30, threadMode = ThreadMode.SEPARATE_THREAD)
-@SuppressWarnings("LockNotBeforeTry") // The lock itself is under test.
+@SuppressWarnings("LockNotBeforeTry") // The tests omit try/finally on purpose.
 final class LeaseLockWaitTest {
 
   private final SharedPrinter printer = new SharedPrinter();
@@ -66,7 +66,7 @@ final class LeaseLockWaitTest {
     assertThat(lock.tryLock()).isTrue();
   }
 
-  /** cases.md, 41, 59. */
+  /** Guards against a failure seen in other systems; see cases.md, 41, 59. */
   @Test
   void interruptedWaiterLeavesTheQueue() {
     other.lock();
@@ -82,7 +82,7 @@ final class LeaseLockWaitTest {
     assertThat(lock.tryLock()).isTrue();
   }
 
-  /** cases.md, 41, 57. */
+  /** Guards against a failure seen in other systems; see cases.md, 41, 57. */
   @Test
   void grantAfterAnInterruptIsReleased() {
     cluster.disconnect("n1");
@@ -97,7 +97,7 @@ final class LeaseLockWaitTest {
     assertThat(lock.tryLock()).isTrue();
   }
 
-  /** cases.md, 41, 59. */
+  /** Guards against a failure seen in other systems; see cases.md, 41, 59. */
   @Test
   void grantThatRacesWithAnInterruptIsReleased() {
     LeaseLock racing = new LeaseLock(new InterruptedLease(printer.lease("n1")));
@@ -123,7 +123,7 @@ final class LeaseLockWaitTest {
     assertThat(lock.tryLock(1, TimeUnit.MINUTES)).isTrue();
   }
 
-  /** cases.md, 57. */
+  /** Guards against a failure seen in other systems; see cases.md, 57. */
   @Test
   void grantAfterATimeoutIsReleased() throws InterruptedException {
     cluster.disconnect("n1");

@@ -133,7 +133,7 @@ final class AbsentWorkersTest {
   }
 
   @Test
-  void failingWorkerKeepsTryingIfItsOnlyPeerIsIdle() {
+  void workerKeepsRetryingFailedTasksIfItsOnlyPeerNeverAcquiresPartitions() {
     Partitions a = group.join("a", 4);
     registerIdleWorker(4);
     group.failAfter(Duration.ZERO, run -> true);

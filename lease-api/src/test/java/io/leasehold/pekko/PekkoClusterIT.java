@@ -155,7 +155,7 @@ final class PekkoClusterIT {
     assertThat(leases.node("n1").lease(same).fencingToken()).hasValue(second.fencingToken());
   }
 
-  /** cases.md, 79. */
+  /** Guards against a failure seen in other systems; see cases.md, 79. */
   @Test
   void gracefulShutdownMovesTheSingletonBeforeItsLeaseExpires() {
     PekkoNode first = join("n1", "");
@@ -207,7 +207,7 @@ final class PekkoClusterIT {
             });
   }
 
-  /** cases.md, 79. */
+  /** Guards against a failure seen in other systems; see cases.md, 79. */
   @Test
   void gracefulShutdownMovesAShardBeforeItsLeaseExpires() {
     PekkoNode first = join("n1", "");

@@ -41,7 +41,7 @@ final class SystemLeasesTest {
         .toList();
   }
 
-  /** cases.md, 79. */
+  /** Guards against a failure seen in other systems; see cases.md, 79. */
   @Test
   void coordinatedShutdownWaitsForPendingReleases() throws InterruptedException {
     PekkoNode node = PekkoNode.start(cluster.node("n1"), "");

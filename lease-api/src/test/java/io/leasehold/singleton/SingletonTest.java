@@ -144,7 +144,7 @@ final class SingletonTest {
     assertThat(stoppedFirst).isTrue();
   }
 
-  /** cases.md, 25 and 26. */
+  /** Guards against a failure seen in other systems; see cases.md, 25 and 26. */
   @Test
   void taskThatFailsReleasesTheLease() {
     Singleton singleton = start("n1", job1);
@@ -307,7 +307,7 @@ final class SingletonTest {
         .withMessageContaining("cooldown");
   }
 
-  /** cases.md, 77. */
+  /** Guards against a failure seen in other systems; see cases.md, 77. */
   @Test
   void shutdownWaitsForTheTaskAndThenReleases() {
     Singleton singleton = start("n1", job1);

@@ -27,7 +27,7 @@ import org.springframework.integration.support.locks.DistributedLock;
 import org.springframework.integration.support.locks.LockRegistry;
 
 @Timeout(value = 10, threadMode = Timeout.ThreadMode.SEPARATE_THREAD) // lock() ignores interrupts.
-@SuppressWarnings("LockNotBeforeTry") // The lock itself is under test.
+@SuppressWarnings("LockNotBeforeTry") // The tests omit try/finally on purpose.
 final class LeaseLockRegistryTest {
 
   private static final Duration TTL = Duration.ofSeconds(10);
@@ -279,7 +279,7 @@ final class LeaseLockRegistryTest {
         .isThrownBy(() -> registry.renewLock("printer"));
   }
 
-  /** cases.md, 41. */
+  /** Guards against a failure seen in other systems; see cases.md, 41. */
   @Test
   void grantAfterAnInterruptIsReleased() throws Exception {
     cluster.disconnect("n1");
@@ -295,7 +295,7 @@ final class LeaseLockRegistryTest {
     assertThat(registry.table.locals).isEmpty();
   }
 
-  /** cases.md, 41. */
+  /** Guards against a failure seen in other systems; see cases.md, 41. */
   @Test
   void interruptLeavesTheQueue() throws Exception {
     lock.lock();

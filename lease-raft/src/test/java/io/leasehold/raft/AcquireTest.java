@@ -42,7 +42,7 @@ final class AcquireTest {
     assertThat(lease.remaining()).isEqualTo(VALIDITY.minusSeconds(1));
   }
 
-  /** cases.md, 2. */
+  /** Guards against a failure seen in other systems; see cases.md, 2. */
   @Test
   void grantArrivingAtItsDeadlineFailsAndIsReleased() {
     Lease lease = fixture.lease("a");
@@ -97,7 +97,7 @@ final class AcquireTest {
     fixture.assertNothingLost();
   }
 
-  /** cases.md, 122. */
+  /** Guards against a failure seen in other systems; see cases.md, 122. */
   @Test
   void rejectedAcquireLeavesNoState() {
     Lease lease = fixture.lease("a");
@@ -187,7 +187,7 @@ final class AcquireTest {
     assertThat(fixture.holderInStore()).isEmpty();
   }
 
-  /** cases.md, 101. */
+  /** Guards against a failure seen in other systems; see cases.md, 101. */
   @Test
   void concurrentAcquiresOfOneOwnerShareOneRequest() {
     Lease one = fixture.lease("a");

@@ -25,7 +25,7 @@ final class ChurnTest {
 
   private final ClientFixture fixture = new ClientFixture();
 
-  /** cases.md, 67, 109. */
+  /** Guards against a failure seen in other systems; see cases.md, 67, 109. */
   @Test
   void acquiringAndReleasingManyNamesLeaksNoState() {
     LeaseSettings settings = ClientFixture.settings("a");

@@ -64,7 +64,7 @@ final class CloseTest {
     assertThat(fixture.result(closed)).isTrue();
   }
 
-  /** cases.md, 65. */
+  /** Guards against a failure seen in other systems; see cases.md, 65. */
   @Test
   void closeWithoutAQuorumIsBoundedAndItsHoldsAreLost() {
     Lease lease = fixture.held();
@@ -83,7 +83,7 @@ final class CloseTest {
     assertThat(fixture.store.seen()).as("nothing is sent any more").hasSize(sent);
   }
 
-  /** cases.md, 61. */
+  /** Guards against a failure seen in other systems; see cases.md, 61. */
   @Test
   void acquireInFlightFailsAndLeavesNothingHeld() {
     Lease lease = fixture.lease("a");
@@ -265,7 +265,7 @@ final class CloseTest {
   }
 
   @Test
-  void releaseInFlightIsConfirmedByTheClose() {
+  void releaseInFlightSucceedsDuringClose() {
     Lease lease = fixture.held();
     fixture.store.holdProposals();
     CompletionStage<Void> released = lease.release();
@@ -291,7 +291,7 @@ final class CloseTest {
   }
 
   @Test
-  void closeBeforeTheSessionIsOpenSendsNothingMore() {
+  void closeBeforeTheSessionIsOpenSucceedsAndFailsThePendingAcquire() {
     ManualStore store = new ManualStore(fixture.time);
     store.holdProposals();
     ClientDriver holder =

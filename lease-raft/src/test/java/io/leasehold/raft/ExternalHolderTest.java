@@ -12,6 +12,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
+/** Leases that this process renews on behalf of another process. */
 final class ExternalHolderTest {
 
   private final ClientFixture fixture = new ClientFixture();
@@ -24,7 +25,7 @@ final class ExternalHolderTest {
   }
 
   @Test
-  void closeKeepsAnExternallyHeldLeaseAndReleasesTheOthers() {
+  void closeLetsALeaseHeldForAnotherProcessExpireAndReleasesTheOthers() {
     assertThat(
             fixture.result(
                 fixture.holder.lease(LeaseSettings.of("own", "a", ClientFixture.TTL)).acquire()))
@@ -51,7 +52,8 @@ final class ExternalHolderTest {
 
   @Test
   void revokedGrantStaysInTheStoreForItsTtlIfItsOwnerAcquiresAgain() {
-    fixture.store.holdEvents(); // The acquire's confirmation finds the loss.
+    // Withhold the revocation event, so that only the next acquire detects the loss.
+    fixture.store.holdEvents();
     fixture.otherRevokes();
     assertThat(fixture.result(lease.acquire())).isFalse();
     var waiting = lease.acquire(Duration.ofMinutes(1));
@@ -91,7 +93,7 @@ final class ExternalHolderTest {
   }
 
   @Test
-  void overdueGrantIsReleasedAfterTheMargin() {
+  void grantThatMissesItsDeadlineStaysInTheStoreForItsFullTtl() {
     fixture.store.holdProposals();
     fixture.advance(ClientFixture.VALIDITY.plus(ClientFixture.PAST_LINGER));
     fixture.store.resumeProposals();

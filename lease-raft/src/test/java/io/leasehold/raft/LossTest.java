@@ -26,7 +26,7 @@ final class LossTest {
 
   private final ClientFixture fixture = new ClientFixture();
 
-  /** cases.md, 104, 14. */
+  /** Guards against a failure seen in other systems; see cases.md, 104, 14. */
   @Test
   void revocationIsReportedImmediatelyAndConfirmed() {
     Lease lease = fixture.held();
@@ -83,7 +83,7 @@ final class LossTest {
     fixture.assertLost(LeaseLost.Reason.EXPIRED);
   }
 
-  /** cases.md, 62. */
+  /** Guards against a failure seen in other systems; see cases.md, 62. */
   @Test
   void lateEventForAnOlderGrantDoesNotAffectTheNewerOne() {
     Lease lease = fixture.held();
@@ -123,7 +123,7 @@ final class LossTest {
     fixture.assertNothingLost();
   }
 
-  /** cases.md, 23. */
+  /** Guards against a failure seen in other systems; see cases.md, 23. */
   @Test
   void leaseThatWasNeverHeldReportsNoLoss() {
     Lease lease = fixture.lease("a");
@@ -137,7 +137,7 @@ final class LossTest {
     fixture.assertNothingLost();
   }
 
-  /** cases.md, 32. */
+  /** Guards against a failure seen in other systems; see cases.md, 32. */
   @Test
   void handlerRegisteredAfterALossReceivesOnlyLaterLosses() {
     Lease lease = fixture.held();
@@ -155,7 +155,7 @@ final class LossTest {
     assertThat(fixture.losses).hasSize(2);
   }
 
-  /** cases.md, 34. */
+  /** Guards against a failure seen in other systems; see cases.md, 34. */
   @Test
   void handlersMayUnsubscribeThemselvesAndOthersAndAddMore() {
     Lease lease = fixture.held();
@@ -197,7 +197,7 @@ final class LossTest {
     assertThat(losses).hasSize(1);
   }
 
-  /** cases.md, 28. */
+  /** Guards against a failure seen in other systems; see cases.md, 28. */
   @Test
   void handlerMayRelease() {
     Lease lease = fixture.held();
@@ -212,7 +212,7 @@ final class LossTest {
     assertThat(fixture.holderInStore()).isEmpty();
   }
 
-  /** cases.md, 46. */
+  /** Guards against a failure seen in other systems; see cases.md, 46. */
   @Test
   void handlerMayAcquireAgain() {
     Lease lease = fixture.held();

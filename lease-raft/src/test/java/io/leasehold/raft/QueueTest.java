@@ -113,7 +113,7 @@ final class QueueTest {
     assertThat(fixture.result(second)).isTrue();
   }
 
-  /** cases.md, 2, for a hand-over. */
+  /** Guards against a failure seen in other systems; see cases.md, 2, for a hand-over. */
   @Test
   void handOverReceivedAfterItsDeadlineIsReleased() {
     fixture.otherAcquires();
@@ -132,7 +132,7 @@ final class QueueTest {
     fixture.assertNothingLost();
   }
 
-  /** cases.md, 1, 58, 64. */
+  /** Guards against a failure seen in other systems; see cases.md, 1, 58, 64. */
   @Test
   void waiterWithoutARenewalForItsTtlIsSkippedAndFails() {
     fixture.otherAcquires();
@@ -187,7 +187,7 @@ final class QueueTest {
     fixture.assertNothingLost();
   }
 
-  /** cases.md, 57, 59. */
+  /** Guards against a failure seen in other systems; see cases.md, 57, 59. */
   @Test
   void cancellingLeavesTheQueue() {
     fixture.otherAcquires();

@@ -63,7 +63,7 @@ final class ReleaseTest {
     assertThat(fixture.holderInStore()).isEmpty();
   }
 
-  /** cases.md, 70. */
+  /** Guards against a failure seen in other systems; see cases.md, 70. */
   @Test
   void releaseOfAnUnheldLeaseDoesNothing() {
     Lease lease = fixture.lease("a");
@@ -92,7 +92,7 @@ final class ReleaseTest {
     fixture.assertLost(LeaseLost.Reason.UNREACHABLE);
   }
 
-  /** cases.md, 73, 74. */
+  /** Guards against a failure seen in other systems; see cases.md, 73, 74. */
   @Test
   void timedOutReleaseFailsAsIndeterminateAndStillTakesEffect() {
     Lease lease = fixture.held();
@@ -109,7 +109,7 @@ final class ReleaseTest {
     fixture.assertNothingLost();
   }
 
-  /** cases.md, 73. */
+  /** Guards against a failure seen in other systems; see cases.md, 73. */
   @Test
   void leaseWithAnUndeliveredReleaseIsFreeAfterItsTtl() {
     Lease lease = fixture.held();
@@ -127,7 +127,7 @@ final class ReleaseTest {
     fixture.assertNothingLost();
   }
 
-  /** cases.md, 76. */
+  /** Guards against a failure seen in other systems; see cases.md, 76. */
   @Test
   void secondReleaseDoesNotAffectTheNextHolder() {
     Lease lease = fixture.held();
@@ -175,7 +175,7 @@ final class ReleaseTest {
     assertThat(fixture.holderInStore()).hasValue("a");
   }
 
-  /** cases.md, 80. */
+  /** Guards against a failure seen in other systems; see cases.md, 80. */
   @Test
   void releaseDuringAnAcquireUndoesItsGrant() {
     Lease lease = fixture.lease("a");

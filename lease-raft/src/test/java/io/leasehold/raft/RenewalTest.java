@@ -89,7 +89,7 @@ final class RenewalTest {
     return fixture.store.seen().size() - before;
   }
 
-  /** cases.md, 44, 46, 47. */
+  /** Guards against a failure seen in other systems; see cases.md, 44, 46, 47. */
   @ParameterizedTest(name = "{0} failures")
   @ValueSource(ints = {1, 2, 3, 4})
   void leaseSurvivesFailedRenewalAttemptsBeforeItsDeadline(int failures) {
@@ -220,7 +220,7 @@ final class RenewalTest {
     assertThat(lease.remaining()).isGreaterThan(VALIDITY.minusMillis(50));
   }
 
-  /** cases.md, 43. */
+  /** Guards against a failure seen in other systems; see cases.md, 43. */
   @Test
   void leaseReacquiredAfterALossIsRenewed() {
     Lease lease = fixture.held();

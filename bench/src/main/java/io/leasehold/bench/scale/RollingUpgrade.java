@@ -44,8 +44,7 @@ public final class RollingUpgrade implements Callable<Integer> {
 
   @Option(
       names = "--clients",
-      description =
-          "Remote clients of each version; 0 for release b6c38a8 (default: ${DEFAULT-VALUE}).")
+      description = "Remote clients of each version; 0 for release 1 (default: ${DEFAULT-VALUE}).")
   int clientsEach;
 
   @Option(

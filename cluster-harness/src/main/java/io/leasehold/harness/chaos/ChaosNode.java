@@ -205,7 +205,7 @@ final class ChaosNode {
     shouldRun = false;
     env.log().life(id, run, Step.CLOSE);
     ready = false;
-    running().tell("close");
+    running().send("close");
   }
 
   /** Waits for the process to exit; returns false on timeout. */
@@ -244,7 +244,7 @@ final class ChaosNode {
     heapExhausted = true;
     // Recorded as a pause, because the workload and its loss handlers wait while the heap is full.
     env.log().life(id, run, Step.PAUSE);
-    tell("heap " + length.toMillis());
+    send("heap " + length.toMillis());
   }
 
   /** Waits until the workload responds again or its process has ended. */
@@ -263,8 +263,8 @@ final class ChaosNode {
     }
   }
 
-  void tell(String word) throws IOException {
-    running().tell(word);
+  void send(String word) throws IOException {
+    running().send(word);
   }
 
   /** Kills the process without recording an event. */

@@ -308,7 +308,7 @@ final class ChaosRun implements AutoCloseable {
     for (ChaosNode node : cluster.nodes()) {
       if (node.isReady()) {
         node.calibrateClock();
-        node.tell("drain");
+        node.send("drain");
       }
     }
     workUntil(log, begin, Duration.ofSeconds(3));

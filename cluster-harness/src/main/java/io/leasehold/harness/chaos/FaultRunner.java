@@ -108,7 +108,7 @@ final class FaultRunner {
     String contended = other.ask("block", LARGE_SESSION_LIMIT);
     String held = holder.ask("grow", LARGE_SESSION_LIMIT);
     log.say("%s holds %s leases and waits for %s", holder.id(), held, contended);
-    other.tell("unblock");
+    other.send("unblock");
     log.ends(id, kind, List.of(holder.id()));
     return Optional.of(holder);
   }

@@ -230,7 +230,7 @@ final class NamespaceNetwork implements Network {
     List<Link> touched = links.stream().filter(link -> link.touches(node)).toList();
     List<List<String>> rules = new ArrayList<>();
     for (Link link : touched) {
-      started.tell("%s impose %s %s".formatted(links.indexOf(link), key, how));
+      started.send("%s impose %s %s".formatted(links.indexOf(link), key, how));
       rules.add(outputRule(link, "nat", "DNAT", "--to-destination", HUB + ":" + relayPort(link)));
       // DNAT does not affect existing connections, so reset them to force a reconnect.
       rules.add(outputRule(link, "filter", "REJECT", "--reject-with", "tcp-reset"));
@@ -239,8 +239,8 @@ final class NamespaceNetwork implements Network {
     return () -> {
       direct.undo();
       for (Link link : touched) {
-        started.tell("%s lift %s".formatted(links.indexOf(link), key));
-        started.tell("%s half-close".formatted(links.indexOf(link)));
+        started.send("%s lift %s".formatted(links.indexOf(link), key));
+        started.send("%s half-close".formatted(links.indexOf(link)));
       }
     };
   }

@@ -24,7 +24,7 @@ final class RecipeRecovery {
   static RecipeRecovery begin(List<ChaosNode> nodes) throws IOException {
     for (ChaosNode node : nodes) {
       if (node.isReady()) {
-        node.tell("calm");
+        node.send("calm");
       }
     }
     return new RecipeRecovery(nodes);

@@ -66,7 +66,7 @@ final class Rejoin {
                 .filter(member -> member.id().equals(node.id()))
                 .findFirst()
                 .orElseThrow();
-        other.tell("add " + added.text());
+        other.send("add " + added.text());
         return;
       }
     }

@@ -104,7 +104,7 @@ final class Worker {
   String ask(String word, Duration limit) throws IOException {
     CompletableFuture<String> response = new CompletableFuture<>();
     responses.put(word, response);
-    tell(word);
+    send(word);
     var unused = ended.thenRun(() -> response.completeExceptionally(new IOException("exited")));
     return get(response, word, limit);
   }
@@ -125,7 +125,7 @@ final class Worker {
   }
 
   /** Sends a command; has no effect if the process has exited. */
-  void tell(String word) throws IOException {
+  void send(String word) throws IOException {
     synchronized (requests) {
       try {
         requests.write(word + "\n");

@@ -65,7 +65,7 @@ final class LeaseHistory {
 
   /**
    * Whether the hold at {@code index} ended in a way that is documented as unsafe: an unsafe
-   * revocation, or its own owner's reclaim from a newer session.
+   * revocation, or a following acquire by the same owner with reclaim enabled.
    */
   boolean endedUnsafely(int index) {
     Hold hold = holds.get(index);

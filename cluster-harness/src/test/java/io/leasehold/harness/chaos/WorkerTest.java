@@ -34,7 +34,7 @@ final class WorkerTest {
     assertThat(worker.isAlive()).isTrue();
     clock.set(7);
 
-    worker.tell("end");
+    worker.send("end");
 
     assertThat(worker.endsWithin(Duration.ofSeconds(10))).isTrue();
     assertThat(worker.endedAt()).isEqualTo(7);

@@ -32,7 +32,8 @@ final class DefaultLogLevels implements ApplicationListener<ApplicationPreparedE
     if (context.getEnvironment().getProperty("leasehold.enabled", Boolean.class, true)
         && context.getBeanFactory().getSingleton(LOGGING_SYSTEM_BEAN_NAME)
             instanceof LoggingSystem logging) {
-      // Select first, so that one default is not mistaken for the application's setting.
+      // Find all unconfigured loggers before setting any level. Otherwise the default on a parent
+      // logger would look like the application's setting.
       List<String> loggers = unconfigured(logging);
       loggers.forEach(logger -> logging.setLogLevel(logger, DEFAULTS.get(logger)));
     }

@@ -83,7 +83,7 @@ final class FailoverTest {
     assertThat(since(start)).isLessThanOrEqualTo(ttl.multipliedBy(3).plus(ttl.dividedBy(3)));
   }
 
-  /** cases.md, 83. */
+  /** Guards against a failure seen in other systems; see cases.md, 83. */
   @Test
   void remainingTimeStaysWithinTheTtlAcrossLeaderChanges() {
     held(HOLDER, "job");

@@ -306,9 +306,9 @@ public final class NodeIdentity {
   /**
    * The part of an identity that recovery needs.
    *
-   * @param since a fixed time in the node's past: its restore if recorded, or else the last write
-   *     of this file
-   * @param group Ratis' directory; empty if the node has not entered a group
+   * @param since the restore time if recorded, or else the identity file's modification time.
+   *     Recovery computes the new token floor from the time elapsed since then
+   * @param group the Raft group's storage directory; empty if the node has not entered a group
    */
   record Summary(String cluster, long tokenFloor, Instant since, Optional<Path> group) {}
 

@@ -77,8 +77,8 @@ final class Connection {
   }
 
   /** Records the start of the handshake. */
-  void spoke() {
-    limits.spoke(this);
+  void handshakeStarted() {
+    limits.handshakeStarted(this);
   }
 
   /** Records the completion of the handshake. */

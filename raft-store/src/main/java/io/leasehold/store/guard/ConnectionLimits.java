@@ -119,7 +119,7 @@ final class ConnectionLimits<C> {
   }
 
   /** Records the start of a handshake. */
-  void spoke(C connection) {
+  void handshakeStarted(C connection) {
     synchronized (lock) {
       unknown.computeIfPresent(
           connection, (key, opening) -> new Opening(opening.host, opening.atNanos, false));

@@ -42,7 +42,7 @@ final class HandshakeWatch extends ChannelInboundHandlerAdapter {
     public void channelRead(ChannelHandlerContext context, Object message) {
       SslHandler tls = context.pipeline().get(SslHandler.class);
       if (tls != null) {
-        connection.spoke();
+        connection.handshakeStarted();
         var unused =
             tls.handshakeFuture()
                 .addListener(

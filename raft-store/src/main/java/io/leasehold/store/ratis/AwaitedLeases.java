@@ -54,7 +54,7 @@ final class AwaitedLeases {
   private final Timer timer;
   private final Object lock = new Object();
 
-  /** The holder's claim on each lease. */
+  /** The holder's session, TTL and acquire id, by lease name. */
   @GuardedBy("lock")
   private final Map<String, Claim> byName = new HashMap<>();
 

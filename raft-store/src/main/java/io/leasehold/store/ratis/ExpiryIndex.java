@@ -163,8 +163,8 @@ final class ExpiryIndex {
   }
 
   /**
-   * Whether a session that may have claims has not renewed under this leader, or has missed a
-   * renewal. A running node renews at least three times per session TTL.
+   * Whether a session that may have claims has not renewed under this leader, or not for half its
+   * session TTL. A running node renews at least three times per session TTL.
    */
   boolean hasSilentHolder(long termStartNanos, long leaseTimeNanos) {
     return rows.values().stream()

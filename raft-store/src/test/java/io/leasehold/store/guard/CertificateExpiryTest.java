@@ -66,7 +66,7 @@ final class CertificateExpiryTest {
   }
 
   @Test
-  void warningBeginsSevenDaysAheadAndThenNamesTheExpiry() throws IOException {
+  void warningBeginsSevenDaysBeforeExpiryAndSaysExpiredAfterIt() throws IOException {
     Validity validity = validity(tenDays);
     Instant end = leaf(tenDays).getNotAfter().toInstant();
     String subject = "the certificate in " + tenDays.certificates();

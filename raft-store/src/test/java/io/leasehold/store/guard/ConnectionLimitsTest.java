@@ -38,7 +38,7 @@ final class ConnectionLimitsTest {
     limits.opened("a", HOST_A);
     limits.opened("b", HOST_A);
     limits.opened("c", HOST_A);
-    limits.spoke("a");
+    limits.handshakeStarted("a");
     time.advance(GRACE_PERIOD);
 
     assertThat(limits.opened("d", HOST_A)).isEmpty();

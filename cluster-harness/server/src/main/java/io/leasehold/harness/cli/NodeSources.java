@@ -121,8 +121,8 @@ final class NodeSources {
     }
     ignored.forEach(warnings);
     values.checkSyntax(it -> given.find(it).isPresent());
-    // For compatibility, if flags give a client key and no trust store password is set, the
-    // member's --tls-password-file opens the trust store.
+    // For compatibility, a process that runs as a remote client opens its trust store with
+    // --tls-password-file, if its client key comes from a flag and no trust store password is set.
     if (given.find(TLS_CLIENT_KEY).isPresent()
         && !values.has(TLS_TRUSTED_PASSWORD)
         && !values.has(TLS_TRUSTED_PASSWORD_FILE)

@@ -137,7 +137,8 @@ final class RunCommand implements Callable<Integer> {
       return ownsJvm
           ? guarded.runAsMain(config, settings, maxWait)
           : guarded.run(config, settings, maxWait);
-    } catch (InvalidLeaseArgumentException e) { // a semaphore's name and owner must be shorter
+    } catch (InvalidLeaseArgumentException e) {
+      // With --permits, the name and the owner have lower length limits than those checked so far.
       throw new ParameterException(spec.commandLine(), e.getMessage(), e);
     }
   }

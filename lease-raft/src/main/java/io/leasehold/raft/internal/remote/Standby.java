@@ -19,9 +19,10 @@ final class Standby implements MemberStream.Owner {
   private static final Logger LOG = LoggerFactory.getLogger(Standby.class);
 
   /**
-   * The member id that a standby's hello asks for. No member has it, so members of release 3, which
-   * do not support standbys, end the stream before it counts against their connection limit.
-   * Earlier releases accept the stream, and the client closes it on their welcome.
+   * A nonexistent member id, sent in a standby's first message. Members that run release 3 do not
+   * support standbys, and this id makes them reject the stream before it counts against their
+   * connection limit. Earlier releases accept the stream, and the client closes it when they
+   * respond.
    */
   private static final String NO_MEMBER = "/";
 
@@ -48,7 +49,10 @@ final class Standby implements MemberStream.Owner {
    */
   private static final long LINGER_NANOS = 60 * SECOND_NANOS;
 
-  /** The retries without backoff, since a load balancer may pick the member in use. */
+  /**
+   * The number of retries before the delay starts doubling, since a load balancer may pick the
+   * member in use.
+   */
   private static final int QUICK_RETRIES = 4;
 
   private final Candidate.Dialer dialer;
@@ -73,7 +77,10 @@ final class Standby implements MemberStream.Owner {
     this.neededNanos = runtime.nowNanos() - LINGER_NANOS;
   }
 
-  /** Notes that the client uses another stream. */
+  /**
+   * Records the client's new active stream, resets the backoff, and closes the standby if it is no
+   * longer suitable.
+   */
   void selected(MemberStream next) {
     selected = next;
     failures = 0;
@@ -86,7 +93,7 @@ final class Standby implements MemberStream.Owner {
     }
   }
 
-  /** Notes that the client has a deadline to protect, or has had to look for another member. */
+  /** Marks the standby as needed: the client holds or awaits a lease, or is failing over. */
   void needed() {
     neededNanos = runtime.nowNanos();
     if (timer == null) {
@@ -95,8 +102,8 @@ final class Standby implements MemberStream.Owner {
   }
 
   /**
-   * Lends the stream to a search. No new standby is opened until the search has {@link #searchEnded
-   * ended}.
+   * Transfers the standby stream to a {@link MemberSearch}, which may return it through {@link
+   * #offer}. No new standby is opened until the search has {@link #searchEnded ended}.
    *
    * @param member the only acceptable member; empty for any
    * @return null unless there is an established stream to such a member
@@ -117,7 +124,11 @@ final class Standby implements MemberStream.Owner {
     searching = false;
   }
 
-  /** Keeps a stream that is left over from a search or a move, or closes it. */
+  /**
+   * Offers a stream that a {@link MemberSearch} did not select, or the previously active stream. It
+   * becomes the standby if it is needed, suitable and better than the current one; otherwise it is
+   * closed.
+   */
   void offer(MemberStream spare) {
     boolean better = stream == null || (stream.member().isEmpty() && spare.isResponsive());
     if (!better || !isNeeded() || !isSuitable(spare)) {
@@ -174,7 +185,8 @@ final class Standby implements MemberStream.Owner {
     } else if (spare != null) {
       checkHealth(spare);
     } else if (mayOpen()) {
-      timer = runtime.after(Duration.ofSeconds(1), this::open); // in case a lookup is slow
+      // Use the known addresses if the DNS lookup is slow.
+      timer = runtime.after(Duration.ofSeconds(1), this::open);
       addresses.refresh(this::open, (name, reason) -> {});
     } else if (budget.hasDeadline()) {
       checkAfter(delayNanos());
@@ -253,7 +265,8 @@ final class Standby implements MemberStream.Owner {
     stream = null;
     boolean noRoom = reason.contains(ClientProtocol.NO_ROOM_FOR_STANDBY);
     if (noRoom) {
-      // One more member is tried soon. Thousands of clients must not keep calling full members.
+      // After the first full member, retry normally. After the second, back off sharply, so that
+      // thousands of clients do not keep reconnecting to members that have no room.
       failures = full == null ? failures : Math.max(failures, QUICK_RETRIES + 4);
       full = source.address();
     }

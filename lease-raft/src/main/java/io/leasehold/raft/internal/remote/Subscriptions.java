@@ -37,7 +37,10 @@ final class Subscriptions {
   /** The highest index that has been delivered, read or reported as a gap. */
   private long seenIndex;
 
-  /** The index of the last gap. A lagging member repeats events up to it. */
+  /**
+   * The log index up to which subscribers were last notified that they may have missed events.
+   * Events at or below it, which a lagging member may still send, are dropped.
+   */
   private long gapIndex;
 
   /**
