@@ -85,7 +85,10 @@ public record Member(String id, String host, int port) {
         Integer.parseInt(matcher.group("port")));
   }
 
-  /** An id is never derived from an address or position: both can change, and an id cannot. */
+  /**
+   * Explains why the text is not {@code id=host:port}. A missing id is not derived from the address
+   * or list position, because both can change and an id cannot.
+   */
   private static String causeOfMismatch(String text) {
     if (text.contains("://")) {
       return "a member address is a Raft host and port, without a URL scheme such as http://";

@@ -66,7 +66,10 @@ public final class StoreNode implements LeaseStore, AutoCloseable {
         Replica.start(prepare(config), options, System::nanoTime, Clock.systemUTC()));
   }
 
-  /** Checks the process, and returns the configuration with the directory that has the store. */
+  /**
+   * Runs the {@code StartChecks}, and returns the configuration with the data directory that {@link
+   * StoreLocation#find} selects.
+   */
   private static StoreConfig prepare(StoreConfig config) {
     StartChecks.run(config);
     try {

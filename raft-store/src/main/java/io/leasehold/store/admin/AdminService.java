@@ -112,7 +112,9 @@ public final class AdminService {
                 .formatted(store.nodeId()));
   }
 
-  /** The identity and the address are verified; the name is the client's claim. */
+  /**
+   * Describes a caller for the audit log. Its identity and address are verified; its name is not.
+   */
   private static String describe(Caller caller, ServerCall<?, ?> call, AdminRequest request) {
     String name = request.getName().matches("[\\w.:@-]{1,128}") ? "/" + request.getName() : "";
     return caller.identity().orElse("without TLS")
@@ -155,7 +157,7 @@ public final class AdminService {
       call.request(1);
     }
 
-    /** Completes with the last response, which has no body if all have been sent. */
+    /** Completes with the final response to send, or with one without a body if none is left. */
     abstract CompletableFuture<AdminResponse> execute(AdminRequest request);
 
     @Override

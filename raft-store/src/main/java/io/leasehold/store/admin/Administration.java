@@ -28,7 +28,10 @@ import java.util.function.Supplier;
  */
 public final class Administration {
 
-  /** Leaves time to deliver the report within {@link AdminProtocol#REPORT_TIMEOUT}. */
+  /**
+   * The timeout of the quorum check for this member's report. Leaves time to deliver the report
+   * within {@link AdminProtocol#REPORT_TIMEOUT}.
+   */
   private static final Duration HEALTH_TIMEOUT = Duration.ofMillis(1_500);
 
   /** How long a backup waits for a majority before it saves this member's own data. */

@@ -16,7 +16,7 @@ public final class CheckTimeout {
    */
   public static String explain(Duration timeout, StoreFigures replica) {
     String limit = DurationText.of(timeout);
-    // The check's own entry may have been the first to stall.
+    // Half the timeout counts as a stall, which may have begun only with the check's own entry.
     if (replica.diskStoodStill().compareTo(timeout.dividedBy(2)) >= 0) {
       return "this member's disk is stalled, so a request did not complete within %s; check the disk"
           .formatted(limit);

@@ -35,11 +35,12 @@ public final class FailureTolerance {
     for (MemberReport report : serving) {
       QuorumView view = view(report);
       if (view.isVoter(report.getNode())) {
-        // Voters that reach only the leader could not elect its successor.
+        // Count only members that every serving voter sees as healthy: voters that reach only the
+        // leader could not elect its successor.
         counted.retainAll(view.healthy());
       }
     }
-    // The members' configurations differ during a membership change.
+    // Take the minimum, because the members' configurations differ during a membership change.
     return serving.stream()
         .mapToInt(report -> view(report).failureTolerance(counted))
         .min()
@@ -80,7 +81,7 @@ public final class FailureTolerance {
           Set.copyOf(quorum.getPreviousVotersList()),
           Set.copyOf(quorum.getHealthyList()));
     }
-    // An older version reports only its members and its warnings about them.
+    // Older versions report no quorum view, so derive one from their members and warnings.
     Set<String> voters = new HashSet<>();
     report.getMembersList().forEach(member -> voters.add(member.getId()));
     report.getListenersList().forEach(voters::remove);

@@ -62,7 +62,7 @@ public final class ServingCheck {
 
   private static Optional<String> problem(AdminResponse response) {
     if (response.hasFailure()) {
-      // Versions without the admin protocol cannot be asked.
+      // A member too old to support the admin protocol passes the check.
       return Optional.of(response.getFailure().getMessage())
           .filter(message -> !message.endsWith(MemberCalls.UNSUPPORTED));
     }

@@ -31,7 +31,7 @@ final class ClientHub implements LeaseStore.Watcher {
 
   /**
    * The limit on events queued for the port's thread. Further events are dropped, and clients are
-   * notified of a gap.
+   * notified that they may have missed some.
    */
   static final int UNROUTED_MAX = 50_000;
 
@@ -108,7 +108,7 @@ final class ClientHub implements LeaseStore.Watcher {
             .setTopology(topology.latestFor(out)));
   }
 
-  /** Changes the role of a registered stream. */
+  /** Marks a registered stream as a standby, which drops its watches, or as active. */
   void setStandby(SessionRange client, Outbound out, boolean standby) {
     if (!standby) {
       standbys.remove(client);

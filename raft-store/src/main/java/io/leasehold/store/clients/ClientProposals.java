@@ -99,7 +99,10 @@ final class ClientProposals {
         .thenApply(bytes -> Response.newBuilder().setReply(UnsafeByteOperations.unsafeWrap(bytes)));
   }
 
-  /** Notes that the client may have acquired leases through another member. */
+  /**
+   * Invalidates the client's counted quota usage, since it may have acquired leases through another
+   * member.
+   */
   void discardCount() {
     quota.discardCount();
   }

@@ -29,7 +29,7 @@ final class ClientQuota {
 
   static final int STORE_LEASES_MAX = Limits.DEFAULT.leases() / 5 * 4;
 
-  /** The acquires with which a timed lease moves to another session. */
+  /** The number of acquires in a batch that moves a timed lease to another session. */
   private static final int ACQUIRES_PER_MOVE = 2;
 
   private final int sessionsMax;

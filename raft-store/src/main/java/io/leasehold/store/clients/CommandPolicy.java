@@ -70,20 +70,26 @@ record CommandPolicy(
     return new Batch(batch.origin(), commands);
   }
 
-  /** An unrestricted reclaim would revoke the lease of any holder whose owner name is known. */
+  /**
+   * Restricts a reclaim to holders with this client's identity. Otherwise it could take the lease
+   * of any holder whose owner name is known.
+   */
   private Command scoped(Command.Acquire acquire) {
     return acquire.reclaim()
         ? acquire.withReclaim(true, ClientProtocol.node(identity, ""))
         : acquire;
   }
 
-  /** Replaces the replies to substitutes with the actual reasons, and reports each. */
+  /**
+   * Replaces each {@link Placeholders#DENIED_REPLY} with the actual reason for the denial, and
+   * passes that reason to {@code rejected}.
+   */
   BatchReply explain(
       Batch requested, BatchReply reply, boolean isRetry, Consumer<String> rejected) {
     if (!reply.replies().contains(Placeholders.DENIED_REPLY)) {
       return reply;
     }
-    // A retry without commands gets the stored reply, but does not show what was refused.
+    // A retry may omit its commands, in which case the denied command is unknown.
     boolean hasCommands = reply.replies().size() == requested.commands().size();
     List<Reply> replies = new ArrayList<>(reply.replies());
     for (int i = 0; i < replies.size(); i++) {
@@ -130,7 +136,10 @@ record CommandPolicy(
     return Placeholders.denial(node(), action, names.remedy());
   }
 
-  /** The stored reply may come from a member with other settings, and does not say why. */
+  /**
+   * Lists the possible reasons for a denial. A stored reply gives none, and may come from a member
+   * with other settings.
+   */
   private String unknownReason() {
     return overLimit()
         + "; or an earlier attempt lacked a right in client-prefixes or client-revokers";

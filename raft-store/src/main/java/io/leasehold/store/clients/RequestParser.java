@@ -22,7 +22,10 @@ final class RequestParser implements MethodDescriptor.Marshaller<Request> {
   private static final Parser<BatchProto> BATCHES =
       DiscardUnknownFieldsParser.wrap(BatchProto.parser());
 
-  /** Smaller batches are left to the codec, which rejects unknown fields after parsing them. */
+  /**
+   * The size from which a batch is checked for unknown fields before decoding. Smaller batches are
+   * left to the codec, which rejects unknown fields after parsing them.
+   */
   private static final int CHECKED_BYTES_MIN = 16 << 10;
 
   @Override

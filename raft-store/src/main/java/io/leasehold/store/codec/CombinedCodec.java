@@ -37,8 +37,8 @@ public final class CombinedCodec {
   private CombinedCodec() {}
 
   /**
-   * Whether a batch may share an entry. Listing or closing a session takes work in proportion to
-   * its claims, and a later batch could outdate the list.
+   * Whether a batch may share an entry. The leader's own batches may not, nor may those that list
+   * or close a session: their cost grows with its claims, and a later batch could outdate the list.
    */
   public static boolean isCombinable(Batch batch) {
     for (Command command : batch.commands()) {

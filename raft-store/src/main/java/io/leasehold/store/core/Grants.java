@@ -71,7 +71,7 @@ final class Grants {
     grant(lease.name(), requester, queue, true);
   }
 
-  /** Fixes a grant's expiry, so that renewals no longer extend it. */
+  /** Revokes a grant: freezes its expiry, so that renewals no longer extend it. */
   void revoke(HeldLease lease, Event.Revoked event) {
     long expiryNanos = lease.expiryNanos(renewedNanos(lease));
     transaction.put(lease.revokedUntil(expiryNanos));
@@ -155,7 +155,7 @@ final class Grants {
   /** Notifies watchers, and the affected session unless a command's reply reports the event. */
   private void emit(Event event, boolean byOwnCommand) {
     transaction.add(event);
-    // The holder knows its value, so replies and pending events do not grow by it.
+    // Omit the grant's value, which the holder knows, to keep replies and pending events small.
     Event own = event instanceof Event.Granted granted ? granted.withoutValue() : event;
     SessionId concerned = event.holder().session();
     List<Event> news = replyNews.get(concerned);

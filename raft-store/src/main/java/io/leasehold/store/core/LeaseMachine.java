@@ -105,8 +105,8 @@ public final class LeaseMachine {
     }
     BatchReply last = transaction.lastReply(session.id()).orElseThrow();
     if (last.replies().equals(OPENED)) {
-      // Any other batch was sent before a delayed duplicate reopened the session, and must not be
-      // applied again.
+      // Only the opening batch can be a retry here. Any other was sent before a delayed duplicate
+      // reopened the session, and must not be applied again.
       return batch.opensSession()
           ? answered(last)
           : withoutEffect(BatchReply.Status.SESSION_UNKNOWN, entry);

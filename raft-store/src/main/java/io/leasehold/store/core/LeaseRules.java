@@ -79,7 +79,10 @@ final class LeaseRules {
     return Optional.empty();
   }
 
-  /** Prevents two owners from sharing a claim, which either could end for both. */
+  /**
+   * Whether another owner in the session uses this acquisition id for the lease. The two would
+   * share a claim, which either could end for both.
+   */
   private static boolean isAnothersAcquisition(
       HeldLease lease, long acquisitionId, Holder requester) {
     boolean isAnothersHold =
@@ -109,8 +112,8 @@ final class LeaseRules {
     HeldLease lease = found.get();
     if (lease.holder().equals(requester.holder())) {
       if (lease.acquisitionId() < requester.acquisitionId()) {
-        // A client that still considered the grant valid would have sent Confirm. A new grant needs
-        // a new token (correctness.md, P6).
+        // End the holder's old grant: a client that still considered it valid would have sent
+        // Confirm. A new grant needs a new token (correctness.md, P6).
         grants.end(lease, released(lease), false);
       }
     } else if (grants.isAbandoned(lease)) {

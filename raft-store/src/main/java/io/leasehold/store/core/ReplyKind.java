@@ -50,7 +50,7 @@ public enum ReplyKind {
 
   /**
    * Whether the holder's own command caused an event, so that the holder needs only the reply. A
-   * hand-over always follows another event of its lease.
+   * grant that directly follows another event of its lease may be a hand-over, and does not count.
    *
    * @param previousName the name in the entry's previous event, or empty
    */

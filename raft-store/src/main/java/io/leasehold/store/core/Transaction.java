@@ -27,7 +27,7 @@ final class Transaction {
   private final List<Change> lastReplies = new ArrayList<>();
   private StoreState state;
 
-  // A command uses one lease and one session several times in a row.
+  // Caches of the last rows accessed: a command uses one lease and one session repeatedly.
   private @Nullable LeaseRow lastLease;
   private @Nullable SessionId lastSessionId;
   private Row<Session> lastSession = new Row<>(Optional.empty());

@@ -208,7 +208,10 @@ public final class BackupFile {
     }
   }
 
-  /** The message of a {@link FileSystemException} may be just a path. */
+  /**
+   * Describes an exception. Includes the type of a {@link FileSystemException}, whose message may
+   * be just a path.
+   */
   static String reason(Exception e) {
     String message = e.getMessage();
     return message == null || e instanceof FileSystemException ? e.toString() : message;

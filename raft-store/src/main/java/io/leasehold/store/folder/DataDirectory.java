@@ -415,7 +415,7 @@ public final class DataDirectory implements AutoCloseable {
 
   private static String reason(Throwable e) {
     if (e instanceof AccessDeniedException denied) {
-      return "access denied to " + denied.getFile(); // The message is the path alone.
+      return "access denied to " + denied.getFile(); // getMessage() is only the path
     } else if (e instanceof FileAlreadyExistsException file) {
       return file.getFile() + " is a file";
     } else if (e instanceof NoSuchFileException missing) {

@@ -47,7 +47,10 @@ final class LogReplay implements AutoCloseable {
     return last.getIndex();
   }
 
-  /** Includes leases that the replay ended, because their expiry may not have been committed. */
+  /**
+   * Returns the longest TTL in the table or the replayed entries. Includes leases that the replay
+   * ended, because their expiry may not have been committed.
+   */
   Duration longestTtl() {
     return Duration.ofNanos(longestTtlNanos);
   }

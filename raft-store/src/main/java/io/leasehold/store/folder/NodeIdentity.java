@@ -378,7 +378,8 @@ public final class NodeIdentity {
   private static Optional<RaftGroupId> parseGroup(Properties identity) {
     String id = identity.getProperty(GROUP, "");
     if (id.isEmpty() && Boolean.parseBoolean(identity.getProperty("joined"))) {
-      // Entering a group again would delete the log and vote, yet keep the voter's identity.
+      // Treat the file as damaged: entering a group again would delete the log and vote, yet keep
+      // the voter's identity.
       throw new IllegalArgumentException("no group id");
     }
     if (id.isEmpty()) {
@@ -481,7 +482,7 @@ public final class NodeIdentity {
       write();
     }
     if (!hasGroup() && (proposed.isEmpty() || !isForThisList())) {
-      // This may be a copy of a directory that went on to vote under the saved peer id.
+      // Take a new peer id: this may be a copy of a directory that later voted under the saved one.
       begin(origin);
     }
   }

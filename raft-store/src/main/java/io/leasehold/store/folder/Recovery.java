@@ -75,7 +75,10 @@ public final class Recovery {
     }
   }
 
-  /** Derived from the rows, so that separate runs form one cluster if their results are equal. */
+  /**
+   * Names the recovered data by its index and digest, so that members recovered separately form one
+   * cluster if their data is equal.
+   */
   private static String originName(RocksLeaseTable table) {
     try (TableReader reader = table.reader()) {
       String contents = reader.appliedIndex() + ":" + reader.digest().sha256();

@@ -28,12 +28,15 @@ final class SentSnapshot implements SnapshotInfo {
 
   private static final Logger LOG = LoggerFactory.getLogger(SentSnapshot.class);
 
-  /** Longer than the gap between chunks, shorter than that between attempts to add a member. */
+  /**
+   * The idle time after which the snapshot is verified again. Longer than the gap between chunks,
+   * shorter than that between attempts to add a member.
+   */
   private static final Duration IDLE_MAX = Duration.ofSeconds(3);
 
   /**
-   * The follower gets no heartbeat during verification. After this timeout Ratis sends one and
-   * retries immediately.
+   * How long {@link #getFiles} waits for verification, during which the follower gets no heartbeat.
+   * After this timeout Ratis sends one and retries immediately.
    */
   private static final Duration WAIT_MAX = Duration.ofMillis(200);
 

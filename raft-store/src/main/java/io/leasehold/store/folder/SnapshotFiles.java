@@ -319,7 +319,7 @@ public final class SnapshotFiles implements StateMachineStorage {
   }
 
   private Snapshot snapshot(TermIndex at, Path folder) throws IOException {
-    // Ratis computes a file's digest while it sends it.
+    // Pass no digest: Ratis computes it while it sends the file.
     List<FileInfo> infos = files(folder).stream().map(file -> new FileInfo(file, null)).toList();
     return new Snapshot(at, folder, new SentSnapshot(at, folder, infos, ticker));
   }

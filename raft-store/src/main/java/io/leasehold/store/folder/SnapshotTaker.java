@@ -167,7 +167,7 @@ public final class SnapshotTaker implements AutoCloseable {
         LOG.debug("The table was closed or replaced during a snapshot", e);
         refuse(taken, "no snapshot can be taken now", e);
       } else {
-        // Otherwise the log would keep growing on a failing disk.
+        // Stop the node; otherwise the log would keep growing on a failing disk.
         fatal.accept("this member cannot take a snapshot", e);
         refuse(
             taken,
@@ -213,7 +213,7 @@ public final class SnapshotTaker implements AutoCloseable {
     return files.latest().map(TermIndex::getIndex).orElse(0L);
   }
 
-  /** A snapshot that cannot be found again never allows the log to be purged. */
+  /** Fails if the snapshot just written cannot be found, since the log could not be purged. */
   private void requireListed(TermIndex at) {
     if (files.latest().map(TermIndex::getIndex).orElse(0L) < at.getIndex()) {
       String why =

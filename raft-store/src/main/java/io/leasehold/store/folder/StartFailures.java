@@ -108,7 +108,10 @@ public final class StartFailures {
     }
   }
 
-  /** Rejects a start early: a class that fails to initialize stays unusable until the JVM exits. */
+  /**
+   * Rejects a start with too few free file descriptors. Checks early, because a class that fails to
+   * initialize stays unusable until the JVM exits.
+   */
   public static void requireFileDescriptors(StoreConfig config) {
     if (FileDescriptors.areExhausted()) {
       throw new StoreStartException(

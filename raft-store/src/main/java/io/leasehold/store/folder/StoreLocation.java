@@ -92,7 +92,8 @@ public final class StoreLocation {
     }
     Store nearest = used.get(0);
     if (nearest.identity().isEmpty()) {
-      return nearest.root(); // Falling back to another store could be a rollback.
+      // Select the store even though its identity is unreadable: another may have older data.
+      return nearest.root();
     }
     Optional<String> wanted = cluster.or(nearest::cluster);
     List<Store> own = used.stream().filter(store -> store.cluster().equals(wanted)).toList();

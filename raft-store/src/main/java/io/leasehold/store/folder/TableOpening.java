@@ -53,7 +53,10 @@ public record TableOpening(DataDirectory directory, SnapshotFiles snapshots) {
     return opened;
   }
 
-  /** Avoids replaying the part of the log that the table already contains. */
+  /**
+   * Takes a snapshot if the table is far ahead of the newest one, to avoid replaying log entries
+   * that the table already contains.
+   */
   private void snapshotOf(RocksLeaseTable opened, long snapshotIndex) throws IOException {
     if (opened.appliedIndex() - snapshotIndex > RocksLeaseTable.ENTRIES_PER_FLUSH) {
       RowCodec.Applied at = opened.checkpoint(snapshots.begin());
@@ -61,7 +64,10 @@ public record TableOpening(DataDirectory directory, SnapshotFiles snapshots) {
     }
   }
 
-  /** An incomplete table would grant held leases again. */
+  /**
+   * Rejects a table that is behind its snapshot, or a log that lacks applied entries. An incomplete
+   * table would grant held leases again.
+   */
   private void requireUpToDate(RocksLeaseTable opened, long snapshotIndex) throws IOException {
     if (opened.appliedIndex() < snapshotIndex) {
       throw new StoreStartException(

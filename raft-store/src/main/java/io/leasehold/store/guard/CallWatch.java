@@ -54,7 +54,10 @@ final class CallWatch extends ServerStreamTracer {
     }
   }
 
-  /** gRPC buffers a unary request until the client half-closes. */
+  /**
+   * Stops counting a complete message's memory, except for a unary request, which gRPC buffers
+   * until the client half-closes.
+   */
   @Override
   public void inboundMessageRead(int number, long wireSize, long size) {
     ServerCallInfo<?, ?> known = call;

@@ -103,7 +103,7 @@ public final class CallerGuard implements ServerInterceptor {
      */
     boolean serves(RaftPeerId peer);
 
-    /** Announces a member that is about to be added. */
+    /** Records the address of a member that is about to be added. */
     void expect(Member member);
 
     /** Reports a Raft request that was addressed to another peer id. */

@@ -60,7 +60,10 @@ public enum ConnectCause {
   private static final Pattern CERTIFICATE_ALERT =
       Pattern.compile(ALERT + ": (\\w*certificate|unknown_ca|access_denied)");
 
-  /** The JDK misnames a fatal {@code user_canceled} alert, and uses that text for nothing else. */
+  /**
+   * Matches a fatal {@code user_canceled} alert. The JDK misnames it a fatal {@code close_notify},
+   * and uses that text for nothing else.
+   */
   private static final Pattern BUSY_ALERT =
       Pattern.compile("Received fatal (close_notify alert|.*user_canceled)");
 
@@ -85,7 +88,10 @@ public enum ConnectCause {
     return text.matches("(Network|Connection) closed.*") ? CLOSED : OTHER;
   }
 
-  /** NIO reports a broken pipe as a plain I/O exception. */
+  /**
+   * Whether the connection was closed. Also checks the message, because NIO reports a broken pipe
+   * as a plain I/O exception.
+   */
   private static boolean isClosed(Throwable cause) {
     return cause instanceof ClosedChannelException
         || cause instanceof SslClosedEngineException

@@ -28,15 +28,15 @@ import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
 public final class ConnectionFilter {
 
   /**
-   * Far above the needs of members and far below the file descriptor limit. The grace period allows
-   * for a busy machine.
+   * The Raft port's connection limits: far above the needs of members and far below the file
+   * descriptor limit. The grace period for a connection's first bytes allows for a busy machine.
    */
   private static final ConnectionLimits.Bounds CONNECTIONS =
       new ConnectionLimits.Bounds(64, Duration.ofMillis(500), 500, 1_000);
 
   /**
-   * Members use one long-lived call per connection, plus votes, snapshots and queries that last
-   * seconds. Excess calls wait.
+   * The limit on concurrent calls per connection. Members use one long-lived call per connection,
+   * plus votes, snapshots and queries that last seconds. Excess calls wait.
    */
   private static final int CALLS_MAX = 64;
 

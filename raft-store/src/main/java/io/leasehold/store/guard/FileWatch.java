@@ -72,7 +72,7 @@ final class FileWatch implements AutoCloseable {
       try {
         watch(poll);
       } catch (InterruptedException | OutOfMemoryError ignored) {
-        // Only close() ends this thread, and logging would need memory.
+        // Keep polling until close(). Do not log, because that would need memory.
       }
     }
   }

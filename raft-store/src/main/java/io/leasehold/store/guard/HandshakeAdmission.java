@@ -16,7 +16,10 @@ final class HandshakeAdmission {
   @GuardedBy("lock")
   private final HandshakeQueue<Hello> queue;
 
-  /** The calls of {@link #runNext} that have not started; never fewer than the queued hellos. */
+  /**
+   * The number of scheduled {@link #runNext} calls that have not started; at least one per queued
+   * ClientHello.
+   */
   @GuardedBy("lock")
   private int scheduled;
 

@@ -23,20 +23,20 @@ import org.jspecify.annotations.Nullable;
  */
 public final class HandshakeQueue<C> {
 
-  /** About a second of computation. */
+  /** The limit for peers that back off when rejected: about a second of queued computation. */
   static final Limit WITH_BACKOFF = new Limit(128, Duration.ofSeconds(4));
 
-  /** Rejects only handshakes that are likely to time out. */
+  /** The limit for other peers. Rejects only handshakes that are likely to time out. */
   static final Limit WITHOUT_BACKOFF =
       new Limit(1_024, ConnectCause.HANDSHAKE_TIME_MAX.minusSeconds(1));
 
   private final int threads;
   private final Ticker ticker;
 
-  /** Oldest first. */
+  /** The queued connections, oldest first. */
   private final Map<C, Waiting> waiting = new LinkedHashMap<>();
 
-  /** In the order of the hosts' turns. */
+  /** The number of queued connections per host, in the round-robin order of the hosts. */
   private final Map<Object, Integer> countByHost = new LinkedHashMap<>();
 
   record Limit(int placesPerThread, Duration waitMax) {}

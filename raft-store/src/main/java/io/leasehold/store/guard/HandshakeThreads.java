@@ -17,7 +17,10 @@ import java.util.concurrent.TimeUnit;
  */
 public final class HandshakeThreads {
 
-  /** Leaves at least half of two or more processors to established connections. */
+  /**
+   * The number of threads. Leaves at least half of two or more processors to established
+   * connections.
+   */
   static final int COUNT = Math.max(1, Math.min(4, Runtime.getRuntime().availableProcessors() / 2));
 
   private final Executor pool;

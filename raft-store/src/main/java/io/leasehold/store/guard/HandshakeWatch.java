@@ -72,8 +72,8 @@ final class HandshakeWatch extends ChannelInboundHandlerAdapter {
   }
 
   /**
-   * Empty if the peer disconnected or rejected this node, and for a timeout, which {@link
-   * Beginning} reports.
+   * Classifies a handshake failure. Empty if the peer disconnected or rejected this node, and for a
+   * timeout, which {@link Beginning} reports.
    */
   private static Optional<PeerRefusal> kind(Throwable failure, Throwable cause) {
     String message = String.valueOf(cause.getMessage());

@@ -79,7 +79,8 @@ final class KeyStoreCredentials implements Credentials {
   }
 
   /**
-   * OpenSSL does not mark CA certificates as trusted, so the JDK shows them only in a key's chain.
+   * Returns the certificates marked as trusted, or else the issuers in the keys' chains. OpenSSL
+   * does not mark CA certificates as trusted, so the JDK shows them only in a key's chain.
    */
   @Override
   public List<X509Certificate> trusted() throws IOException, GeneralSecurityException {

@@ -33,7 +33,10 @@ public final class MemberTls implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(MemberTls.class);
 
-  /** Unchanged files become usable when their permissions are fixed or their validity begins. */
+  /**
+   * The delay before a failed reload is retried. Unchanged files become usable when their
+   * permissions are fixed or their validity begins.
+   */
   static final long RELOAD_RETRY_NANOS = Duration.ofSeconds(5).toNanos();
 
   private final StoreConfig config;

@@ -32,7 +32,10 @@ final class MemberTrust extends EngineTrust {
     this.refusals = refusals;
   }
 
-  /** {@link ConnectionFilter} logs rejections, since it knows the client's address. */
+  /**
+   * Checks a client without logging a rejection. {@link ConnectionFilter} logs it, since it knows
+   * the client's address.
+   */
   @Override
   public void checkClientTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
       throws CertificateException {

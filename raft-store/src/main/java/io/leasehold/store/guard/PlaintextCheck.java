@@ -49,12 +49,15 @@ public final class PlaintextCheck {
     return config.tls().isPresent() || config.insecureNetwork();
   }
 
-  /** An unresolvable bind host has its own error. */
+  /** Whether a bind host is unresolvable, which is reported as a separate error. */
   private static boolean isUnknown(String host) {
     return addresses(host).isEmpty();
   }
 
-  /** An unresolvable name may later resolve to any address. */
+  /**
+   * Whether all addresses of a host are loopback. False for an unresolvable name, which may later
+   * resolve to any address.
+   */
   public static boolean isLoopback(String host) {
     List<InetAddress> addresses = addresses(host);
     return !addresses.isEmpty() && addresses.stream().allMatch(InetAddress::isLoopbackAddress);

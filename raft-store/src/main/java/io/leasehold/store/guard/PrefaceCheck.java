@@ -10,7 +10,7 @@ import org.apache.ratis.thirdparty.io.netty.util.ReferenceCountUtil;
 /** Rejects connections without the HTTP/2 preface. Confined to the connection's event loop. */
 final class PrefaceCheck extends ChannelInboundHandlerAdapter {
 
-  /** RFC 9113, section 3.4. */
+  /** The first bytes that an HTTP/2 client sends (RFC 9113, section 3.4). */
   private static final byte[] PREFACE =
       "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
 

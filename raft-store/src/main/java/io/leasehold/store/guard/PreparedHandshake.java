@@ -62,7 +62,10 @@ public final class PreparedHandshake extends SslContext {
     return context.newEngine(allocator);
   }
 
-  /** gRPC calls this again if it reconnects before a failed channel is closed. */
+  /**
+   * Returns the prepared engine on the first call, and a new one afterwards. gRPC calls this again
+   * if it reconnects before a failed channel is closed.
+   */
   @Override
   public SSLEngine newEngine(ByteBufAllocator allocator, String peerHost, int peerPort) {
     SSLEngine engine = prepared.getAndSet(null);
@@ -90,7 +93,10 @@ public final class PreparedHandshake extends SslContext {
     return context.sessionContext();
   }
 
-  /** Netty sends the ClientHello of an engine that has already begun only on a flush. */
+  /**
+   * Flushes a new connection. If an engine has already begun its handshake, Netty sends the
+   * ClientHello only on a flush.
+   */
   private static final class SendHello extends ChannelInboundHandlerAdapter {
 
     private final ChannelHandler ofGrpc;

@@ -28,7 +28,10 @@ import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslHandshakeCompletionEv
  */
 final class QueuedHandshake extends ChannelInboundHandlerAdapter {
 
-  /** Netty buffers without a limit while a step waits. The JDK limits a message to 32 KB. */
+  /**
+   * The limit on bytes received during the handshake, which Netty would buffer without limit while
+   * a step waits for a thread. The JDK limits a message to 32 KB.
+   */
   static final int BYTES_MAX = 128 << 10;
 
   private static final byte[] BACKOFF =
@@ -65,7 +68,10 @@ final class QueuedHandshake extends ChannelInboundHandlerAdapter {
         .addBefore(context.name(), null, handler);
   }
 
-  /** The engine delegates its first step once it has a complete ClientHello. */
+  /**
+   * Schedules a task of the TLS engine. Only the first, which follows a complete ClientHello, can
+   * be rejected because the port is busy.
+   */
   private void submit(Channel channel, Runnable step) {
     if (offered) {
       admission.proceed(

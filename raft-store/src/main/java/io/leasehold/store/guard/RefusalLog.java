@@ -23,7 +23,7 @@ public final class RefusalLog {
   private static final Logger LOG = LoggerFactory.getLogger(RefusalLog.class);
   private static final long QUIET_NANOS = Duration.ofMinutes(1).toNanos();
 
-  /** Further sources are counted but not logged. */
+  /** The limit on sources tracked for rate limiting. Further sources are counted but not logged. */
   private static final int REMEMBERED_MAX = 1_000;
 
   private final String node;

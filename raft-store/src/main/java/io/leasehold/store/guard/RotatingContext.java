@@ -141,8 +141,9 @@ final class RotatingContext extends SslContext {
     }
 
     /**
-     * Keeps the nearest date on either side of the check. Intersecting the validity periods would
-     * let one unused, expired certificate in a peer's bundle end resumption for all peers.
+     * Narrows the period to the certificate start or expiry dates nearest before and after {@code
+     * checkedAt}. Intersecting the validity periods would let one unused, expired certificate in a
+     * peer's bundle end resumption for all peers.
      */
     private synchronized void narrow(X509Certificate[] chain, Instant checkedAt) {
       for (X509Certificate certificate : chain) {

@@ -20,7 +20,7 @@ final class UnfinishedMessages<C> {
   private final long bytesMax;
   private final Object lock = new Object();
 
-  /** Oldest first. */
+  /** The calls with a partially received message, oldest first. */
   @GuardedBy("lock")
   private final Map<C, Beginning> beginnings = new LinkedHashMap<>();
 
@@ -53,7 +53,7 @@ final class UnfinishedMessages<C> {
     }
   }
 
-  /** The message is finished, or the call has ended. */
+  /** Stops counting a call's bytes, once its message is complete or the call has ended. */
   void over(C call) {
     synchronized (lock) {
       Beginning beginning = beginnings.remove(call);

@@ -53,7 +53,10 @@ public final class Admission {
         .thenCompose(answer -> requireFormat(answer, membership.polls()::requiredFormat));
   }
 
-  /** An older node would join, and then stop at the first entry that it cannot read. */
+  /**
+   * Rejects a node that cannot read the required entry format. It would join, and then stop at the
+   * first such entry.
+   */
   static CompletableFuture<PeerInfo> requireFormat(
       PeerInfo node, Supplier<CompletableFuture<Integer>> required) {
     if (node.entryFormat() >= EntryCodec.FORMAT) {

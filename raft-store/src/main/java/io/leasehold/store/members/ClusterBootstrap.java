@@ -122,7 +122,7 @@ final class ClusterBootstrap {
     if (mayBootstrap && refusing.isEmpty()) {
       return found(self, members, missing, answers);
     }
-    // A silent member may have the data, so suggesting a new cluster would be dangerous.
+    // Do not advise bootstrapping a new cluster while an unreachable member may have the data.
     if (!missing.isEmpty()) {
       return new Wait(
           "its data directory is empty, and bootstrap=false on %s; not yet reachable: %s"
@@ -201,7 +201,7 @@ final class ClusterBootstrap {
       return new Propose(id);
     }
     String uuid = id.getUuid().toString();
-    // Until a member has saved the group, a restart gives it another peer id.
+    // Wait until every member has saved the group id: before that, a restart changes its peer id.
     return answers.values().stream().allMatch(answer -> answer.proposal().orElse(uuid).equals(uuid))
         ? new Enter(RaftGroup.valueOf(id, peers), true)
         : UNCONFIRMED;

@@ -27,7 +27,7 @@ import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
  */
 public record MemberChannels(String from, Optional<SslContext> tls) {
 
-  /** A response can be larger than its batch, which is limited to 2 MB. */
+  /** The response size limit. A response can be larger than its batch, which is limited to 2 MB. */
   private static final int ANSWER_BYTES_MAX = 8 << 20;
 
   /** Returns a channel that connects on first use. */
@@ -44,8 +44,8 @@ public record MemberChannels(String from, Optional<SslContext> tls) {
   }
 
   /**
-   * gRPC cancels a call with the incoming request on whose thread it was created. A request that
-   * continues after a peer's vote or append would otherwise end as soon as that is answered.
+   * Creates a call outside the current gRPC context. Otherwise a call made while handling a peer's
+   * vote or append request would be cancelled as soon as that request is answered.
    */
   private static <Q, R> ClientCall<Q, R> independentCall(
       MethodDescriptor<Q, R> method, CallOptions options, Channel channel) {

@@ -207,7 +207,7 @@ public final class MemberLink implements AutoCloseable {
     }
   }
 
-  /** Keeps the connection if a poll has just succeeded. */
+  /** Disconnects unless a peer info request has succeeded within {@link #SILENCE_MAX}. */
   void disconnectUnlessResponsive() {
     if (ticker.nanos() - polledNanos >= SILENCE_MAX.toNanos()) {
       disconnect();

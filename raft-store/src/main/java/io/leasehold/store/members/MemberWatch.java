@@ -38,7 +38,10 @@ public final class MemberWatch {
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
   private static final Duration RECHECK_INTERVAL = Duration.ofSeconds(1);
 
-  /** A newer leader may not know its followers' progress yet. */
+  /**
+   * How long a new leader waits before it warns about its followers' match indexes, which it may
+   * not know yet.
+   */
   private static final Duration SETTLING = Duration.ofSeconds(5);
 
   private final PauseDetector pauses;
@@ -169,7 +172,10 @@ public final class MemberWatch {
         .or(() -> lag(member, answer));
   }
 
-  /** Older versions do not report their progress, so only the leader knows it. */
+  /**
+   * Returns a warning if a member lags. Older versions do not report their applied index, so the
+   * leader uses their match index.
+   */
   private Optional<String> lag(String member, PeerInfo answer) {
     return answer
         .condition()

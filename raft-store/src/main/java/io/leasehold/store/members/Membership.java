@@ -40,7 +40,7 @@ public final class Membership implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(Membership.class);
 
-  /** Includes connecting and the TLS handshake. */
+  /** The timeout of a peer info request, including connecting and the TLS handshake. */
   private static final Duration PROBE_LIMIT = Duration.ofSeconds(3);
 
   private final StoreConfig config;

@@ -39,7 +39,7 @@ import org.apache.ratis.thirdparty.com.google.common.base.Throwables;
  */
 public final class MembershipChange {
 
-  /** Allows for sending a full snapshot to the new member. */
+  /** The timeout of a change request. Allows for sending a full snapshot to the new member. */
   private static final Duration LIMIT = Duration.ofMinutes(2);
 
   private static final Duration PAUSE = Duration.ofMillis(100);
@@ -146,7 +146,7 @@ public final class MembershipChange {
             });
   }
 
-  /** An addition does not move an existing peer. */
+  /** Rejects adding an existing peer at a different address. */
   private void requireSameAddress(Member member, PeerInfo info) {
     if (!roster.peer(member.id()).equals(info.peer())) {
       return;
@@ -207,7 +207,10 @@ public final class MembershipChange {
     return new ProposeException(why, true, null);
   }
 
-  /** Without a quorum of the new members, the change would block the cluster indefinitely. */
+  /**
+   * Fails unless a majority of the given voters respond, since the change would otherwise block the
+   * cluster indefinitely.
+   */
   private CompletableFuture<Void> requireMajority(List<String> voters) {
     CompletableFuture<Integer> answers = CompletableFuture.completedFuture(0);
     for (String voter : voters) {

@@ -14,7 +14,9 @@ public final class PauseDetector {
 
   private static final Logger LOG = LoggerFactory.getLogger(PauseDetector.class);
 
-  /** Longer than scheduling delays on a busy machine. */
+  /**
+   * The time between ticks that counts as a pause. Longer than scheduling delays on a busy machine.
+   */
   static final Duration BREAK = Duration.ofSeconds(2);
 
   private final String node;

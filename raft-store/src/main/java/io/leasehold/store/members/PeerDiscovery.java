@@ -25,10 +25,16 @@ final class PeerDiscovery implements AutoCloseable {
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(1);
   private static final Duration PAUSE = Duration.ofMillis(100);
 
-  /** Members retry an unresponsive peer several times within this time. */
+  /**
+   * How long a node waits for calls from an existing cluster before it bootstraps alone. Members
+   * retry an unresponsive peer several times within this time.
+   */
   private static final Duration LISTEN = Duration.ofSeconds(2);
 
-  /** Allows for a slow handshake, and for the members' next regular poll. */
+  /**
+   * Replaces {@link #LISTEN} once a connection has arrived. Allows for a slow handshake, and for
+   * the members' next regular poll.
+   */
   private static final Duration LISTEN_AFTER_CONNECTION = Duration.ofSeconds(7);
 
   private final StoreConfig config;
@@ -73,7 +79,7 @@ final class PeerDiscovery implements AutoCloseable {
       Timer timer) {
     this.config = config;
     this.identity = identity;
-    // A restore or recovery is an explicit request for a new cluster.
+    // A restore or recovery explicitly requests a new cluster, so it overrides bootstrap=false.
     this.mayBootstrap = options.bootstrap() || !identity.origin().backup().isEmpty();
     this.listens = !options.ephemeralPort();
     this.restarted = identity.proposed().isPresent();
@@ -111,7 +117,10 @@ final class PeerDiscovery implements AutoCloseable {
     ask(found);
   }
 
-  /** Counts rounds instead of reading the clock, so that a local pause does not end the wait. */
+  /**
+   * Waits for a call from an existing cluster. Counts rounds instead of reading the clock, so that
+   * a local pause does not end the wait.
+   */
   private void listen(Duration waited) {
     Duration limit = callers.hasConnected() ? LISTEN_AFTER_CONNECTION : LISTEN;
     if (waited.compareTo(limit) >= 0

@@ -93,7 +93,7 @@ final class PeerInfoService {
     }
     PeerInfo info = self.apply(question);
     if (info.group().isEmpty() && !info.mayBootstrap() && !question.heedsBootstrap()) {
-      // An older version would take any response as consent to bootstrap.
+      // Fail the call: an older caller would take any response as consent to bootstrap.
       answer.onError(
           Status.FAILED_PRECONDITION
               .withDescription("this node is empty and has bootstrap=false")

@@ -115,7 +115,10 @@ public final class PeerPolls implements AutoCloseable {
     var unused = ask();
   }
 
-  /** Asks each member once before the regular round, so that the first clients can fail over. */
+  /**
+   * Asks each member once for its client address, ahead of the regular poll, so that the first
+   * clients can fail over.
+   */
   private void askNewClientAddresses() {
     if (config.clientPort().isPresent() && local.leader().isPresent()) {
       roster

@@ -21,13 +21,16 @@ final class ReplacementLimit {
 
   static final Duration INTERVAL = Duration.ofHours(1);
 
-  /** A relayed record seems newer by its transit time, which must not prolong the limit. */
+  /**
+   * The margin by which a relayed record of the same peer must be newer to be adopted. It seems
+   * newer by its transit time, which must not prolong the limit.
+   */
   private static final Duration TRANSIT_MAX = Duration.ofSeconds(2);
 
   private final Ticker ticker;
   private final Predicate<String> isMember;
 
-  /** At most one per member name. */
+  /** The latest replacement attempt for each member name. */
   private final Map<String, Attempt> attempts = new HashMap<>();
 
   private record Attempt(String former, long nanos) {}

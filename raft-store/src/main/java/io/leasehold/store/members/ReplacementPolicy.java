@@ -16,7 +16,10 @@ import org.apache.ratis.protocol.RaftPeerId;
  */
 final class ReplacementPolicy {
 
-  /** A longer time between polls, as after a local pause, restarts every wait. */
+  /**
+   * The longest time between polls. A longer one, as after a local pause, restarts the delay before
+   * every pending replacement.
+   */
   static final Duration GAP_MAX = Duration.ofSeconds(4);
 
   static final Duration RETRY_PAUSE = Duration.ofSeconds(5);
@@ -58,10 +61,10 @@ final class ReplacementPolicy {
 
   sealed interface Step {}
 
-  /** The wait for a member has started. */
+  /** The delay before a member's replacement has started. */
   record Waiting(ConfiguredMember former) implements Step {}
 
-  /** The wait for a member has ended without a replacement. It starts again from the beginning. */
+  /** The delay before a member's replacement was interrupted, and must start over. */
   record Interrupted(ConfiguredMember former, String reason) implements Step {}
 
   /** The hourly limit postpones a replacement. */
@@ -81,7 +84,10 @@ final class ReplacementPolicy {
     ANNOUNCED
   }
 
-  /** The time in which only one new data directory has responded at a member's address. */
+  /**
+   * A pending replacement, which waits while the same new data directory keeps responding at the
+   * member's address.
+   */
   private static final class Wait {
     final ConfiguredMember former;
     final RaftPeerId successor;
@@ -115,7 +121,7 @@ final class ReplacementPolicy {
     retain(poll.others());
     for (ConfiguredMember member : poll.others()) {
       PeerInfo answer = poll.answers().get(member.member().id());
-      if (answer != null) { // A missed poll says nothing about the directory.
+      if (answer != null) { // A missed poll neither starts nor interrupts a wait.
         observe(member, answer, poll, steps);
       }
     }
@@ -141,7 +147,8 @@ final class ReplacementPolicy {
     if (wait == null) {
       wait = new Wait(member, answer.peer(), now, delay);
     } else if (!poll.lead().silentFor(Duration.ofNanos(now - wait.sinceNanos)).contains(name)) {
-      // An old connection may still reach the former peer while its address leads to the new node.
+      // The former peer has responded, so restart the wait. An old connection may still reach it
+      // while its address leads to the new node.
       if (!wait.formerResponded) {
         steps.add(
             new Interrupted(member, "its original data directory still acknowledges entries"));

@@ -17,7 +17,10 @@ public final class ReplicationCheck {
 
   private static final Logger LOG = LoggerFactory.getLogger(ReplicationCheck.class);
 
-  /** Appenders are briefly missing while they restart and while the membership changes. */
+  /**
+   * The number of consecutive checks with a missing appender before the leader steps down.
+   * Appenders are briefly missing while they restart and while the membership changes.
+   */
   static final int TICKS_MAX = 10;
 
   private static final Duration STEP_DOWN_LIMIT = Duration.ofSeconds(1);

@@ -141,8 +141,9 @@ public final class Watchdog {
   }
 
   /**
-   * Requires two consecutive checks, because all members seem unresponsive after a local pause. A
-   * new leader gets time for its first responses.
+   * Steps down if this leader has no contact with a quorum. Requires two consecutive checks,
+   * because all members seem unresponsive after a local pause. A new leader gets time for its first
+   * responses.
    */
   private void stepDownAlone(Optional<LeaderView> lead) {
     boolean alone = lead.filter(this::isAlone).isPresent();

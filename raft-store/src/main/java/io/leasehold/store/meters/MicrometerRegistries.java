@@ -76,7 +76,10 @@ public final class MicrometerRegistries extends MetricRegistries {
     return info.getPrefix().equals(peer) || info.getPrefix().startsWith(peer + "@group-");
   }
 
-  /** These gauges describe the followers during one term as leader. */
+  /**
+   * Whether these are the log appender's gauges, which describe the followers during one term as
+   * leader.
+   */
   private static boolean endsWithLeadership(MetricRegistryInfo info) {
     return info.getApplicationName().equals(LogAppenderMetrics.RATIS_APPLICATION_NAME_METRICS)
         && info.getMetricsComponentName().equals(LogAppenderMetrics.RATIS_LOG_APPENDER_METRICS);
