@@ -55,7 +55,7 @@ final class AutoReplaceIT {
     log.close();
   }
 
-  /** The names are unique, because concurrent tests share the log. */
+  /** Starts members with a unique name prefix, because concurrent tests share the log output. */
   private void start(String prefix, StoreOptions options) {
     cluster =
         StoreCluster.start(
@@ -249,7 +249,7 @@ final class AutoReplaceIT {
   }
 
   @Test
-  void laterMemberIsReplacedAfterAnInterruptedCatchUp() throws Exception {
+  void memberAddedAfterTheBootstrapIsReplacedDespiteAnInterruptedCatchUp() throws Exception {
     start("late", ON);
     // Entries that precede the member's addition, and take a while to replicate.
     List<Command> filler = Collections.nCopies(500, new Command.Confirm("x".repeat(200), 1));

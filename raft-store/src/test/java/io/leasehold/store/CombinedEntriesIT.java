@@ -34,7 +34,7 @@ final class CombinedEntriesIT {
     try (StoreCluster cluster = StoreCluster.start(root)) {
       long index = 0;
       for (StoreNode node : cluster.nodes()) {
-        // Entries are single until the members have exchanged their formats.
+        // Retry: batches are not combined until the members have exchanged their entry formats.
         List<BatchReply> replies =
             await()
                 .atMost(LIMIT)

@@ -115,7 +115,7 @@ final class DamagedLogIT {
       grantAndEvict(cluster);
       StoreNode leader = cluster.node("n1");
       Member joining = FreeMembers.named("n5");
-      // The read error holds the addition until the node has stopped.
+      // Corrupt the leader's log, so that the addition cannot finish before the new node stops.
       Path segment = largestClosedSegment(cluster.folder("n1"));
       byte[] intact = Files.readAllBytes(segment);
       zeroASector(segment);
@@ -148,7 +148,8 @@ final class DamagedLogIT {
   /** Leaves n1 leading, with the grants only on disk. Returns the index of the last grant. */
   private long grantAndEvict(StoreCluster cluster) {
     long last = grantMany(cluster.leader());
-    // Each term has a segment, and Ratis caches only the newest that all members have.
+    // Evict the grants from the log cache by changing leaders. Each term starts a segment, and
+    // Ratis caches only the newest segments that all members have.
     for (int term = 1; term <= 8; term++) {
       makeLeader(cluster, term % 2 == 0 ? "n1" : "n2");
     }

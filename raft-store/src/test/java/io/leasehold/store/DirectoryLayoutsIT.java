@@ -136,7 +136,7 @@ final class DirectoryLayoutsIT {
 
   @ParameterizedTest(name = "data in {0}, configured {1}")
   @CsvSource({"dir, dir/store", "dir/store, dir"})
-  void restoreAndRecoveryReadEitherLayoutAndWriteBesideNeither(String data, String configured)
+  void eitherLayoutIsARecoverySourceButNotARestoreOrRecoveryTarget(String data, String configured)
       throws Exception {
     place("nightly", data);
     StoreConfig beside = config("new", root.resolve(configured));

@@ -67,7 +67,8 @@ final class HostLimitsIT {
       directory.close();
       Deque<FileInputStream> leak = new ArrayDeque<>();
       Throwable failure = exhaust(leak);
-      leak.pop().close(); // Classes are loaded from directories here, which takes a descriptor.
+      // Free two descriptors, because loading a class from a directory needs one.
+      leak.pop().close();
       leak.pop().close();
 
       String whileRunning = directory.explain("cannot write the log", failure);

@@ -64,7 +64,9 @@ final class LostAcknowledgementIT {
     }
   }
 
-  /** An exception from the hook would tell the leader which request failed; a reset does not. */
+  /**
+   * Resets the current gRPC stream. Throwing instead would tell the leader which request failed.
+   */
   private static void resetCurrentStream() {
     try {
       Field call = Context.class.getDeclaredField("cancellableAncestor");

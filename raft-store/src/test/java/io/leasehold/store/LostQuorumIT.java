@@ -34,7 +34,7 @@ final class LostQuorumIT {
     log.close();
   }
 
-  /** The names are unique, because concurrent tests share the log. */
+  /** Starts members with unique names, because concurrent tests share the log output. */
   private StoreCluster start(String prefix) {
     return StoreCluster.start(
         root,

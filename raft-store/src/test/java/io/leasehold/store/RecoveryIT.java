@@ -137,7 +137,7 @@ final class RecoveryIT {
   }
 
   @Test
-  void tokensGrowUnderALeaderThatJoinedBeforeTheFirstRequest() throws Exception {
+  void restoredTokenFloorHoldsUnderALeaderAddedBeforeTheFirstRequest() throws Exception {
     Path file = root.resolve("leases.zip");
     try (StoreNode node = startSurvivor()) {
       get(node.backup(file), LIMIT);

@@ -29,7 +29,7 @@ import org.apache.ratis.util.ProtoUtils;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The test leads in the name of n2, and repeats an append as a leader does after a reconnect. */
+/** The test acts as leader n2, and repeats an append as a leader does after a reconnect. */
 final class RepeatedAppendIT {
 
   @TempDir Path root;

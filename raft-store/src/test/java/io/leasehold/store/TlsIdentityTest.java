@@ -39,7 +39,7 @@ final class TlsIdentityTest {
         "URI:spiffe://example.org/SHOP/n1",
         "DNS:xalpha.example"
       })
-  void similarNamesMapToNothing(String name) {
+  void namesThatAlmostMatchARuleMapToNoId(String name) {
     assertThat(RULES.idsOf(name)).isEmpty();
   }
 

@@ -64,7 +64,10 @@ public final class Combiner implements LeaseStore.Watcher {
   @GuardedBy("lock")
   private long sent;
 
-  /** Entries up to this number have completed, been overtaken, or gone to a previous leader. */
+  /**
+   * Entries up to this number no longer delay the next one: they or a later entry have completed,
+   * or they went to a previous leader.
+   */
   @GuardedBy("lock")
   private long settled;
 
@@ -150,7 +153,8 @@ public final class Combiner implements LeaseStore.Watcher {
   public CompletionStage<BatchReply> propose(Batch batch, int attempt, Duration maxDelay) {
     ByteString bytes = UnsafeByteOperations.unsafeWrap(codec.encode(batch));
     try {
-      // A leader does not decode its own proposals, and an unreadable entry stops its followers.
+      // Check that the batch can be decoded. A leader does not decode its own proposals, and an
+      // unreadable entry stops its followers.
       Batch unused = codec.decode(bytes);
     } catch (MalformedBatchException e) {
       return CompletableFuture.failedFuture(
@@ -179,7 +183,8 @@ public final class Combiner implements LeaseStore.Watcher {
     synchronized (lock) {
       if (leader.isPresent() && settled < sent) {
         settled = sent;
-        wakeWithin(0, ticker.nanos()); // the caller may hold a lock of Ratis
+        // Send from the timer, because the caller may hold one of Ratis' locks.
+        wakeWithin(0, ticker.nanos());
       }
     }
   }
@@ -277,7 +282,8 @@ public final class Combiner implements LeaseStore.Watcher {
     synchronized (lock) {
       settled = Math.max(settled, group.number);
       if (group.number == sent) {
-        // Busy clients would otherwise split into two groups that alternate.
+        // Wait briefly for the next batches of the clients just served. Busy clients would
+        // otherwise split into two groups that use alternate entries.
         long now = ticker.nanos();
         expected = group.active + queued.active;
         lingerEndNanos = now + Math.min(LINGER_MAX.toNanos(), now - sentNanos);

@@ -254,7 +254,7 @@ final class ExpiryProposer {
     Set<Command> due = new LinkedHashSet<>();
     synchronized (lock) {
       restricted = index.restrict(view, suspects);
-      // A quarter is left to the other expiries, which many hand-overs must not starve.
+      // Reserve a quarter of the batch, so that leases with waiters cannot starve other expiries.
       due.addAll(awaited.due(view.state(), id -> sessionDueBy(id, now), now, limit - limit / 4));
     }
     due.addAll(Expiry.due(restricted, now, limit - due.size()));

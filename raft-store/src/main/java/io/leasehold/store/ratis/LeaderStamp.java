@@ -90,8 +90,8 @@ record LeaderStamp(
   }
 
   /**
-   * A new cluster needs a token base, and a restored one must exceed the tokens granted after its
-   * backup.
+   * Returns the token floor to stamp, or 0 if the tokens have reached it. A new cluster's tokens
+   * start from the wall clock, and a restored cluster's must exceed those granted after its backup.
    */
   private long tokenFloor() {
     long last = lastToken.getAsLong();

@@ -308,7 +308,8 @@ final class LeaseStateMachine extends BaseStateMachine {
     boolean isFirst = current.appliedIndex() == 0;
     current.write(outcome.changes(), term, index);
     if (isFirst) {
-      current.flush(); // so that a lost log can be detected from the table
+      // Persist the first entry, so that the table reveals a lost log even after a crash.
+      current.flush();
     }
     applied = current.state();
     updateLastAppliedTermIndex(term, index);
@@ -317,8 +318,9 @@ final class LeaseStateMachine extends BaseStateMachine {
   }
 
   /**
-   * Ratis' retry cache retains each response for seconds, on every member, although no call id is
-   * ever reused. Only a forwarded proposal needs its replies there.
+   * Returns an empty response unless the proposal was forwarded; a local one gets its replies
+   * directly. This saves memory: Ratis' retry cache retains each response for seconds, on every
+   * member, although no call id is ever reused.
    */
   private static Message response(@Nullable RaftClientRequest request, List<BatchReply> replies) {
     if (request == null) {

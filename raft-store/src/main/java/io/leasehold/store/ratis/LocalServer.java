@@ -121,7 +121,7 @@ final class LocalServer
         || (term == leaderTerm && (role == RaftPeerRole.FOLLOWER || role == RaftPeerRole.LISTENER));
   }
 
-  /** False once the log is closed, since nothing is appended then. */
+  /** Whether the request would truncate the log. False once the log is closed. */
   @Override
   public boolean isCutBy(AppendEntriesRequestProto request) {
     RaftLog log = division().getRaftLog();

@@ -54,7 +54,8 @@ final class NodeTimer implements Timer, Executor, AutoCloseable {
   }
 
   void repeat(Duration pause, Runnable task) {
-    // Not a periodic task of the executor, which silently drops one that it fails to requeue.
+    // Reschedule after each run: the executor silently drops a periodic task that it fails to
+    // requeue.
     var unused =
         schedule(
             pause,

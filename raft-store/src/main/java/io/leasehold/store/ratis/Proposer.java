@@ -96,7 +96,8 @@ final class Proposer {
   /** Makes one attempt with a combined entry; see {@link Combiner.Log#proposeAll}. */
   CompletableFuture<List<BatchReply>> proposeAll(
       List<Batch> contents, ByteString bytes, int attempt) {
-    // One client's retry must not divert the other batches from a known leader.
+    // Route as a first attempt if the leader is known, so that one client's retry does not divert
+    // the other batches to another member.
     int routing = knownLeader.get().isPresent() ? 0 : attempt;
     return route(new ProposedMessage(contents, bytes), Optional.empty(), routing)
         .exceptionallyCompose(

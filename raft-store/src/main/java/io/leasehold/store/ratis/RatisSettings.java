@@ -83,7 +83,8 @@ final class RatisSettings {
   private static void elections(RaftProperties properties, StoreConfig config) {
     RaftServerConfigKeys.Rpc.setTimeoutMin(properties, time(config.electionTimeoutMin()));
     RaftServerConfigKeys.Rpc.setTimeoutMax(properties, time(config.electionTimeoutMax()));
-    // A starting cluster has no leader to wait for, and a single restart only causes a pre-vote.
+    // Shorten the first election timeout. A starting cluster has no leader to wait for, and a
+    // single restarted member only causes a pre-vote.
     RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(
         properties, time(config.electionTimeoutMin().dividedBy(2)));
     RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(

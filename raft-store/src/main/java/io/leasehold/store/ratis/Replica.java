@@ -97,7 +97,7 @@ public final class Replica implements LeaseStore, AutoCloseable {
     this.administration =
         new Administration(
             config.cluster(), this, parts.memberCalls, parts.report::pollQuorum, parts.timer);
-    // After every step that can fail, because only a started server can be closed.
+    // Build the server after every step that can fail, because it cannot be closed until it starts.
     this.server =
         parts.newServer(ticker, new AdminService(config.nodeId(), administration).forMembers());
     this.shutdown = parts.newShutdown(server, ratisGlobals);
@@ -356,7 +356,8 @@ public final class Replica implements LeaseStore, AutoCloseable {
   public void close() {
     if (closing.compareAndSet(false, true)) {
       try {
-        clients.ifPresent(ClientPort::close); // still serves while it drains
+        // Close the client port first: the replica must keep serving while its clients move away.
+        clients.ifPresent(ClientPort::close);
       } finally {
         closed.set(true);
         try {

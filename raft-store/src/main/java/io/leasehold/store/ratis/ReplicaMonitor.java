@@ -85,7 +85,8 @@ final class ReplicaMonitor {
       checkDataDirectory();
       serverChecks.forEach(Runnable::run);
     } else if (pollAfterStop == null) {
-      // A disk error may be about to be reported. Ratis also stops a removed member silently.
+      // The server has stopped. Poll the peers before reporting an unknown cause: Ratis stops a
+      // removed member silently, and a disk error may be about to be reported.
       pollAfterStop = membership.polls().ask();
     } else if (pollAfterStop.isDone()) {
       if (!local.isToStay()) {
@@ -96,7 +97,7 @@ final class ReplicaMonitor {
   }
 
   private void checkDataDirectory() {
-    // A leader may apply entries that only its followers have flushed.
+    // Cap the saved index, since a leader may apply entries that only its followers have flushed.
     directory.noteApplied(Math.min(stateMachine.appliedIndex(), local.flushedIndex()));
     try {
       if (directory.isVoteLost(local::term)) {

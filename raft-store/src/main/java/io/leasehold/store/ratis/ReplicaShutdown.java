@@ -83,7 +83,8 @@ final class ReplicaShutdown {
   void stopAborted(String why, Throwable cause) {
     FatalErrorHandler errors = stateMachine.fatalErrors();
     errors.abort(why, cause);
-    errors.reason().ifPresent(this::stop); // an earlier attempt may have failed
+    // Stop even if the error was already known, because an earlier stop may have failed.
+    errors.reason().ifPresent(this::stop);
   }
 
   /**

@@ -22,7 +22,10 @@ import java.util.Set;
  */
 final class ClaimFloors {
 
-  /** A floor is raised after this many removals, in writes that add no claim to the session. */
+  /**
+   * A session's floor, the key at which its scans start, is raised after this many of its claims
+   * are removed in writes that add none.
+   */
   static final int REMOVALS_PER_STEP = 2_048;
 
   private final Map<SessionId, byte[]> floors = new HashMap<>();
@@ -52,7 +55,9 @@ final class ClaimFloors {
     due.remove(session);
   }
 
-  /** Ends a write, which the rows must include, and raises the floors that are due. */
+  /**
+   * Raises the floors that are due after a write, which must already be visible in {@code rows}.
+   */
   void written(Rows rows) {
     growing.clear();
     for (SessionId session : due) {

@@ -34,7 +34,10 @@ final class Database implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(Database.class);
 
-  /** Startup ends after this many background flushes; a replay usually causes fewer. */
+  /**
+   * Normal compaction resumes after this many background flushes. The log replay at startup usually
+   * causes fewer.
+   */
   static final int FLUSHES_AT_START = 3;
 
   private final Path folder;

@@ -47,7 +47,7 @@ public final class RocksLeaseTable implements LeaseView, AutoCloseable {
   private static final RowCodec ROWS = new RowCodec();
   private static final RowCodec.Applied NOTHING = new RowCodec.Applied(0, 0);
 
-  /** The buffer is written and emptied at this weight, which takes a few megabytes of heap. */
+  /** The buffer is written and emptied at this size in typical rows, a few megabytes of heap. */
   private static final int BUFFER_WEIGHT_MAX = 8_192;
 
   /** The flush interval. Replaying this many entries takes less than a second. */

@@ -98,7 +98,7 @@ final class RocksOptions implements AutoCloseable {
         .setBytesPerSync(MIB)
         // By default the manifest can grow to 1 GB.
         .setMaxManifestFileSize(4 * MIB)
-        // Checkpoints hard-link files, whose contents must be up to date.
+        // Avoid mmap: checkpoints hard-link files, whose contents must be up to date.
         .setAllowMmapWrites(false)
         .setAllowMmapReads(false)
         // Avoid reading every file on open just for compaction statistics.

@@ -162,7 +162,7 @@ public final class AtomicAppends implements GrpcServices.Customizer, ServerInter
       };
     }
 
-    @SuppressWarnings("unchecked") // The method's requests are all of this kind.
+    @SuppressWarnings("unchecked") // Every request of the intercepted method has this type.
     private Q cast(AppendEntriesRequestProto request) {
       return (Q) request;
     }

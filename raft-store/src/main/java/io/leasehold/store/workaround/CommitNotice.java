@@ -48,7 +48,10 @@ final class CommitNotice {
     return urgent > sent || (deferred > sent && nowNanos - dueNanos >= 0);
   }
 
-  /** Like {@link #isDue}, but true only once: a lagging follower learns the rest from appends. */
+  /**
+   * Returns whether a heartbeat is due, and if so counts it as sent. It is not repeated for a
+   * lagging follower, which learns the commit index from later appends.
+   */
   synchronized boolean take(long nowNanos) {
     boolean due = isDue(nowNanos);
     if (due) {

@@ -58,7 +58,7 @@ public final class FlushedIndexFile implements StateMachine.DataApi, AutoCloseab
    */
   public synchronized void requireCompleteLog(Path group) throws IOException {
     if (index == 0 || !Files.exists(VoteFile.in(group))) {
-      return; // A missing vote has its own error.
+      return; // A missing vote file is reported separately.
     }
     NavigableMap<Long, Path> snapshots = SnapshotNames.inGroup(group);
     long last = LogTail.contiguousEnd(group, snapshots.isEmpty() ? -1 : snapshots.lastKey());

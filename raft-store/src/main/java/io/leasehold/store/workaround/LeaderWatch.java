@@ -31,7 +31,10 @@ public final class LeaderWatch {
   /** The delay between followers' turns; longer than an election. */
   static final Duration TURN = Duration.ofMillis(120);
 
-  /** A process that is killed may close its connections a moment before its port. */
+  /**
+   * A short delay after a disconnect, since a killed process may close its connections a moment
+   * before its port.
+   */
   static final Duration SOON = Duration.ofMillis(20);
 
   /** The probe interval for a disconnected leader that may be alive. */
@@ -123,7 +126,7 @@ public final class LeaderWatch {
 
   private void broken(Member leader) {
     if (follows(leader)) {
-      watch(leader); // it may be only partitioned or reconnecting
+      watch(leader); // Keep watching: the leader may only be partitioned or reconnecting.
       currentProbeId++;
       probe(leader, currentProbeId, SOON);
     }
@@ -174,7 +177,10 @@ public final class LeaderWatch {
     }
   }
 
-  /** Under load the followers outside the quorum lag ({@link AppendPacing}) and cannot win. */
+  /**
+   * Runs the task if all followers with an earlier turn lag too far to win an election. Under load,
+   * {@link AppendPacing} makes the followers outside the quorum lag.
+   */
   private void ifEarlierTurnsLose(List<String> followers, Runnable task) {
     int majority = (followers.size() + 1) / 2 + 1;
     List<String> earlier = followers.subList(0, followers.indexOf(node));
@@ -206,7 +212,8 @@ public final class LeaderWatch {
                           if (!loses) {
                             campaign(leader, term, followers.size());
                           } else if (once) {
-                            // By then, a member with a newer log has had its turn.
+                            // Try once more after all followers, including any with a newer log,
+                            // have had a turn.
                             ifStillLeaderless(
                                 leader,
                                 term,

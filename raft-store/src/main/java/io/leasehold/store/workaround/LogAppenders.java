@@ -123,7 +123,7 @@ public final class LogAppenders {
 
   private final class Appender extends GrpcLogAppender {
 
-    // Ratis' appenders run on real time.
+    // Uses System.nanoTime instead of a Ticker, because Ratis' appenders run on real time.
     private final CommitNotice notice = new CommitNotice(System.nanoTime());
     private final AwaitForSignal signal = new LatchedSignal(this);
     private final AppendPacing.Follower pace = pacing.add();
@@ -265,7 +265,7 @@ public final class LogAppenders {
       return Math.min(TimeUnit.NANOSECONDS.toMillis(delayNanos) + 1, super.getWaitTimeMs());
     }
 
-    /** The pause between two sends, which Java 17 would round up to a millisecond. */
+    /** Disables the pause between two sends, which Java 17 would round up to a millisecond. */
     @Override
     protected TimeDuration getRemainingWaitTime() {
       return TimeDuration.ZERO;
@@ -306,8 +306,8 @@ public final class LogAppenders {
     }
 
     /**
-     * A leader that is elected during joint consensus keeps the appender of the former peer, whose
-     * silence would be blamed on its successor.
+     * Stops the appender of a removed peer. A leader that is elected during joint consensus would
+     * keep it, and report the peer's replacement as unresponsive.
      */
     private void stopIfRemoved() {
       if (!getLeaderState().isFollowerBootstrapping(getFollower()) && !isMember()) {

@@ -30,7 +30,10 @@ final class LogWorkerStop {
     }
   }
 
-  /** Ratis shuts the executor down only after the log has stopped accepting tasks. */
+  /**
+   * Interrupts the worker if it is waiting for a task and its executor is shut down. Ratis shuts
+   * the executor down only after the log has stopped accepting tasks.
+   */
   static void ifIdle(ExecutorService worker, DataBlockingQueue<?> tasks)
       throws ReflectiveOperationException {
     ReentrantLock lock = (ReentrantLock) RatisInternals.field(tasks, "lock");

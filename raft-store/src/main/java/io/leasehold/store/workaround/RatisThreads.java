@@ -19,8 +19,8 @@ import org.apache.ratis.util.LifeCycle;
 public final class RatisThreads {
 
   /**
-   * Threads are briefly missing while Ratis replaces them. Counting checks makes JVM pauses
-   * harmless.
+   * The number of consecutive checks that must miss a thread, since threads are briefly absent
+   * while Ratis replaces them. Unlike a timeout, a count is unaffected by JVM pauses.
    */
   private static final int MISSES_MAX = 6;
 

@@ -10,12 +10,17 @@ import java.util.function.Consumer;
  */
 public final class UnreadableLog {
 
-  /** Ratis retries immediately, so failures further apart belong to separate bursts. */
+  /**
+   * The longest time between two failures of one burst. Ratis retries a failed read immediately.
+   */
   private static final Duration APART_MAX = Duration.ofSeconds(1);
 
   private static final Duration FAILING_MAX = Duration.ofSeconds(3);
 
-  /** A disk may take seconds to fail a read, which makes every failure a separate burst. */
+  /**
+   * Errors count as persistent after this many bursts. A disk may take seconds to fail a read,
+   * which makes every failure a separate burst.
+   */
   private static final int BURSTS_MAX = 10;
 
   private static final Duration FORGOTTEN_AFTER = Duration.ofMinutes(1);

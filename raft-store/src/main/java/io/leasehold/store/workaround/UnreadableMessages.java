@@ -68,7 +68,10 @@ public final class UnreadableMessages {
     }
   }
 
-  /** The chain may have filters of other class loaders, with which only JDK types are shared. */
+  /**
+   * Removes unused filters from a chain. They are matched by class name and called as a {@link
+   * Supplier}, because they may come from other class loaders.
+   */
   private static @Nullable Filter pruned(@Nullable Filter chain) {
     return chain instanceof Supplier<?> link
             && chain.getClass().getName().equals(LeftOut.class.getName())

@@ -167,7 +167,8 @@ public final class VoteFile {
     missed = isEmpty();
     long current = term.getAsLong();
     keep(current);
-    // Only on the second check, because writes in quick succession can share a modification time.
+    // Skip future reads only once two checks have seen the same file attributes, because writes in
+    // quick succession can share a modification time.
     if (unchanged && !missed && !noted) {
       verifiedTerm = current;
     }

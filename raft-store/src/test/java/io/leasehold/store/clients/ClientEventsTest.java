@@ -131,14 +131,14 @@ final class ClientEventsTest {
   }
 
   @Test
-  void aSnapshotIsReportedAsAGap() {
+  void installedSnapshotNotifiesClientsOfMissedEvents() {
     member.hub.replaced(9);
     member.time.runDue();
     assertThat(observer.last().getGapIndex()).isEqualTo(9);
   }
 
   @Test
-  void aPortThatFallsBehindReportsAGapAndContinues() {
+  void portThatFallsBehindReportsMissedEventsAndDeliversLaterOnes() {
     observer.send(watch("", true));
     member.hub.applied(8, Collections.nCopies(ClientHub.UNROUTED_MAX, LARGE));
     publish(9, 1);
@@ -170,7 +170,7 @@ final class ClientEventsTest {
   }
 
   @Test
-  void theTotalBacklogEvictsOnlyStalledClients() {
+  void exceedingTheTotalSendBufferLimitDisconnectsOnlyStalledClients() {
     client.send(watch("", true));
     List<FakeClient> stalled =
         IntStream.range(0, 32).mapToObj(i -> member.connect("s" + i)).toList();

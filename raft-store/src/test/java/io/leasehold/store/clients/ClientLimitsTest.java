@@ -89,7 +89,7 @@ final class ClientLimitsTest {
   }
 
   @Test
-  void aRetryIsNotChargedForItsUnansweredAttempt() {
+  void unansweredBatchAndItsRetryCountOnceTowardsTheLeaseLimit() {
     Batch batch = client.batch(acquire("a"), acquire("b"));
     member.partitioned = true;
     client.send(propose(batch));

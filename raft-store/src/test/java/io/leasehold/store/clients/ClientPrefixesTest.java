@@ -48,7 +48,7 @@ final class ClientPrefixesTest {
   }
 
   @Test
-  void deniedAcquiresDoNotUseTheQuotaOfTheirBatch() {
+  void deniedAcquiresInABatchDoNotCountTowardsTheLeaseLimit() {
     assertThat(
             connect(RIGHTS, "a")
                 .open()
@@ -58,7 +58,7 @@ final class ClientPrefixesTest {
   }
 
   @Test
-  void plaintextClientGetsOnlyThePrefixesOfEveryone() {
+  void plaintextClientMayUseOnlyThePrefixesGrantedToAllClients() {
     member.setOptions(RIGHTS);
     FakeClient client = member.connect("a").open();
 
@@ -98,7 +98,7 @@ final class ClientPrefixesTest {
   }
 
   @Test
-  void writerThatCannotSeeTheReadersIsDenied() {
+  void listingTheReadersOfAReadWriteLeaseWithoutTheRightIsDenied() {
     Read.Page.Builder readers =
         Read.Page.newBuilder().setPrefix("catalog/").setAfter("catalog/readers/").setLimit(9);
 
@@ -111,7 +111,7 @@ final class ClientPrefixesTest {
   }
 
   @Test
-  void retryThroughAStricterMemberReportsTheGrantAndItsEnd() {
+  void retryThroughAMemberThatDeniesTheNameStillReportsTheGrantAndItsRevocation() {
     FakeClient before = connect(StoreOptions.DEFAULT, "a").open();
     Batch batch = before.batch(acquire("b/1"));
     BatchReply granted = before.propose(batch);

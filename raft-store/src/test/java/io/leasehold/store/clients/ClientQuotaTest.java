@@ -87,7 +87,7 @@ final class ClientQuotaTest {
   }
 
   @Test
-  void releasesOfLeasesAcquiredThroughAnotherMemberEarnNoCredit() {
+  void releasingLeasesAcquiredThroughAnotherMemberDoesNotRaiseTheLeaseLimit() {
     for (int i = 0; i < 5; i++) {
       member.apply(batch(0, acquire("elsewhere")));
       call(0, release("elsewhere"));
@@ -143,7 +143,7 @@ final class ClientQuotaTest {
   }
 
   @Test
-  void batchThatCompletesDuringACountIsCountedOnce() {
+  void batchThatCompletesWhileTheClientsLeasesAreRecountedIsCountedOnce() {
     call(0, acquire("a"));
     holdInSession(1);
     call(1, CLOSE);
@@ -174,7 +174,7 @@ final class ClientQuotaTest {
   }
 
   @Test
-  void retryWithoutCommandsEarnsNoCreditForAnotherMembersAttempt() {
+  void emptyRetryOfAnAcquireThatFailedOnAnotherMemberDoesNotRaiseTheLeaseLimit() {
     member.connect("b").open().hold("taken");
     call(0, acquire("a"), acquire("b"), acquire("c"));
     Batch elsewhere = batch(0, new Command.Acquire("taken", "owner", TTL_NANOS, 1, false, false));

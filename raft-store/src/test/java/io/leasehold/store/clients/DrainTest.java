@@ -43,7 +43,7 @@ final class DrainTest {
   }
 
   @Test
-  void clientsAreServedUntilTheyLeaveAndEachDepartureAdmitsTheNextMove() {
+  void clientsAreServedUntilTheyLeaveAndAnotherIsAskedToMoveAfterEachDeparture() {
     List<FakeClient> clients = connect(100, true);
     CompletableFuture<Void> done = drain();
     member.time.advance(Drain.MOVE_TIME.dividedBy(2));

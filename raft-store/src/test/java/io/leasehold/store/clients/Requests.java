@@ -26,7 +26,7 @@ public final class Requests {
 
   public static final long TTL_NANOS = Duration.ofMinutes(5).toNanos();
 
-  /** Claims a member's node name, which the port must overwrite. */
+  /** Opens a session under a member's node name, which the client port must overwrite. */
   public static final Command OPEN = new Command.OpenSession("n1", TTL_NANOS);
 
   private Requests() {}

@@ -30,7 +30,7 @@ final class StandbyAdmissionTest {
   }
 
   @Test
-  void aFullPortEndsAStandbyForAClientButNotForAnotherStandby() {
+  void fullPortEvictsAStandbyToAdmitAnActiveClientButNotAnotherStandby() {
     FakeClient first = standby("b");
     FakeClient second = standby("c");
     assertThat(first.closed).isEmpty();

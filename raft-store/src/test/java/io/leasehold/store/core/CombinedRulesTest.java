@@ -47,7 +47,7 @@ final class CombinedRulesTest {
   }
 
   @Test
-  void eventsOfTheSameEntryNeverOverflow() {
+  void eventsDeliveredWithinTheirEntryAreExemptFromThePendingEventLimit() {
     scenario.with(A, acquire("a", 1)).with(B, queue("b", 1));
 
     BatchReply last = apply(batch(A, release(1)), batch(C, revoke(2)), batch(B)).replies().get(2);

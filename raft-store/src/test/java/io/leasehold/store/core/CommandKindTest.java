@@ -56,7 +56,7 @@ final class CommandKindTest {
   }
 
   @Test
-  void placeholdersKeepTheirReleasedForms() {
+  void placeholderCommandsEqualThoseOfEarlierReleases() {
     assertThat(List.of(Placeholders.BARRIER, Placeholders.UNSUPPORTED, Placeholders.DENIED))
         .containsExactly(
             new Command.Confirm("barrier", 0),

@@ -116,7 +116,7 @@ final class BackupFileTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void secondRecoveryOfARestoredClusterIsAboveTheTokensOfTheFirst(boolean restoreTimeIsRecorded)
+  void laterRecoveryOfARestoredClusterGetsAHigherTokenFloor(boolean restoreTimeIsRecorded)
       throws IOException {
     Path file = root.resolve("leases.zip");
     write(file);
@@ -156,7 +156,7 @@ final class BackupFileTest {
       bytes[3] ^= 1;
       Files.write(rows, bytes);
     }
-    // So that the index of the copy is read without the damaged file.
+    // Write a newer applied index, so that the backup can read it without the damaged file.
     table.write(List.of(), 3, 13);
     Path file = root.resolve("leases.zip");
 

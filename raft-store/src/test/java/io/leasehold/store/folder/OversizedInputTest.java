@@ -52,7 +52,7 @@ final class OversizedInputTest {
   }
 
   @Test
-  void stateFilesAreNotReadIntoMemory() throws IOException {
+  void oversizedStateFilesAreNotReadIntoMemory() throws IOException {
     for (String name :
         new String[] {
           "node.properties",

@@ -40,14 +40,14 @@ final class HandshakeQueueTest {
   }
 
   @Test
-  void peerWithoutBackoffIsNotDisplacedBelowItsOwnLimit() {
+  void queuedPeersWithoutBackoffAreNotEvictedBelowTheirOwnQueueLimit() {
     fill(300, false);
 
     assertThat(queue.offer(-1, HOST_B, true)).isEmpty();
   }
 
   @Test
-  void peerWithoutBackoffWaitsLonger() {
+  void peerWithoutBackoffHasALongerQueueTimeout() {
     fill(1, false);
     assertThat(queue.offer(1, HOST_A, true)).isEmpty();
     assertThat(queue.expired()).isEmpty();
@@ -60,7 +60,7 @@ final class HandshakeQueueTest {
   }
 
   @Test
-  void begunHandshakesRunFirstAndThenTheNewest() {
+  void handshakesInProgressRunFirstAndNewOnesRunNewestFirst() {
     List<Runnable> pool = new ArrayList<>();
     List<String> order = new ArrayList<>();
     HandshakeThreads threads = new HandshakeThreads(pool::add);

@@ -130,7 +130,7 @@ final class SessionResumptionTest {
 
   @ParameterizedTest
   @EnumSource
-  void sessionEndsWithThePeersIntermediateOrCertificate(Side side) throws IOException {
+  void resumptionEndsWhenThePeersCertificateOrIntermediateExpires(Side side) throws IOException {
     connectAndResume(side);
     now = PemFiles.read(ofMember.get(0)).chain().get(1).getNotAfter().toInstant();
     assertThat(resumes()).isTrue();

@@ -232,7 +232,7 @@ final class ClusterBootstrapTest {
   }
 
   @Test
-  void nodeThatListsOnlyItselfEntersItsCallersGroup() {
+  void nodeThatListsOnlyItselfEntersTheGroupOfAPeerThatContactedIt() {
     List<Member> alone = MEMBERS.subList(0, 1);
     RaftPeerId n2 = peer("n2");
     RaftGroup group =

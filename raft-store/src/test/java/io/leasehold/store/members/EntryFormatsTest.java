@@ -72,7 +72,7 @@ final class EntryFormatsTest {
   }
 
   @Test
-  void relayedReportCountsUntilTheMemberItselfReports() {
+  void formatRelayedByAPeerAppliesUntilTheMemberReportsItsOwn() {
     PeerInfo relaying =
         new PeerInfo(
             RaftPeerId.valueOf("n2"),
@@ -97,7 +97,7 @@ final class EntryFormatsTest {
   }
 
   @Test
-  void savedReportCountsOnlyForTheSameMember() {
+  void savedFormatOfOneMemberDoesNotApplyToANewMember() {
     List<RaftPeerId> others = new ArrayList<>(List.of(RaftPeerId.valueOf("n2")));
     EntryFormats restarted = new EntryFormats(() -> others, Map.of("n2", 2));
     assertThat(restarted.shared()).isEqualTo(2);

@@ -62,7 +62,7 @@ class LeaderViewTest {
   }
 
   @Test
-  void sharedIndexIgnoresUnresponsiveFollowers() {
+  void indexReachedByAllFollowersIgnoresUnresponsiveOnes() {
     LeaderView lead =
         new LeaderView(
             HOUR,

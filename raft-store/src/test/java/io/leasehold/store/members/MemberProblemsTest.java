@@ -83,7 +83,7 @@ final class MemberProblemsTest {
   }
 
   @Test
-  void leaderUsesTheMatchIndexOfAnOlderVersion() {
+  void leaderDetectsTheLagOfAnOlderVersionMemberFromItsMatchIndex() {
     lead =
         Optional.of(
             new LeaderView(
@@ -95,7 +95,7 @@ final class MemberProblemsTest {
   }
 
   @Test
-  void reportedProblemCausesAWarningOnlyAfterTheElection() {
+  void peersReportedProblemCausesAWarningOnlyOnceThisNodeKnowsALeader() {
     var leaderless = Optional.of(new ReplicaCondition(10, Optional.of("knows no leader")));
     knowsLeader = false;
     poll(3, 10, leaderless);

@@ -56,7 +56,7 @@ final class MembershipChangeTest {
    */
   @ParameterizedTest
   @MethodSource("withoutTheFormerVoter")
-  void automaticReplacementYieldsToAnEarlierChange(List<RaftPeer> now) {
+  void automaticReplacementFailsIfTheMemberWasRemovedOrReplacedMeanwhile(List<RaftPeer> now) {
     assertThatThrownBy(() -> REPLACING.from(Members.of(new FakeGroup(now, voters()))))
         .hasMessage("n2 has been removed or replaced meanwhile");
   }

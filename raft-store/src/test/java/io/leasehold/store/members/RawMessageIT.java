@@ -48,7 +48,8 @@ final class RawMessageIT {
     try (MemberLink nonMember = link(member, "stranger")) {
       peer = nonMember.fetchInfo(Duration.ofSeconds(5)).get(10, TimeUnit.SECONDS).peer();
     }
-    link = link(member, peer.toString()); // only members are served
+    // Use the member's own id, because non-members are rejected.
+    link = link(member, peer.toString());
     Batch opening =
         Batch.of(
             SESSION, 1, List.of(new Command.OpenSession("n1", Duration.ofMinutes(5).toNanos())));

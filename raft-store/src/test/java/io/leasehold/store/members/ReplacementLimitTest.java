@@ -39,7 +39,7 @@ final class ReplacementLimitTest {
   }
 
   @Test
-  void relayingDoesNotProlongTheLimit() {
+  void exchangingReplacementAgesBetweenMembersDoesNotProlongTheHourlyLimit() {
     leader.starting(FORMER);
     for (int i = 0; i < 300; i++) {
       relay(leader, follower);
@@ -56,7 +56,7 @@ final class ReplacementLimitTest {
   }
 
   @Test
-  void retryOverridesAnEarlierAttempt() {
+  void hourlyLimitRunsFromTheLatestReplacementAttempt() {
     follower.starting(FORMER);
     time.advance(Duration.ofMinutes(10));
     leader.starting(FORMER);

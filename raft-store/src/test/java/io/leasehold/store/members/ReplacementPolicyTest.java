@@ -36,7 +36,10 @@ final class ReplacementPolicyTest {
   private static final RaftGroupId GROUP = RaftGroupId.valueOf(new UUID(1, 1));
   private static final int DELAY_SECONDS = 30;
 
-  /** The first poll, one for each second of the delay, and one that carries the announcement. */
+  /**
+   * The polls until a replacement starts: the first, one per second of the delay, and one that
+   * announces the replacement to the other members.
+   */
   private static final int POLLS_TO_REPLACE = DELAY_SECONDS + 2;
 
   private static final Duration LONG = Duration.ofDays(1);
@@ -179,7 +182,7 @@ final class ReplacementPolicyTest {
 
   @ParameterizedTest
   @MethodSource("interruptions")
-  void interruptionRestartsTheWait(Consumer<ReplacementPolicyTest> interruption) {
+  void interruptionRestartsTheReplacementDelay(Consumer<ReplacementPolicyTest> interruption) {
     poll(POLLS_TO_REPLACE - 1);
 
     interruption.accept(this);

@@ -52,7 +52,7 @@ final class CombinerTest {
 
   @ParameterizedTest
   @CsvSource({"true, 4", "false, 3"})
-  void entryWaitsBrieflyForABusyClientToReturn(boolean returns, int size) {
+  void entryWaitsBrieflyForTheNextBatchOfAClientJustServed(boolean returns, int size) {
     for (int session = 1; session <= 4; session++) {
       propose(session, Duration.ZERO, RELEASE);
     }
@@ -110,7 +110,7 @@ final class CombinerTest {
   }
 
   @Test
-  void lostEntriesStopCountingOnceALaterOneCompletes() {
+  void unansweredEntriesStopDelayingNewOnesOnceALaterEntryCompletes() {
     queueBehindTwoEntries();
     time.advance(Combiner.BACKLOG_STALL);
     respond(2, 3);

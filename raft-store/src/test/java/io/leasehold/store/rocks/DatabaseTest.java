@@ -33,7 +33,7 @@ final class DatabaseTest {
   }
 
   @Test
-  void filesOfShortRunsAreStillCompacted() {
+  void filesAccumulatedOverFrequentRestartsAreStillCompacted() {
     restartWithAWrite(RocksOptions.FILES_PER_COMPACTION_AT_START);
 
     try (Database database = Database.open(folder)) {

@@ -58,7 +58,8 @@ class NativeLibraryTest {
             System.getProperty("java.class.path"),
             Opening.class.getName(),
             table.toString())
-        .redirectError(ProcessBuilder.Redirect.INHERIT) // newer JVMs warn about native access
+        // Keep stderr out of the checked output: newer JVMs warn about native access.
+        .redirectError(ProcessBuilder.Redirect.INHERIT)
         .start();
   }
 

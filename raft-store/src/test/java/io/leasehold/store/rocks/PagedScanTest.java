@@ -21,7 +21,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Scans that start at a cursor or at a session's floor miss no row. */
+/** Scans miss no row if they start at a page cursor or at a key from {@link ClaimFloors}. */
 final class PagedScanTest {
 
   private static final SessionId SESSION = new SessionId(1, -1);
@@ -91,7 +91,8 @@ final class PagedScanTest {
   }
 
   private void remove(int from, int to) {
-    table.reader().close(); // only written claims leave tombstones
+    // Opening a reader writes the buffered claims to RocksDB, so removing them leaves tombstones.
+    table.reader().close();
     write(
         IntStream.range(from, to)
             .<Change>mapToObj(i -> new Change.RemoveLease("lease-" + i))

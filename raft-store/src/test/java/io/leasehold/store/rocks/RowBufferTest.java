@@ -123,7 +123,7 @@ final class RowBufferTest {
   }
 
   @Test
-  void filterIsDueAfterManyMissesInASmallTable() {
+  void nameFilterIsDueAfterManyReadsOfAbsentLeasesInASmallTable() {
     assertThat(names.isFilterDue(0)).isFalse();
     IntStream.range(0, StoredNames.MISSES_BEFORE_FILTER).forEach(i -> names.read("free-" + i));
     assertThat(names.isFilterDue(StoredNames.LEASES_SCANNED_MAX)).isTrue();
@@ -133,7 +133,7 @@ final class RowBufferTest {
   }
 
   @Test
-  void tableThatWasLargeGetsNoFilter() {
+  void tableThatWasLargeGetsNoNameFilter() {
     IntStream.range(0, StoredNames.MISSES_BEFORE_FILTER).forEach(i -> names.read("free-" + i));
 
     assertThat(names.isFilterDue(StoredNames.LEASES_SCANNED_MAX + 1)).isFalse();

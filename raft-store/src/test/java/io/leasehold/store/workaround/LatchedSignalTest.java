@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 final class LatchedSignalTest {
 
   @Test
-  void signalsBeforeAWaitEndThatWaitOnly() throws InterruptedException {
+  void signalsSentInAdvanceEndOnlyTheNextWait() throws InterruptedException {
     LatchedSignal signal = new LatchedSignal("test");
     signal.signal();
     signal.signal();
