@@ -157,8 +157,8 @@ final class DocumentsTest {
   }
 
   /**
-   * Returns the sections of a document that sources cite, by file name in any case or by bare
-   * upper-case name.
+   * Returns the sections of a document that sources cite. A citation names the document as {@code
+   * cases.md} (case-insensitive) or as {@code CASES}.
    */
   private static Set<String> places(String document) {
     Pattern reference =

@@ -16,7 +16,7 @@ public final class FullHeap {
   private static final long RETRY_NANOS = Duration.ofMillis(100).toNanos();
 
   static {
-    // The JVM allocates when it first links a call, so link these before the heap can be full.
+    // Call pause once while memory is available: the JVM allocates when it first links a call.
     pause(0);
   }
 

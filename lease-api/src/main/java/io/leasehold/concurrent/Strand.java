@@ -133,7 +133,7 @@ public final class Strand implements Executor {
   private void run(Runnable task) {
     try {
       task.run();
-    } catch (Throwable failure) { // other JVM languages throw checked exceptions, too
+    } catch (Throwable failure) { // Tasks in other JVM languages can throw checked exceptions.
       report(failure);
     }
   }

@@ -132,7 +132,8 @@ final class EtcdClaim implements Claim {
   }
 
   private CompletionStage<OptionalLong> written(long itsLease, TxnResponse response) {
-    // An existing key may come from an earlier attempt of the same write.
+    // An existing key is ours if it has our etcd lease: an earlier attempt of this write created
+    // it.
     OptionalLong own =
         response.isSucceeded()
             ? OptionalLong.of(response.getHeader().getRevision())

@@ -26,7 +26,10 @@ record EtcdStore(Client client, String prefix, Timer timer, VersionCheck version
         versionCheck::start);
   }
 
-  /** Also fires when the watch is established, so that an earlier deletion is not missed. */
+  /**
+   * Runs {@code freed} when the key is deleted, and also when the watch is established, so that an
+   * earlier deletion is not missed.
+   */
   @Override
   public Subscription watch(String name, Runnable freed) {
     WatchOption deletions = WatchOption.builder().withNoPut(true).withCreateNotify(true).build();

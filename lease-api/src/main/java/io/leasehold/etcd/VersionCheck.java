@@ -31,7 +31,10 @@ final class VersionCheck implements AutoCloseable {
   private final AtomicBoolean started = new AtomicBoolean();
   private final AtomicBoolean finished = new AtomicBoolean();
 
-  /** jetcd opens a channel per status call, and keeps reconnecting until the call is cancelled. */
+  /**
+   * The context that cancels the status calls. jetcd opens a channel per call, and keeps
+   * reconnecting until the call is cancelled.
+   */
   private final Context.CancellableContext calls = Context.ROOT.withCancellation();
 
   VersionCheck(Client client, Timer timer) {

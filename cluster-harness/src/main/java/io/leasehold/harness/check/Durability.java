@@ -44,7 +44,10 @@ final class Durability implements Check {
     }
   }
 
-  /** A restarted replica begins with its state on disk and needs time to catch up. */
+  /**
+   * Whether the digest was taken so soon after its node's start that the replica may still be
+   * catching up.
+   */
   private static boolean hasJustStarted(History history, Digest digest) {
     NodeHistory run =
         history.nodes().getOrDefault(new NodeRun(digest.node(), digest.run()), NodeHistory.UNKNOWN);

@@ -54,7 +54,7 @@ final class FailuresHaveNoEffect implements Check {
     }
   }
 
-  /** The acquires of one claimant that can explain an observed grant. */
+  /** The acquires of one owner that can explain a grant that a watch reported. */
   private static final class Origins {
     private final Set<Long> tokens = new HashSet<>();
     private long firstOpen = Call.NEVER;

@@ -256,7 +256,8 @@ final class OrderSearch {
   }
 
   /**
-   * A holder that lost the lease locally may reacquire it while the store still lists its old hold.
+   * Whether the handle can be granted the lease. It can even if the store still lists the handle's
+   * old hold, once that hold is no longer alive.
    */
   private boolean isFreeFor(long holder, Handle handle) {
     if (holder == NOBODY) {

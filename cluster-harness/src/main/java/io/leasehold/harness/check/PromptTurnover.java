@@ -70,7 +70,10 @@ final class PromptTurnover implements Check {
       }
     }
 
-    /** A hold must end within one TTL after its release, its loss or the end of its process. */
+    /**
+     * Returns the longest tenure allowed for a hold, which must end within one TTL after its
+     * release, its loss or the end of its process.
+     */
     private Tenure boundOfHold(int index) {
       Hold hold = lease.holds().get(index);
       Call acquire = hold.acquire();
@@ -92,7 +95,10 @@ final class PromptTurnover implements Check {
           null);
     }
 
-    /** An unreported grant is released after the call, or expires. */
+    /**
+     * Returns the longest tenure allowed for a grant that this acquire did not report. Such a grant
+     * is released after the call, or expires.
+     */
     private Tenure boundOfCall(Call call) {
       long abandonedAt = Math.min(call.returnedAt(), history.nodeOf(call.handle()).endedAt());
       return new Tenure(

@@ -56,7 +56,7 @@ final class QueueOrder implements Check {
             .map(hold -> requireNonNull(hold.acquire()))
             .sorted(Comparator.comparingLong(Call::invokedAt))
             .toList();
-    // Waiters that were granted, as long as a later call can still have overtaken them.
+    // Eventually granted waiters whose acquires had not returned when `later` was invoked.
     PriorityQueue<Call> waiting = new PriorityQueue<>(Comparator.comparingLong(Call::returnedAt));
     for (Call later : grants) {
       while (!waiting.isEmpty() && waiting.peek().returnedAt() < later.invokedAt()) {

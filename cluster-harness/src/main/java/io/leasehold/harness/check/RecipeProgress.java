@@ -90,7 +90,8 @@ final class RecipeProgress implements Check {
     }
 
     /**
-     * Checks the gaps between grants. The limit allows for {@code turns} processes being served.
+     * Checks the time between consecutive grants. The limit allows for {@code turns} processes
+     * being served.
      */
     private void checkGaps(String who, Stream<TaskRun> grants, long start, long end, int turns) {
       long[] instants =

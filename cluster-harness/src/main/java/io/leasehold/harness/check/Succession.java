@@ -53,7 +53,8 @@ final class Succession {
 
   private void checkTokens(List<TaskRun> runs) {
     runs.sort(Comparator.comparingLong(TaskRun::token).thenComparingLong(TaskRun::begunAt));
-    TaskRun next = null; // The earliest alive run among those with greater tokens.
+    // Among the runs with greater tokens, the one that was sampled alive first.
+    TaskRun next = null;
     for (int i = runs.size() - 1; i >= 0; i--) {
       TaskRun run = runs.get(i);
       if (i > 0 && runs.get(i - 1).token() == run.token()) {

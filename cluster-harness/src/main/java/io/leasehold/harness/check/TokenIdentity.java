@@ -69,7 +69,8 @@ final class TokenIdentity implements Check {
   }
 
   /**
-   * A hold that was seen alive without a grant must come from an acquire that could have got it.
+   * Checks that a token that was sampled alive, but that no acquire returned, can come from an
+   * acquire whose grant went unrecorded.
    */
   private static void checkOrigin(History history, Hold hold, Findings findings) {
     Sample seen = hold.firstTrue();

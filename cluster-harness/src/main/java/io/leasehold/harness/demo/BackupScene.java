@@ -56,7 +56,8 @@ final class BackupScene {
       restored.startAll();
       String leader = restored.leader();
       stage.say("Three new nodes are restored from the backup; " + leader + " is the leader.");
-      long readAt = System.nanoTime(); // taken before the node computes the remaining TTL
+      // Read the clock first, so that this time plus the remaining TTL is not after the expiry.
+      long readAt = System.nanoTime();
       List<LeaseRow> held = NodeClient.await(restored.client(leader).list());
       stage.check(
           names(held).equals(saved),

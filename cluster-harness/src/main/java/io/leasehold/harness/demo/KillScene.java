@@ -20,7 +20,7 @@ final class KillScene {
     String holder = before.holder();
     String waiter = before.waiter();
 
-    // Taken before the read, because the store computes the remaining TTL at a later time.
+    // Read the clock first, so that this time plus the remaining TTL is not after the expiry.
     long readAt = System.nanoTime();
     LeaseRow row = NodeClient.await(stage.node(waiter).find(lease));
     Long left = row.remainingMillis();

@@ -63,7 +63,8 @@ final class PauseScene {
         stage.isAlive(contender, LEASE) && !stage.isAlive(holder, LEASE),
         "checkAlive() is true only for %s".formatted(Stage.who(contender)),
         "");
-    // By now the node has learned of the loss from its clock, its replica and the store.
+    // A duplicate onLost call would have happened by now: the node has learned of the loss from its
+    // clock, its replica and the store.
     boolean unusedReleased = stage.release(contender, LEASE);
     Long token = first.fencingToken();
     stage.check(

@@ -36,7 +36,8 @@ final class RecoveryScene {
     String survivor = nodes.get(0);
     NodeClient leader = stage.node(nodes.get(2));
     acquire(leader, "held-0");
-    checkBackup(survivor, 1, true); // Flushes the table, so the other leases are only in the log.
+    // The backup flushes the lease table, so the leases acquired below are only in the Raft log.
+    checkBackup(survivor, 1, true);
     for (int i = 1; i < LEASES; i++) {
       acquire(leader, "held-" + i);
     }

@@ -79,7 +79,10 @@ final class Checks {
     }
   }
 
-  /** Asks for an index slightly ahead, because the holders keep writing. */
+  /**
+   * Returns each member's table digest at one log index. The index is slightly ahead of the
+   * leader's, because the holders keep writing.
+   */
   private List<TableDigest> digests() {
     Node leader = cluster.leader().orElseThrow();
     long index = leader.leases().status().appliedIndex() + 4;
@@ -148,7 +151,10 @@ final class Checks {
         });
   }
 
-  /** Runs only after the last step, because a warning can outlast its cause by several seconds. */
+  /**
+   * Waits until every member is READY without warnings. Runs only after the last step, because a
+   * warning can outlast its cause by several seconds.
+   */
   void allAreReady() {
     for (Node node : cluster.nodes()) {
       retry.until(

@@ -183,7 +183,7 @@ final class Cluster implements AutoCloseable {
     return node.isListener() ? config.asListener() : config;
   }
 
-  /** Returns a member's own admin, or one that connects to its client port. */
+  /** Returns a member's admin API, either in process or through its client port. */
   ClusterAdmin admin(Node node, boolean remote) {
     return remote
         ? ClusterAdmin.connect(clientConfig(Stream.of(node.id())))

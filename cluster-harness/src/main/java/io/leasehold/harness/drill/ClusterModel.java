@@ -117,8 +117,8 @@ record ClusterModel(
         nextVoters.remove(step.target());
         nextListeners.remove(step.target());
       }
-      // Any wipe may use up the automatic replacement, because the leader may act before the
-      // operator.
+      // Any wipe may use up the member's one automatic replacement per hour, because the leader may
+      // replace it before the operator does.
       case WIPE -> nextReplaced.add(step.target());
       default -> {}
     }

@@ -54,7 +54,7 @@ final class DataProcedures {
               long taken =
                   Retry.await(cluster.admin(contact, step.has(Flag.REMOTE)).snapshot(node.id()));
               Retry.expect(
-                  taken >= applied, taken); // The request may have joined an earlier snapshot.
+                  taken >= applied, taken); // Retry if an older snapshot was already in progress.
               return taken;
             });
     fault.close();
@@ -114,7 +114,10 @@ final class DataProcedures {
     replaceCluster(config -> RaftLeases.recover(survivor, config), fault);
   }
 
-  /** All holders exit with the old cluster, so there is no need to wait for their leases. */
+  /**
+   * Replaces the cluster with one that starts from the prepared directories. All holders exit with
+   * the old cluster, so there is no need to wait for their leases to expire.
+   */
   private void replaceCluster(Consumer<MemberConfig> prepareDirectory, Injection fault) {
     long expected = anchorToken();
     cluster.stopAll(true);

@@ -80,7 +80,8 @@ final class Generator {
       return Optional.empty();
     }
     if (oneIn(4)) {
-      // Only a leader reads old segments, and it does so as soon as a member needs them.
+      // Target the leader without delay: only it reads old log segments, and it does so as soon as
+      // a member needs them.
       return Optional.of(new Fault(Fault.Type.READ_ERROR, Fault.LEADER, 0));
     }
     return Optional.of(

@@ -112,7 +112,7 @@ final class Holder {
     long floor = ledger.greatestToken();
     Lease lease = provider.lease(settings);
     Retry.expect(Retry.await(lease.acquire()), "lease '" + settings.name() + "' held");
-    // A repeated attempt for the anchor may receive the grant of an earlier one.
+    // Skip the minimum token for ANCHOR: a retry may return an earlier attempt's grant.
     ledger.granted(lease, settings.reclaim() ? 0 : floor);
     return lease;
   }

@@ -19,7 +19,10 @@ final class Injection implements AutoCloseable {
   /** Shorter than the three seconds after which a member treats read errors as permanent. */
   private static final Duration DAMAGE_TIME = Duration.ofMillis(1_500);
 
-  /** Each term closes a segment, and Ratis caches only the newest ones. */
+  /**
+   * The number of leader changes that evict a log segment from Ratis' cache. Each term closes a
+   * segment, and only the newest ones are cached.
+   */
   private static final int TERMS_TO_EVICT = 8;
 
   private final Cluster cluster;
@@ -78,7 +81,7 @@ final class Injection implements AutoCloseable {
         Words.of(type),
         victim.id(),
         failed ? "has failed" : "is running");
-    // A write may have failed without having been reported yet.
+    // Always restart after a write error, because the member may not have reported it yet.
     if (failed || type == Fault.Type.WRITE_ERROR) {
       victim.crashAndRestart();
     }

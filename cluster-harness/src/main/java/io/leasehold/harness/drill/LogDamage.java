@@ -69,7 +69,7 @@ final class LogDamage {
               }
             });
       } catch (FileAlreadyExistsException ignored) {
-        // This is the open segment.
+        // The segment that Ratis is writing already has this name.
       }
     }
   }

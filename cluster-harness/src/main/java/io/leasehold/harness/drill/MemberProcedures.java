@@ -86,7 +86,7 @@ final class MemberProcedures {
         node.id() + " is removed",
         () -> {
           ClusterAdmin admin = admin(step, cluster.others(node));
-          // After an unknown outcome, the manual says to check the members first.
+          // As the manual says, retry the removal only if the member is still listed.
           if (!sent.getAndSet(true) || isListed(node, admin)) {
             Retry.await(admin.removeMember(node.id()));
           }
@@ -182,7 +182,10 @@ final class MemberProcedures {
     }
   }
 
-  /** Selects the member by the step's text, so that a replay uses the same one. */
+  /**
+   * Returns the admin API of one candidate, chosen by a hash of the step so that a replay uses the
+   * same member.
+   */
   private ClusterAdmin admin(Step step, List<Node> candidates) {
     Node node = candidates.get(Math.floorMod(step.toString().hashCode(), candidates.size()));
     return cluster.admin(node, step.has(Flag.REMOTE));

@@ -46,7 +46,10 @@ final class TlsProcedures {
     reissue(cluster.nodes());
   }
 
-  /** The client's identity changes, so it releases its lease instead of reclaiming it. */
+  /**
+   * Turns TLS on or off. This changes the remote client's identity, so it releases its lease first
+   * instead of reclaiming it afterwards.
+   */
   void switchTls(Step step, Injection fault) {
     Cluster.Client client = cluster.client();
     retry.until(

@@ -32,7 +32,7 @@ public final class Rehearsal {
     NodeLog.errorsOnly();
     try {
       train(Path.of(args[0]));
-    } catch (Throwable e) { // The node would keep this process alive.
+    } catch (Throwable e) { // Halt, or the node would keep this process alive.
       System.err.println("the class data archive is incomplete because the training run failed:");
       e.printStackTrace();
       Runtime.getRuntime().halt(EXIT_FAILURE);

@@ -30,7 +30,7 @@ import picocli.CommandLine.Option;
 @SuppressWarnings("NullAway.Init") // picocli fills the fields
 public final class ShardMain implements Callable<Integer> {
 
-  /** The interval for logging the node's roles. The time between two entries is not checked. */
+  /** The interval for logging which leases the node holds. Tests see only these samples. */
   private static final Duration LOG_INTERVAL = Duration.ofMillis(20);
 
   @Option(names = "--id", required = true)

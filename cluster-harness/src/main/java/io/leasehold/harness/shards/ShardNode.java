@@ -209,7 +209,7 @@ final class ShardNode implements AutoCloseable {
     switch (event.kind()) {
       case CURRENT, GRANTED -> leader = event.owner();
       case FREE, RELEASED, EXPIRED, TAKEN_OVER -> leader = null;
-      case REVOKED -> {} // the lease stays held until its holder confirms
+      case REVOKED -> {} // the lease stays held until it is released or expires
     }
     remoteCoordinator()
         .ifPresent(to -> coordinator.drainBuffered().forEach(request -> forward(request, to)));

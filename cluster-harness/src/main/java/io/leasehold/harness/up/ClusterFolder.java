@@ -23,7 +23,7 @@ final class ClusterFolder {
   private final boolean isTemporary;
   private final Ports ports;
 
-  @SuppressWarnings({"unused", "FieldCanBeLocal"}) // held until the process ends
+  @SuppressWarnings({"unused", "FieldCanBeLocal"}) // the lock is held until the process ends
   private final @Nullable FileLock claim;
 
   private ClusterFolder(Path path, boolean isTemporary, Ports ports, @Nullable FileLock claim) {

@@ -100,7 +100,7 @@ final class Overview {
   void setWatched(boolean now) {
     if (now && !isWatched) {
       before = null;
-      leases = null; // stale since the last page closed
+      leases = null; // stale, because polling stops while no page is open
       refresh();
     }
     isWatched = now;

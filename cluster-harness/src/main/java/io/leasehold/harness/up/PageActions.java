@@ -272,7 +272,8 @@ final class PageActions {
             ? "the request failed for an unknown reason"
             : cause.getMessage();
     if (cause instanceof NodeCallException call && call.status() == 0) {
-      return Refusal.indeterminate("the node is not responding"); // omits the CLI advice
+      // Replace the exception's message, whose advice is meant for the command line.
+      return Refusal.indeterminate("the node is not responding");
     }
     if (cause instanceof NodeCallException call && call.error().equals("invalid")) {
       return Refusal.invalid("request", message);

@@ -44,7 +44,7 @@ final class BalancerTest {
   }
 
   @Test
-  void clientsShareOneRotation() throws IOException {
+  void connectionsOfAllClientsShareOneRoundRobinOrder() throws IOException {
     assertReaches("c1", "n1");
     assertReaches("c2", "n2");
     assertReaches("c1", "n1");
@@ -52,7 +52,7 @@ final class BalancerTest {
   }
 
   @Test
-  void partitionedMemberStaysInTheRotation() throws IOException {
+  void balancerStillRoutesConnectionsToAPartitionedMember() throws IOException {
     Network.Undo partition = network.cut("n1", "both", true);
 
     assertResets(seed("c1"));

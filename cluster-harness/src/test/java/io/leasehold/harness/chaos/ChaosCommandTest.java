@@ -49,7 +49,7 @@ class ChaosCommandTest {
   }
 
   @Test
-  void autoReplaceNeedsWipesAndAMajority() {
+  void autoReplaceIsRejectedWithoutTheWipeFaultOrWithTwoNodes() {
     assertThat(run("--auto-replace", "--faults", "kill")).isEqualTo(2);
     assertThat(run("--auto-replace", "--nodes", "2")).isEqualTo(2);
     assertThat(err.toString()).contains("--auto-replace needs the wipe fault and at least 3 nodes");

@@ -29,7 +29,7 @@ class NodeClockTest {
   }
 
   @Test
-  void readingsAtAnotherRateAreInconsistent() {
+  void readingsThatContradictTheConfiguredClockRateAreInconsistent() {
     NodeClock clock = new NodeClock(1.1, 0, 0);
     clock.observe(0, 0, 1_000);
     clock.observe(1_000_000_000, 1_000_000_000, 1_000_001_000);

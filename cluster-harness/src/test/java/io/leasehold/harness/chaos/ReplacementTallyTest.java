@@ -14,7 +14,7 @@ final class ReplacementTallyTest {
   private final ReplacementTally tally = new ReplacementTally();
 
   @Test
-  void secondWipeOfAMemberFallsBackToTheOperator() {
+  void secondWipeWithinTheHourlyLimitCountsAsAManualReplacement() {
     tally.wiped("n3", 0);
     assertThat(tally.logged(REPLACING, 0)).isTrue();
     assertThat(tally.logged(REPLACING, 0)).as("a new leader's attempt").isFalse();

@@ -48,7 +48,7 @@ class OrderRulesTest {
 
   @Test
   @DisplayName("FIFO overtaking without waiting is a violation")
-  void overtakingWithoutWaitingIsAViolation() {
+  void nonWaitingAcquireThatOvertakesAWaiterIsAViolation() {
     assertThat(
             queued()
                 .released(A, 90, 100)

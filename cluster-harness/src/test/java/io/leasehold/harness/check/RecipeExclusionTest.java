@@ -46,7 +46,7 @@ final class RecipeExclusionTest {
   }
 
   @Test
-  void differentPartitionsOverlapAndAreNotSingletonTasks() {
+  void differentPartitionsMayOverlapAndDoNotCountAsSingletonTasks() {
     Verdict verdict =
         first(PARTITION.lease(0))
             .valid("n1", PARTITION.lease(1), 3, 50, 300)
@@ -58,7 +58,7 @@ final class RecipeExclusionTest {
   }
 
   @Test
-  void thirdPermitMustWaitForOneOfTwo() {
+  void threeValidPermitsOfATwoPermitSemaphoreAreAViolation() {
     assertThat(twoPermits().valid("n3", PERMIT.lease(2), 9, 201, 400).violatedRulesAt(900))
         .isEmpty();
     assertThat(
@@ -72,7 +72,7 @@ final class RecipeExclusionTest {
   }
 
   @Test
-  void readersOverlapEachOther() {
+  void overlappingReadersAreAllowed() {
     HistoryBuilder builder =
         first(READER.lease(0))
             .valid("n2", READER.lease(0), 6, 150, 300)
@@ -92,14 +92,14 @@ final class RecipeExclusionTest {
   }
 
   @Test
-  void singleSampleCountsOnlyIfItLiesWhollyWithinTheOtherGrant() {
+  void singleSampleProvesAnOverlapOnlyIfItLiesWhollyWithinTheOtherGrant() {
     assertThat(readerSampledOnce(150, 199).violatedRulesAt(900)).containsExactly(Rule.S21);
     assertThat(readerSampledOnce(150, 201).violatedRulesAt(900)).isEmpty();
     assertThat(readerSampledOnce(99, 199).violatedRulesAt(900)).isEmpty();
   }
 
   @Test
-  void scopeMustNotStayValidWithoutOneOfItsNames() {
+  void twoValidScopesThatShareALeaseNameAreAViolation() {
     HistoryBuilder builder =
         first(SCOPE.lease(0))
             .valid("n1", SCOPE.lease(1), 8, 100, 200)

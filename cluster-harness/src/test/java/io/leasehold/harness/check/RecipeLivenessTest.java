@@ -31,7 +31,7 @@ final class RecipeLivenessTest {
   }
 
   @Test
-  void idleProcessCountsAsLoadZero() {
+  void processWithoutPartitionsCountsTowardTheImbalance() {
     assertThat(score(Rule.L4, assigned(END, 6, 6, 0))).isEqualTo(new Score(1, 1));
   }
 
@@ -78,7 +78,7 @@ final class RecipeLivenessTest {
 
   @ParameterizedTest
   @EnumSource(names = {"PERMIT", "READER", "WRITER", "SCOPE"})
-  void starvationFails(Recipe recipe) {
+  void oneProcessWaitingTooLongForAGrantIsAViolation(Recipe recipe) {
     assertThat(messages(Rule.L5, starving(recipe)))
         .singleElement()
         .asString()
@@ -86,7 +86,7 @@ final class RecipeLivenessTest {
   }
 
   @Test
-  void faultAndEndOfTheProcessExcuseAWait() {
+  void longWaitIsAllowedIfAFaultOrTheWaitersDeathExplainsIt() {
     assertThat(messages(Rule.L5, starving(Recipe.SCOPE).fault(13_000, 15_100))).isEmpty();
     assertThat(messages(Rule.L5, starving(Recipe.SCOPE).fault(13_000, 14_900))).hasSize(1);
     assertThat(messages(Rule.L5, starving(Recipe.SCOPE).life("n1", 1, 16_000, Step.KILL)))
@@ -105,7 +105,7 @@ final class RecipeLivenessTest {
   }
 
   @Test
-  void slowStoreExtendsTheBound() {
+  void slowStoreResponsesExtendTheAllowedWaitForAGrant() {
     HistoryBuilder builder = starving(Recipe.WRITER).refused(HistoryBuilder.B, 13_000, 13_100);
 
     assertThat(messages(Rule.L5, builder)).isEmpty();
@@ -113,7 +113,7 @@ final class RecipeLivenessTest {
 
   @ParameterizedTest
   @EnumSource(names = {"PERMIT", "SCOPE"})
-  void deadlockFailsSoonerThanStarvation(Recipe recipe) {
+  void waitOfAllProcessesIsAViolationSoonerThanAWaitOfOne(Recipe recipe) {
     assertThat(messages(Rule.L5, stalling(recipe, 15_000)))
         .singleElement()
         .asString()

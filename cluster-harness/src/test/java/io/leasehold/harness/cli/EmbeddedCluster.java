@@ -64,7 +64,7 @@ final class EmbeddedCluster implements AutoCloseable {
     return "127.0.0.1:" + ports.get(3 + IDS.indexOf(id));
   }
 
-  /** Returns a client's variables. The first address is down. */
+  /** Returns a client's environment variables. Nothing listens on the first seed address. */
   Map<String, String> environment(String identity) {
     return Map.of(
         "LEASEHOLD_CONNECT",

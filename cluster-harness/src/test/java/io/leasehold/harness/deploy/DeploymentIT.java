@@ -120,7 +120,7 @@ final class DeploymentIT {
   }
 
   @Test
-  void witnessLetsOneOfTwoApplicationsContinue() throws Exception {
+  void witnessAllowsFailoverBetweenTwoApplicationPods() throws Exception {
     try (LocalPods pods = pods("witness.yaml")) {
       pods.start("shop-0", "shop-1", "witness-0");
       waiting(pods).until(() -> pods.probe("witness-0", Container::getReadinessProbe) == 200);

@@ -66,7 +66,7 @@ final class LocalPods implements AutoCloseable {
         System.out.println("retrying");
       }
       System.out.println("working with token " + lease.fencingToken().orElseThrow());
-      Thread.currentThread().join(); // a client has only daemon threads
+      Thread.currentThread().join(); // Keep the JVM alive: a remote client has only daemon threads.
     }
   }
 

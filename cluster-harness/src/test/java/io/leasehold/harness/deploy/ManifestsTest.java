@@ -27,7 +27,7 @@ final class ManifestsTest {
 
   @ParameterizedTest
   @MethodSource("memberPods")
-  void memberHasProbesAndTimeToMoveItsClients(PodSpec pod) {
+  void memberHasAShutdownGracePeriodAndProbesThatDoNotRestartItOnQuorumLoss(PodSpec pod) {
     Container member = pod.getContainers().get(0);
 
     assertThat(pod.getTerminationGracePeriodSeconds()).isGreaterThanOrEqualTo(70);
@@ -44,7 +44,7 @@ final class ManifestsTest {
 
   @ParameterizedTest
   @MethodSource("memberPods")
-  void memberHasTheSettingsThatTheProceduresNeed(PodSpec pod) {
+  void memberHasBootstrapAutoReplaceAndRemoteAdministrationSettings(PodSpec pod) {
     Container member = pod.getContainers().get(0);
     List<String> settings = new ArrayList<>();
     member.getArgs().forEach(flag -> settings.add(flag.replaceAll("^--|=.*", "")));

@@ -50,7 +50,7 @@ final class NetworkPoliciesTest {
 
   @ParameterizedTest
   @CsvSource({"leasehold, false", "witness, false", "shop, true", "app, true"})
-  void onlyAnApplicationServesHttpToEveryone(String member, boolean isApplication) {
+  void httpIsOpenToEveryoneOnApplicationPodsButNotOnServers(String member, boolean isApplication) {
     assertThat(openPorts(member, "default", "caller")).contains(8080);
     assertThat(openPorts(member, "default", "other").contains(8080)).isEqualTo(isApplication);
     assertThat(openPorts(member, "elsewhere", "caller").contains(8080)).isEqualTo(isApplication);

@@ -14,7 +14,7 @@ final class FreePortsTest {
   private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
 
   @Test
-  void reservationOutlastsLaterSearches() {
+  void reservedPortStaysReservedAfterManyOtherPortsAreFound() {
     try (FreePorts.Reservation reservation = new FreePorts.Reservation()) {
       int port = reservation.next();
 

@@ -203,7 +203,7 @@ final class MetricsIT {
   private HealthView awaitState(String node, String state) {
     return await(node + " is " + state)
         .atMost(DETECTION_TIMEOUT)
-        .ignoreExceptionsInstanceOf(NodeCallException.class) // possible during a leader change
+        .ignoreExceptionsInstanceOf(NodeCallException.class) // thrown during a leader change
         .until(
             () -> NodeClient.await(cluster.client(node).health()),
             health -> health.state().equals(state));

@@ -113,7 +113,7 @@ final class NodeProcessesIT {
   }
 
   @Test
-  void shutdownReleasesOnlyTheLeasesWhoseCallersAllAskedForIt() throws Exception {
+  void shutdownReleasesALeaseOnlyIfEveryAcquireRequestedReleaseOnShutdown() throws Exception {
     String closing = follower();
     String other = followerOtherThan(closing);
     NodeClient client = cluster.client(closing);

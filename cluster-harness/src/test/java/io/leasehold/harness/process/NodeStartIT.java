@@ -265,7 +265,8 @@ final class NodeStartIT {
   }
 
   /**
-   * Covers a completely full disk, and failures in the identity file and in Ratis' own space check.
+   * The sizes cover a completely full disk, a failed write of the identity file, and a failure of
+   * Ratis' own free-space check.
    */
   @ParameterizedTest(name = "{0} kB of 16 MB are free")
   @ValueSource(ints = {0, 4, 64, 4_000})

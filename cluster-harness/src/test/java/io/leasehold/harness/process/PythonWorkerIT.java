@@ -136,12 +136,13 @@ final class PythonWorkerIT {
   }
 
   @Test
-  void stopsAtTheDeadlineWhileARenewalHangs() throws Exception {
+  void workerStopsWritingAtItsDeadlineWhileARenewalHangs() throws Exception {
     AtomicInteger renewals = new AtomicInteger();
     route(
         "acquire",
         exchange -> {
-          Patience.rest(Duration.ofMillis(1_500)); // This wait counts against the validity.
+          // The worker must subtract this delay from the grant's validity period.
+          Patience.rest(Duration.ofMillis(1_500));
           respond(exchange, grant(Duration.ofMillis(3_500)));
         });
     route(
@@ -161,7 +162,7 @@ final class PythonWorkerIT {
   }
 
   @Test
-  void releasesWhenTheHoldIsLostAndOnSigterm() throws Exception {
+  void workerReleasesItsLeaseAfterALossAndOnSigterm() throws Exception {
     AtomicInteger releases = new AtomicInteger();
     Duration valid = Duration.ofHours(1);
     route("acquire", exchange -> respond(exchange, grant(valid)));
@@ -252,7 +253,7 @@ final class PythonWorkerIT {
     }
   }
 
-  /** Never lets a socket timeout fire. Ends when the connection closes. */
+  /** Sends a byte every 100 ms until the connection closes, so that no read timeout fires. */
   private static void respondEndlessly(HttpExchange exchange) throws IOException {
     exchange.sendResponseHeaders(200, 0);
     while (true) {

@@ -24,7 +24,7 @@ final class ProcessTreeIT {
   private final StringWriter err = new StringWriter();
 
   @Test
-  void childThatOutlivesItsSignalledShellIsStillShuttingDown() throws Exception {
+  void treeIsStillShuttingDownWhileAChildOutlivesItsSignalledShell() throws Exception {
     String script =
         """
         perl -e '$| = 1; $SIG{HUP} = sub {}; print "ready\\n"; sleep 1 while 1'
@@ -47,7 +47,10 @@ final class ProcessTreeIT {
     }
   }
 
-  /** A slow scan delays signals. Counts reads, because time is unreliable. */
+  /**
+   * A slow scan of the process table would delay signal delivery. The test counts reads, because
+   * elapsed time is unreliable.
+   */
   @Test
   void trackingDoesNotScanAllProcessesForEachOrphan() throws Exception {
     String script = "for i in $(seq 200); do sleep 120 & done";
@@ -69,11 +72,15 @@ final class ProcessTreeIT {
     }
   }
 
-  /** This thread neither polls nor tracks, as if it were in a long scan. */
+  /**
+   * The test calls neither {@code poll} nor {@code track} at first, like a supervisor that is busy
+   * scanning processes.
+   */
   @Test
   void watchdogFollowsRenewalsWhileTheSupervisorIsBusy() throws Exception {
     AtomicReference<Duration> timeLeft = new AtomicReference<>(Duration.ofSeconds(2));
-    // Without the markers, only the list of processes lets the watchdog find the job.
+    // The job clears the resource limit and the environment variable that mark its processes, so
+    // the watchdog can find it only in the list of known processes.
     ProcessBuilder job =
         new ProcessBuilder("prlimit", "--locks=unlimited", "env", "-i", "sleep", "120");
     try (ProcessTree tree = ProcessTree.start(job, List.of(), timeLeft::get, err::write)) {

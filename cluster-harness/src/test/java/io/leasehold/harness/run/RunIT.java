@@ -98,7 +98,7 @@ final class RunIT {
   }
 
   @Test
-  void inheritingADescriptorKeepsTheShellVariables() throws Exception {
+  void shellVariablesReachTheCommandUnchangedWhenItInheritsAFileDescriptor() throws Exception {
     String script = "exec env SHELLOPTS=errexit IFS=: 'PS1=$(id) ' \"$@\" 3>&1";
 
     Process run = runs.spawn(List.of("sh", "-c", script, "sh"), CURRENT_JDK, "env");
@@ -206,7 +206,7 @@ final class RunIT {
                     .containsExactlyInAnyOrderElementsOf(expected));
   }
 
-  /** Later JDKs print more warnings. */
+  /** Returns the newest installed JDK, because later versions print more warnings. */
   private static Path newestJdk() {
     return Stream.concat(Stream.of(CURRENT_JDK), ProcFs.list("/usr/lib/jvm").stream())
         .max(Comparator.comparingInt(RunIT::featureVersion))

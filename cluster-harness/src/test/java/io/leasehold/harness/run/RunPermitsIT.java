@@ -111,7 +111,7 @@ final class RunPermitsIT {
   }
 
   @Test
-  void sigtermEndsTheWaitOrTheCommandAndLeavesNothingToExpire() throws Exception {
+  void sigtermRemovesAWaitersTicketAndStopsAHoldersCommandBeforeReleasing() throws Exception {
     Process holder = runs.spawn(runs.stubborn("--permits=1 --ttl=1h --kill-after=200ms"));
     List<ProcessHandle> tree = runs.awaitTree();
     Process waiter = runs.spawn("--permits=1", "--ttl=1h", "true");

@@ -26,12 +26,13 @@ final class Runs implements AutoCloseable {
 
   static final Path CURRENT_JDK = Path.of(System.getProperty("java.home"));
 
-  /** Undoes ignored signals that the build may have inherited, and creates a process group. */
+  /** A command prefix that resets inherited ignored signals and creates a process group. */
   static final List<String> NEW_GROUP = List.of("env", "--default-signal", "setsid");
 
   /**
-   * Exits 0 on SIGTERM, which its daemon and its child ignore. The daemon is orphaned immediately,
-   * and its title overwrites its environment.
+   * A script that exits 0 on SIGTERM, after starting a daemon and a child that ignore that signal.
+   * The daemon is orphaned immediately, and overwrites its environment by setting its process
+   * title.
    */
   private static final String STUBBORN =
       """
@@ -108,18 +109,19 @@ final class Runs implements AutoCloseable {
     return spawn(NEW_GROUP, CURRENT_JDK, rest);
   }
 
-  /** Uses {@code java -jar}, as users do, because the manifest matters. */
+  /** Starts {@code run} with {@code java -jar}, as users do, so that the jar's manifest applies. */
   Process spawn(List<String> launcher, Path jdk, String... rest) throws IOException {
     List<String> command = new ArrayList<>(launcher);
     command.add(jdk.resolve("bin/java").toString());
     command.addAll(NodePlan.SMALL_JVM);
     if (jdk.equals(CURRENT_JDK)) {
       Program.command(List.of(), Main.class).stream()
-          .filter(option -> option.startsWith("-X")) // the class data archive
+          .filter(option -> option.startsWith("-X")) // the class data archive's options
           .forEach(command::add);
     }
     command.addAll(List.of("-jar", System.getProperty("leasehold.class.path")));
-    command.addAll(arguments("--wait=1m")); // a cold JVM can miss the request timeout
+    // Keep retrying, because a cold JVM's first request can time out.
+    command.addAll(arguments("--wait=1m"));
     command.addAll(List.of(rest));
     ProcessBuilder builder =
         new ProcessBuilder(command)

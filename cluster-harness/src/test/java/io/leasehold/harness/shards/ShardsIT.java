@@ -96,7 +96,8 @@ final class ShardsIT {
       awaitNewerThan(before, requests);
     } else {
       processes.pause(victim);
-      awaitNewerThan(before, requests); // proves that the victim's lease has expired
+      // A newer coordinator proves that the victim's lease has expired.
+      awaitNewerThan(before, requests);
       processes.resume(victim);
     }
     Patience.until(

@@ -123,7 +123,7 @@ final class ShardsUnderFaultsTest {
   }
 
   @Test
-  void coordinatorsAndRegionsAreReplaced() {
+  void faultsStopCoordinatorsAndMoveShardsMoreThanOncePerSeedOnAverage() {
     assertThat(SEEN.getOrDefault(Kind.ENDED, 0))
         .as("stopped coordinators")
         .isGreaterThan(seeds().length);

@@ -62,7 +62,7 @@ final class HistoryTest {
   }
 
   @Test
-  void workersAreListedButTheirPartitionsAreOnlyCounted() {
+  void workerJoinsAndLeavesAreListedButPartitionMovesAreOnlyCounted() {
     history.onEvent("n1", event("granted", "orders/workers/n2#1f", "n2#1f", 1));
     assertThat(history.onEvent("n1", event("granted", "orders/partitions/0", "n2#1f", 2))).isTrue();
     history.onEvent("n1", event("expired", "orders/partitions/0", "n2#1f", 2));

@@ -24,7 +24,7 @@ final class ShownLeasesTest {
           "");
 
   @Test
-  void onlyTheLeasesOfThePartitionWorkersAreNotListed() {
+  void listOmitsWorkersLeasesButShowsAPartitionHeldByAUser() {
     assertThat(shown.rows())
         .extracting(LeaseRow::name)
         .containsExactly("orders/partitions/2", "printer");

@@ -310,7 +310,10 @@ final class UpPageIT {
     }
   }
 
-  /** Waits until the tiles name each owner that many times, and each owner has its own colour. */
+  /**
+   * Waits until the page shows the expected number of partitions per owner, and each owner has its
+   * own colour.
+   */
   private void awaitShares(Map<String, Long> expected) {
     String script =
         """

@@ -39,7 +39,10 @@ public enum Recipe {
     return Arrays.stream(values()).filter(recipe -> lease.startsWith(recipe.prefix())).findFirst();
   }
 
-  /** Returns the lease name of a partition, a permit's slot or a scope's name; otherwise pass 0. */
+  /**
+   * Returns the lease name for the given index of a partition, permit or scope name. Pass 0 for
+   * readers and writers.
+   */
   public String lease(int number) {
     return prefix() + number;
   }

@@ -59,7 +59,7 @@ final class HttpHolderTest {
     "REJECTS_RENEWALS, L6",
     "UNAVAILABLE, L6"
   })
-  void defectViolatesItsRule(Defect defect, Rule rule) throws Exception {
+  void eachServerDefectViolatesTheExpectedRule(Defect defect, Rule rule) throws Exception {
     assertThat(violatedRules(defect)).contains(rule);
   }
 
