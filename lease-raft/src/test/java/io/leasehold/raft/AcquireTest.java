@@ -26,7 +26,7 @@ final class AcquireTest {
 
   private final ClientFixture fixture = new ClientFixture();
 
-  /** correctness.md, P7. */
+  /** Checks the deadline rule (correctness.md, P7). */
   @Test
   void retriedAcquireCountsItsDeadlineFromTheFirstAttempt() {
     Lease lease = fixture.lease("a");

@@ -59,10 +59,11 @@ final class AsynchronousTransportTest {
     List<String> events = new ArrayList<>();
     client.inspector().watchAll(event -> events.add(event.kind() + " " + event.name()));
 
-    List.of("a", "d").forEach(acquire); // the first page misses a; the second will show d
+    // Lease "a" is too late for the first page; "d" will be on the second.
+    List.of("a", "d").forEach(acquire);
     responses.remove().run();
     time.runDue();
-    acquire.accept("e"); // the second page misses e
+    acquire.accept("e"); // too late for the second page
     responses.remove().run();
     time.runDue();
 

@@ -99,7 +99,7 @@ final class BusyMembersTest {
   }
 
   @Test
-  void aMemberThatServesOnlyOtherClientsIsLeftShortlyBeforeTheDeadline() {
+  void aClientLeavesAMemberThatCommitsOnlyForOthersShortlyBeforeItsDeadline() {
     members.othersCommit = true;
     members.reconnectSpreadMillis = 1_000;
     Lease lease = held(members.connect("n2:1"), "invoices");

@@ -162,7 +162,7 @@ final class ClusterAdminIT {
   @Test
   void remoteAdminReplacesAndRemovesMembersAndEachChangeIsLogged() {
     Lease lease = hold("invoices");
-    // The wiped member comes first among the addresses, and cannot add itself.
+    // List n3 first: once wiped, it cannot add itself, so the admin must use another member.
     ClusterAdmin admin = ClusterAdmin.connect(as("ops", "n3", "n2", "n1").withName("laptop"));
     await().atMost(LIMIT).until(() -> join(admin.transferLeadership("n1")));
     stop("n3");

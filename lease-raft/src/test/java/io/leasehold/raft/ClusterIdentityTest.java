@@ -51,7 +51,7 @@ final class ClusterIdentityTest {
   }
 
   @Test
-  void distinguishesItsOwnOlderMembersFromThoseOfAnotherCluster() {
+  void failoverAmongMembersWithoutAClusterIdStaysInTheClientsCluster() {
     members.withoutClusterId.addAll(List.of("n2", "other"));
     RemoteLeases client = members.connect("n1:1,other:1");
     Lease lease = held(client);
@@ -67,7 +67,7 @@ final class ClusterIdentityTest {
   }
 
   @Test
-  void idleTimeDoesNotCountAsClusterDowntime() {
+  void longIdleTimeDoesNotMakeAFailoverSwitchToAnotherCluster() {
     members.names.put("service", List.of("n1"));
     Lease lease =
         held(

@@ -68,7 +68,7 @@ final class ConnectionProblemsIT {
   }
 
   @Test
-  void expiringClientWarnsWhileItServesAndIsRenewedInPlace() throws Exception {
+  void clientWithAnExpiringCertificateServesAndWarnsUntilTheFileIsReplaced() throws Exception {
     TlsFiles soon = install(client("soon", "-startdate", "-27d", "-validity", "30"));
     String until = "is valid until " + read(soon).getNotAfter().toInstant();
     RaftLeases member = start(member().withTls(ofMember));
@@ -168,7 +168,7 @@ final class ConnectionProblemsIT {
     start(member().withTls(ofMember));
     try (CuttableLink slow = CuttableLink.to(port)) {
       slow.deafen();
-      // A real client gives up first, so the member's timeout needs a bare socket.
+      // Trigger the member's timeout with a plain socket, because a real client gives up first.
       try (Socket stalled = new Socket(InetAddress.getLoopbackAddress(), port)) {
         stalled.getOutputStream().write(new byte[] {0x16, 3, 3}); // the start of a handshake record
         RemoteLeasesConfig config =

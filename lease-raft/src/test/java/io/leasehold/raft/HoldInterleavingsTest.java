@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 final class HoldInterleavingsTest {
 
   @Test
-  void confirmedTimeIsKeptAndEndedHoldsStayEnded() {
+  void grantsLastAsLongAsConfirmedAndEndedHoldsStayEnded() {
     long first = Long.getLong("seed", 0);
     int renewals = 0;
     for (long seed = first; seed < first + Integer.getInteger("seeds", 100); seed++) {
@@ -51,7 +51,10 @@ final class HoldInterleavingsTest {
       this.hold = hold;
     }
 
-    /** All clocks are exact here, so the grant must last for the margin too. */
+    /**
+     * Records the earliest permitted expiry. All clocks are exact here, so the grant must last for
+     * its validity plus the margin.
+     */
     void confirmed(long sentNanos, Hold confirmed) {
       expiryNanos = Math.max(expiryNanos, sentNanos + confirmed.validity().toNanos() / 4 * 5);
     }

@@ -100,7 +100,7 @@ final class HoldsTest {
   }
 
   @Test
-  void waiterKeepsItsPlaceBeyondItsTtlAndTheMarginCoversTheWait() {
+  void waiterKeepsItsPlaceBeyondItsTtlAndItsValidityCountsFromItsRequest() {
     Hold first = acquire();
     var waiter = n2.acquire(LEASE, WAIT);
     for (int i = 0; i < 5; i++) {
@@ -150,14 +150,14 @@ final class HoldsTest {
   }
 
   @Test
-  void renewalDoesNotShareABarrierThatPrecededIt() {
+  void renewalDoesNotReuseANoOpSentBeforeItWasRequested() {
     Hold hold = acquire();
     store.holdProposals();
     var early = n2.renew(PRINTER, hold.id());
     ManualStore.Proposal barrier = store.next();
     BatchReply shared = barrier.apply();
     var other = n1.renew(PRINTER, hold.id());
-    store.next().respond(shared); // as if both barriers had been in one entry
+    store.next().respond(shared); // as if both members' no-ops had been in one log entry
     store.next().applyAndRespond();
     members.advance(400);
 

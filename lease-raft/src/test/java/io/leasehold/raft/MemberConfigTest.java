@@ -96,7 +96,7 @@ final class MemberConfigTest {
   }
 
   @Test
-  void recordConvertsWithoutLoss() {
+  void roundTripThroughRaftLeasesConfigKeepsTheSettingsThatItSupports() {
     MemberConfig all = applyAll(SETTINGS);
 
     assertThat(
@@ -158,7 +158,7 @@ final class MemberConfigTest {
     "role,member",
     "tls.client-key,k"
   })
-  void recordRejectsAKeyThatItCannotHold(String key, String value) {
+  void raftLeasesConfigRejectsAKeyThatOnlyMemberConfigSupports(String key, String value) {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> RaftLeasesConfig.fromProperties(properties(key, value)))
         .withMessageContainingAll("leasehold." + key, "use MemberConfig");

@@ -38,7 +38,7 @@ final class MemoryDifferentialTest {
   private static final Duration TTL = Duration.ofSeconds(3);
   private static final Duration STEP = Duration.ofMillis(100);
 
-  /** Ends between two steps, so that it never races with a call. */
+  /** An acquire's maximum wait. It ends between two steps, so it never races with a call. */
   private static final Duration WAIT = Duration.ofMillis(1_550);
 
   private final VirtualTime time = new VirtualTime();
@@ -96,7 +96,8 @@ final class MemoryDifferentialTest {
   }
 
   private void partitionUntilAllLeasesExpire() {
-    time.advance(TTL); // ends all waits, whose fate would depend on the phase of the renewals
+    // Let all waits end first, because their outcome in a partition depends on renewal timing.
+    time.advance(TTL);
     NODES.forEach(cluster::disconnect);
     store.holdProposals();
     time.advance(TTL.multipliedBy(2));

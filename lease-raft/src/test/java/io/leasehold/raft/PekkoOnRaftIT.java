@@ -113,7 +113,10 @@ final class PekkoOnRaftIT {
     }
   }
 
-  /** A cluster per kind, because the resolver's lease outlasts its test. */
+  /**
+   * Starts a cluster for each kind of provider, because the split brain resolver's lease outlasts
+   * its test.
+   */
   @BeforeParameterizedClassInvocation(injectArguments = false)
   static void startCluster(@TempDir Path directory) throws IOException {
     members = new ServingCluster(Files.createTempDirectory(directory, "cluster"), port -> port);

@@ -62,7 +62,7 @@ final class RejectedBatchTest {
   }
 
   @Test
-  void renewalWithoutTheCommandsReceivesTheResponseOfAnAppliedAttempt() {
+  void appliedAcquireSucceedsEvenIfOnlyARetryWithoutCommandsGetsAResponse() {
     fixture.store.holdProposals();
     Lease other = other();
     CompletionStage<Boolean> acquired = other.acquire();

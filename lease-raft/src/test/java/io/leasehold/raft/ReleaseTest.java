@@ -23,7 +23,7 @@ final class ReleaseTest {
 
   private final ClientFixture fixture = new ClientFixture();
 
-  /** correctness.md, P9. */
+  /** Checks that a hold ends locally first (correctness.md, P9). */
   @Test
   void releaseInvalidatesTheLeaseBeforeTheRequestIsSent() {
     Lease lease = fixture.held();

@@ -140,7 +140,10 @@ final class RemoteContractIT extends LeaseContract {
       paused.join();
     }
 
-    /** A busy strand runs the task on another thread, possibly an event loop that members share. */
+    /**
+     * Blocks the strand on this thread. Retries if a busy strand runs the task on another thread,
+     * which could be an event loop that members share.
+     */
     private void block(ClientRuntime runtime, CompletableFuture<Void> paused) {
       Thread own = Thread.currentThread();
       runtime.run(

@@ -302,7 +302,7 @@ final class RemoteLeasesIT {
   }
 
   @Test
-  void plaintextBeyondLoopbackNeedsConsent() {
+  void plaintextBeyondLoopbackRequiresInsecureNetwork() {
     // The wildcard address is not a loopback address, but leads to this test's own member.
     RemoteLeasesConfig config =
         RemoteLeasesConfig.of(NAME, cluster.seed("n1").replace("127.0.0.1", "0.0.0.0"));
@@ -348,7 +348,7 @@ final class RemoteLeasesIT {
       assertThat(registry.get("leasehold.remote.connected").tag("node", "measured").gauge().value())
           .isOne();
       assertThat(registry.get("leasehold.remote.connects").functionCounter().count()).isPositive();
-      // A client's own threads end when idle, so catch one at work.
+      // Capture a callback thread while it runs, because a client's threads end when idle.
       CompletableFuture<Thread> callback = new CompletableFuture<>();
       var unused =
           client.inspector().watch("measured", event -> callback.complete(Thread.currentThread()));

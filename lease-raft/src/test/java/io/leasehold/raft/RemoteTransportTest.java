@@ -69,7 +69,7 @@ final class RemoteTransportTest {
   }
 
   @Test
-  void aReadContinuesOnTheNextMemberAfterTheGapIsReported() {
+  void aReadContinuesOnTheNextMemberAfterWatchersAreNotifiedOfMissedEvents() {
     members.set("n1", Fault.SILENT);
     long index = members.store.apply(renewal).index();
 
@@ -154,7 +154,7 @@ final class RemoteTransportTest {
   }
 
   @Test
-  void equalQueriesShareALaterRequestWithTheHighestIndex() {
+  void identicalPendingReadsShareOneRequestAtTheirHighestIndex() {
     long index = members.store.apply(renewal).index();
     members.requests.clear();
     List<CompletionStage<LeaseStore.Moment>> reads = new ArrayList<>();

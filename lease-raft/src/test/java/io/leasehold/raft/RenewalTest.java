@@ -23,7 +23,7 @@ final class RenewalTest {
 
   private final ClientFixture fixture = new ClientFixture();
 
-  /** cases.md, 52: with default settings. */
+  /** cases.md, 52: the default settings must keep a lease. */
   @Test
   void holdLastsForTwentyTtls() {
     Lease lease = fixture.held();
@@ -142,7 +142,7 @@ final class RenewalTest {
     fixture.assertLost(LeaseLost.Reason.UNREACHABLE);
   }
 
-  /** cases.md, 5; correctness.md, P8. */
+  /** A loss is final (cases.md, 5; correctness.md, P8). */
   @Test
   void renewalAcknowledgedAfterTheDeadlineDoesNotReviveTheLease() {
     Lease lease = fixture.held();

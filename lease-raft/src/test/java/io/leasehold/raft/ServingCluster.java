@@ -56,7 +56,7 @@ final class ServingCluster implements AutoCloseable {
     members.add(member);
     start(id);
     member(leader()).addMember(member).toCompletableFuture().join();
-    // The change commits with a majority, which need not include the new member.
+    // Wait for the new member, because the majority that commits the change need not include it.
     await().atMost(LIMIT).until(() -> member(id).health().toCompletableFuture().join().serves());
   }
 

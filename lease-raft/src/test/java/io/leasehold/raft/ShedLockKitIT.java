@@ -35,7 +35,7 @@ final class ShedLockKitIT extends AbstractExtensibleLockProviderIntegrationTest 
   private final LeaseProvider leases;
   private final LeaseLockProvider locks;
 
-  /** Separates the four runs, which share the cluster and some of the kit's names. */
+  /** A lock name prefix for each of the four runs, which share the cluster and some names. */
   private final String prefix;
 
   ShedLockKitIT(Deployment.Kind kind, boolean withTtl) {
@@ -83,7 +83,7 @@ final class ShedLockKitIT extends AbstractExtensibleLockProviderIntegrationTest 
             .until(() -> locks.lock(own), Optional::isPresent);
   }
 
-  /** The kit's 100 ms are too little for a release through a quorum on a busy machine. */
+  /** Allows 2 s for the release. The kit's 100 ms are too little for a quorum on a busy machine. */
   @Override
   protected void doTestShouldLockAtLeastFor(int slackMillis) throws InterruptedException {
     super.doTestShouldLockAtLeastFor(2_000);

@@ -56,7 +56,7 @@ final class UnsupportedValueTest {
   }
 
   @Test
-  void acquireSucceedsIfTheLeaderLearnsTheVersionsMeanwhile() {
+  void acquireWithAValueSucceedsIfValuesBecomeSupportedDuringItsRetries() {
     fixture.store.holdProposals();
     CompletionStage<Boolean> acquire = valued.acquire();
     runMixedCluster(300);

@@ -63,7 +63,10 @@ final class VertxLockSuiteIT {
   /** Vert.x's cluster in memory, with its locks replaced by leases. */
   private static final class LeasedCluster extends FakeClusterManager {
 
-    /** One test expects a hand-over within 10 ms, which a quorum cannot promise. */
+    /**
+     * The lower limit on lock timeouts. One test expects a hand-over within 10 ms, which a quorum
+     * cannot promise.
+     */
     private static final long SHORTEST_WAIT_MILLIS = 1_000;
 
     private final LeaseProvider leases;

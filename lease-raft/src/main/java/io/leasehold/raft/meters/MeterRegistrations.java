@@ -107,7 +107,7 @@ final class MeterRegistrations implements AutoCloseable {
         () -> timeLeft.get().map(left -> (double) left.toSeconds()).orElse(Double.NaN));
   }
 
-  /** Takes over a registered meter and the object that it polls. */
+  /** Tracks a registered meter for removal on close, and keeps its polled source reachable. */
   void add(Meter meter, Object source) {
     meters.add(meter);
     suppliers.add(source);

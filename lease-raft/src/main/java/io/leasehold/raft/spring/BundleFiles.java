@@ -77,7 +77,10 @@ final class BundleFiles {
     }
   }
 
-  /** A cleaner may have deleted the directory, after which any user could take its name. */
+  /**
+   * Recreates the directory if a cleanup of temporary files deleted it. Checks its owner, because
+   * another user could have created that path meanwhile.
+   */
   private void restoreDirectory() throws IOException {
     if (Files.notExists(directory, LinkOption.NOFOLLOW_LINKS)) {
       Files.move(TlsLocations.privateDirectory(), directory);

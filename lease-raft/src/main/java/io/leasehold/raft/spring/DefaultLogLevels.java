@@ -23,7 +23,7 @@ final class DefaultLogLevels implements ApplicationListener<ApplicationPreparedE
   private static final Map<String, LogLevel> DEFAULTS =
       Map.of(
           "org.apache.ratis", LogLevel.ERROR,
-          // Logs an error for each append that arrives while a node starts or closes.
+          // This logger reports an error for each append that arrives during a start or close.
           "org.apache.ratis.server.RaftServer$Division", LogLevel.OFF);
 
   @Override
@@ -43,7 +43,8 @@ final class DefaultLogLevels implements ApplicationListener<ApplicationPreparedE
     try {
       LogLevel root = configuredLevel(logging, LoggingSystem.ROOT_LOGGER_NAME);
       if (root != LogLevel.INFO && root != LogLevel.WARN && root != LogLevel.ERROR) {
-        return List.of(); // The application asked for debug output, or for less than the defaults.
+        // Keep all levels if the root logger is more verbose than INFO or quieter than ERROR.
+        return List.of();
       }
       return DEFAULTS.keySet().stream()
           .filter(logger -> inheritsFromRoot(logging, logger))

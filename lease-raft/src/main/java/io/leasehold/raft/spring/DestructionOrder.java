@@ -14,7 +14,7 @@ import org.springframework.scheduling.TaskScheduler;
 /** Keeps providers open for the jobs that a scheduler or executor awaits while it is destroyed. */
 final class DestructionOrder {
 
-  /** A name, because ShedLock is optional. */
+  /** A class name instead of a class, because ShedLock is optional. */
   private static final String SHEDLOCK_PROVIDER = "io.leasehold.shedlock.LeaseLockProvider";
 
   private DestructionOrder() {}
@@ -34,7 +34,8 @@ final class DestructionOrder {
         providers.add(name);
       } else if (Executor.class.isAssignableFrom(type)
           || TaskScheduler.class.isAssignableFrom(type)) {
-        executors.addFirst(name); // Spring destroys the newest bean first.
+        // List the newest first, which is the order in which Spring destroys beans.
+        executors.addFirst(name);
       }
     }
     for (String provider : providers) {

@@ -36,7 +36,10 @@ public final class LeaseholdAdminAutoConfiguration {
     return admin(members, clients);
   }
 
-  /** {@link RunTimeRole} may have replaced the provider that matched the condition. */
+  /**
+   * Returns the admin of whichever provider exists, because {@link RunTimeRole} may have replaced
+   * the one that matched the bean's condition.
+   */
   private static ClusterAdmin admin(
       ObjectProvider<RaftLeases> members, ObjectProvider<RemoteLeases> clients) {
     RaftLeases member = members.getIfUnique();

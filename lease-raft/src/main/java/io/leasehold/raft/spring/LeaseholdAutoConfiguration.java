@@ -27,7 +27,7 @@ import org.springframework.core.env.Environment;
 @Import(LeaseholdProperties.class)
 public final class LeaseholdAutoConfiguration {
 
-  /** Applications may inject or replace this record, so the member's settings pass through it. */
+  /** Exposes the member's settings as a bean that applications may inject or replace. */
   @Bean
   @ConditionalOnMissingBean({RaftLeasesConfig.class, MemberConfig.class})
   RaftLeasesConfig raftLeasesConfig(LeaseholdProperties properties) {

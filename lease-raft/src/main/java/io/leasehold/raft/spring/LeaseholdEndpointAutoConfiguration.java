@@ -46,7 +46,7 @@ public final class LeaseholdEndpointAutoConfiguration {
     return new LeaseholdEndpoint(beans);
   }
 
-  /** Two endpoints with one id would fail the start. */
+  /** Matches unless another endpoint has the same id, which would fail the start. */
   static final class IdIsFree implements Condition {
 
     @Override

@@ -13,7 +13,10 @@ final class LeaseholdPropertyException extends RuntimeException {
     super(message, cause);
   }
 
-  /** Runs a step of the reader, and converts its error for the failure analyzer. */
+  /**
+   * Runs code that reads settings, and converts its {@link IllegalArgumentException} for the
+   * failure analyzer.
+   */
   @CanIgnoreReturnValue
   static <T> T checked(Supplier<T> step) {
     try {

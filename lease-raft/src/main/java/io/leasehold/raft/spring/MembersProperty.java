@@ -39,7 +39,8 @@ final class MembersProperty {
           return list;
         }
         if (!list.isBlank()) {
-          // If the entries were meant as overrides, dropping the list would split the cluster.
+          // Reject map entries on top of a list. If they were meant to override single members,
+          // using them without the list would split the cluster.
           throw new LeaseholdPropertyException(
               "Map entries of leasehold.members cannot override the list "
                   + Quoted.text(list)

@@ -33,7 +33,10 @@ final class OnHealthNameFreeCondition implements Condition {
             .isBound();
   }
 
-  /** Compares names, to cover the blocking and reactive interfaces of Spring Boot 3 and 4. */
+  /**
+   * Whether a type is a health contributor. Compares type names, to cover the blocking and reactive
+   * interfaces of Spring Boot 3 and 4.
+   */
   private static boolean isContributor(@Nullable Class<?> type) {
     return type != null
         && (type.getName().endsWith("HealthContributor")

@@ -174,7 +174,10 @@ final class SpringSource implements SettingSource {
             : binder(setting, property).bind(property, String.class).orElse(null));
   }
 
-  /** Lists the origins of a map's entries, and that of the first value or list. */
+  /**
+   * Describes where a property is set: the first source with a value or list, preceded by any map
+   * entries of {@code leasehold.members} that have higher precedence.
+   */
   private String origin(String property) {
     ConfigurationPropertyName name = ConfigurationPropertyName.of(property);
     StringJoiner origins = new StringJoiner(" and ");

@@ -74,7 +74,8 @@ final class UnknownProperties implements ApplicationListener<ApplicationPrepared
           List.of(
               setting.property(),
               setting.alias().map("leasehold."::concat).orElse(setting.property()))) {
-        // Spring also binds a variable with an underscore for every dash, but not for only some.
+        // Spring also binds an environment variable in which all of the key's dashes are
+        // underscores, but not one in which only some are.
         if (covers(setting, key, name)
             || (SpringSource.hasVariables(source)
                 && covers(setting, key.replace('-', '.'), name))) {

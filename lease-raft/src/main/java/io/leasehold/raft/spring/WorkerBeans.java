@@ -64,7 +64,7 @@ final class WorkerBeans {
   private record Problems(
       List<Integer> unowned, List<Integer> failing, List<Integer> stuck, boolean backingOff) {
 
-    /** Only a stuck task is still a problem once its worker has stopped. */
+    /** Returns a worker's problems. For a stopped worker, only stuck tasks count. */
     static Problems of(Partitions worker) {
       PartitionStatistics now = worker.statistics();
       return worker.isStarted()

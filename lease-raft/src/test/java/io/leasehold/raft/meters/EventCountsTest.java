@@ -45,7 +45,7 @@ final class EventCountsTest {
   }
 
   @Test
-  void onlyATimedLeaseThatReplacesItselfIsRescheduled() {
+  void onlyATimedLeaseThatReplacesItsOwnGrantCountsAsRescheduled() {
     Holder pod = new Holder(new SessionId(1, 3), "n1", "shop/order-consumer-1");
 
     assertThat(
@@ -66,7 +66,7 @@ final class EventCountsTest {
 
   /** Events are counted on the state machine's thread, which is on every node's critical path. */
   @Test
-  void allocatesNothing() {
+  void countingEventsAllocatesNothing() {
     ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
     List<Long> bytes = new ArrayList<>();
     for (int round = 0; round < 20; round++) {

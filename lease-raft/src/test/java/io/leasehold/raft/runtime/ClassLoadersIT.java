@@ -58,7 +58,10 @@ final class ClassLoadersIT {
               });
     }
 
-    /** These shared threads would hold whichever class loader first needs them. */
+    /**
+     * Starts the JDK's shared threads in advance, because they retain the class loader that first
+     * needs them.
+     */
     private static void startJdkThreads() throws Exception {
       new CompletableFuture<Boolean>().completeOnTimeout(true, 0, TimeUnit.SECONDS).get();
       String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();

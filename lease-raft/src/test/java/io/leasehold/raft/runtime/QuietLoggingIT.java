@@ -60,7 +60,10 @@ final class QuietLoggingIT {
             + "</configuration>");
   }
 
-  /** Leaves out the JDK's own warnings and reports of pauses, which a busy machine causes. */
+  /**
+   * Returns the lines between two markers, without the JDK's warnings and the pause reports that a
+   * busy machine causes.
+   */
   private static List<String> between(List<String> output, String from, String to) {
     return output.subList(output.indexOf(from) + 1, output.indexOf(to)).stream()
         .filter(line -> !line.startsWith("WARNING: ") && !line.contains(".members.PauseDetector "))

@@ -82,7 +82,7 @@ final class ThreadDeathIT {
       assertThat(health.reason()).contains(reason);
     }
 
-    /** A cancelled timer is in the same state as one whose thread has died. */
+    /** Simulates the death of Ratis' timer threads: cancelling leaves a timer in the same state. */
     private static void cancelRatisTimers() throws ReflectiveOperationException {
       Field timers = TimeoutTimer.class.getDeclaredField("timers");
       timers.setAccessible(true);

@@ -39,13 +39,19 @@ final class BadWorkerSimulation implements SimulatedNode.NodeWatcher {
   private static final int SINGLETON = -1;
   private static final int SAMPLES_PER_TTL = 4;
 
-  /** Covers a back-off that is left from the previous fault. */
+  /**
+   * The TTLs allowed for work to leave a faulty instance, including any backoff left from the
+   * previous fault.
+   */
   private static final int DETECTION_TTLS = 15;
 
   private static final int OBSERVED_TTLS = 15;
   private static final int RECOVERY_TTLS = 40;
 
-  /** A failing worker's probes interrupt a partition now and then. */
+  /**
+   * The share of samples in which each task must run on a healthy instance. It is below 1 because a
+   * failing worker occasionally takes a partition to try again.
+   */
   private static final double AVAILABILITY_MIN = 0.75;
 
   private record Run(
@@ -82,7 +88,8 @@ final class BadWorkerSimulation implements SimulatedNode.NodeWatcher {
     count = world.random().nextInt(1, 17);
     List<SimulatedNode> all = deployment.nodes();
     nodes =
-        all.subList(Math.max(0, all.size() - 4), all.size()); // remote clients, if there are any
+        // Use up to four nodes from the end of the list, where any remote clients are.
+        all.subList(Math.max(0, all.size() - 4), all.size());
     victim = nodes.get(0);
   }
 
@@ -135,7 +142,7 @@ final class BadWorkerSimulation implements SimulatedNode.NodeWatcher {
     }
     world.advance(TTL.dividedBy(2));
     for (SimulatedNode node : nodes) {
-      if (node != victim) { // offers the singleton to the victim
+      if (node != victim) { // step down, so that the victim can get the singleton
         var unused = singletons.get(node).stepDown(RETRY_INTERVAL);
       }
     }

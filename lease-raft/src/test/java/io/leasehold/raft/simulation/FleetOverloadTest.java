@@ -68,7 +68,7 @@ final class FleetOverloadTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void slowCommitsCauseNoConnections(boolean afterACrash) {
+  void slowCommitsCauseNoNewConnections(boolean afterACrash) {
     Fleet fleet = settled(100, Seed.DIRECT, Model.BOUNDED);
     if (afterACrash) { // two thirds of the clients have no standby
       fleet.failMinority(Fault.KILLED, true);

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 final class LargeSessionSimulationTest {
 
   @Test
-  void noSeedBreaksARuleAndEveryPathIsTaken() {
+  void noSeedBreaksARuleAndSeedsReachTheLargeSessionCoverageEvents() {
     List<String> violations = new ArrayList<>();
     Set<Occurrence> seen = new HashSet<>();
 

@@ -19,7 +19,7 @@ final class LockWorkload<R> implements Workload {
   private static final long MILLI = 1_000_000L;
   private static final int CALLERS_PER_NODE = 2;
 
-  /** Outlasts the run, so that a deadlock or a missed wake-up does not end in a timeout. */
+  /** A wait that outlasts the run, so that no timeout hides a deadlock or a missed wake-up. */
   private static final Duration ENDLESS = Duration.ofHours(1);
 
   private final Deployment deployment;

@@ -115,7 +115,10 @@ final class LogInvariants implements SimulatedGroup.Observer {
     }
   }
 
-  /** correctness.md, lemma 1. */
+  /**
+   * Checks that lease time never decreases or outruns the fastest permitted clock (correctness.md,
+   * lemma 1).
+   */
   private void checkLeaseTime(SimulatedLog.LogEntry entry, long nowNanos) {
     long stampedBefore = stampedNanos;
     if (entry.entry().stampTerm() == entry.entry().term()) {

@@ -16,7 +16,8 @@ final class MessageLimits implements SimulatedGroup.Observer {
 
   MessageLimits(World world, int batchSize) {
     this.world = world;
-    this.claimsMax = 3 * batchSize; // a small session, and one batch in flight
+    // The largest session that is listed by one command, plus one batch in flight.
+    this.claimsMax = 3 * batchSize;
   }
 
   @Override

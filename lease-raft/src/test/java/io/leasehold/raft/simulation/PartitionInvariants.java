@@ -50,7 +50,10 @@ final class PartitionInvariants {
     }
   }
 
-  /** A lease has one grant in the log, so at most one task per partition passes this check. */
+  /**
+   * Checks that each task that may act has its lease's current grant in the log. At most one task
+   * per partition can have it.
+   */
   void check() {
     running.removeIf(run -> !run.task.isRunning());
     for (Run run : running) {

@@ -21,7 +21,10 @@ final class PortCpu {
     UNLIMITED,
     /** Handshakes run on the event loop and there are no standbys, as in release 3. */
     SHARED_LOOP,
-    /** Handshakes pass the production queue, and their thread takes turns with the event loop. */
+    /**
+     * Handshakes wait in the real {@code HandshakeQueue}, and their thread shares the core with the
+     * event loop.
+     */
     BOUNDED
   }
 

@@ -55,7 +55,7 @@ final class RecipeFaultSimulationTest {
   }
 
   @Test
-  void everyRuleHasAFault() {
+  void everyContractRuleForRecipesHasAPlantedFaultToDetect() {
     List<Detector> detectors =
         Stream.of(RecipeFault.values()).flatMap(fault -> fault.detectors().stream()).toList();
 

@@ -30,7 +30,7 @@ public final class RecipeSimulation implements SimulatedNode.NodeWatcher {
   private RecipeSimulation(Recipe recipe, long seed, boolean tracing) {
     this.recipe = recipe;
     Plan plan = Plan.of(seed);
-    // Partitions need values, which format 1 lacks.
+    // Partitions need lease values, which log entry format 1 lacks.
     int format = recipe == Recipe.PARTITIONS ? EntryCodec.FORMAT : plan.sharedFormat();
     deployment = Deployment.start(plan, format, tracing, this);
     world = deployment.world();

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 final class RemoteSimulationTest {
 
   @Test
-  void noSeedBreaksARuleAndEveryPathIsTaken() {
+  void noSeedBreaksARuleAndSeedsReachTheRemoteCoverageEvents() {
     LoggedErrors.listen().close(); // initializes logging before the parallel runs
     Set<Occurrence> seen =
         LongStream.range(0, Long.getLong("seeds", 30))

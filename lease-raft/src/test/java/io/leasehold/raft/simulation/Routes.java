@@ -19,7 +19,7 @@ final class Routes {
   /** The time before a connection's first request, as for a TLS handshake. */
   final long handshakeNanos;
 
-  /** Set before the first connection. */
+  /** How the client ports use CPU time. Set it before the first connection. */
   PortCpu.Model model = PortCpu.Model.UNLIMITED;
 
   /** The number of handshakes that have reached a member with limited CPU time. */

@@ -224,7 +224,7 @@ public final class SimulatedProcess implements Ticker, Timer, Executor {
         return;
       }
       if (nanos() - dueNanos < 0) {
-        set(); // the clock has become slower meanwhile
+        set(); // reschedule, because the clock has slowed since the alarm was set
         return;
       }
       done = true;

@@ -34,7 +34,10 @@ final class SimulatedScopes implements SimulatedLock<List<String>> {
         node.leases(), names, ttl, maxWait, node.process(), world.random());
   }
 
-  /** A name has one grant in the log, so scopes that pass this check share no name. */
+  /**
+   * Checks that each live scope has the current grant of all its names, which implies that no two
+   * share a name.
+   */
   @Override
   public void check(List<Hold<List<String>>> alive) {
     for (Hold<List<String>> hold : alive) {

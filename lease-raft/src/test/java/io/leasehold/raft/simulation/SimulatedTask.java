@@ -14,7 +14,10 @@ import java.util.concurrent.CompletionStage;
  */
 final class SimulatedTask {
 
-  /** The wait for a loss is counted in steps, so that a pause of the process does not use it up. */
+  /**
+   * How many times an ended task checks for its loss notification. A count instead of a timeout,
+   * which a process pause could use up.
+   */
   private static final int LOSS_CHECKS = 10;
 
   private static final Duration LOSS_CHECK_INTERVAL = Duration.ofMillis(100);

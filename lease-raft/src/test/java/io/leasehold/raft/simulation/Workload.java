@@ -5,7 +5,7 @@ import java.time.Duration;
 /** The applications that use one recipe in a {@link RecipeSimulation}. */
 interface Workload {
 
-  /** Outlasts the delayed messages and scheduled failures that remain when the faults end. */
+  /** A wait that outlasts the delayed messages and scheduled failures left when faults end. */
   Duration SETTLING = Duration.ofSeconds(6);
 
   /** Starts the application in a node's new process. */

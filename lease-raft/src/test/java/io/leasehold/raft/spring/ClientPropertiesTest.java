@@ -132,7 +132,7 @@ final class ClientPropertiesTest {
 
   @ParameterizedTest
   @CsvSource({"'client-admins=ops, backup'", "client-admins[0]=* role=auto connect=a:1"})
-  void memberConfigHasThePropertiesThatTheRecordLacks(String admins) {
+  void propertiesThatRaftLeasesConfigLacksStillReachMemberConfig(String admins) {
     Map<String, String> properties =
         properties(
             NODE
@@ -261,7 +261,7 @@ final class ClientPropertiesTest {
   }
 
   @Test
-  void injectedVariablesAreIgnored() {
+  void fencingTokenAndKubernetesServiceVariablesAreIgnored() {
     Map<String, String> variables =
         Map.of(
             "LEASEHOLD_CLUSTER", "shop",

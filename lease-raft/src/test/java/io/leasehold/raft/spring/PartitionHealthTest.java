@@ -82,7 +82,7 @@ final class PartitionHealthTest {
   }
 
   @Test
-  void startHandOversStopAndRestartCauseNoWarning() {
+  void normalWorkerLifecycleAndRebalancingCauseNoWarning() {
     Partitions worker = observe(builder("a").buildAsync(PartitionHealthTest::untilCancelled));
     assertNoProblemFor(TTL.multipliedBy(2));
     assertThat(gauge("unassigned")).isZero();

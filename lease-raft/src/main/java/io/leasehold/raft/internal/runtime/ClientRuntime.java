@@ -30,7 +30,7 @@ public final class ClientRuntime {
 
   private static final Logger LOG = LoggerFactory.getLogger(ClientRuntime.class);
 
-  /** Limits how long the strand borrows a thread that has other work. */
+  /** The most tasks that the strand runs in a row on a submitting thread, which has other work. */
   private static final int TASKS_PER_DRAIN = 1_024;
 
   private final Ticker ticker;
@@ -78,7 +78,8 @@ public final class ClientRuntime {
         new Strand(
             failure -> {
               if (failure instanceof Error) {
-                onFatalError.accept(failure); // first, because logging needs memory
+                // Report the error before logging it, because logging needs memory.
+                onFatalError.accept(failure);
               }
               LOG.error("A lease client task failed", failure);
             },

@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
  * executor. A caller blocked in {@code get} or {@code join} is woken directly and completes the
  * future itself, which saves a thread switch.
  *
- * <p>The caller, or owner, may cancel or complete it first. Thread-safe.
+ * <p>The future's owner, which is the calling application, may cancel or complete it first.
+ * Thread-safe.
  */
 public final class Completion<T> extends CompletableFuture<T> {
 
@@ -161,7 +162,10 @@ public final class Completion<T> extends CompletableFuture<T> {
     return known.getCount() == 0;
   }
 
-  /** A waiter must publish any result on every exit, because the supplier relies on it. */
+  /**
+   * Blocks the caller. However the wait ends, any supplied result is then published, because the
+   * supplying thread leaves that to a blocked caller.
+   */
   private void await(Wait wait) throws InterruptedException {
     waiting.incrementAndGet();
     try {

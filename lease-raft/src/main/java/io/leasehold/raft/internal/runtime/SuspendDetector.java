@@ -70,7 +70,8 @@ final class SuspendDetector implements Subscription {
   private void check() {
     try {
       long bootNanos = readUptimeNanos();
-      // Read second, so that a pause between the two reads cannot cause a false alarm.
+      // Read the monotonic clock after the uptime, so that a pause between the two reads cannot
+      // cause a false alarm.
       long nowAheadNanos = bootNanos - monotonic.nanos();
       if (nowAheadNanos - aheadNanos > TOLERANCE_NANOS) {
         long suspendedMillis = (nowAheadNanos - aheadNanos) / 1_000_000;

@@ -16,7 +16,7 @@ final class BatchLinger {
   /** The gap between commands after which no more are expected. */
   static final long PAUSE_NANOS = 100_000;
 
-  /** The bounds of the window, which otherwise equals the last round trip. */
+  /** The bounds of a batch's longest wait. Within them, it equals the last round trip. */
   private static final long WINDOW_NANOS_MIN = 1_000_000;
 
   private static final long WINDOW_NANOS_MAX = 8_000_000;

@@ -33,7 +33,10 @@ final class BatchSender {
   private static final long BACKOFF_NANOS_FIRST = 5_000_000L;
   private static final long BACKOFF_NANOS_MAX = 250_000_000L;
 
-  /** Retries stay frequent for the duration of an election, because all callers are waiting. */
+  /**
+   * The number of failures for which the backoff stays short. They span an election, during which
+   * all callers are waiting.
+   */
   private static final int ELECTION_FAILURES_MAX = 12;
 
   private static final long ELECTION_BACKOFF_NANOS = 40_000_000L;
@@ -86,7 +89,7 @@ final class BatchSender {
     private boolean lastRejected;
     private boolean commandsOmitted;
 
-    /** Whether deadlines may count from the first send. */
+    /** Whether the response may extend deadlines; false once the send time is unreliable. */
     private boolean renews = true;
 
     private InFlightBatch(Batch batch, List<PendingCommand> calls, long firstSentNanos) {
@@ -179,7 +182,8 @@ final class BatchSender {
   private void overdue(InFlightBatch sent) {
     if (inFlight == sent) {
       if (sent.outstanding > 0) {
-        failures++; // a timeout; failed attempts are already counted
+        // Count the timeout. Attempts that ended with an error are already counted.
+        failures++;
         meters.attemptFailed(AttemptFailure.UNANSWERED);
       }
       attempt(sent);

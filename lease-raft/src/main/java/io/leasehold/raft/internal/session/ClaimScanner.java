@@ -84,7 +84,8 @@ final class ClaimScanner {
                   return null;
                 });
       } catch (RuntimeException | Error e) {
-        result.completeExceptionally(e); // the session sends nothing until the scan ends
+        // Fail the scan even on an Error, because the session sends nothing until it ends.
+        result.completeExceptionally(e);
       }
     }
   }

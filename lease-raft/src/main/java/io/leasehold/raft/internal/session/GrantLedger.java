@@ -13,7 +13,10 @@ import java.util.Map;
  */
 final class GrantLedger {
 
-  /** A sparse bit set, by token / 64. The tokens of one batch are consecutive. */
+  /**
+   * The tokens as a sparse bit set, keyed by token / 64. It is compact because the tokens of one
+   * batch are consecutive.
+   */
   private final Map<Long, Long> words = new HashMap<>();
 
   private int size;

@@ -127,7 +127,8 @@ final class Reconciliation {
     listener.endOverdue();
     if (heldIn(reply).isPresent()) {
       eventsMissing = false;
-      reconciling = false; // even if an error prevents the command's callback below
+      // Reset this here, because an error below could skip the Reconcile command's callback.
+      reconciling = false;
     }
     // Update the ledger last. If an error leaves an end unreported, the digests differ and nothing
     // is renewed until a comparison finds it.
@@ -211,9 +212,10 @@ final class Reconciliation {
   }
 
   /**
-   * The pages show different moments from {@code index} on. The session has sent nothing since, so
-   * all those changes are events of the next response, and the ledger ignores the ones it already
-   * has. Only that response renews, if its digest matches.
+   * Applies a finished scan. Its pages were read at different indexes from {@code index} on. The
+   * session has sent nothing since, so the next response reports every change made during the scan,
+   * and the ledger ignores those that it already has. The scan renews nothing; that response does,
+   * if its digest matches.
    */
   private void scanned(
       CompletableFuture<Reply.Held> finished,

@@ -17,7 +17,10 @@ public final class RenewalSchedule {
   private final TreeMap<Long, Integer> validities = new TreeMap<>();
   private long renewedNanos;
 
-  /** The nearest deadline when the last lease was added, which may postdate the last renewal. */
+  /**
+   * The nearest deadline, as computed when a lease was last added. A lease that is added after the
+   * last renewal counts from its addition.
+   */
   private long deadlineAtAddNanos;
 
   /** Creates a schedule with the interval to use while no lease is held or requested. */

@@ -393,7 +393,8 @@ public final class SessionClient implements BatchSender.Owner, Reconciliation.Se
   }
 
   private void opened(BatchSender.InFlightBatch sent, BatchReply reply) {
-    sequence = reply.index(); // the store numbers a session's batches from its opening index
+    // A session's sequence numbers start from the log index at which it was opened.
+    sequence = reply.index();
     SessionId id = sent.batch.origin().orElseThrow().session();
     LiveSession opened = new LiveSession(id, sent.firstSentNanos);
     if (!sent.renews()) {

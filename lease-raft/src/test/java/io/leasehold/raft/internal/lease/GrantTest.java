@@ -43,7 +43,10 @@ final class GrantTest {
     assertThat(grant.isAliveAt(after(1_699))).isTrue();
   }
 
-  /** correctness.md, S6: even if a concurrent renewal is about to update the deadline. */
+  /**
+   * correctness.md, S6: an expired grant stays invalid, even if a concurrent renewal is about to
+   * update the deadline.
+   */
   @Test
   void grantObservedAsExpiredIsNotRevivedByARenewal() {
     assertThat(grant.isAliveAt(after(VALIDITY))).isFalse();

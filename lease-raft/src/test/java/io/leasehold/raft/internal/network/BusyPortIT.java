@@ -39,7 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Real TLS connections to a client port whose handshake thread is occupied. */
 final class BusyPortIT {
 
-  /** The port has no services, so this reason proves a completed handshake. */
+  /** The error that proves a completed handshake, since the port has no services. */
   private static final String CONNECTED = "does not offer the request";
 
   private static final Duration TIMEOUT = Duration.ofSeconds(10);

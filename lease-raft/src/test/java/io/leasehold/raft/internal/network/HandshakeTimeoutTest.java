@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class HandshakeTimeoutTest {
 
   @Test
-  void closeAfterTheMembersTimeLimitIsExplainedAsATimeout(@TempDir Path directory)
+  void connectionClosedAfterTheHandshakeTimeLimitIsExplainedAsATimeout(@TempDir Path directory)
       throws IOException {
     TlsFiles files =
         new TestCertificates(directory)
