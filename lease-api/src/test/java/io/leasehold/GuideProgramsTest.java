@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Compiles and runs the guide's recipe examples exactly as they are printed. */
 final class GuideProgramsTest {
 
-  /** Gives a fragment the imports and the provider that the guide's text promises. */
+  /** Wraps a code fragment in a program with the imports and provider that the guide assumes. */
   private static final String AROUND_FRAGMENT =
       """
       import io.leasehold.*;

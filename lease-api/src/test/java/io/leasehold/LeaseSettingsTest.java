@@ -51,7 +51,7 @@ final class LeaseSettingsTest {
   }
 
   @Test
-  void renewalIntervalFollowsANewTtl() {
+  void changingTheTtlResetsTheRenewalIntervalToAThirdOfIt() {
     LeaseSettings changed =
         BASE.withRenewalInterval(Duration.ofSeconds(5)).withTtl(Duration.ofSeconds(3));
 
@@ -73,7 +73,7 @@ final class LeaseSettingsTest {
 
   @ParameterizedTest
   @MethodSource("accepted")
-  void valueAtALimitIsAccepted(UnaryOperator<LeaseSettings> change) {
+  void settingAtItsLimitIsAccepted(UnaryOperator<LeaseSettings> change) {
     assertThat(change.apply(BASE)).isNotEqualTo(BASE);
   }
 
@@ -100,7 +100,7 @@ final class LeaseSettingsTest {
 
   @ParameterizedTest
   @MethodSource("rejected")
-  void valueBeyondALimitIsRejected(String field, UnaryOperator<LeaseSettings> change) {
+  void settingBeyondItsLimitIsRejected(String field, UnaryOperator<LeaseSettings> change) {
     assertThatThrownBy(() -> change.apply(BASE))
         .isInstanceOfSatisfying(
             InvalidLeaseArgumentException.class,
@@ -129,7 +129,7 @@ final class LeaseSettingsTest {
   }
 
   @Test
-  void everyCopyKeepsTheValue() {
+  void changingOtherSettingsKeepsTheLeaseValue() {
     Duration second = Duration.ofSeconds(1);
     LeaseSettings copy =
         LeaseSettings.of("printer", "a", second)
@@ -146,7 +146,7 @@ final class LeaseSettingsTest {
   }
 
   @Test
-  void invalidValuesAreRejected() {
+  void oversizedMalformedOrNullLeaseValueIsRejected() {
     LeaseSettings plain = LeaseSettings.of("printer", "a", Duration.ofSeconds(1));
 
     assertThatThrownBy(() -> plain.withValue("é".repeat(512) + "x"))

@@ -29,7 +29,7 @@ final class ReleasedRecipesTest {
   private final List<String> lines = new ArrayList<>();
 
   @Test
-  void namesOwnersValuesAndAssignmentsEqualThoseOfTheRelease() throws IOException {
+  void namesOwnersValuesAndAssignmentsMatchRelease3() throws IOException {
     try (InputStream fixture = getClass().getResourceAsStream("recipes-f9b15d6.txt")) {
       assertThat(transcript())
           .isEqualTo(withCurrentQueues(new String(fixture.readAllBytes(), UTF_8)).lines().toList());

@@ -85,7 +85,7 @@ final class AcquireOperation implements Operation {
     }
   }
 
-  /** Passes any resulting grant to the given release. */
+  /** Stops retrying, and leaves any grant that this acquire still obtains to the given release. */
   void undo(ReleaseOperation release) {
     if (undoneBy == null) {
       undoneBy = release;
@@ -161,7 +161,7 @@ final class AcquireOperation implements Operation {
     } else if (undoneBy != null) {
       fail(unavailable("released while the acquire was in progress"));
     } else if (!held.isValid()) {
-      // The grant is being released; until then it would block a new attempt.
+      // Fail instead of retrying: the grant would block a new attempt until it is released.
       fail(indeterminate("the confirmation arrived after the local deadline; releasing it", null));
     } else {
       ask();

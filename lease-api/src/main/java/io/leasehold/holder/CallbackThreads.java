@@ -47,7 +47,7 @@ public final class CallbackThreads implements Executor, AutoCloseable {
     try {
       pool.execute(callback);
     } catch (RejectedExecutionException closed) {
-      // Stages of calls made after close must still complete.
+      // Use a new thread, since the stages of calls made after close must still complete.
       newThread(callback).start();
     }
   }

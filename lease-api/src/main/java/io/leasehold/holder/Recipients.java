@@ -27,7 +27,8 @@ public final class Recipients {
    */
   public void told(boolean received) {
     if (received) {
-      delivered = true; // must be visible before the count reaches zero
+      // Set this before the decrement, or haveLeft could miss the delivery.
+      delivered = true;
     }
     pending.decrementAndGet();
   }

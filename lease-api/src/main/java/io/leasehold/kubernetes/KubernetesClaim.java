@@ -68,7 +68,8 @@ final class KubernetesClaim implements Claim {
     Optional<LeaseObject.State> found = readFirst();
     for (int conflicts = 0; conflicts < CONFLICTS_MAX; conflicts++) {
       if (found.isPresent() && found.get().isHeldBy(identity)) {
-        // The client may have retried a successful write and reported the retry's conflict.
+        // This claim already holds the lease. The Kubernetes client may have retried a successful
+        // write and reported the retry's conflict.
         return granted(found.get());
       }
       if (found.isPresent() && isHeldByOther(found.get())) {
@@ -92,13 +93,17 @@ final class KubernetesClaim implements Claim {
           ? object.grant(found.get(), identity, settings.ttl())
           : object.create(identity, settings.ttl());
     } catch (RequestRejectedException rejected) {
-      // The client retries by itself, so an earlier attempt may have been applied.
+      // Check whether the write took effect anyway: the Kubernetes client retries by itself, so an
+      // earlier attempt may have been applied.
       return Optional.of(
           readAfterWrite().filter(state -> state.isHeldBy(identity)).orElseThrow(() -> rejected));
     }
   }
 
-  /** A rejection of this read leaves the write's outcome unknown. */
+  /**
+   * Reads the object. A rejection is rethrown as another exception type, because it does not show
+   * that the preceding write had no effect.
+   */
   private Optional<LeaseObject.State> readAfterWrite() {
     try {
       return object.read();

@@ -103,7 +103,7 @@ final class Acquisition<T extends HeldLease> {
     } catch (ExecutionException failed) {
       Throwable cause = failed.getCause();
       if (cause instanceof TimeoutException) {
-        // A new exception has the caller's stack trace.
+        // Throw a new exception, so that it has the caller's stack trace.
         throw new TimeoutException(cause.getMessage());
       }
       throw cause instanceof RuntimeException known ? known : new CompletionException(cause);
@@ -111,7 +111,7 @@ final class Acquisition<T extends HeldLease> {
   }
 
   private CompletableFuture<T> run(Function<Acquisition<T>, CompletionStage<T>> recipe) {
-    // A call without a wait is limited by the provider's request timeout instead.
+    // A call with a zero wait needs no deadline: the provider's request timeout limits it.
     if (waits() && maxWait.compareTo(ENDLESS) < 0) {
       deadline = contender.timer().schedule(maxWait, () -> fail(timeout()));
     }
@@ -188,7 +188,8 @@ final class Acquisition<T extends HeldLease> {
             // Fail now, without waiting for this call's other pending requests.
             fail(Futures.unwrap(failure));
           } else if (failure == null && !granted) {
-            // Releasing this rejected request could undo a later grant of the same name.
+            // Stop tracking the rejected request, since releasing it during cleanup could undo a
+            // later grant of the same name.
             forget(lease);
           }
         });
@@ -356,7 +357,7 @@ final class Acquisition<T extends HeldLease> {
     } else if (!end()) {
       var unused = held.release();
     } else {
-      // A background step may have sent a request since the call to keep.
+      // Release any lease that a background step has requested since keep() ran.
       var unusedLate =
           releaseAllExcept(held.grants().stream().map(HeldLease.Grant::lease).toList());
       if (!result.complete(held)) {
@@ -366,8 +367,8 @@ final class Acquisition<T extends HeldLease> {
   }
 
   /**
-   * Fails the call. If a lease was not granted, the store is evidently responding, so this first
-   * waits until the call's other leases are released.
+   * Fails the call. After a {@link TimeoutException}, which here means that the store responded
+   * without a grant, it first waits until the call's other leases are released.
    */
   private CompletionStage<Void> stepFailed(Throwable failure) {
     CompletableFuture<Void> released =

@@ -135,7 +135,7 @@ public abstract sealed class HeldLease implements AutoCloseable permits LeaseSco
    */
   @Override
   public void close() {
-    // Joins the provider's own stages, which need no free callback thread.
+    // Join the provider's own stages, which complete even if all callback threads are busy.
     try {
       releaseAll().forEach(CompletableFuture::join);
     } catch (CompletionException failed) {

@@ -67,7 +67,7 @@ public final class LeaseScope extends HeldLease {
     Lease lease =
         leases.lease(
             LeaseSettings.of(name, "scope-" + UUID.randomUUID(), ttl).withAcquireRetries(1));
-    // Unlike acquireAll, the lock waits without needing a free callback thread.
+    // Use LeaseLock because, unlike acquireAll, it works even if all callback threads are busy.
     if (new LeaseLock(lease).tryLock(NANOSECONDS.convert(maxWait), NANOSECONDS)) {
       LeaseScope scope = new LeaseScope(List.of(lease));
       if (scope.checkAlive()) {

@@ -49,7 +49,10 @@ final class QueueView {
 
   private long newestLocal;
 
-  /** The revocations that are the last event of their lease, and have not been checked. */
+  /**
+   * The revocation events that still await {@link #revocationChecked}, by lease name. A later event
+   * for the lease discards its entry.
+   */
   private final Map<String, LeaseEvent> revocations = new HashMap<>();
 
   QueueView(String ticketPrefix, Turns turns) {
@@ -88,7 +91,10 @@ final class QueueView {
     waiters.remove(number);
   }
 
-  /** Counts a revoked lease as held again if a read has found it, and no event has followed. */
+  /**
+   * Applies the result of reading a revoked lease from the store. If the lease is still held and
+   * has had no event since, it counts as held again.
+   */
   @SuppressWarnings("ReferenceEquality") // two revocations of one grant have equal events
   synchronized List<Runnable> revocationChecked(LeaseEvent event, boolean stillHeld) {
     return revocations.get(event.name()) == event

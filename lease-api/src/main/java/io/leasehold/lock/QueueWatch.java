@@ -136,8 +136,8 @@ final class QueueWatch {
   }
 
   /**
-   * Closes the watch and fails its waiters. Otherwise new callers would keep a view that has missed
-   * an event in use, and could be blocked by it indefinitely.
+   * Closes the watch and fails its waiters. Otherwise new callers would keep the watch open, and an
+   * event that it has missed could block them indefinitely.
    */
   private void fail(Throwable cause) {
     List<Consumer<Throwable>> affected;

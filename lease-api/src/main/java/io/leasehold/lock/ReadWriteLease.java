@@ -165,7 +165,8 @@ public final class ReadWriteLease {
         .thenCompose(
             writers -> {
               long token = tokenOf(reader);
-              // If a full page ends in a writer's ticket, the next page may have an older ticket.
+              // Also queue if the page is full and ends in a writer's ticket, since the next page
+              // may have an older ticket.
               boolean queued =
                   (writers.size() == WRITERS_LISTED
                           && isWritersTicketBefore(writers.get(WRITERS_LISTED - 1), Long.MAX_VALUE))
@@ -236,7 +237,7 @@ public final class ReadWriteLease {
             case ENTER -> keep(call, reader);
             case LOOK_AGAIN -> awaitWriter(call, reader);
             case PASS_THROUGH_THE_WRITERS_LEASE -> {
-              // The writer may be waiting for this reader's lease.
+              // Release the reader's lease first: the writer may be waiting for it.
               call.discard(reader);
               yield readBehindOlderWriter(call);
             }

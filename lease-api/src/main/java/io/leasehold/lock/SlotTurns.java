@@ -114,9 +114,9 @@ final class SlotTurns implements Turns {
   }
 
   /**
-   * Takes the slot reserved for the newest later ticket, to give it to a ticket that lost its own
-   * slot to another caller. Otherwise two providers could each reserve the last free slot for the
-   * other's waiter.
+   * Frees a slot for a ticket that lost its own to another caller, by cancelling the reservation of
+   * the newest ticket behind it. Otherwise two providers could each reserve the last free slot for
+   * the other's waiter.
    */
   private int takeLatestReservation(Ticket ticket, int permits) {
     for (var later : slotByTicket.tailMap(ticket, false).descendingMap().entrySet()) {

@@ -20,13 +20,17 @@ interface Turns {
   default void holderChanged(String name, @Nullable String owner) {}
 
   /**
-   * Gives a turn to every ticket that may now proceed, and returns those tickets.
+   * Returns the tickets that may now proceed, and records that for {@link #turnOf}.
    *
-   * @param knownUpTo the number up to which all tickets have been added; later ones must wait
+   * @param knownUpTo the ticket number up to which all tickets have been added; later ones must
+   *     wait
    */
   List<Ticket> advance(long knownUpTo);
 
-  /** Returns the slot that a ticket may request, zero if there are no slots, or {@link #NONE}. */
+  /**
+   * Returns {@link #NONE} if a ticket has to wait. Otherwise returns the semaphore slot that it may
+   * request, or zero for a recipe without slots.
+   */
   int turnOf(Ticket ticket);
 
   /** Returns whether the known tickets already force a new caller to queue. */

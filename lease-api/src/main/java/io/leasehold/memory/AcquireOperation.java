@@ -38,7 +38,7 @@ final class AcquireOperation {
   /** Releases that will undo this acquire. */
   private final List<CompletableFuture<Void>> releases = new ArrayList<>();
 
-  /** Deferred calls: the first acquire after such a release, and all later calls. */
+  /** Deferred calls: the first acquire after one of the {@link #releases}, and all later calls. */
   private final List<Runnable> deferredCalls = new ArrayList<>();
 
   private Phase phase = Phase.IN_FLIGHT;
@@ -326,7 +326,8 @@ final class AcquireOperation {
             null,
             () -> pending.failed(closedMeanwhile()));
     if (!pending.isCompleted()) {
-      // Only the callers time out. The request stays pending, so the queue entry does not leak.
+      // Only the callers time out. The withdrawal stays pending, so that the store still removes
+      // the queue entry.
       Timer.Cancellable unusedLimit =
           client.schedule(
               Duration.ofNanos(validityNanos),

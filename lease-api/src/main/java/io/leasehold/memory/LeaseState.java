@@ -281,7 +281,7 @@ final class LeaseState implements SharedHold {
         client.releaseInBackground(name, event.token());
       }
       case RELEASED -> {
-        // This client requested the release.
+        // Nothing to do: this client requested the release.
       }
     }
   }

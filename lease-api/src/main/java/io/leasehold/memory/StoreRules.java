@@ -99,8 +99,8 @@ final class StoreRules {
       return;
     }
     if (lease.claim().isOfSameHolderAs(requester)) {
-      // The requester no longer considers its grant valid, or it would have sent a confirmation. A
-      // new grant needs a new token.
+      // End the old grant, so that the new one gets a new token. The requester no longer considers
+      // it valid, or it would have asked for a confirmation instead.
       end(lease, event(StoreEvent.Kind.RELEASED, lease, "acquired again by its holder"));
     } else if (reclaim && isOlderSelf(lease.claim(), requester)) {
       reclaim(lease, requester);
@@ -112,7 +112,7 @@ final class StoreRules {
         && holder.session().isOlderThan(requester.session());
   }
 
-  /** A reclaim bypasses the queue; the waiters keep waiting for the same owner. */
+  /** Transfers a lease to its owner's newer session, ahead of the waiters, which stay queued. */
   private void reclaim(StoredLease lease, Requester requester) {
     listener.accept(
         event(

@@ -82,7 +82,8 @@ final class Breaker {
 
   void succeeded() {
     if (state != State.HEALTHY) {
-      history.clear(); // the failures were not the partitions' fault
+      // Reset the failure counts, since this worker caused the failures, not the partitions.
+      history.clear();
       enter(State.HEALTHY);
     }
   }
@@ -91,9 +92,9 @@ final class Breaker {
    * Updates the state when the back-off has elapsed, the other workers can no longer take over, or
    * this worker has no partitions.
    *
-   * @param free the number of free partitions. A probing worker accepts one partition more than
-   *     this, because the plan assigns it the free ones first, and their tasks may fail on every
-   *     worker
+   * @param free the number of free partitions. In {@link State#PROBING}, the worker accepts one
+   *     partition more than this, because the plan assigns it the free ones first, and their tasks
+   *     may fail on every worker
    */
   void review(boolean hasShare, boolean replaceable, int free) {
     if (isBackingOff() && !replaceable) {
@@ -104,7 +105,7 @@ final class Breaker {
         enter(State.PROBING);
       }
     } else if (!hasShare) {
-      // A worker without partitions has no task whose success could reset the breaker.
+      // Reset the breaker now: a worker without partitions has no task whose success could do so.
       succeeded();
     }
   }

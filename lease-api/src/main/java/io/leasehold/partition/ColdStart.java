@@ -35,8 +35,8 @@ final class ColdStart {
   }
 
   /**
-   * Returns the step by which a starting worker postpones its first plan; zero for fewer than 1,000
-   * partitions.
+   * Returns the length of each {@linkplain #nextPause pause} before a starting worker's first plan;
+   * zero for fewer than 1,000 partitions.
    */
   Duration pause() {
     return pause;
@@ -97,7 +97,7 @@ final class ColdStart {
     return Math.min(ACQUIRES_MAX, 4 * acquiresMax(count, workers));
   }
 
-  /** Returns how long the pacing may keep healthy workers from taking their partitions. */
+  /** Returns how long partitions may stay free only because this class throttles the workers. */
   static Duration backlog(int count) {
     return BACKLOG_PER_THOUSAND.multipliedBy(count / 1_000);
   }

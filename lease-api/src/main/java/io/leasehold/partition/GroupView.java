@@ -126,7 +126,10 @@ final class GroupView {
         .filter(oldest -> !agrees(oldest));
   }
 
-  /** Returns whether a task with another version or count may still be running. */
+  /**
+   * Returns whether any partition is held under another format version or partition count, so that
+   * its task may still be running.
+   */
   boolean isHeldUnderOtherScheme() {
     return !heldUnderOtherScheme.isEmpty();
   }

@@ -98,7 +98,8 @@ final class GroupWatch implements Subscription {
     String wanted = included ? names.prefix() : names.workerPrefix();
     if (!wanted.equals(prefix)) {
       close();
-      prefix = ""; // so that the next call tries again if this one fails
+      // Clear the prefix, so that the next call tries again if opening the watch fails.
+      prefix = "";
       differing.clear();
       changed = null;
       tokens.keySet().stream().filter(name -> name.startsWith(wanted)).forEach(unconfirmed::add);
@@ -157,7 +158,9 @@ final class GroupWatch implements Subscription {
       tokens.remove(event.name());
     }
     if (event.kind() == LeaseEvent.Kind.CURRENT) {
-      differing.clear(); // the watch is still reading the state, which a restart would only repeat
+      // Prevent a restart while the watch is still reporting its initial state, which a restart
+      // would only repeat.
+      differing.clear();
     } else {
       differing.remove(event.name());
     }
@@ -209,7 +212,10 @@ final class GroupWatch implements Subscription {
     cursor = last;
   }
 
-  /** A new watch reports only the held leases, so all known ones are first reported as free. */
+  /**
+   * Reopens the watch. A new watch reports only the held leases, so all known ones are first
+   * reported as free.
+   */
   private void restart() {
     close();
     List.copyOf(tokens.keySet()).forEach(this::reportFree);

@@ -12,8 +12,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The leases with which a worker tells its group that it is registered, failing or present.
- * Confined to the worker's event queue.
+ * The leases with which a worker tells its group that it is registered, that all its tasks fail, or
+ * that it is {@linkplain LeaseNames#present still alive}. Confined to the worker's event queue.
  */
 final class Membership {
 
@@ -129,7 +129,8 @@ final class Membership {
     public void ended(boolean cancelled, @Nullable Throwable cause) {
       events.execute(
           () -> {
-            // The end is not a loss if the worker released the lease to leave or to change its cap.
+            // Report no loss if the worker released the lease itself, to leave or to change its
+            // cap.
             if (worker.announces(value)) {
               log.unregistered();
               onLoss.run();

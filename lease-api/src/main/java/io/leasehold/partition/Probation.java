@@ -84,7 +84,8 @@ final class Probation {
     if (known != null && known.token == event.fencingToken()) {
       return;
     }
-    // A worker that returns under its id was only disconnected or paused.
+    // Forget old crashes, and any recorded for this id: a worker that returns under its id was only
+    // disconnected or paused.
     crashes.removeIf(it -> it.id().equals(id) || clock.since(it.at()) > clock.ticks(CRASH_MEMORY));
     Member member = new Member(id, event.fencingToken());
     member.joinSeen = event.kind() == LeaseEvent.Kind.GRANTED && !id.equals(ownId);

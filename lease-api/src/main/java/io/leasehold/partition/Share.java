@@ -290,15 +290,19 @@ final class Share {
     }
   }
 
-  /** An adoption lasts until the task fails or another worker takes the partition. */
+  /**
+   * Returns whether a partition stays in {@link #adopted}, which it does until its task fails or
+   * another worker takes it.
+   */
   private boolean staysAdopted(int partition) {
     return slots.has(partition)
         && (vacancies.wasLastHeldBy(partition, id) || vacancies.isOverdue(partition, 0));
   }
 
   /**
-   * Returns the surplus partitions to hand over. Holds back one for each recently adopted partition
-   * in this worker's plan, so that a working task is not exchanged for one that may still fail.
+   * Returns the surplus partitions to hand over. Keeps one for each recently {@link #adopted}
+   * partition in this worker's plan, so that a working task is not exchanged for one that may still
+   * fail.
    */
   private Set<Integer> offers(List<Integer> surplus) {
     long unproven = adopted.stream().filter(it -> plan.isOwn(it) && isOnTrial(it)).count();

@@ -75,7 +75,8 @@ final class Successors {
   }
 
   /**
-   * Replaces the partitions on offer, and renews each offer whose timer or response was dropped.
+   * Sets the partitions to hand over, and restarts the polling of any whose timer or response was
+   * dropped.
    *
    * @param heldFraction the fraction of all partitions that this worker holds; it may use the same
    *     fraction of the group's polling rate

@@ -69,7 +69,10 @@ final class Worker implements PartitionStatistics {
   private @Nullable Successors successors;
   private Breaker.State loggedState = Breaker.State.HEALTHY;
 
-  /** The tick at which the scheduled plan counts as dropped; zero if there is none. */
+  /**
+   * The tick from which the scheduled {@link #rebalance} is presumed dropped and may be scheduled
+   * again; zero if none is scheduled.
+   */
   private long planDeadline;
 
   private boolean begun;
@@ -124,7 +127,8 @@ final class Worker implements PartitionStatistics {
     GroupWatch opened =
         new GroupWatch(inspector, names, events::execute, this::observed, log::watchRestarted);
     opened.open();
-    Subscription hook = provider.beforeClose(this::stopWork); // runs before the singletons' hooks
+    // Register now, so that this hook runs before those of the worker's singletons.
+    Subscription hook = provider.beforeClose(this::stopWork);
     events.execute(
         () -> {
           begun = true;
@@ -196,7 +200,10 @@ final class Worker implements PartitionStatistics {
     return closed.minimalCompletionStage();
   }
 
-  /** A founder knows its own partitions before its watch reports them. */
+  /**
+   * Returns a partition's worker. A {@linkplain Founding founder} looks at its own tasks first,
+   * because its watch may not have reported their partitions yet.
+   */
   Optional<PartitionOwner> ownerOf(int partition) {
     OptionalLong token = founding.isActive() ? slots.token(partition) : OptionalLong.empty();
     return token.isPresent()
@@ -251,7 +258,8 @@ final class Worker implements PartitionStatistics {
     }
     if (share.apply(event)) {
       if (view.hasWorkers() && !names.workerIn(event.name()).isEmpty()) {
-        // Also confirms to a newcomer that this worker is alive, ahead of the next plan.
+        // Registering also confirms to a newer worker with the same owner that this one is alive,
+        // without waiting for the next plan.
         register();
       }
       changed();
@@ -389,7 +397,8 @@ final class Worker implements PartitionStatistics {
       if (begun) {
         Plan last = share.plan();
         leave();
-        log.leaving(last); // Last, so that a failing log handler cannot prevent the handover.
+        // Log last, so that a failing log handler cannot prevent the hand-over.
+        log.leaving(last);
       }
     }
   }

@@ -13,7 +13,7 @@ final class WorkerClock {
   private static final int LONG_RUN_TTLS = 6;
   private static final double RETRY_JITTER_MAX = 1.2;
 
-  /** Prevents overflow. */
+  /** Longer periods are clamped to this, to prevent overflow. */
   private static final Duration PERIOD_MAX = Duration.ofDays(36_500);
 
   final Duration tick;

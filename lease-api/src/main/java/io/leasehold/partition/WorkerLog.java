@@ -87,7 +87,7 @@ final class WorkerLog {
         prefix + "cannot join yet, retrying: " + Quoted.line(String.valueOf(cause.getMessage())));
   }
 
-  /** The cause's message names the remedy, such as the limit to raise. */
+  /** Logs a failed acquire with the cause's message, which names the remedy. */
   void acquireFailed(Throwable cause) {
     String message = String.valueOf(cause.getMessage());
     if (cause instanceof LeaseDeniedException) {

@@ -89,7 +89,8 @@ final class PekkoLease extends org.apache.pekko.coordination.lease.javadsl.Lease
    */
   private CompletionStage<Boolean> acquireHolding(Predicate<CompletionStage<?>> holds) {
     if (!releaseSent.toCompletableFuture().isDone()) {
-      // The previous singleton is still stopping, and its release would undo this acquire.
+      // Report the lease as not acquired: the previous singleton is still stopping, and its release
+      // would undo this acquire.
       return completedFuture(false);
     }
     system.use(this);

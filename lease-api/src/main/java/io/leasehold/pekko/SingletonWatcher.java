@@ -48,7 +48,8 @@ final class SingletonWatcher extends AbstractActor {
   /** The lease name ends with the manager's path; the singleton is its only named child. */
   private static Optional<ActorRef> find(String leaseName, ExtendedActorSystem system) {
     String prefix = system.name() + "-singleton-";
-    // An actor selection would not do: a busy singleton does not respond to Identify.
+    // Inspect the manager's children directly. An actor selection sends Identify, to which a busy
+    // singleton does not respond.
     if (leaseName.startsWith(prefix)
         && system.provider().resolveActorRef(leaseName.substring(prefix.length()))
             instanceof ActorRefWithCell manager) {

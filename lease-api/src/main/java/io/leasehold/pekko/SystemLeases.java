@@ -47,7 +47,8 @@ final class SystemLeases implements Extension {
       if (!rejected.field().equals("reclaim")) {
         throw rejected;
       }
-      // Reclaim only shortens a restart. Without it, the new process waits for the TTL.
+      // The store does not support reclaim, so turn it off. The only cost is that a restarted
+      // process waits for the TTL.
       return leases.lease(settings.withReclaim(false));
     }
   }
@@ -103,7 +104,8 @@ final class SystemLeases implements Extension {
     Subscription beforeClose =
         leases.beforeClose(
             () -> {
-              // The application's termination callback may close the provider before ours runs.
+              // Release the leases here too, since the application's termination callback may close
+              // the provider before this class's callback runs.
               if (system.provider().terminationFuture().isCompleted()) {
                 end();
               }

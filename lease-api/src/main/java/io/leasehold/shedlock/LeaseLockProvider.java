@@ -51,7 +51,7 @@ public final class LeaseLockProvider implements ExtensibleLockProvider, AutoClos
   private final Runnable closeTimer;
   private final AtomicBoolean closed = new AtomicBoolean();
 
-  /** One for each unfinished lock, and one until this provider is closed. */
+  /** The timer's reference count: one per unfinished lock, plus one until this provider closes. */
   private final AtomicLong timerUsers = new AtomicLong(1);
 
   /**

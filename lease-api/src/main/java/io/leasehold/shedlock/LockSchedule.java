@@ -111,8 +111,9 @@ final class LockSchedule {
           }
           state = State.UNLOCKED;
           boolean deferred = !remaining().isZero();
-          // Do not fail the task if the unlock is deferred, since it is retried, or if the provider
-          // is closing, since the lease then expires by itself.
+          // Do not fail the task over a failed update if lockAtLeastFor has not elapsed, since the
+          // update is retried, or if the provider is closing, since the lease then expires by
+          // itself.
           return deferred || providerClosing
               ? update().exceptionally(this::unlockFailed)
               : update();

@@ -16,7 +16,8 @@ import java.util.concurrent.CompletionStage;
 final class RenewedLease implements TimedLease {
 
   /**
-   * Keeps a very short lock from being lost between renewals, unless the template asks for less.
+   * The minimum TTL, unless the configured TTL is shorter. Keeps a very short lock from being lost
+   * between renewals.
    */
   private static final Duration TTL_FLOOR = Duration.ofSeconds(10);
 
@@ -34,7 +35,7 @@ final class RenewedLease implements TimedLease {
 
   @Override
   public CompletionStage<Boolean> acquire(Duration duration) {
-    // Handles with the same name and owner share one grant.
+    // A longer TTL needs a second handle. It has the same name and owner, so both share the grant.
     return duration.compareTo(settings.ttl()) > 0
         ? leases.lease(settings.withTtl(duration)).acquire()
         : lease.acquire();

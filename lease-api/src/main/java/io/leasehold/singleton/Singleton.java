@@ -85,7 +85,7 @@ public final class Singleton implements AutoCloseable {
   private static final class Run implements Restartable.Run {
     private final SingletonStateMachine stateMachine;
 
-    /** Distinguishes a stop from the provider's close, which also ends the state machine. */
+    /** Whether {@link #shutdown} ended this run; false if closing the provider ended it first. */
     private volatile boolean stopped;
 
     Run(SingletonStateMachine stateMachine) {

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SingletonStateMachine {
 
-  /** The singleton rejoins the lease's queue after this time; long enough to cost little. */
+  /** The maximum wait of each acquire, after which the singleton queues again. */
   private static final Duration QUEUE_WAIT = Duration.ofHours(1);
 
   /** Prevents overflow, since timers count in nanoseconds. */
@@ -156,10 +156,12 @@ final class SingletonStateMachine {
       if (grantSeen) {
         granted();
       } else {
-        grantSeen = true; // the acquire's callback may still be on its way
+        // Wait for one more check, since the acquire's callback may still arrive.
+        grantSeen = true;
       }
     } else if (state == State.COMPETING && elapsed.compareTo(ttl.multipliedBy(ACQUIRE_TTLS)) > 0) {
-      compete(); // shares a pending attempt, and so keeps its place in the queue
+      // Repeat the acquire. If the earlier one is still pending, it keeps its place in the queue.
+      compete();
     } else if (state == State.RELEASING && elapsed.compareTo(ttl.multipliedBy(RELEASE_TTLS)) > 0) {
       CompletionStage<Void> unusedRelease = lease.release();
       afterRelease();
@@ -197,7 +199,9 @@ final class SingletonStateMachine {
   private void onAcquireResult(
       long attempt, @Nullable Boolean granted, @Nullable Throwable failure) {
     if (state != State.COMPETING || attempt != attempts) {
-      return; // withdrawn by a release, which also undoes any grant
+      // Ignore the result: the acquire was superseded, or withdrawn by a release that also undoes
+      // any grant.
+      return;
     }
     if (granted == null) {
       Throwable cause = Futures.unwrap(requireNonNull(failure));
@@ -213,7 +217,8 @@ final class SingletonStateMachine {
   private void granted() {
     long token = lease.fencingToken().orElse(lostToken);
     if (token <= lostToken) {
-      compete(); // lost before the task could start
+      // The lease was lost before the task could start.
+      compete();
       return;
     }
     TaskRun begun = new TaskRun(lease, token);
@@ -253,7 +258,7 @@ final class SingletonStateMachine {
       enter(State.STOPPING);
       listener.cancelled(why);
       current.cancel();
-      // Last, so that a failing timer cannot keep the task running.
+      // Schedule this after the cancellation, so that a failing timer cannot keep the task running.
       alarm =
           timer.schedule(lease.settings().ttl(), () -> events.execute(() -> reportStuck(current)));
     }

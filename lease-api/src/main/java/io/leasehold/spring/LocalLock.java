@@ -86,7 +86,8 @@ final class LocalLock {
   }
 
   private boolean acquire(Lease lease, Duration maxWait) throws InterruptedException {
-    lease.expireOnClose(); // The locking thread may outlive the provider.
+    // Do not release the lease when the provider closes: this thread may still be using the lock.
+    lease.expireOnClose();
     CompletableFuture<Boolean> asked = lease.acquire(maxWait).toCompletableFuture();
     try {
       if (!asked.get()) {

@@ -44,7 +44,7 @@ public final class ProcessName {
     return host + "-" + pid + "-" + HexFormat.of().toHexDigits(random.nextLong(), 12);
   }
 
-  /** Shells and systemd do not export {@code HOSTNAME}. */
+  /** Reads the host name from Linux, since shells and systemd do not export {@code HOSTNAME}. */
   private static String kernelHostName() {
     try {
       return Files.readString(Path.of("/proc/sys/kernel/hostname"));

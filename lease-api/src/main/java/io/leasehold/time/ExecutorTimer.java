@@ -50,7 +50,10 @@ public final class ExecutorTimer implements Timer, AutoCloseable {
     LockSupport.parkNanos(0);
   }
 
-  /** The executor tries only once to replace its thread, which fails while the heap is full. */
+  /**
+   * Reports the failure, and retries until a new timer thread starts. The executor itself tries
+   * only once, which fails while the heap is full.
+   */
   private void replaceThread(Throwable failure) {
     onError.accept(failure);
     while (true) {

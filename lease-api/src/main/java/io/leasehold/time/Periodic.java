@@ -26,7 +26,9 @@ public final class Periodic implements Timer.Cancellable {
         FullHeap.retrying(
             () -> {
               long round =
-                  rounds.incrementAndGet(); // a timer may throw after it has queued the task
+                  // Number the attempts, so that only the latest one runs the task: a timer may
+                  // throw after it has queued the task, and the retry then queues it again.
+                  rounds.incrementAndGet();
               next = timer.schedule(period, () -> run(round));
             });
   }

@@ -64,7 +64,7 @@ public final class VirtualTime implements Ticker, Timer {
     synchronized (lock) {
       Task task = tasks.peek();
       if (task == null || task.dueNanos() > endNanos) {
-        // A task may have advanced time past the end of the call that runs it.
+        // Never move time backwards: a task may itself have advanced it past endNanos.
         nowNanos = Math.max(nowNanos, endNanos);
         return null;
       }

@@ -79,7 +79,7 @@ final class BeforeCloseTest {
   }
 
   @Test
-  void secondCallerWaitsForTheSameWork() {
+  void secondCloseAlsoWaitsForThePendingStopAction() {
     CompletableFuture<Void> ended = new CompletableFuture<>();
     Subscription unusedWork = beforeClose.add(() -> ended);
 

@@ -41,7 +41,7 @@ final class BoundedStrandTest {
   }
 
   @Test
-  void callerContinuesIfTheExecutorRejects() {
+  void remainingTasksRunOnTheCallerIfTheExecutorRejectsThem() {
     runWithLimitOfTwo(
         5,
         task -> {
@@ -52,7 +52,7 @@ final class BoundedStrandTest {
   }
 
   @Test
-  void executorThatQueuesAndThenThrowsStartsNoSecondDrain() {
+  void tasksDoNotOverlapIfTheExecutorQueuesWorkAndThenThrows() {
     Strand strand =
         runWithLimitOfTwo(
             3,

@@ -39,7 +39,7 @@ final class StrandTest {
   }
 
   @Test
-  void strandSurvivesAHandlerThatThrowsTheSameError() {
+  void laterTasksRunIfTheFailureHandlerRethrowsAnError() {
     Error shared = new OutOfMemoryError("the JVM reuses one instance when the heap is full");
     Strand failing =
         new Strand(

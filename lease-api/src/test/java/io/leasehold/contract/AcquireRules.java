@@ -39,7 +39,7 @@ public interface AcquireRules {
     assertThat(lease.settings()).isEqualTo(scene.settings("a"));
   }
 
-  /** If several succeed, check that the store's read and write are atomic. */
+  /** If several acquires succeed, check that the backend reads and writes a lease atomically. */
   @Test
   @DisplayName("R2 Exactly one of several concurrent acquires succeeds")
   default void oneOfConcurrentAcquiresIsGranted() {
@@ -74,7 +74,7 @@ public interface AcquireRules {
     assertThat(scene.find(N3).orElseThrow().waiters()).isZero();
   }
 
-  /** Guards against a failure seen in other systems; see cases.md, 101. */
+  /** cases.md, 101: two owners in one session must not both hold the lease. */
   @Test
   @DisplayName("R4 Different owners on one node exclude each other")
   default void ownersOnOneNodeExcludeEachOther() {
@@ -172,7 +172,7 @@ public interface AcquireRules {
     assertThat(scene.await("the second attempt", second)).isTrue();
   }
 
-  /** Guards against a failure seen in other systems; see cases.md, 101. */
+  /** cases.md, 101: concurrent callers with one session and owner get a single grant. */
   @Test
   @DisplayName("R10 Concurrent acquires of one hold share one attempt and result")
   default void concurrentAcquiresShareOneAttempt() {
@@ -190,7 +190,7 @@ public interface AcquireRules {
     assertThat(scene.acquired(after)).as("one release frees the lease").isTrue();
   }
 
-  /** Guards against a failure seen in other systems; see cases.md, 101. */
+  /** cases.md, 101: a second handle for the same owner is not a second holder. */
   @Test
   @DisplayName("R11 Handles with the same provider, name and owner share one hold")
   default void twoHandlesAreOneHold() {
@@ -208,7 +208,7 @@ public interface AcquireRules {
     assertThat(scene.acquired(scene.lease(N2))).isTrue();
   }
 
-  /** Guards against a failure seen in other systems; see cases.md, 100. */
+  /** cases.md, 100: a lease belongs to its holder, not to the thread that acquired it. */
   @Test
   @DisplayName("R12 Any thread may acquire, check and release a hold")
   default void holdIsNotTiedToAThread() {

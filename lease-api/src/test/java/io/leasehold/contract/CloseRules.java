@@ -127,7 +127,7 @@ public interface CloseRules {
     assertThat(scene.acquired(scene.lease(N1))).isTrue();
   }
 
-  /** Guards against a failure seen in other systems; see cases.md, 61, 23. */
+  /** cases.md, 61, 23: closing during an acquire leaves no queue entry and reports no loss. */
   @Test
   @DisplayName("R67 Closing fails pending acquires and leaves their queues")
   default void closeEndsAcquiresUnderWay() {
@@ -136,7 +136,8 @@ public interface CloseRules {
     Lease waiter = scene.lease(N3);
     Losses losses = Losses.of(waiter);
     CompletableFuture<Boolean> result = scene.queued(waiter, 1);
-    // Until the waiter's node has the store's response, the outcome would be indeterminate.
+    // Complete another request, so that N3 has the store's response to the queued acquire. Closing
+    // before that would make the acquire's outcome indeterminate.
     scene.hold(scene.cluster().node(N3).lease(scene.settings(N3).withName(scene.name() + "/next")));
 
     scene.cluster().close(N3);

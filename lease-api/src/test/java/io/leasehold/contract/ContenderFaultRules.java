@@ -17,7 +17,7 @@ public interface ContenderFaultRules {
 
   Scene scene();
 
-  /** Guards against a failure seen in other systems; see cases.md, 13, 57, 121. */
+  /** cases.md, 13, 57, 121: an acquire that fails in a partition must not block the lease later. */
   @Test
   @DisplayName("R57 A partitioned node's acquire fails and leaves no grant")
   default void cutOffAcquireFails() {
@@ -40,7 +40,7 @@ public interface ContenderFaultRules {
     losses.assertNone();
   }
 
-  /** Guards against a failure seen in other systems; see cases.md, 1, 58, 64. */
+  /** cases.md, 1, 58, 64: a waiter that can no longer renew must not get the lease. */
   @Test
   @DisplayName("R59 A waiter that is partitioned for its TTL is skipped")
   default void cutOffWaiterIsSkipped() {
@@ -84,7 +84,7 @@ public interface ContenderFaultRules {
     assertThat(next.checkAlive()).isTrue();
   }
 
-  /** Guards against a failure seen in other systems; see cases.md, 1, 2. */
+  /** cases.md, 1, 2: a waiter whose TTL elapsed during a pause must not get the lease. */
   @Test
   @DisplayName("R61 A waiter that is paused for its TTL is skipped")
   default void pausedWaiterIsSkipped() {
@@ -127,13 +127,14 @@ public interface ContenderFaultRules {
     scene.always(scene.ttls(1.2), "the lease is held", waiter::checkAlive);
   }
 
-  /** Guards against a failure seen in other systems; see cases.md, 2, 62. */
+  /** cases.md, 2, 62: a grant that arrives after its deadline must not count as held. */
   @Test
   @DisplayName("R63 A grant that arrives after its deadline is released")
   default void lateGrantIsNone() {
     Scene scene = scene();
     scene.require(Capability.DEAFEN);
-    Lease lease = scene.held(N2); // completes the node's setup requests before the fault
+    // Acquire and release once, so that the node's setup requests complete before the fault.
+    Lease lease = scene.held(N2);
     scene.release(lease);
     Losses losses = Losses.of(lease);
 

@@ -29,7 +29,7 @@ final class ContractDocumentTest {
   }
 
   @Test
-  void numbersRunFromOneWithoutGaps() {
+  void ruleNumbersRunFromOneWithoutGaps() {
     List<Integer> numbers =
         rulesOfKit().stream()
             .map(rule -> Integer.valueOf(rule.substring(1, rule.indexOf(' '))))
