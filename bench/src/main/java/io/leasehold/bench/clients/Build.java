@@ -21,7 +21,7 @@ record Build(String store, String classPath, List<String> jvmOptions) {
 
   /** Returns another build of Leasehold, whose jars precede this program's class path. */
   static Build of(String jars, List<String> jvmOptions) {
-    // A mistyped path would otherwise measure the current build under another name.
+    // Without this check, a mistyped path would measure the current build under another name.
     if (!ClassPaths.hasLeasehold(jars)) {
       throw new IllegalArgumentException(
           "No Leasehold classes in '" + jars + "'; list the build's jars or class directories");

@@ -25,7 +25,8 @@ final class Clients implements AutoCloseable {
   private final List<RemoteLeases> clients = new ArrayList<>();
 
   Clients(String seeds, @Nullable Path secrets) {
-    // The first TLS handshakes of four new JVMs on two cores exceed the default timeout.
+    // Raise the request timeout: the first TLS handshakes of four new JVMs on two cores exceed the
+    // default.
     RemoteLeasesConfig plain =
         RemoteLeasesConfig.of(MemberMain.CLUSTER, seeds).withRequestTimeout(TTL.multipliedBy(3));
     this.config =

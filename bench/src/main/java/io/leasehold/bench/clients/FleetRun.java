@@ -143,7 +143,8 @@ final class FleetRun implements AutoCloseable {
     while (System.nanoTime() - grew < plan.settle.toNanos()
         && System.nanoTime() - start < plan.limit.toNanos()) {
       long open = TcpCounters.established(clientPorts()).stream().mapToLong(Long::longValue).sum();
-      // Connections beyond two per client are switches to another member, not standbys.
+      // Ignore growth beyond two connections per client, which comes from clients that switch
+      // members and not from new standbys.
       if (open > most && most < 2L * plan.clients) {
         most = open;
         grew = System.nanoTime();
@@ -158,7 +159,10 @@ final class FleetRun implements AutoCloseable {
     return "rest";
   }
 
-  /** The leader stays down, so a lease survives only if another member renews it. */
+  /**
+   * Kills the leader and leaves it down for a TTL, so that a lease survives only if another member
+   * renews it.
+   */
   private String killLeader(ChildProcess holders) throws IOException {
     MemberProcess leader = leader();
     cpu.remove(leader.id());
@@ -237,7 +241,10 @@ final class FleetRun implements AutoCloseable {
     cpu.add(member.id(), member.pid());
   }
 
-  /** On Linux, all processes share the clock of {@link System#nanoTime}. */
+  /**
+   * Sends the time of a fault to the holders' JVM. On Linux, {@link System#nanoTime} is comparable
+   * across processes.
+   */
   private static void markFault(ChildProcess holders) {
     holders.ask("fault " + System.nanoTime());
   }

@@ -123,7 +123,7 @@ final class LeaseholdFleet implements FleetStore {
           .execute(() -> acquire(lease));
     }
 
-    /** The leases share a session, and so their deadline. */
+    /** Reads only the first lease's deadline, which all leases of the session share. */
     @Override
     public OptionalLong renewedNanos() {
       long now = System.nanoTime();

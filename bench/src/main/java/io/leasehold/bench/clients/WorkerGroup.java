@@ -38,7 +38,7 @@ final class WorkerGroup implements AutoCloseable {
   private int joined;
   private double lostByLeavers;
 
-  /** The effect of one change, and the fewest moves that it needs. */
+  /** The task starts that a membership change caused, and the fewest partition moves it needs. */
   record Change(TaskLog.Period period, int minimum) {}
 
   WorkerGroup(String seeds, int partitions) {

@@ -38,7 +38,10 @@ import picocli.CommandLine.Spec;
     description = "Compares Leasehold with other stores in short, shuffled, paired rounds.")
 public final class Compare implements Callable<Integer> {
 
-  /** Holds the run's directory in the copy of this command that runs under the delay line. */
+  /**
+   * The system property that passes the run's directory to this command when it relaunches itself
+   * under the {@link DelayLine}.
+   */
   private static final String DELAYED_FOLDER = "leasehold.bench.delayedFolder";
 
   @Option(
@@ -291,7 +294,7 @@ public final class Compare implements Callable<Integer> {
           require(
               name.matches("\\w[\\w.-]*") && !known.contains(name),
               "Invalid build name '" + name + "'; use letters and digits, and none of " + known);
-          // A mistyped path would otherwise measure the current build under another name.
+          // Without this check, a mistyped path would measure the current build under another name.
           require(
               ClassPaths.hasLeasehold(classPath),
               "No Leasehold classes in '"

@@ -63,7 +63,7 @@ final class Comparison {
     }
     for (boolean tls : new boolean[] {false, true}) {
       runPhase(
-          // TLS has only one scenario to warm up.
+          // Halve the warm-up for TLS, which has only one scenario.
           tls ? plan.warmUp.dividedBy(2) : plan.warmUp,
           plan.scenarios.stream()
               .filter(scenario -> scenario.setting != Scenario.Setting.COLD)
@@ -135,7 +135,10 @@ final class Comparison {
     }
   }
 
-  /** Applies each delay alone: a store that bypassed a delay would not slow down in that column. */
+  /**
+   * Prints each store's latency with no delay, only the network delay and only the sync delay. This
+   * reveals a store that bypasses a delay.
+   */
   private void checkDelays(Rounds rounds, DelayLine line) throws IOException, InterruptedException {
     Map<String, List<String>> rows = new LinkedHashMap<>();
     BiConsumer<String, Double> cell =

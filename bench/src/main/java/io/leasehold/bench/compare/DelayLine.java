@@ -90,7 +90,10 @@ final class DelayLine {
     }
   }
 
-  /** Connects several times, because a busy machine makes some undelayed attempts slow too. */
+  /**
+   * Fails unless the port's responses are delayed. Connects several times, because a busy machine
+   * makes some undelayed attempts slow too.
+   */
   private void requireDelayed(int port) throws IOException {
     for (int i = 0; i < 10; i++) {
       long start = System.nanoTime();

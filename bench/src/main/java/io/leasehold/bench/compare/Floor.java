@@ -5,7 +5,10 @@ import io.leasehold.bench.load.FloorStore;
 import java.util.List;
 import java.util.Optional;
 
-/** The minimal replicated log. It has no TLS and serves callers only in the leader's process. */
+/**
+ * A minimal replicated log, as a baseline for the other stores. It has no TLS and serves callers
+ * only in the leader's process.
+ */
 final class Floor implements Store {
 
   @Override

@@ -33,7 +33,7 @@ final class HttpHolders {
   private static final int ACQUIRE_THREADS = 16;
   private static final int RETRY_MILLIS = 100;
 
-  /** Outlasts the other store's rounds, during which these holders are idle. */
+  /** Long enough that the leases survive without renewals while another store is measured. */
   private static final Duration LONG_TTL = Duration.ofHours(12);
 
   private final Vertx vertx;
@@ -155,7 +155,8 @@ final class HttpHolders {
   }
 
   /**
-   * A lease is lost if the store reports the loss, or if a TTL passes without a confirmed renewal.
+   * One measured period of renewals. A lease counts as lost if the store reports the loss, or if a
+   * TTL passes without a confirmed renewal.
    */
   private final class Phase {
     private final Results results = new Results();

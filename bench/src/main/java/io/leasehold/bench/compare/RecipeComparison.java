@@ -23,7 +23,10 @@ final class RecipeComparison {
 
   static final Duration DELAY = Duration.ofMillis(5);
 
-  /** Uncontended rounds are short, and their differences small. */
+  /**
+   * Multiplies the number of rounds for uncontended loads, whose rounds are short and differ little
+   * between stores.
+   */
   private static final int UNCONTENDED_ROUNDS_FACTOR = 3;
 
   private final Comparison.Plan plan;

@@ -33,7 +33,10 @@ import picocli.CommandLine.Parameters;
     description = "Exits with 1 if replicas differ, a lease is lost or a request fails.")
 public final class RollingUpgrade implements Callable<Integer> {
 
-  /** Covers the pause while a cluster with old members ends a large session in one entry. */
+  /**
+   * Long enough for leases to survive the pause while a cluster with members of the earlier release
+   * ends a large session in one log entry.
+   */
   private static final Duration TTL = Duration.ofSeconds(20);
 
   @Parameters(paramLabel = "JAR", description = "cluster-harness.jar of the earlier release.")
@@ -166,7 +169,10 @@ public final class RollingUpgrade implements Callable<Integer> {
     return others;
   }
 
-  /** Ends the load, and checks its results, the clients' first leases and the digests. */
+  /**
+   * Ends the load and checks its results. Also checks that the clients still hold the leases they
+   * acquired at the start, and that the replicas' digests match.
+   */
   private void check(List<ScaleProcess> others, String step) {
     clients.forEach(client -> client.requireHeld(clientsEach));
     List<LoadResult> results = others.stream().map(ScaleProcess::stopLoad).toList();

@@ -149,9 +149,10 @@ public final class Waits implements Callable<Integer> {
     return Median.of(millis);
   }
 
-  /** Both clusters idle during the same windows. */
+  /** Measures the idle CPU use of both clusters simultaneously. */
   private void compareIdleCpu(Nodes own, Nodes other) {
-    Patience.rest(IDLE_WINDOW); // outlasts the timeouts of earlier requests
+    // Wait until the timeouts of earlier requests have passed.
+    Patience.rest(IDLE_WINDOW);
     Pairs pairs = new Pairs();
     for (int round = 0; round < rounds; round++) {
       Map<Path, Long> ownBefore = own.cpuNanosByThread();
@@ -177,7 +178,8 @@ public final class Waits implements Callable<Integer> {
   }
 
   private static double failover(Nodes nodes) {
-    nodes.ids().forEach(id -> nodes.ask(id, "find")); // every replica has caught up
+    // Read on every node, so that all replicas have caught up before the kill.
+    nodes.ids().forEach(id -> nodes.ask(id, "find"));
     Patience.rest(Duration.ofSeconds(1));
     String survivor = nodes.followers().get(0);
     String leader = nodes.leader();

@@ -104,7 +104,10 @@ final class WaitsNode {
     return nanos;
   }
 
-  /** The reads are not awaited, because an older build would wait for a heartbeat each time. */
+  /**
+   * Runs reads and acquires. Does not await the reads, each of which would wait for a heartbeat on
+   * an older build.
+   */
   private void warmUp(int cycles) {
     for (int i = 0; i < cycles; i++) {
       var unused = i % 2 == 0 ? find("free") : leases.health();
@@ -126,7 +129,8 @@ final class WaitsNode {
   }
 
   private long liveHeap() {
-    join(find("free")); // the replica has caught up
+    // Read first, so that the replica has caught up before the heap is measured.
+    join(find("free"));
     ManagementFactory.getMemoryMXBean().gc();
     return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
   }

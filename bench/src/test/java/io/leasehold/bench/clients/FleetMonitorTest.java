@@ -44,7 +44,7 @@ final class FleetMonitorTest {
   }
 
   @Test
-  void lossesBetweenSamplesCountOncePerClientAndReport() {
+  void clientWithSeveralLossesCountsOnceAndOnlyInTheNextReport() {
     slow.onLoss.run();
     slow.onLoss.run();
     renew(slow, 2, 2);

@@ -31,7 +31,7 @@ final class FirstMinuteTest {
   }
 
   @Test
-  void tablePairsRoundsAndLeavesFailuresOutOfTheLatencies() {
+  void tableComputesRatiosPerRoundAndLeavesFailuresOutOfTheLatencies() {
     var slow = FirstMinute.Result.of(900 * MILLI, new long[] {40 * MILLI, 4 * MILLI, 4 * MILLI});
     var fast =
         FirstMinute.Result.of(

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 final class PairsTest {
 
   @Test
-  void roundsAlternateAndRatiosArePaired() {
+  void measurementOrderAlternatesAndRatiosAreComputedPerRound() {
     DoubleSupplier inOrder = DoubleStream.of(1, 10, 20, 6).iterator()::nextDouble;
 
     assertThat(Pairs.interleaved(2, inOrder, inOrder).row("close"))

@@ -11,7 +11,8 @@ public final class Main {
 
   /** Runs one command and exits with its code. */
   public static void main(String[] args) {
-    Locale.setDefault(Locale.Category.FORMAT, Locale.ROOT); // Programs parse our output.
+    // Use locale-independent formats, because programs parse the output.
+    Locale.setDefault(Locale.Category.FORMAT, Locale.ROOT);
     NodeLog.errorsOnly();
     int code = LeaseholdCommand.executeAsMain(args);
     GrpcEventLoops.pause();

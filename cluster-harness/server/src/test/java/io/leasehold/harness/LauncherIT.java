@@ -90,7 +90,7 @@ final class LauncherIT {
   }
 
   @Test
-  void usesItsArchiveWithTheUsersCollector() throws Exception {
+  void usesItsClassDataArchiveEvenIfTheUserSelectsAnotherCollector() throws Exception {
     environment.put(OPTIONS, "-Xshare:on -XX:+UseParallelGC -Xlog:class+load");
 
     Result result = run(LAUNCHER, "--version");
@@ -103,7 +103,7 @@ final class LauncherIT {
   }
 
   @Test
-  void ignoresAStaleArchiveSilently() throws Exception {
+  void ignoresAStaleClassDataArchiveSilently() throws Exception {
     Path home = copyLauncher();
     Files.copy(
         LAUNCHER.resolveSibling("leasehold-server.jar"), home.resolve("leasehold-server.jar"));
@@ -118,7 +118,7 @@ final class LauncherIT {
   }
 
   @Test
-  void nodeWithoutATemporaryDirectoryServesABackupAndRun() throws Exception {
+  void backupAndRunCommandWorkWithoutATemporaryDirectory() throws Exception {
     HostPort http = new HostPort(HostPort.LOOPBACK, FreePorts.next());
     int clientPort = FreePorts.next();
     Path notADirectory = Files.createFile(directory.resolve("tmp"));

@@ -81,7 +81,7 @@ public final class ServerInterface {
     command.getSubcommands().values().forEach(subcommand -> addCommand(subcommand, lines));
   }
 
-  /** The response to an unsupported method lists the supported ones. */
+  /** Finds each path's methods in the {@code Allow} header of a rejected PATCH request. */
   private static void addRoutes(SortedSet<String> lines) {
     try (HttpNodes nodes = new HttpNodes()) {
       for (String path : PATHS) {

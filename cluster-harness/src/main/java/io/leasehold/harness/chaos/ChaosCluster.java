@@ -74,7 +74,8 @@ final class ChaosCluster implements AutoCloseable {
       members.add(node);
     }
     for (String id : clientIds) {
-      // The slowest rate is the dangerous one for a holder: its deadlines come late.
+      // Clients get the slowest clock rate, 1.0. It is the dangerous one for a holder, whose
+      // deadlines then come late.
       ChaosNode client =
           new ChaosNode(new NodeLaunch(id, ids.size() + clients.size(), 1.0, null, env));
       onClose(client::destroy);

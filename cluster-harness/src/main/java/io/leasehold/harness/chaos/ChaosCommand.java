@@ -46,7 +46,10 @@ import picocli.CommandLine.Spec;
 @SuppressWarnings("NullAway.Init") // picocli injects the annotated fields.
 public final class ChaosCommand implements ExtraCommand {
 
-  /** A few seconds of log entries, so that a member that was down catches up from a snapshot. */
+  /**
+   * The log size that triggers a snapshot. It is only a few seconds of entries, so that a member
+   * that was down catches up from a snapshot.
+   */
   private static final long SNAPSHOT_LOG_BYTES = 256 << 10;
 
   @Spec private CommandSpec spec;

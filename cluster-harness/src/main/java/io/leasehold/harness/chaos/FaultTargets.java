@@ -53,7 +53,8 @@ final class FaultTargets {
           chosenOr(chosen, ChaosNode::isReady);
       // Without a leader, use the planned node, which may become the next leader.
       case LEADER -> List.of(members.stream().filter(ChaosNode::leads).findFirst().orElse(chosen));
-      // All nodes hold leases nearly all the time; a follower is the more revealing target.
+      // Any node counts as a holder, since all hold leases nearly all the time. Prefer a follower,
+      // which is more likely to expose a bug.
       case HOLDER, LARGE_SESSION -> chosenOr(chosen, node -> node.isReady() && !node.leads());
       case PARTITION, SLOW, DELAY, LOSSY, WALL, DRIFT, FSYNC, DISK -> List.of(chosen);
     };

@@ -89,7 +89,8 @@ final class NamespaceNetwork implements Network {
       Shell.run("ip", "-n", namespace, "link", "set", "lo", "up");
       Shell.run("ip", "netns", "exec", namespace, "iptables", "-w", "-L", "-n");
       if (!members.contains(node)) {
-        // A rule without a target: tracks connections from their start, for cutLink.
+        // This rule has no target. It only makes conntrack follow connections from their start,
+        // which cutLink needs.
         Shell.run(rule(node, "OUTPUT", "-o", List.of("-m", "conntrack", "--ctstate", "NEW")));
       }
     }
@@ -170,7 +171,7 @@ final class NamespaceNetwork implements Network {
   @Override
   public Undo cutLink(String client, String member, String direction, boolean reset)
       throws IOException {
-    // The original destination also matches connections that are redirected to a relay.
+    // Match on the original destination, to include connections that are redirected to a relay.
     return block(
         List.of("-m", "conntrack", "--ctorigdst", address(member)), client, direction, reset);
   }
@@ -279,7 +280,8 @@ final class NamespaceNetwork implements Network {
     slowed.add(node);
     return () -> {
       slowed.remove(node);
-      if (!slowed.contains(node)) { // Overlapping faults share one queue.
+      // Overlapping faults share one qdisc, so delete it only when the last one ends.
+      if (!slowed.contains(node)) {
         Shell.run("tc", "-n", namespace, "qdisc", "del", "dev", "eth0", "root");
       }
     };

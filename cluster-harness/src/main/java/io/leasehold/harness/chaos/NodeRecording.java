@@ -73,7 +73,10 @@ final class NodeRecording {
     return node.rate() != 1 && clock.errorNanos() == 0;
   }
 
-  /** A drifting clock that was never calibrated is estimated from the process' first message. */
+  /**
+   * Returns the history file and its clock. A drifting clock that was never calibrated is estimated
+   * from the process' first message.
+   */
   HistoryMerge.Part part() {
     if (isUncalibrated()) {
       worker

@@ -20,7 +20,7 @@ final class RecipeRecovery {
     this.nodes = nodes;
   }
 
-  /** Makes the nodes disregard their earlier grants. */
+  /** Starts tracking the recovery. Only grants from now on count towards it. */
   static RecipeRecovery begin(List<ChaosNode> nodes) throws IOException {
     for (ChaosNode node : nodes) {
       if (node.isReady()) {

@@ -54,7 +54,8 @@ final class ReplacementTally {
       return false;
     }
     if (line.contains("process or disk stalled")) {
-      // The host is overloaded. After a stall, a leader restarts its auto-replace-after delay.
+      // Treat a stall of an overloaded host like a fault, because a leader then restarts its
+      // auto-replace-after delay.
       disturbedNanos = nowNanos;
     } else if (line.contains("replacing member " + member + "=")) {
       started.add(member);

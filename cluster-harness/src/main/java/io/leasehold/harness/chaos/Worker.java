@@ -136,7 +136,10 @@ final class Worker {
     }
   }
 
-  /** A process under a disk or heap fault may exit at any moment. */
+  /**
+   * Rethrows the failure unless the process has exited, as it may at any moment under a disk or
+   * heap fault.
+   */
   private void throwUnlessExited(IOException failure) throws IOException {
     if (!endsWithin(EXIT_LIMIT)) {
       throw failure;

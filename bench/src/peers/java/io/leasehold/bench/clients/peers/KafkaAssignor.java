@@ -33,7 +33,8 @@ public final class KafkaAssignor implements PeerAssignor {
     int generation = 0;
     int moves = 0;
     for (List<String> members : memberships) {
-      // A partition that one rebalance revokes is assigned by the next.
+      // Rebalance repeatedly, because a partition that one rebalance revokes is assigned only by
+      // the next.
       do {
         owned = rebalance(topic, members, owned, generation++);
         for (var member : owned.entrySet()) {

@@ -42,7 +42,8 @@ public final class ZooKeeperFleet implements FleetStore {
                 "tickTime=2000",
                 "initLimit=10",
                 "admin.enableServer=false",
-                "maxClientCnxns=0", // all clients have the same address
+                // No connection limit per address, because all clients have the same one.
+                "maxClientCnxns=0",
                 "serverCnxnFactory=org.apache.zookeeper.server.NettyServerCnxnFactory"));
     List<String> identities = new ArrayList<>(List.of(CLIENT_IDENTITY));
     int number = 0;

@@ -132,7 +132,7 @@ final class ClientOptions {
             (setting, text) ->
                 TextSource.unquoted(
                     setting.syntax().isPath() ? LocaleInput.checkedPath(text).toString() : text));
-    // --insecure=false has always meant the same as no option.
+    // For compatibility, treat --insecure=false as if the option were absent.
     options
         .find(INSECURE_NETWORK)
         .filter(it -> it.text().equals("false"))

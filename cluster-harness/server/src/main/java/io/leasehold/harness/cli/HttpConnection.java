@@ -44,7 +44,8 @@ final class HttpConnection implements Connection {
   @Override
   public StatusReport status(boolean needsTolerance) {
     StatusView status = await(node.status());
-    // An older node rejects the request, and the rest of the status is still useful.
+    // Ignore a failed tolerance request, which an older node rejects. The rest of the status is
+    // still useful.
     CompletableFuture<OptionalInt> tolerance =
         node.failureTolerance().exceptionally(failure -> OptionalInt.empty());
     // The tolerance check waits for unresponsive members, which must not delay this node's status.

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads a node's event stream, and opens a new one whenever it ends or falls silent. */
 final class HttpEvents implements EventSource {
-  /** A node sends a heartbeat every ten seconds. */
+  /** Reconnects after this long without data. A node sends a heartbeat every ten seconds. */
   static final Duration SILENCE_MAX = Duration.ofSeconds(30);
 
   private static final Duration RETRY_DELAY = Duration.ofMillis(500);

@@ -160,7 +160,7 @@ public final class LeaseholdCommand implements Callable<Integer> {
       LOG.debug("{} failed", name, e);
     }
     String message = e.getMessage() == null ? e.toString() : e.getMessage();
-    // The library's message starts with the name of a Java parameter.
+    // Replace the Java parameter name at the start of the library's message with "the ID".
     message = message.replaceFirst("^\\w+ (must be one of the members)", "the ID $1");
     commandLine.getErr().println(name + ": " + oneLine(message));
     commandLine.getErr().flush();

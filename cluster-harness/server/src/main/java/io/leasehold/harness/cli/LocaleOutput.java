@@ -33,7 +33,10 @@ final class LocaleOutput extends Writer {
         });
   }
 
-  /** Finds the charset as picocli does for its writers. */
+  /**
+   * Wraps a writer to escape the characters that its charset lacks. Determines the charset as
+   * picocli does.
+   */
   private static PrintWriter escaping(PrintWriter target, String property) {
     String name = System.getProperty(property);
     Charset charset =

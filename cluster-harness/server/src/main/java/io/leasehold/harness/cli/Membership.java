@@ -51,7 +51,10 @@ record Membership(StatusView view, boolean addressed, Map<String, MemberReport> 
     return new Membership(view.without(id), addressed, reports);
   }
 
-  /** Returns the view with the table's roles, for which the released record has no component. */
+  /**
+   * Returns the JSON output, which adds each member's role. The released {@code MemberView} record
+   * has no field for it.
+   */
   Object json() {
     return new Json(
         view, view.members().stream().map(member -> new WithRole(member, role(member))).toList());
@@ -81,7 +84,10 @@ record Membership(StatusView view, boolean addressed, Map<String, MemberReport> 
     return listed ? Optional.empty() : Optional.of(view.node() + ": " + ownRemark());
   }
 
-  /** Without a leader, another voter may be a follower or a candidate. */
+  /**
+   * Returns a member's role. Without a leader, other voters are shown as VOTER, because they may be
+   * followers or candidates.
+   */
   private String role(StatusView.MemberView member) {
     if (member.listener()) {
       return "LISTENER";

@@ -134,7 +134,8 @@ final class NodeCommand implements Callable<Integer> {
       throw new IllegalArgumentException("missing required option: --http");
     }
     NodeSettings node = settings.apply(http, token).protectedBy(protection);
-    if (token.isPresent() && logTo == LogTarget.FILE) { // The node also logs the warning.
+    // The node logs this warning to its file, so also print it for the operator.
+    if (token.isPresent() && logTo == LogTarget.FILE) {
       protection.access(http, token).warning().ifPresent(this::warn);
     }
     return NodeMain.run(

@@ -45,7 +45,7 @@ final class Progress implements AutoCloseable {
     }
   }
 
-  /** {@link System#console} describes only stdin and stdout. */
+  /** Reads {@code /proc}, because {@link System#console} describes only stdin and stdout. */
   private static boolean isStderrTerminal() {
     try {
       String target = Files.readSymbolicLink(Path.of("/proc/self/fd/2")).toString();

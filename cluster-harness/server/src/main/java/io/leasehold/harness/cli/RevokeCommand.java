@@ -106,7 +106,7 @@ final class RevokeCommand implements Callable<Integer> {
       }
       expiry = " in " + ShortDuration.roundedUp(Duration.ofMillis(after.remainingMillis()));
     } catch (LeaseException | NodeCallException e) {
-      // The revocation has succeeded; only the time is unknown.
+      // The revocation has succeeded, so report it without the time until expiry.
     }
     return "It stays held until its holder gives it up, or until it expires"
         + expiry
@@ -114,7 +114,9 @@ final class RevokeCommand implements Callable<Integer> {
         + " has stopped, --unsafe-now frees the lease immediately.";
   }
 
-  /** Does not repeat the value, which may be a bearer token given by mistake. */
+  /**
+   * Parses a fencing token. An error omits the value, which may be a bearer token given by mistake.
+   */
   static final class FencingToken implements ITypeConverter<Long> {
     @Override
     public Long convert(String text) {

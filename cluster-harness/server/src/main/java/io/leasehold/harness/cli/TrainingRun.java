@@ -85,7 +85,7 @@ final class TrainingRun {
     List<String> connect = new ArrayList<>(clientTls);
     connect.add("--cluster=training");
     connect.add("--connect=" + new HostPort(HostPort.LOOPBACK, ports.get(1)));
-    // Also waits until the node serves.
+    // Execute `run` first: its --wait also covers the time until the node serves.
     List<String> run = new ArrayList<>(connect);
     run.addAll(List.of("--lease=training", "--wait=1m", "true"));
     execute(run, "run");

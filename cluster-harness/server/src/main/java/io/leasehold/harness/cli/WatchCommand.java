@@ -66,7 +66,8 @@ final class WatchCommand implements Callable<Integer> {
       while (!out.checkError() && !System.out.checkError()) {
         EventView event = events.next();
         if (!json.enabled() && endsTimedGrant(event)) {
-          EventView next = events.next(); // A grant always follows a takeover.
+          // Look ahead to the grant that always follows a takeover.
+          EventView next = events.next();
           if (isRegrant(event, next)) {
             print(out, next, EventText.of(next) + " (new expiry of a timed lease)");
             continue;

@@ -13,7 +13,7 @@ record LeasePages(NodeTransport node) {
 
   private static final int PAGE_SIZE = 1_000;
 
-  /** An older node rejects the paging parameters, and is asked for all leases at once. */
+  /** Lists all leases. Falls back to a single request if an older node rejects paging. */
   CompletableFuture<List<LeaseRow>> all() {
     return withPrefix("")
         .exceptionallyCompose(

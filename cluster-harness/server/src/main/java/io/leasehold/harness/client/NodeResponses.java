@@ -58,7 +58,10 @@ final class NodeResponses {
     return NodeCallException.unreachable(message, cause);
   }
 
-  /** Other servers also send JSON with an {@code error} field, so its value is checked. */
+  /**
+   * Converts an error response. Treats an unknown {@code error} code as coming from a server that
+   * is not a node, because other servers also use that field.
+   */
   static NodeCallException rejection(HostPort node, HttpResponse<String> response) {
     JsonNode body;
     try {

@@ -89,7 +89,8 @@ final class EventStream {
       }
     }
     if (response.closed() || response.ended()) {
-      return; // Leaving isDraining set prevents further scheduling.
+      // Leave isDraining set, so that no further drain is scheduled.
+      return;
     }
     var unused = response.write(batch.toString());
     if (response.writeQueueFull()) {

@@ -41,7 +41,10 @@ final class Handle {
     ExternalHolder.protect(lease, expiresOnShutdown);
   }
 
-  /** A lost grant that the store still has keeps its handle, so that the caller can release it. */
+  /**
+   * Returns whether this handle can be dropped. It is kept for a lost grant that the store still
+   * has, so that the caller can release it.
+   */
   boolean isIdle() {
     return requests == 0 && reportedToken == 0 && !ExternalHolder.awaitsRelease(lease);
   }

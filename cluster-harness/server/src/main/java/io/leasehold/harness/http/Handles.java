@@ -75,8 +75,8 @@ final class Handles {
   }
 
   /**
-   * Drops handles that two consecutive sweeps found not held. A lease that is released between its
-   * deadline and the loss notification ends without an event.
+   * Drops handles that two consecutive sweeps found not held. This is needed because no event
+   * reports the end of a lease that is released between its deadline and the loss notification.
    */
   void sweep() {
     for (Handle handle : List.copyOf(handles.values())) {

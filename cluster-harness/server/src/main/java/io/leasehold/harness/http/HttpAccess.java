@@ -23,7 +23,7 @@ public final class HttpAccess {
   private static final String BEARER = "Bearer ";
   private static final String CROSS_ORIGIN = "cross-origin requests are not allowed";
 
-  /** Probes and scrapers send no token. */
+  /** Readable without the token, because probes and metrics scrapers send none. */
   private static final Set<String> MONITORING_PATHS = Set.of("/health", "/live", "/metrics");
 
   private final HostPort at;

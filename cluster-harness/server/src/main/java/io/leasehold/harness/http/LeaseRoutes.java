@@ -58,7 +58,8 @@ final class LeaseRoutes {
         exchange.fields("owner", "ttl", "wait", "reclaim", "value", "renewal", "releaseOnShutdown");
     LeaseSettings settings =
         LeaseSettings.of(exchange.name(), fields.text("owner"), fields.duration("ttl"))
-            .withAcquireRetries(1) // Only the request's "wait" extends an acquire.
+            // One attempt, so that only the request's "wait" field can prolong an acquire.
+            .withAcquireRetries(1)
             .withReclaim(fields.flag("reclaim", false))
             .withValue(fields.text("value", ""));
     Duration wait = fields.duration("wait", Duration.ZERO);

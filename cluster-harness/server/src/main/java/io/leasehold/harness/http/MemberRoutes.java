@@ -58,7 +58,10 @@ final class MemberRoutes {
         status -> exchange.answer(StatusView.of(status)));
   }
 
-  /** The local replica may not have applied the removal yet, so the response omits the member. */
+  /**
+   * Removes a member. Filters it out of the status in the response, because the local replica may
+   * not have applied the removal yet.
+   */
   void removeMember(Exchange exchange) {
     exchange.query();
     String removed = exchange.name();

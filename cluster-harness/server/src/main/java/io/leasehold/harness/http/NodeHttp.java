@@ -92,7 +92,10 @@ public final class NodeHttp implements AutoCloseable {
     return new NodeHttp(node, leases, Optional.empty(), check, registry).listen(at, access);
   }
 
-  /** A client reconnects by itself, so it never needs a restart. */
+  /**
+   * Converts a remote client's health. {@code needsRestart} is always false, because a client
+   * reconnects by itself.
+   */
   private static HealthView view(String node, ClientHealth health) {
     NodeHealth.State state =
         health.serves() ? NodeHealth.State.READY : NodeHealth.State.NOT_SERVING;

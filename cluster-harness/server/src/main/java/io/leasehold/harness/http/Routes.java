@@ -50,7 +50,7 @@ final class Routes {
     add("/members", Map.of(POST, onMember(MemberRoutes::addMember)));
     add("/members/{}", Map.of(DELETE, onMember(MemberRoutes::removeMember)));
     add("/snapshot", Map.of(POST, onMember(MemberRoutes::snapshot)));
-    // Without HEAD, which would open a stream or write a backup that nobody reads.
+    // These routes reject HEAD, which would open a stream or write a backup that nobody reads.
     add("/events", Map.of(GET, events::open));
     add("/backup", Map.of(GET, onMember(MemberRoutes::backup)));
   }

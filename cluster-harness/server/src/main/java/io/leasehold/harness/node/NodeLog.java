@@ -28,7 +28,10 @@ public final class NodeLog {
   private static final int FILES_MAX = 4;
   private static final String FILE_BYTES_MAX = "5MB";
 
-  /** Logs an error for each request that arrives while a node starts or closes. */
+  /**
+   * A logger that is turned off, because it logs an error for each request that arrives while a
+   * node starts or closes.
+   */
   private static final String RAFT_SERVER = "org.apache.ratis.server.RaftServer$Division";
 
   /** These log a hundred lines per start or election, or a stack trace per stray connection. */

@@ -110,7 +110,8 @@ public final class NodeMain {
       }
       NodeLog.toFile(process.directory().resolve(NodeLog.FILE), process.logLevel());
     } catch (IOException e) {
-      NodeLog.silent(); // The store reports what is wrong with the directory.
+      // Continue without a log. Starting the store will report what is wrong with the directory.
+      NodeLog.silent();
     }
     return true;
   }

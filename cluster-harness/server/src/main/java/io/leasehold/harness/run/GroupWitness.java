@@ -40,7 +40,8 @@ final class GroupWitness implements AutoCloseable {
           Tools.startScript(
               Tools.UNBLOCK_QUIT, SCRIPT, Tools.concat(List.of("leasehold-witness"), numbers));
     } catch (IOException e) {
-      shell = null; // the watchdog reports a missing shell
+      // Continue without a witness. The Watchdog reports a missing shell.
+      shell = null;
     }
     drain();
   }

@@ -243,7 +243,8 @@ public final class GuardedCommand {
       messages.accept("cannot start " + Quoted.text(command.get(0)) + ": " + causeOf(e));
       return ENOENT.matcher(causeOf(e)).find() ? NOT_FOUND : NOT_EXECUTABLE;
     } catch (RuntimeException | Error e) {
-      lease.expireOnClose(); // the processes may still be running
+      // Let the lease expire instead of releasing it, because the job may still be running.
+      lease.expireOnClose();
       throw e;
     }
   }

@@ -23,8 +23,9 @@ import java.util.concurrent.TimeoutException;
 final class PermitClaim implements Claim {
 
   /**
-   * The command may itself use Leasehold, whose released versions reject unknown variables that
-   * start with {@code LEASEHOLD_}, but ignore {@code LEASEHOLD_LOCKS_*}.
+   * Passes the permit's slot number to the command. The name starts with {@code LEASEHOLD_LOCKS_}
+   * because the command may itself use Leasehold, whose released versions reject other unknown
+   * {@code LEASEHOLD_} variables.
    */
   private static final String SLOT_VARIABLE = "LEASEHOLD_LOCKS_SLOT";
 

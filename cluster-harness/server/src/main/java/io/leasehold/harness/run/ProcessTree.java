@@ -179,7 +179,8 @@ final class ProcessTree implements Job, AutoCloseable {
       terminated = true;
       targets.forEach(ProcessHandle::destroy);
     } else if (!Tools.kill(Integer.toString(signal.number()), targets)) {
-      shuttingDown.clear(); // SIGTERM needs no shell
+      // No shell could send the signal. Let the Supervisor fall back to SIGTERM, which needs none.
+      shuttingDown.clear();
     }
   }
 

@@ -19,8 +19,9 @@ import org.jspecify.annotations.Nullable;
 final class Signals {
 
   /**
-   * The JVM needs SEGV, BUS, FPE, ILL and TRAP for its own faults; they end it, and the watchdog
-   * ends the job. It ignores PIPE and XFSZ, which its own writes raise.
+   * The named signals to catch. Omits SEGV, BUS, FPE, ILL and TRAP, which the JVM needs for its own
+   * faults; they end the JVM, and the watchdog then ends the job. Also omits PIPE and XFSZ, which
+   * the JVM ignores because its own writes raise them.
    */
   private static final String NAMES =
       "HUP INT TERM USR1 USR2 ALRM ABRT SYS XCPU VTALRM PROF IO PWR STKFLT"
@@ -120,7 +121,8 @@ final class Signals {
     }
     dispatcherWrites = writes;
     if (System.nanoTime() - lastQuitNanos < THREAD_DUMP_NANOS) {
-      return false; // the rest of the same dump
+      // These writes belong to the thread dump of the previous SIGQUIT.
+      return false;
     }
     lastQuitNanos = System.nanoTime();
     return true;
@@ -152,7 +154,10 @@ final class Signals {
       witness = new GroupWitness(recorded);
     }
 
-    /** Until the job has started, these signals must suspend this process immediately. */
+    /**
+     * Starts catching the signals that suspend a process. Call it once the job has started; until
+     * then, they must suspend this process immediately.
+     */
     void catchSuspension() {
       caught.stream()
           .filter(Signal::suspends)
@@ -163,7 +168,8 @@ final class Signals {
     /** Relays the pending signals. Returns whether a shutdown has been requested. */
     boolean relayTo(ProcessTree job) {
       Set<Signal> received = drain();
-      // A signal to the group can end the command before this JVM has handled it.
+      // Also ask the witness once the command has exited: a signal to the process group can end the
+      // command before this JVM has handled that signal.
       if (!received.isEmpty() || (job.hasExited() && !caught.isEmpty())) {
         for (Signal signal : witness.drain()) {
           expected.add(signal);
@@ -175,7 +181,8 @@ final class Signals {
           }
         }
       }
-      // A shell takes the terminal back only once its own child has stopped.
+      // Suspend this process along with the job, because the user's shell takes the terminal back
+      // only once its own child has stopped.
       if (suspending && job.isSuspended()) {
         suspending = false;
         Tools.kill("STOP", List.of(ProcessHandle.current()));

@@ -41,7 +41,8 @@ final class Supervisor {
     this.ticker = ticker;
     this.killAfterNanos = TimeUnit.NANOSECONDS.convert(killAfter);
     this.lossGraceNanos = lossGraceNanos(lease);
-    this.lastHeldNanos = ticker.nanos() - lossGraceNanos; // no grace until the lease is seen held
+    // Backdated, so that a loss has no grace period until a poll has found the lease held.
+    this.lastHeldNanos = ticker.nanos() - lossGraceNanos;
   }
 
   /** Cancels the grace period if the store has already freed the lease. Safe on any thread. */

@@ -68,7 +68,7 @@ final class Tools {
   private static boolean succeeds(List<String> command) {
     try {
       Process tool = builder(command).redirectOutput(Redirect.DISCARD).start();
-      // A signal to the process group can suspend the tool.
+      // Wait with a timeout, because a signal to the process group can suspend the tool.
       if (!tool.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
         tool.destroyForcibly();
         return false;
@@ -85,7 +85,7 @@ final class Tools {
   private static ProcessBuilder builder(List<String> command) {
     ProcessBuilder builder = new ProcessBuilder(command).redirectError(Redirect.DISCARD);
     builder.environment().put("PATH", TOOL_PATH);
-    // Where /bin/sh is bash, these would change how the scripts run.
+    // Remove the variables that would change how the scripts run where /bin/sh is bash.
     builder.environment().keySet().removeAll(List.of("SHELLOPTS", "BASHOPTS", "TMOUT"));
     return builder;
   }

@@ -59,7 +59,7 @@ final class Watchdog implements AutoCloseable {
       sweep "$1"; sleep 1; sweep "$1"
       """;
 
-  /** Smaller changes of the deadline are measuring noise. */
+  /** Smaller extensions of the deadline are ignored as measurement noise. */
   private static final long MIN_EXTENSION_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);

@@ -19,7 +19,8 @@ public final class Wire {
       JsonMapper.builder()
           .enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION)
           .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-          // A newer node may add fields. Requests are validated separately, field by field.
+          // Ignore unknown fields, which a newer node may add to its responses. Requests are
+          // validated separately, field by field.
           .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
           .disable(JsonReadFeature.ALLOW_NON_NUMERIC_NUMBERS.mappedFeature())
           .build();

@@ -42,7 +42,7 @@ final class ClientOptionsTest {
   }
 
   @Test
-  void optionsOverrideTheirVariablesAndDependentVariables() {
+  void optionsOverrideVariablesAndTheKeyOptionAlsoOverridesTheCertificates() {
     RemoteLeasesConfig config =
         config(
             ENVIRONMENT,

@@ -32,7 +32,8 @@ final class ForeignServerTest {
         "200|application/json|[{\"id\":1}]",
         "200|application/json|null"
       })
-  void everyCommandNamesTheStatus(int status, String type, String body) throws IOException {
+  void everyCommandReportsTheHttpStatusOfAServerThatIsNotANode(int status, String type, String body)
+      throws IOException {
     try (FakeServer server = new FakeServer(respond(status, type, body, 0))) {
       String file = directory.resolve("backup.zip").toString();
       for (List<String> command :

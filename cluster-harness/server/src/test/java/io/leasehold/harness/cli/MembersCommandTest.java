@@ -38,7 +38,7 @@ final class MembersCommandTest {
   }
 
   @Test
-  void followersHaveARole() {
+  void tableShowsANonLeaderAsFollower() {
     assertThat(Run.of("members", "--http=" + nodes.address("n1")).out())
         .endsWith("n2      [::1]:9002      FOLLOWER\n");
   }

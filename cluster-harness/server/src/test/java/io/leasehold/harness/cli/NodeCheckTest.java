@@ -46,7 +46,7 @@ final class NodeCheckTest {
   }
 
   @Test
-  void unreadVariableCausesAWarningAndWithStrictAnError() throws IOException {
+  void ignoredVariableCausesAWarningOrInStrictModeAnError() throws IOException {
     save(CLEAN);
     Map<String, String> variables = Map.of("LEASEHOLD_BOOTSTRAP", "false");
 

@@ -22,7 +22,7 @@ final class NodeCommandTest {
           .withElectionTimeout(Duration.ofMillis(500), Duration.ofSeconds(1));
 
   @Test
-  void requiredFlagsGiveTheDefaults() {
+  void omittedOptionalFlagsGiveTheDefaultConfiguration() {
     assertThat(parse().config()).isEqualTo(DEFAULTS);
   }
 

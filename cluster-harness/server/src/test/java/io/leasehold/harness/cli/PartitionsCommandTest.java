@@ -176,7 +176,7 @@ final class PartitionsCommandTest {
   }
 
   @Test
-  void unknownFormatIsNotShownAsFullyOwned() {
+  void workerLeaseInAnUnknownFormatLeavesThePartitionCountUnknown() {
     hold("mail/workers/a", "a", "2 later");
     join("mail", "b", 3);
 

@@ -14,9 +14,10 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /**
- * Compares every key, through every {@link ConfigInput}, with a recording of f9b15d6. A line has a
- * base configuration, a key, a value, and then each input's change to the base, separated by bars.
- * {@code "} repeats the previous input's result.
+ * Compares the effect of every key, through every {@link ConfigInput}, with results recorded on
+ * release 3 (commit f9b15d6). A recorded line has a base configuration, a key, a value, and then
+ * each input's change to the base, separated by bars. {@code "} repeats the previous input's
+ * result.
  */
 final class ReleasedSettingsTest {
 
@@ -46,7 +47,8 @@ final class ReleasedSettingsTest {
     StringJoiner results = new StringJoiner("|").add(fields[0]).add(fields[1]).add(fields[2]);
     String previous = "";
     for (ConfigInput input : ConfigInput.values()) {
-      // Only the online commands take a client's settings without a role.
+      // Skip inputs that do not apply: node flags for the base "client", which has no role, and the
+      // online commands' inputs for all other bases.
       if (fields[0].equals("client")
           ? input != ConfigInput.NODE_FLAGS
           : !input.name().startsWith("COMMAND")) {

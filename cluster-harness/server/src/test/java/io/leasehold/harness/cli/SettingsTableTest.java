@@ -30,7 +30,7 @@ final class SettingsTableTest {
           ConfigInput.SPRING,
           ConfigInput.NODE_FLAGS);
 
-  /** A strict configuration gives one result, or is rejected, through all four sources. */
+  /** In strict mode, all four sources give the same configuration, or all reject the settings. */
   @Test
   void allSourcesGiveTheSameConfiguration() {
     long seed = Long.getLong("seed", 1);

@@ -44,7 +44,7 @@ final class TypedInputTest {
   }
 
   @Test
-  void printedUrlShowsTheStatus() {
+  void rootUrlServesTheStatus() {
     try (HttpNodes nodes = new HttpNodes()) {
       assertThat(nodes.send("n1", "GET", "", "").body())
           .isEqualTo(nodes.send("n1", "GET", "/status", "").body());

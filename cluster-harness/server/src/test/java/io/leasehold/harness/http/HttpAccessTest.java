@@ -97,7 +97,7 @@ final class HttpAccessTest {
         .contains(" 403 ", "\"field\":\"Sec-Fetch-Site\"");
   }
 
-  /** The page of {@code up} has links to its nodes. */
+  /** These must be accepted, because the web page of the {@code up} command links to its nodes. */
   @ParameterizedTest
   @ValueSource(
       strings = {

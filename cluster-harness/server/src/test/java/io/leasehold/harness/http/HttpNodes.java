@@ -232,7 +232,8 @@ public final class HttpNodes implements AutoCloseable {
       if (status().members().stream().noneMatch(member -> member.id().equals(removed))) {
         throw new InvalidLeaseArgumentException("member", "must be one of the members: " + removed);
       }
-      return CompletableFuture.completedFuture(null); // The local status still lists the member.
+      // Keep the member in the status, like a replica that has not applied the removal yet.
+      return CompletableFuture.completedFuture(null);
     }
 
     @Override

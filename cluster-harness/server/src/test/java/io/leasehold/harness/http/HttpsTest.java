@@ -64,7 +64,7 @@ final class HttpsTest {
   }
 
   @Test
-  void badRenewalsKeepTheCertificateAndAGoodOneReplacesIt() throws IOException {
+  void invalidCertificateUpdatesAreIgnoredAndAValidOneIsLoaded() throws IOException {
     install("chain", fixture("renewed").substring(0, 200));
     assertKept("has no END line");
     install("chain", fixture("expired"));
@@ -83,7 +83,7 @@ final class HttpsTest {
   }
 
   @Test
-  void earlyRenewalIsLoadedOnceItIsValid() throws IOException {
+  void notYetValidCertificateIsLoadedOnceItBecomesValid() throws IOException {
     now = Instant.parse("2020-12-31T00:00:00Z");
     install("key", fixture("renewed"));
     install("chain", fixture("renewed"));

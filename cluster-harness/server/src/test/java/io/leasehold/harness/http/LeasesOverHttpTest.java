@@ -204,7 +204,7 @@ final class LeasesOverHttpTest {
   }
 
   @Test
-  void lostLeaseIsNotAliveAndNotReleased() {
+  void lostLeaseIsNotAliveAndItsReleaseReturnsFalse() {
     acquired(n1, "a");
     nodes.cluster.disconnect("n1");
 

@@ -122,7 +122,7 @@ final class OpenApiTest {
     }
   }
 
-  /** The response to an unknown name lists the known ones. */
+  /** Returns a route's parameter or field names, as listed in its error for an unknown one. */
   private static List<String> accepted(String method, String path, String body) {
     Matcher names =
         Pattern.compile("expected one of \\[(.*)]")

@@ -67,7 +67,8 @@ final class OpenApiIT {
       call(503, "GET /leases", "");
       call(200, "GET /leases/a?owner=other", "");
     }
-    try (HttpNodes twoMembers = new HttpNodes()) { // The only member cannot be removed.
+    // Test removal on two fake members, because the real cluster's only member cannot be removed.
+    try (HttpNodes twoMembers = new HttpNodes()) {
       at = twoMembers.address("n1");
       call(200, "DELETE /members/n2", "");
       twoMembers.setStatus("n1", Optional.empty(), Optional.of("the disk is full"));

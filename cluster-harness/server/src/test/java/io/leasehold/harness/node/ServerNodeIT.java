@@ -198,7 +198,7 @@ final class ServerNodeIT {
   }
 
   @Test
-  void bothPortsShareOneBackupLimit() throws Exception {
+  void backupInProgressRejectsAnotherOnBothTheHttpAndClientPorts() throws Exception {
     config = config.withClientAdmins(Set.of("*"));
     String seed = HostPort.LOOPBACK + ":" + config.clientPort().orElseThrow();
     CompletableFuture<Void> writing = new CompletableFuture<>();

@@ -53,7 +53,7 @@ final class SupervisorTest {
   }
 
   @Test
-  void cleanupIsUndisturbedUntilKillAfter() {
+  void jobThatIsShuttingDownGetsNoSignalUntilKillAfterElapses() {
     job.shuttingDown = true;
     supervisor.poll(true);
     job.exited = true;

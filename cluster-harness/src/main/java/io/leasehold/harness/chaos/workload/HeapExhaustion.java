@@ -11,7 +11,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class HeapExhaustion {
 
-  /** A monitor, because waiting for any other lock allocates. */
+  /**
+   * Locked while the heap is full, to block the workload's threads. It is a monitor, because
+   * waiting for any other lock allocates.
+   */
   private static final Object GATE = new Object();
 
   private static final Duration TIME_TO_REACH_GATE = Duration.ofMillis(300);

@@ -190,7 +190,11 @@ final class HttpHolder {
       return abandons && now >= workEnd;
     }
 
-    /** After a long wait, a grant arrives past its deadline and needs time for a first renewal. */
+    /**
+     * Records a loss if the deadline has passed, and returns whether the hold continues. Allows at
+     * least 3/4 of a TTL from the grant's arrival for a first renewal, because after a long wait
+     * the grant arrives past its deadline.
+     */
     private boolean checkHeld(long now) {
       if (!ended && now >= Math.max(deadline, receivedAt + ttl.toNanos() * 3 / 4)) {
         lose(isAbandoned(now) ? Reason.EXPIRED : Reason.UNREACHABLE);
@@ -253,7 +257,10 @@ final class HttpHolder {
           failure -> failed(call, failure));
     }
 
-    /** If this renewal succeeds, the history violates S3. */
+    /**
+     * Renews a hold that has ended, which must fail. A success violates the checker's rule S3: one
+     * token belongs to one acquisition.
+     */
     private void probeEndedHold() {
       later(TICK, this::renew);
     }

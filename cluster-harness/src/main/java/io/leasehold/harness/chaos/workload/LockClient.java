@@ -23,7 +23,7 @@ final class LockClient {
   private volatile boolean stopped;
   private volatile boolean hadGrant;
 
-  /** A grant, with its tokens by the leases' names in the history. */
+  /** A grant with its fencing tokens, keyed by the lease names that the history uses. */
   record Acquired(HeldLease held, Map<String, Long> tokens) {
 
     static Acquired of(HeldLease held, String lease) {
@@ -86,7 +86,8 @@ final class LockClient {
         stopped ? Duration.ZERO : mix.holdOfRecipe(ttl),
         () -> {
           grant.end();
-          var unused = held.release(); // not awaited, because a full heap can drop its callback
+          // Do not await the release, because a full heap can drop its callback.
+          var unused = held.release();
           start();
         });
   }

@@ -45,7 +45,10 @@ final class Mix {
     return Duration.ofMillis(random.nextInt(20));
   }
 
-  /** Some waits exceed the TTL, which tests the validity of a late grant. */
+  /**
+   * The maximum wait of an HTTP acquire. Some exceed the TTL, to test the validity period of a late
+   * grant.
+   */
   Duration waitOverHttp(Duration ttl) {
     return random.nextInt(4) == 0
         ? Duration.ZERO
@@ -100,7 +103,7 @@ final class Mix {
         : Duration.ofMillis(10 + random.nextInt(100));
   }
 
-  /** Sometimes long, so that a recipe is also acquired without queueing. */
+  /** The pause between a recipe's acquires. Sometimes long, so that some acquires find no queue. */
   Duration thinkBetweenGrants() {
     return Duration.ofMillis(random.nextInt(random.nextInt(4) == 0 ? 1_000 : 100));
   }

@@ -58,7 +58,8 @@ final class Operator {
 
   private void observe(LeaseEvent event) {
     if (LargeSession.contains(event.name()) || event.name().startsWith(Recipe.PREFIX)) {
-      return; // The calls on these leases are not recorded.
+      // Skip these leases' events, because the history does not record their calls either.
+      return;
     }
     recorder.write(
         new Watched(

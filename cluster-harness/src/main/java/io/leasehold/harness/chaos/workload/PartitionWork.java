@@ -45,7 +45,8 @@ final class PartitionWork implements AsyncPartitionTask {
         Map.of(Recipe.PARTITION.lease(context.partition()), context.fencingToken());
     RecordedGrant grant = RecordedGrant.start(holder, token, context::isHeld);
     Duration linger = mix.linger(ttl);
-    Runnable stop = () -> stop(grant, stopped, false); // allocated before the heap can be full
+    // Allocate the callback now, because the heap may be full when the task is cancelled.
+    Runnable stop = () -> stop(grant, stopped, false);
     context.onCancel(() -> later(linger, stop));
     if (started++ % 3 == 0) {
       later(mix.untilFailure(), () -> stop(grant, stopped, true));

@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 
-/** Records one grant of a recipe, as one task for each of its leases. Confined to one timer. */
+/**
+ * Records one grant of a recipe in the history, as {@link Task} events for each of its leases.
+ * Confined to one timer.
+ */
 final class RecordedGrant {
 
   private static final Duration SAMPLE_PAUSE = Duration.ofMillis(40);
@@ -29,9 +32,10 @@ final class RecordedGrant {
   }
 
   /**
-   * Samples a grant until {@link #end()}, also after a loss, so that a revival would show.
+   * Samples a grant's validity until {@link #end()}. Continues after a loss, to detect a lost grant
+   * that becomes valid again.
    *
-   * @param tokens by the leases' names in the history
+   * @param tokens the fencing tokens, keyed by the lease names that the history uses
    */
   static RecordedGrant start(Holder holder, Map<String, Long> tokens, BooleanSupplier valid) {
     RecordedGrant grant = new RecordedGrant(holder, valid);

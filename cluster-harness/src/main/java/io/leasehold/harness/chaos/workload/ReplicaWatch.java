@@ -11,7 +11,10 @@ import java.time.Duration;
  */
 final class ReplicaWatch {
 
-  /** A digest reads the whole table; a large one must leave the processor to the workload. */
+  /**
+   * The interval between digests, as a multiple of the last one's duration. A digest reads the
+   * whole table, and must not starve the workload of CPU time.
+   */
   private static final int REST_PER_DIGEST_TIME = 10;
 
   private static final long REST_NANOS_MAX = Duration.ofSeconds(5).toNanos();

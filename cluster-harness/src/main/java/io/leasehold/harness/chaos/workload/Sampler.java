@@ -16,7 +16,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class Sampler {
 
-  /** Limits the unwritten samples that a kill can lose. Samples that are not alive matter less. */
+  /**
+   * The longest span of alive samples that is merged into one line, which limits the samples that a
+   * kill can lose. Losing other samples matters less.
+   */
   private static final long ALIVE_LINE_NANOS_MAX = 50_000_000L;
 
   private static final long OTHER_LINE_NANOS_MAX = 500_000_000L;
@@ -74,7 +77,8 @@ final class Sampler {
     if (alive && !(tokenBefore.isPresent() && tokenBefore.equals(tokenAfter))) {
       return null;
     }
-    // A false result applies to any hold; the token may be cleared before or after it.
+    // Record "not alive" without a token: it is not specific to one hold, and the token may be
+    // cleared before or after the check.
     return Sample.of(handle, alive ? tokenBefore.orElse(0) : 0, alive, before, after);
   }
 

@@ -75,7 +75,7 @@ final class SteppingTask implements SingletonTask {
       return alive;
     }
 
-    /** Thread-safe. A task is also cancelled after it has ended, which is not recorded. */
+    /** Records the task's cancellation, unless the task has already ended. Thread-safe. */
     void cancelled() {
       long now = recorder.now();
       if (!ended) {

@@ -180,7 +180,7 @@ public final class WorkloadCommand implements Callable<Integer> {
     GuardedCounter counter = new GuardedCounter(guarded);
     List<String> names = IntStream.range(0, leaseCount).mapToObj("lease%02d"::formatted).toList();
     for (String name : names) {
-      // Owners on the same node exclude each other like owners on different nodes.
+      // Use several owners per node, to test that owners on the same node also exclude each other.
       for (String owner : List.of("a", "b", "c")) {
         RecordedLease lease =
             recorded.lease(LeaseSettings.of(name, id + owner, ttl).withAcquireRetries(1));
@@ -270,7 +270,10 @@ public final class WorkloadCommand implements Callable<Integer> {
       recipes.start();
     }
 
-    /** Returns the number of partitions, or -1 until everything has recovered. Thread-safe. */
+    /**
+     * Returns the number of partitions that this process runs, or -1 until its recipes and one of
+     * its HTTP holders, if any, have recovered. Thread-safe.
+     */
     int recoveredLoad(long since) {
       boolean http =
           httpHolders.isEmpty()

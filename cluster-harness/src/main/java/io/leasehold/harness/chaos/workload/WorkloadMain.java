@@ -10,7 +10,8 @@ public final class WorkloadMain {
 
   /** Runs until the close command arrives or standard input is closed. */
   public static void main(String[] arguments) {
-    Locale.setDefault(Locale.Category.FORMAT, Locale.ROOT); // Programs parse our output.
+    // Use locale-independent formats, because programs parse the output.
+    Locale.setDefault(Locale.Category.FORMAT, Locale.ROOT);
     int code = new CommandLine(new WorkloadCommand()).execute(arguments);
     // Skips the shutdown hooks, which may hang on a full or failing disk.
     Runtime.getRuntime().halt(code);

@@ -15,7 +15,7 @@ final class KafkaAssignorTest {
   }
 
   @Test
-  void joinCountsThePartitionsOfTheSecondRebalance() {
+  void thirdWorkerJoiningMovesAThirdOfThePartitions() {
     assertThat(kafka.moves(12, List.of(List.of("a", "b"), List.of("a", "b", "c")))).isEqualTo(4);
   }
 
