@@ -160,7 +160,7 @@ public interface InspectorRules {
     assertThat(closed.count()).isEqualTo(1);
   }
 
-  /** cases.md, 56: the last state always arrives. */
+  /** cases.md, 56: a watch that missed events must still deliver the latest state. */
   @Test
   @DisplayName("R81 A watch reports the current state after a partition")
   default void watchCatchesUp() {

@@ -55,7 +55,7 @@ public interface LockRecipeRules {
     recipes.awaitTickets("/permits#", 1);
     var second = recipes.permit(N3, 1);
     recipes.awaitTickets("/permits#", 2);
-    // This caller finds a free permit, because its count is greater, and must still queue.
+    // This caller's limit of two permits leaves one free, but it must still queue.
     var third = recipes.permit(N1, 2);
     recipes.awaitTickets("/permits#", 3);
 

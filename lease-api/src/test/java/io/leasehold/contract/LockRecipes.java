@@ -23,8 +23,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Starts the lock recipes on a scene, with lease names below the scene's name. Their waits end only
- * through {@link #endWaits()}, so the backend's speed does not matter.
+ * Starts the lock recipes on a {@link Scene}, with its lease name as their prefix. Their waits time
+ * out only through {@link #endWaits()}, so the backend's speed does not matter.
  */
 final class LockRecipes {
 

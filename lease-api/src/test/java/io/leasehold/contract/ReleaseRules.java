@@ -36,7 +36,7 @@ public interface ReleaseRules {
     assertThat(scene.acquired(scene.lease(N2))).isTrue();
   }
 
-  /** cases.md, 70: a release in a finally block, though nothing was acquired. */
+  /** cases.md, 70: a finally block may release a lease that was never acquired. */
   @Test
   @DisplayName("R14 Releasing a lease that is not held does nothing")
   default void releaseOfWhatIsNotHeldDoesNothing() {

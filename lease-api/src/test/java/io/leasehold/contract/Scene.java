@@ -171,7 +171,7 @@ public final class Scene {
 
   /**
    * Returns whether at most one of two handles is alive. The later holder must be checked first:
-   * two positive checks then prove that both were alive at the time of the second check.
+   * two positive checks then prove that both were alive at the time of the first check.
    */
   public static boolean notBoth(Lease later, Lease earlier) {
     boolean laterAlive = later.checkAlive();

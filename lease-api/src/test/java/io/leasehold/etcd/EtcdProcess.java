@@ -58,7 +58,7 @@ public record EtcdProcess(ServerProcess process, String name, int port) implemen
             "--listen-peer-urls=" + urlFor(peerPort),
             "--initial-advertise-peer-urls=" + urlFor(peerPort),
             "--initial-cluster=" + cluster,
-            // A TTL must exceed 1.5 election timeouts.
+            // A short election timeout allows short TTLs, which must exceed 1.5 such timeouts.
             "--heartbeat-interval=50",
             "--election-timeout=500",
             // The member is never restarted, and slow fsyncs would make short leases expire.

@@ -26,7 +26,7 @@ final class HedgingTest {
   }
 
   @Test
-  void firstResponseEndsTheAttempts() {
+  void noFurtherAttemptIsSentAfterTheFirstResponse() {
     time.advance(DELAY);
     attempts.get(1).complete("second");
     time.advance(TTL);
@@ -36,7 +36,7 @@ final class HedgingTest {
   }
 
   @Test
-  void slowClusterGetsFourAttemptsAndItsLateResponseCounts() {
+  void unansweredRequestIsSentFourTimesAndALateResponseIsAccepted() {
     time.advance(TTL);
     attempts.get(0).complete("first");
 

@@ -36,7 +36,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class FencingTableContract {
 
-  /** Existing installations have this table on every database, so each test starts with it. */
+  /**
+   * The table definition that existing installations use on all databases. Each test starts with
+   * it.
+   */
   static final String PLAIN_TABLE =
       "create table fencing (lease varchar(512) primary key, fencing_token bigint not null)";
 
@@ -69,7 +72,10 @@ abstract class FencingTableContract {
     server.execute(PLAIN_TABLE);
   }
 
-  /** A lost update would show a row that is not locked, or a snapshot taken before the lock. */
+  /**
+   * Each transaction increments a counter. A lost increment means that the fencing row was not
+   * locked, or that the transaction read a snapshot from before the lock.
+   */
   @Test
   void racingFirstTransactionsWithOneTokenAreAdmittedInTurn() throws Exception {
     server.execute("create table counter as select 0 as total");

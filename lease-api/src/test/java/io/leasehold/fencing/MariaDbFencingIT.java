@@ -37,7 +37,7 @@ final class MariaDbFencingIT extends FencingTableContract {
   }
 
   @Test
-  void namesThatShareARowStayFencedAndAreWarnedAboutOnce() throws SQLException {
+  void namesThatDifferOnlyInCaseStayFencedAndCauseOneWarning() throws SQLException {
     try (Warnings warnings = Warnings.about("user/aB")) {
       commit("user/aB", 9);
       assertThat(warnings.messages()).isEmpty();

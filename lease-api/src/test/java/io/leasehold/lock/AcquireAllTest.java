@@ -31,7 +31,7 @@ final class AcquireAllTest {
   }
 
   @Test
-  void oppositeOrdersDoNotDeadlock() {
+  void requestingTheSameNamesInOppositeOrdersDoesNotDeadlock() {
     var forward = fixture.all(fixture.slowNode("n1"), FOREVER, "a", "b");
     var backward = fixture.all(fixture.slowNode("n2"), FOREVER, "b", "a");
 

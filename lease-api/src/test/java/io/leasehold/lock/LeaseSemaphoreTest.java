@@ -37,7 +37,7 @@ final class LeaseSemaphoreTest {
   private final LeaseProvider n2 = fixture.node("n2");
 
   @Test
-  void leaseNamesOwnersAndValuesAreAStoredFormat() {
+  void leaseNamesOwnersAndValuesKeepTheirStoredFormat() {
     LeaseSemaphore exports = LeaseSemaphore.of(n1, settings("exports").withValue("10.0.0.7"), 2);
 
     var calls = Stream.generate(() -> exports.acquireAsync(FOREVER)).limit(3).toList();
@@ -213,7 +213,7 @@ final class LeaseSemaphoreTest {
 
   @ParameterizedTest
   @ValueSource(ints = {2, 64, LeaseSemaphore.PERMITS_MAX})
-  void waitersEnterTogetherWithOneGrantEach(int permits) {
+  void waitersTakeFreedPermitsInParallelWithOneGrantEach(int permits) {
     var held =
         Stream.generate(() -> granted(fixture.permit(n1, permits, FOREVER)))
             .limit(permits)
@@ -275,7 +275,7 @@ final class LeaseSemaphoreTest {
   }
 
   @Test
-  void waitersOfTheLongestNameAreAllServed() {
+  void allWaitersAreServedWhenTheSemaphoreNameHasTheMaximumLength() {
     var semaphore =
         LeaseSemaphore.of(
             fixture.slowNode("n1"),

@@ -33,7 +33,7 @@ final class ReadWriteLeaseTest {
   private final LeaseProvider n2 = fixture.node("n2");
 
   @Test
-  void leaseNamesAreAStoredFormat() {
+  void leaseNamesKeepTheirStoredFormat() {
     assertThat(fixture.read(n1, ZERO)).isCompleted();
     assertThat(fixture.write(n2, FOREVER)).isNotDone();
 
@@ -73,7 +73,7 @@ final class ReadWriteLeaseTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0, ReadWriteLease.READERS_LISTED - 1, ReadWriteLease.READERS_LISTED})
-  void writerWaitsForAReaderOnAnyPage(int position) {
+  void writerWaitsForAReaderOnAnyPageOfTheReaderList(int position) {
     List<LeaseScope> readers = new ArrayList<>();
     for (int i = 0; i <= ReadWriteLease.READERS_LISTED; i++) {
       readers.add(granted(fixture.read(n1, ZERO)));
@@ -138,7 +138,7 @@ final class ReadWriteLeaseTest {
   }
 
   @Test
-  void ticketsAndTheWritersOwnerAreAStoredFormat() {
+  void ticketsAndTheWritersOwnerKeepTheirStoredFormat() {
     assertThat(fixture.write(n1, ZERO)).isCompleted();
     assertThat(fixture.write(n2, FOREVER)).isNotDone();
     assertThat(fixture.read(n2, FOREVER)).isNotDone();

@@ -31,7 +31,10 @@ final class RecipeContentionTest {
     HeldLease within(Duration maxWait) throws Exception;
   }
 
-  /** Holds a grant once with a timeout that races with it, and once without a timeout. */
+  /**
+   * Acquires twice, with a wait short enough to race with the grant and then with an unlimited one.
+   * Asserts that the holders' total weight stays within {@code loadMax}.
+   */
   private void hold(Acquire acquire, int round, int weight, int loadMax) throws Exception {
     for (Duration maxWait : List.of(Duration.ofNanos(round * 5_000L), FOREVER)) {
       try (HeldLease held = acquire.within(maxWait)) {

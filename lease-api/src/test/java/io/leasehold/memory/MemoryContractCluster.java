@@ -44,7 +44,7 @@ final class MemoryContractCluster implements ContractCluster {
         InMemoryCluster.inRealTime(),
         System::nanoTime,
         MemoryContractCluster::waitFor,
-        Duration.ofSeconds(5), // outlasts the pauses of an overloaded machine
+        Duration.ofSeconds(5), // This TTL outlasts the pauses of an overloaded machine.
         30);
   }
 

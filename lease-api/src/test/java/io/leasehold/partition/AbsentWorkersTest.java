@@ -73,7 +73,7 @@ final class AbsentWorkersTest {
   }
 
   @Test
-  void crashLoopWithChangingOwnersIsDetectedByItsExpiries() {
+  void workerThatCrashLoopsUnderChangingOwnerNamesEndsUpWithNoPartitions() {
     Partitions a = join("a", "a");
     for (int i = 0; i < 30; i++) {
       join("c" + i, "c" + i);

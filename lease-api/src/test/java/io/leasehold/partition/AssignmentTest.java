@@ -46,7 +46,7 @@ final class AssignmentTest {
         });
   }
 
-  /** Workers rely on this to skip planning for expected events. */
+  /** Because of this property, workers need not plan again when a planned move happens. */
   @Test
   void carryingOutMovesInAnyOrderDoesNotChangeThePlan() {
     forAll(

@@ -24,7 +24,7 @@ final class ColdStartTest {
   }
 
   @Test
-  void firstWorkerRegistersImmediatelyButStartsTasksOnlyAfterTwoPauses() {
+  void firstWorkerOfALargeGroupRegistersImmediatelyButDelaysItsTasks() {
     try (Group group = new Group()) {
       Partitions worker = group.join("a", 3_000);
       assertThat(group.leases("orders/")).hasSize(1);
@@ -36,7 +36,7 @@ final class ColdStartTest {
   }
 
   @Test
-  void workerJoinsARunningGroupWithoutAPause() {
+  void workerThatJoinsARunningGroupGetsItsShareWithoutDelay() {
     try (Group group = new Group()) {
       Partitions first = group.join("a", 3_000);
       group.time.advance(Duration.ofSeconds(2));
@@ -61,7 +61,7 @@ final class ColdStartTest {
   }
 
   @Test
-  void steadyArrivalsPostponeThePlanSixTimes() {
+  void arrivingWorkersPostponeTheFirstAssignmentAtMostSixTimes() {
     ColdStart start = new ColdStart(10_000);
 
     assertThat(IntStream.rangeClosed(1, 7).mapToLong(it -> start.nextPause(it, false).toSeconds()))
@@ -69,7 +69,7 @@ final class ColdStartTest {
   }
 
   @Test
-  void workerOfARunningGroupNeverPauses() {
+  void firstAssignmentIsNeverPostponedOnceAPartitionHasBeenHeld() {
     ColdStart start = new ColdStart(10_000);
 
     assertThat(start.nextPause(2, true)).isZero();
@@ -77,7 +77,7 @@ final class ColdStartTest {
   }
 
   @Test
-  void smallGroupDoesNotPause() {
+  void firstAssignmentIsNotPostponedWithFewerThan1000Partitions() {
     assertThat(new ColdStart(999).nextPause(1, false)).isZero();
   }
 

@@ -55,7 +55,7 @@ final class FailingTasksTest {
   }
 
   @Test
-  void leasesOfAWorkerThatBacksOffAreAStoredFormat() {
+  void leasesOfAWorkerThatBacksOffKeepTheirStoredFormat() {
     group.failAfter(SOON, FailingTasksTest::isOnC);
     group.advance(25);
 
@@ -98,7 +98,7 @@ final class FailingTasksTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 3, 15})
-  void outageOfAllWorkersLowersNoShareAndEndsWithinTheRetryInterval(int seconds) {
+  void workersKeepTheirSharesWhenAllTasksFailAndRecoverWithinTheRetryInterval(int seconds) {
     group.failAfter(Duration.ofSeconds(seconds), run -> true);
     group.advance(150);
     assertThat(c.statistics().failing()).isNotEmpty();

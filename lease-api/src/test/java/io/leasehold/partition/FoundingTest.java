@@ -72,7 +72,7 @@ final class FoundingTest {
   }
 
   @Test
-  void tasksStartWithoutPartitionEventsAndWorkersStaggerOneReadOfTheOwners() {
+  void tasksStartWithoutPartitionEventsAndEachWorkerReadsTheOwnersOnceAtStaggeredTimes() {
     launchUntilFirstTask(WORKERS);
     advanceMillis(100);
     assertBalanced();

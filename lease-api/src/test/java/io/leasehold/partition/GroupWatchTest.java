@@ -15,7 +15,7 @@ final class GroupWatchTest {
   @AutoClose private final Group group = new Group();
 
   @Test
-  void initialStateThatOutlastsSeveralAuditsIsDeliveredOnce() {
+  void slowInitialStateIsDeliveredOnceDespiteConcurrentChecksAgainstTheStore() {
     group.join("a", 4);
     Deque<Runnable> pending = new ArrayDeque<>();
     List<LeaseEvent> events = new ArrayList<>();
@@ -29,7 +29,8 @@ final class GroupWatchTest {
       watch.open();
       for (int i = 0; i < 5; i++) {
         watch.audit();
-        pending.removeLast().run(); // the audit's response overtakes the watch
+        // Deliver the audit's listing of the store before the next watch event.
+        pending.removeLast().run();
         pending.removeFirst().run();
       }
     }
@@ -38,7 +39,7 @@ final class GroupWatchTest {
   }
 
   @Test
-  void releaseDuringAChangeOfPrefixIsReported() {
+  void releaseMissedWhileTheWatchChangesItsPrefixIsStillReported() {
     group.join("a", 4);
     Partitions leaver = group.join("b", 4);
     Deque<Runnable> pending = new ArrayDeque<>();

@@ -118,7 +118,7 @@ final class RebalanceTest {
   }
 
   @Test
-  void highestPriorityIsThePreferredLeader() {
+  void singlePartitionGoesToTheWorkerWithTheHighestPriority() {
     Partitions standby = group.join("standby", 1);
     Partitions preferred = group.join("preferred", 1, builder -> builder.priority(1));
     Partitions equal = group.join("equal", 1, builder -> builder.priority(1));
@@ -145,7 +145,7 @@ final class RebalanceTest {
   }
 
   @Test
-  void newCountAppliesOnlyAfterAllOldTasksHaveStopped() {
+  void newPartitionCountAppliesOnlyAfterAllOldTasksHaveStopped() {
     Partitions old = group.join("old", 4);
     Partitions next = group.join("new", 2);
     assertThat(next.owned()).isEmpty();
@@ -187,7 +187,7 @@ final class RebalanceTest {
   }
 
   @Test
-  void leaseNamesAndValuesAreAStoredFormat() {
+  void leaseNamesAndValuesKeepTheirStoredFormat() {
     group.join("a", 2, builder -> builder.maxPerWorker(1).priority(-3));
 
     List<LeaseStatus> leases = group.leases("");

@@ -154,7 +154,7 @@ final class PekkoSettingsTest {
   }
 
   @Test
-  void intervalThatPekkoDoesNotCheckIsRejectedWithPekkosSettingName() {
+  void heartbeatIntervalAboveHalfTheTimeoutIsRejectedWithPekkosSettingName() {
     org.apache.pekko.coordination.lease.LeaseSettings defaults = pekko("a", NODE, "");
     TimeoutSettings shorter =
         defaults.timeoutSettings().withHeartbeatTimeout(Duration.ofSeconds(23));

@@ -110,7 +110,7 @@ final class SystemLeasesTest {
   }
 
   @Test
-  void resolverLeaseOutlastsACloseByReleaseAfterDespiteAShortTtl() {
+  void splitBrainResolverLeaseIsKeptForItsReleaseDelayAfterACloseDespiteAShortTtl() {
     String config =
         """
         leasehold.pekko { heartbeat-timeout = 3s, heartbeat-interval = 1s }
@@ -128,7 +128,7 @@ final class SystemLeasesTest {
   }
 
   @Test
-  void resolverLeaseIsReleasedAfterReleaseAfterIfTheProviderStaysOpen() {
+  void splitBrainResolverLeaseIsReleasedAfterItsReleaseDelayIfTheProviderStaysOpen() {
     PekkoNode node =
         PekkoNode.start(
             cluster.node("n1"),

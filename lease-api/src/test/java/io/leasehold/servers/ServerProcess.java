@@ -38,7 +38,7 @@ public final class ServerProcess implements AutoCloseable {
               .directory(directory.toFile())
               .redirectErrorStream(true)
               .redirectOutput(log.toFile());
-      // Servers read proxies and settings from the environment.
+      // Drop the other variables, from which the server would read proxies and settings.
       builder.environment().keySet().retainAll(List.of("PATH", "LD_LIBRARY_PATH"));
       return new ServerProcess(builder.start(), log);
     } catch (IOException e) {

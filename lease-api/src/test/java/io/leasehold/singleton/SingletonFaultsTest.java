@@ -64,7 +64,7 @@ final class SingletonFaultsTest {
   }
 
   @Test
-  void taskStartsAlthoughAFullHeapHitsTheHandOverAndTheNextCheck() {
+  void taskStartsEvenIfTheGrantCallbackIsDroppedAndTheTimerThrowsOutOfMemoryError() {
     Lease holder = competitor("b");
     start();
     dropped = "acquire";

@@ -158,7 +158,7 @@ final class SingletonTest {
   }
 
   @Test
-  @SuppressWarnings("NullAway") // code that NullAway does not check may return null
+  @SuppressWarnings("NullAway") // The task returns null on purpose, as application code may.
   void failedTaskStartReleasesTheLeaseAndIsRetriedAfterTheInterval() {
     List<Long> startsNanos = new ArrayList<>();
     Singleton singleton =

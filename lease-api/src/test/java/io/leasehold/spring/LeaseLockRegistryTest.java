@@ -26,7 +26,8 @@ import org.springframework.dao.CannotAcquireLockException;
 import org.springframework.integration.support.locks.DistributedLock;
 import org.springframework.integration.support.locks.LockRegistry;
 
-@Timeout(value = 10, threadMode = Timeout.ThreadMode.SEPARATE_THREAD) // lock() ignores interrupts.
+// The timeout needs a separate thread, because lock() ignores interrupts.
+@Timeout(value = 10, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @SuppressWarnings("LockNotBeforeTry") // The tests omit try/finally on purpose.
 final class LeaseLockRegistryTest {
 

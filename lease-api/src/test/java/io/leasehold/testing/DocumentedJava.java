@@ -21,7 +21,8 @@ public final class DocumentedJava {
   private DocumentedJava() {}
 
   /**
-   * Asserts that every block compiles. A program must do so as printed.
+   * Asserts that every block compiles. A block with a public class must compile unchanged; the
+   * others are wrapped in {@code context}.
    *
    * @param context the imports and the start of a class body, for the names that fragments assume
    * @return the number of blocks

@@ -15,7 +15,7 @@ final class RangesTest {
   }
 
   @Test
-  void longListEndsWithTheNumberOmitted() {
+  void longListIsTruncatedAndEndsWithTheCountOfOmittedItems() {
     List<Integer> even = IntStream.range(0, 100).map(it -> 2 * it).boxed().toList();
 
     assertThat(Ranges.of(even.subList(0, 16))).endsWith("28, 30");

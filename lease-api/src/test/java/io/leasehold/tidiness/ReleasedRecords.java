@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 public abstract class ReleasedRecords {
 
-  /** Some records gained components after this release. */
+  /** A release that is not compared, because some records gained components after it. */
   private static final String EXEMPT = "b6c38a8.jar";
 
   static List<Path> releases() throws IOException {

@@ -99,7 +99,8 @@ public record ConfigReader(SettingValues values) {
    */
   public MemberConfig addOptions(RaftLeasesConfig base, Optional<String> warning) {
     values.reportBlank(BOOTSTRAP::equals, true);
-    values.reportBlank(Setting.CLIENT_PREFIXES::equals, false); // unset permits every name
+    // Reject a blank value, because treating it as unset would let clients use every lease name.
+    values.reportBlank(Setting.CLIENT_PREFIXES::equals, false);
     // An unreadable value must not permit a bootstrap.
     MemberConfig config = MemberConfig.from(base).withBootstrap(!values.has(BOOTSTRAP));
     if (hasRole(Role.AUTO) && config.clientPort().isEmpty()) {

@@ -54,7 +54,7 @@ public final class MemberConfig {
     return from(RaftLeasesConfig.of(cluster, id, members, dir));
   }
 
-  /** Returns the same settings as the record's, and the defaults of those that it lacks. */
+  /** Converts a {@link RaftLeasesConfig}, with defaults for the settings that it lacks. */
   public static MemberConfig from(RaftLeasesConfig config) {
     return new MemberConfig(
         config, config.store().clientPort().orElse(NO_CLIENT_PORT), StoreOptions.DEFAULT);
@@ -506,7 +506,7 @@ public final class MemberConfig {
     return new MemberConfig(base, clients, newOptions);
   }
 
-  /** Returns the settings that the record can hold. */
+  /** Returns the settings that {@link RaftLeasesConfig} can hold. */
   RaftLeasesConfig asRecord() {
     return base;
   }

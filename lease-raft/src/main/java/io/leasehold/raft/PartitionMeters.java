@@ -76,7 +76,10 @@ public final class PartitionMeters implements AutoCloseable {
         Gauge.builder(PREFIX + name, value).description(description).tags(tags).register(registry));
   }
 
-  /** A worker that is not running does not follow the group, so its view is empty or stale. */
+  /**
+   * Registers a gauge that reads 0 unless the worker is running, because the worker's view of the
+   * group is otherwise empty or stale.
+   */
   private void whileRunning(String name, String description, Supplier<Number> value) {
     gauge(name, description, () -> worker.isStarted() ? value.get() : 0);
   }

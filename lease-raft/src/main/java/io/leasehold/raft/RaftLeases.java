@@ -495,7 +495,7 @@ public final class RaftLeases implements LeaseProvider {
       }
       NodeMeters measured =
           NodeMeters.open(meters, config.cluster(), store, SystemClocks.ticker(), metersByLease);
-      assembly.closeFirst(measured); // Closed before the store that they read.
+      assembly.closeFirst(measured); // The meters read the store, so they must close first.
       return measured.holder();
     }
   }

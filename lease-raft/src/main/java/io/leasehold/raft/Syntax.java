@@ -48,7 +48,10 @@ public record Syntax<V>(String label, Class<?> type, Function<String, V> parser)
   public static final Syntax<List<Member>> MEMBERS =
       new Syntax<>("N1=HOST:PORT,...", Object.class, Member::parseAll);
 
-  /** Never trimmed or shown. It has no flag, because other users can see a command line. */
+  /**
+   * A password, which is never trimmed or shown. It has no flag, because other users can see a
+   * command line.
+   */
   public static final Syntax<TlsPassword> SECRET =
       new Syntax<>("PASSWORD", String.class, TlsPassword::of);
 

@@ -31,7 +31,10 @@ public final class TextSource implements SettingSource {
   private static final Pattern PREFIXED =
       Pattern.compile("(?i)(?:\uFEFF|ï»¿)?(?<key>leasehold[._](?<name>.*))");
 
-  /** Spring's keys are ignored, except the SSL bundles, without which TLS would be off. */
+  /**
+   * The Spring-only keys that are ignored. SSL bundle keys are not among them, because ignoring
+   * those would silently leave TLS off.
+   */
   private static final Pattern SPRING =
       Pattern.compile("(?i)enabled|meters.?by.?lease|(locks|shedlock)[._].+");
 
@@ -76,7 +79,7 @@ public final class TextSource implements SettingSource {
     return source;
   }
 
-  /** Includes the defaults and the values that are not strings. */
+  /** Converts properties to a map, including their defaults and values that are not strings. */
   static Map<String, String> asText(Properties properties) {
     Map<String, String> text = new HashMap<>();
     properties.stringPropertyNames().forEach(key -> text.put(key, properties.getProperty(key)));

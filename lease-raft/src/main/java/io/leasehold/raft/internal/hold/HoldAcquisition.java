@@ -25,7 +25,10 @@ import java.util.function.Consumer;
  */
 final class HoldAcquisition {
 
-  /** Limits how long a session without a claim is kept, and how long its close is retried. */
+  /**
+   * Limits how long a session is kept if it neither holds nor awaits the lease, and how long its
+   * close is retried.
+   */
   private static final Duration SESSION_TTL_MAX = Duration.ofMinutes(1);
 
   /**
@@ -56,7 +59,7 @@ final class HoldAcquisition {
 
   private enum State {
     OPENING,
-    /** A batch is in flight, and the session may have a claim. */
+    /** A batch is in flight, and the session may hold or await the lease. */
     REQUESTING,
     /** In the queue, between two renewals. */
     QUEUED,
@@ -187,7 +190,10 @@ final class HoldAcquisition {
     }
   }
 
-  /** Reports the end of the wait only once the lease can no longer be handed over. */
+  /**
+   * Leaves the queue by closing the session. Reports "not granted" only after the store confirms
+   * the close, because the lease can be handed over until then.
+   */
   private void leave() {
     state = State.ENDED;
     timeOutAfter(context.settings().requestTimeout());

@@ -89,8 +89,8 @@ final class HoldBatches {
   }
 
   /**
-   * Ends a session and its claim. The batch has the highest possible sequence number, so no batch
-   * in flight can displace it. It leaves no stored reply.
+   * Ends a session, and with it its grant or queue position. The batch has the highest possible
+   * sequence number, so no batch in flight can supersede it. It leaves no stored reply.
    *
    * @return completes with whether the store confirmed it in time
    */

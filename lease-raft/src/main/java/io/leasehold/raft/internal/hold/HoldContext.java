@@ -27,7 +27,10 @@ record HoldContext(
                 .orElse("try another member, and check that a majority is running and reachable"));
   }
 
-  /** The margin also applies to the wait, which the caller measures with another clock. */
+  /**
+   * Returns a hold whose validity is the wait plus the TTL, less the margin. The margin also
+   * applies to the wait, because the caller measures it with another clock.
+   */
   Hold confirmed(HoldId id, long waitedNanos) {
     return new Hold(
         id.text(),

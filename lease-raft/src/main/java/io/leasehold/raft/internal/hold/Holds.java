@@ -185,7 +185,10 @@ public final class Holds implements AutoCloseable {
         });
   }
 
-  /** Sends commands again with a higher number if a concurrent batch has displaced them. */
+  /**
+   * Sends commands, and resends them with a higher sequence number if the store skipped them
+   * because of a concurrent batch of the same session.
+   */
   private void apply(
       long index,
       SessionId session,
@@ -221,7 +224,8 @@ public final class Holds implements AutoCloseable {
                     "This member has %s pending renewals and releases; try another member, or raise calls-max"
                         .formatted(calls.size())));
           } else if (!result.isDone()) {
-            if (events == null) { // most members never serve a hold
+            // Subscribe on first use, because most members never serve a hold.
+            if (events == null) {
               events = context.store().watch(new Events());
             }
             start.accept(result);

@@ -166,7 +166,8 @@ final class AcquireOperation implements QueuedAcquire.Outcome {
     if (result instanceof CommandResult.Stopped stopped) {
       fail(failures.stopped(stopped.why(), false));
     } else if (isConfirmed(result) && (held.isAliveAt(client.nowNanos()) || !releases.isEmpty())) {
-      callers.deliver(held); // a release may have started since
+      // The acquire succeeds even if a later release call has already ended the grant.
+      callers.deliver(held);
       end(Optional.empty());
     } else {
       holder.lose(
@@ -335,7 +336,7 @@ final class AcquireOperation implements QueuedAcquire.Outcome {
     }
   }
 
-  /** Records the end of a grant that may not have been reported yet. */
+  /** Records that a grant has ended, in case this operation learns of the grant only later. */
   void ended(long token) {
     endedEarly.add(token);
   }

@@ -108,9 +108,9 @@ final class Grant {
   /**
    * Whether the grant is valid at {@code nowNanos}, which the caller has already read.
    *
-   * <p>The latch is read last. A renewal latches overdue grants before it moves the deadline, so a
-   * moved deadline is never seen without the latch. A reader that sees the deadline pass sets the
-   * latch itself; otherwise a concurrent renewal could revive the grant.
+   * <p>{@code state} is read after the deadline. A renewal marks overdue grants before it moves the
+   * deadline, so a reader that sees the moved deadline also sees the mark. A reader that sees the
+   * deadline pass marks the grant itself; otherwise a concurrent renewal could revive it.
    */
   boolean isAliveAt(long nowNanos) {
     if (remainingNanos(nowNanos) <= 0) {

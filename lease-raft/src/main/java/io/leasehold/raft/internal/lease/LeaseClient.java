@@ -99,7 +99,8 @@ public final class LeaseClient {
     }
     Arguments.check("name", LeaseLimits.faultInName(name));
     Arguments.check("owner", LeaseLimits.faultInOwner(owner));
-    // The lease moves between sessions by reclaim, which must never match another handle's owner.
+    // Make the owner unique: a timed lease moves between sessions by reclaim, which must never take
+    // over another handle's grant.
     String uniqueOwner = TimedOwner.of(owner, newIds.get().low());
     Arguments.check(
         "owner",

@@ -343,7 +343,7 @@ final class LeaseState implements AcquireOperation.Owner {
     }
   }
 
-  /** The store has ended this grant, so there is nothing left to protect. */
+  /** Stops deferring the release of this grant, because the store has already ended it. */
   void freed(long token) {
     DeferredRelease deferred = deferredRelease;
     if (deferred != null && deferred.token() == token) {

@@ -41,7 +41,8 @@ final class LeaseWatch implements LeaseStore.Watcher {
   private static final int PAGE_SIZE_MAX = 500;
 
   /**
-   * Shares a thread hand-off among events, without occupying an application's executor for long.
+   * The most events that one executor task delivers. Batching saves thread switches, and the limit
+   * keeps a task from occupying the application's executor for long.
    */
   private static final int EVENTS_PER_TASK = 64;
 
@@ -184,7 +185,7 @@ final class LeaseWatch implements LeaseStore.Watcher {
   private void readFailed(@Nullable Throwable failure) {
     state = null;
     if (failure != null && Futures.unwrap(failure) instanceof LeaseDeniedException denied) {
-      // Rights change only with the connection, and a new connection restarts this watch.
+      // Do not retry: rights change only with a new connection, which restarts this watch.
       LOG.error("A watch is suspended: {}", denied.getMessage());
       return;
     }
@@ -217,7 +218,7 @@ final class LeaseWatch implements LeaseStore.Watcher {
         }
         next = change.event();
       }
-      // Recorded on delivery, because a restart discards the backlog.
+      // Update reportedHeld on delivery, not on arrival, because a restart discards the backlog.
       switch (next.kind()) {
         case CURRENT, GRANTED -> reportedHeld.add(next.name());
         case FREE, RELEASED, EXPIRED, TAKEN_OVER -> reportedHeld.remove(next.name());
@@ -235,7 +236,7 @@ final class LeaseWatch implements LeaseStore.Watcher {
       return;
     }
     if (state.needsPage()) {
-      readPage(state); // resumes the delivery
+      readPage(state); // Delivery resumes when the page arrives.
       return;
     }
     List<LeaseEvent> events = nextEvents(state);

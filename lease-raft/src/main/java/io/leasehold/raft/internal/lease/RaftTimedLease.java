@@ -132,7 +132,8 @@ final class RaftTimedLease implements TimedLease {
               if (reply instanceof Reply.Granted granted
                   && call.isAwaited()
                   && isWithin(ttl, sentNanos)) {
-                var unused = dropGrant(); // an expired grant's session still counts against limits
+                // Close any expired grant's session, which still counts against limits.
+                var unused = dropGrant();
                 grant = new TimedGrant(session, granted.token(), ttl);
                 return completedFuture(true);
               }
@@ -170,7 +171,10 @@ final class RaftTimedLease implements TimedLease {
                     : completedFuture(false));
   }
 
-  /** Reads instead of confirming, which would renew the grant for its old duration. */
+  /**
+   * Checks that the store still has the grant, unrevoked. Uses a read, because a command in the
+   * grant's session would renew it for its old duration.
+   */
   private CompletionStage<Boolean> isInForce(TimedGrant held, PendingCall call) {
     return client
         .admin()
@@ -227,7 +231,10 @@ final class RaftTimedLease implements TimedLease {
         : "the lease was acquired under another client identity; it keeps its expiry";
   }
 
-  /** A late response proves neither that the lease is still held nor that it has expired. */
+  /**
+   * Fails the call if the response came too late for the TTL. Such a response proves neither that
+   * the lease is still held nor that it has expired.
+   */
   private CompletionStage<Boolean> confirmed(Duration ttl, long sentNanos, PendingCall call) {
     if (!isWithin(ttl, sentNanos)) {
       call.fail("the response arrived too late for a duration of " + DurationText.of(ttl));

@@ -40,7 +40,7 @@ final class Releaser {
     }
   }
 
-  /** Keeps reconciliation from releasing a grant that must expire instead. */
+  /** Makes {@link #releaseInBackground} skip a grant that must expire instead. */
   void leaveToExpire(long token) {
     releasing.add(token);
   }

@@ -84,7 +84,8 @@ final class AdminSearch implements AutoCloseable {
       }
     }
     while (pending > 0) {
-      Result result = results.take(); // every call has a deadline
+      // This cannot block forever, because every call has a deadline.
+      Result result = results.take();
       if (accept(result, rating)) {
         return result;
       }
@@ -136,7 +137,8 @@ final class AdminSearch implements AutoCloseable {
           .formatted(DurationText.of(timeout));
     }
     if (status.getCode() == Status.Code.UNIMPLEMENTED
-        && "there is no such method".equals(status.getDescription())) { // from release 2
+        && "there is no such method".equals(status.getDescription())) {
+      // This is how a member that runs release 2 responds.
       return "this member does not support administration; upgrade it, or use --http if it is a standalone node";
     }
     Metadata trailers = Status.trailersFromThrowable(failure);

@@ -70,7 +70,8 @@ final class GrpcConnection extends ClientCall.Listener<Response> implements Netw
     call = started;
     started.start(this, new Metadata());
     started.sendMessage(hello);
-    started.request(1); // last, so that no later request is sent concurrently with the hello
+    // Accept responses only now, so that no request they trigger is sent concurrently with hello.
+    started.request(1);
   }
 
   @Override

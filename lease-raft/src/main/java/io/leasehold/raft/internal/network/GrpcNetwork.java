@@ -120,7 +120,8 @@ public final class GrpcNetwork implements Network {
       loaded = true;
       return;
     }
-    SslContext context = tls.get().context(); // reads files, which must not block a shared thread
+    // This reads files, so do it here instead of blocking a shared handshake thread.
+    SslContext context = tls.get().context();
     Executor steps = step -> HANDSHAKES.proceed(() -> connection.attempt(step::run));
     GrpcConnection.Step start =
         () -> {

@@ -107,7 +107,10 @@ public final class RemoteAdmin implements AdminEndpoint {
         response -> fit(response.getReport(), leaving));
   }
 
-  /** A node that has not joined, or is partitioned, may list the wrong members. */
+  /**
+   * Rates the node that reported a cluster status. A node that has not joined, or is partitioned,
+   * may list the wrong members.
+   */
   private static Fit reporterFit(AdminResponse response) {
     ClusterReport status = response.getStatus();
     return status.getMembersList().stream()

@@ -49,7 +49,7 @@ final class Candidate implements MemberStream.Owner {
 
   interface Observer {
 
-    /** The member has sent its welcome or a new topology. */
+    /** The member has sent its first response or a new topology. */
     void responded(Candidate candidate);
 
     void passed(Candidate candidate);
@@ -76,7 +76,10 @@ final class Candidate implements MemberStream.Owner {
     }
   }
 
-  /** Keeps a stream whose member responds, so that an outage causes no further handshakes. */
+  /**
+   * Fails the stream unless its member is responsive. A responsive stream is kept beyond the
+   * timeout, so that an outage causes no further handshakes.
+   */
   private void check() {
     if (stream.isResponsive()) {
       stream.ping(0, committed -> {});

@@ -62,7 +62,7 @@ final class ClusterIdentity {
   }
 
   /**
-   * Returns why a member must not be used, if so.
+   * Returns why the candidate's member must not be used; empty if it may be.
    *
    * @param own the last stream to this client's cluster
    */

@@ -64,7 +64,10 @@ final class MemberSearch implements Candidate.Observer {
     /** Returns the only acceptable member; empty for any. */
     String target();
 
-    /** Returns the member whose stream must not be replaced; empty for none. */
+    /**
+     * Returns the member that new connections must avoid, because they would replace the stream in
+     * use; empty for none.
+     */
     String avoided();
 
     /** Whether the client is not served, and another member may serve it. */
@@ -73,7 +76,7 @@ final class MemberSearch implements Candidate.Observer {
     /** Returns how long the attempts of a round run before the next round. */
     long stepNanos();
 
-    /** A member has sent its welcome or a new topology. May select or fail the stream. */
+    /** A member has sent its first response or a new topology. May select or fail the stream. */
     void responded(Candidate candidate);
 
     void passed(Candidate candidate);
@@ -102,14 +105,14 @@ final class MemberSearch implements Candidate.Observer {
    */
   void restart(long memberSpreadNanos) {
     if (phase == Phase.IDLE && backoffs == 0) {
-      backoffs++; // the next member may drop the stream too
+      backoffs++; // Back off next time, in case the next member drops the stream too.
       enter(Phase.SPREADING, budget.spreadNanos(memberSpreadNanos), this::resolve);
     } else {
       startWithin(backoffNanos());
     }
   }
 
-  /** Notes that a request waits for a stream. */
+  /** Brings the next round forward, because a request is waiting for a stream. */
   void hurry() {
     startWithin(phase == Phase.SPREADING ? 0 : stepNanos());
   }
@@ -164,7 +167,7 @@ final class MemberSearch implements Candidate.Observer {
     standby.searchEnded();
   }
 
-  /** Returns the candidates that a member has welcomed. */
+  /** Returns the candidates whose streams are {@linkplain MemberStream#isResponsive responsive}. */
   List<Candidate> responsive() {
     return open.stream().filter(candidate -> candidate.stream.isResponsive()).toList();
   }

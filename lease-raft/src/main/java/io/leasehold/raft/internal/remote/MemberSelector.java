@@ -52,7 +52,7 @@ final class MemberSelector implements MemberSearch.Policy, MemberStream.Owner {
 
   private enum Goal {
     STAY,
-    /** Move to the member that the placement prefers. */
+    /** Move to the member that {@link Placement} prefers. */
     RELOCATE,
     /** The member commits batches, but is closing or does not apply them. */
     LEAVE,
@@ -337,7 +337,7 @@ final class MemberSelector implements MemberSearch.Policy, MemberStream.Owner {
     if (!isUnserved()) {
       return FailoverBudget.HORIZON_NANOS / 6;
     }
-    // In an outage, the handshakes of many clients must not keep the members overloaded.
+    // Retry slowly in an outage, so that many clients' handshakes do not keep members overloaded.
     int spreads = Math.min(8, (isResponsive() ? 2 : 0) + search.timeouts());
     return Math.max(FailoverBudget.HORIZON_NANOS / 2, spreads * latest.spreadNanos());
   }
@@ -372,7 +372,8 @@ final class MemberSelector implements MemberSearch.Policy, MemberStream.Owner {
     standby.selected(stream);
     MemberStream spare = latest != null && isResponsive() ? new MemberStream(latest) : null;
     if (latest == null && stream.isReady()) {
-      commits.end(); // the first batch has waited for the handshake, not for the member
+      // Do not count the first handshake's duration against the member's commit timeout.
+      commits.end();
     }
     latest = stream;
     reads.end();
@@ -390,7 +391,8 @@ final class MemberSelector implements MemberSearch.Policy, MemberStream.Owner {
   @Override
   public void onMessage(MemberStream stream, Response message) {
     if (message.hasTopology()) {
-      var unused = identity.selected(stream); // the member may just have joined its cluster
+      // Record the cluster id again, because the member may just have joined its cluster.
+      var unused = identity.selected(stream);
       addresses.update(stream);
       runtime.run(this::review);
     }

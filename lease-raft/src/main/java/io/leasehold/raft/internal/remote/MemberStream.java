@@ -42,7 +42,7 @@ final class MemberStream {
    */
   interface Owner {
 
-    /** Receives the welcome and each pushed message. */
+    /** Receives the member's first response (the welcome) and each pushed message. */
     void onMessage(MemberStream stream, Response message);
 
     /** The stream has failed. Called before its pending requests fail. */
@@ -133,12 +133,12 @@ final class MemberStream {
     return address;
   }
 
-  /** Returns the member's id; empty before its welcome. */
+  /** Returns the member's id; empty before its first response. */
   String member() {
     return welcome.getMember();
   }
 
-  /** Returns the log index after which a new owner receives all events. */
+  /** Returns the log index after which a new {@link Owner} of this stream receives all events. */
   long startIndex() {
     return Math.max(welcome.getIndex(), eventIndex);
   }
@@ -173,7 +173,7 @@ final class MemberStream {
     return runtime.nowNanos() - heardNanos;
   }
 
-  /** Whether the member has welcomed this client, and has not left a ping unanswered. */
+  /** Whether the member has accepted this stream, and has not left a ping unanswered. */
   boolean isResponsive() {
     return !closed && !silent && !member().isEmpty();
   }
@@ -230,7 +230,8 @@ final class MemberStream {
     try {
       dispatch(response);
     } catch (RuntimeException e) {
-      // Skipping the message could hide an event, whereas a reconnect reports a gap.
+      // Fail the stream. Skipping the message could hide an event, whereas a reconnect notifies
+      // subscribers that they may have missed some.
       fail(
           "its response cannot be read ("
               + Quoted.line(e.toString())

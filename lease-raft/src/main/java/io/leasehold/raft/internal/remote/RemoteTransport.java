@@ -36,8 +36,9 @@ import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Connects a client to a cluster through one member's client port at a time. A change of member is
- * reported as a gap in the events. Thread-safe: all work runs on the client's strand.
+ * Connects a client to a cluster through one member's client port at a time. After a change of
+ * member, subscribers are notified that they may have missed events. Thread-safe: all work runs on
+ * the client's strand.
  */
 public final class RemoteTransport implements Transport, AutoCloseable {
 
@@ -316,10 +317,11 @@ public final class RemoteTransport implements Transport, AutoCloseable {
     @Override
     public void connected(MemberStream stream, boolean recreated) {
       rejoining = connections.incrementAndGet() > 1;
-      // First, because a read must not complete before the gap is reported.
+      // Notify subscribers of possibly missed events before any read can complete.
       subscriptions.connected(stream, recreated);
       releaseRejection();
-      subscriptions.leaderChanged(stream.topology()); // the session retries immediately
+      // Reporting a leader change makes the session retry immediately.
+      subscriptions.leaderChanged(stream.topology());
       reads.flush();
     }
 

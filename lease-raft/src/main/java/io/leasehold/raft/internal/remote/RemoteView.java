@@ -19,7 +19,10 @@ import java.util.concurrent.CompletionStage;
 /** Reads a member's table at or after an index. Long lists are read in chunks. Thread-safe. */
 record RemoteView(ReadQueue reads, long index) implements Transport.View {
 
-  /** A watch's page must be a single read, because the watch relies on its index. */
+  /**
+   * The most rows per read. A watch's page must fit in one read, because the watch needs a single
+   * log index for the page.
+   */
   private static final int CHUNK_ROWS = ClientSettings.BATCH_SIZE;
 
   @Override

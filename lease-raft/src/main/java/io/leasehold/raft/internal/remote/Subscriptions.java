@@ -34,7 +34,7 @@ final class Subscriptions {
   private final Map<NameFilter, Integer> subscribersByFilter = new LinkedHashMap<>();
   private @Nullable MemberStream stream;
 
-  /** The highest index that has been delivered, read or reported as a gap. */
+  /** The highest log index of any delivered event, read, or notification of missed events. */
   private long seenIndex;
 
   /**
@@ -49,7 +49,8 @@ final class Subscriptions {
   void add(LeaseStore.Watcher subscriber, @Nullable NameFilter filter) {
     subscribers.add(subscriber);
     if (filter != null) {
-      // Subscribers filter their events, so those beyond the member's limit can share one watch.
+      // Subscribers beyond the member's watch limit share one watch of all leases. That works
+      // because each subscriber filters its own events.
       boolean fits =
           subscribersByFilter.size() < ClientProtocol.WATCHES_MAX - 1
               || subscribersByFilter.containsKey(filter);

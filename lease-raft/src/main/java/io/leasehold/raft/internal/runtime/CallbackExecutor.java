@@ -117,7 +117,9 @@ public final class CallbackExecutor implements Executor, AutoCloseable {
       }
     }
     if (!begun && pool.isShutdown()) {
-      drain(); // closed concurrently; other submitters may rely on the worker that never started
+      // The pool closed concurrently. Drain the queue here, because other submitters may rely on
+      // the worker that never started.
+      drain();
     } else if (!begun) {
       scheduleTick();
     }
@@ -159,7 +161,10 @@ public final class CallbackExecutor implements Executor, AutoCloseable {
     }
   }
 
-  /** Also covers a task that arrived just after the last worker found the queue empty. */
+  /**
+   * If tasks are queued, raises the thread limit as needed and wakes a worker. This also starts a
+   * task that arrived just after the last worker found the queue empty.
+   */
   private void tick() {
     if (tasks.isEmpty()) {
       return;
