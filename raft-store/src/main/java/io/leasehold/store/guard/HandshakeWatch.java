@@ -75,7 +75,7 @@ final class HandshakeWatch extends ChannelInboundHandlerAdapter {
    * Classifies a handshake failure. Empty if the peer disconnected or rejected this node, and for a
    * timeout, which {@link Beginning} reports.
    */
-  private static Optional<PeerRefusal> kind(Throwable failure, Throwable cause) {
+  static Optional<PeerRefusal> kind(Throwable failure, Throwable cause) {
     String message = String.valueOf(cause.getMessage());
     if (cause instanceof NotSslRecordException) {
       // Netty dumps the bytes in hex; these are "PRI" of the HTTP/2 preface.
@@ -84,7 +84,7 @@ final class HandshakeWatch extends ChannelInboundHandlerAdapter {
     } else if (message.contains(ConnectCause.ALERT)
         || cause instanceof SslHandshakeTimeoutException) {
       return Optional.empty();
-    } else if (isOfCertificate(failure) || message.equals("Empty client certificate chain")) {
+    } else if (isOfCertificate(failure) || message.endsWith("Empty client certificate chain")) {
       return Optional.of(PeerRefusal.CERTIFICATE);
     }
     return cause instanceof SSLException ? Optional.of(PeerRefusal.UNREADABLE) : Optional.empty();
