@@ -28,8 +28,9 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Pekko's cluster singleton and sharding on two nodes. The cases are reimplemented from {@code
- * ClusterSingletonLeaseSpec} and {@code ShardWithLeaseSpec} of Pekko 1.7.0. Pekko's lease retry
- * interval and the TTL are both two minutes, which is longer than any wait in these tests.
+ * ClusterSingletonLeaseSpec} and {@code ShardWithLeaseSpec} of Pekko 1.7.0. Except in the crash
+ * test, Pekko's lease retry interval and the TTL are both two minutes, so a test times out if it
+ * depends on a retry or an expiry.
  */
 final class PekkoClusterIT {
 

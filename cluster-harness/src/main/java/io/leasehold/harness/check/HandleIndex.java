@@ -13,7 +13,10 @@ import org.jspecify.annotations.Nullable;
 /** Collects the events of one handle and derives its holds. Not thread-safe. */
 final class HandleIndex {
 
-  /** Samples further apart than this are not merged, so that a pause stays visible. */
+  /**
+   * Consecutive liveness checks with the same result are merged into one {@link Sample} if they are
+   * less than this far apart. Longer gaps are kept, so that a process pause stays visible.
+   */
   private static final long MERGE_GAP_NANOS = 500_000_000L;
 
   private final Handle handle;
@@ -118,8 +121,9 @@ final class HandleIndex {
   }
 
   /**
-   * Returns the first not-alive sample that began after an instant. If a merged series spans the
-   * instant, only its last sample is known to have begun after it.
+   * Returns the first liveness check that returned false and is known to have begun after {@code
+   * instant}, or null. A merged {@link Sample} has the times of only its first and last checks, so
+   * if it spans the instant, its last check is returned.
    */
   private static @Nullable Sample firstNotAliveAfter(List<Sample> sorted, long instant) {
     int low = 0;

@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
-/** Scopes of up to three of four names, in any order and with duplicates. */
+/**
+ * Simulates scopes that hold several leases. Each request draws three lease names at random from a
+ * pool of four, so the order varies and a name may repeat.
+ */
 final class SimulatedScopes implements SimulatedLock<List<String>> {
 
   private static final List<String> NAMES = List.of("a", "b", "c", "d");

@@ -18,7 +18,7 @@ import org.apache.ratis.thirdparty.io.grpc.protobuf.lite.ProtoLiteUtils;
 /** The gRPC method and the fixed limits of {@code admin.proto}. */
 public final class AdminProtocol {
 
-  /** How long a member waits for another member's report. */
+  /** How long a member waits for another member to report its status. */
   public static final Duration REPORT_TIMEOUT = Duration.ofSeconds(3);
 
   /** How long a member waits for another member's snapshot or digest. */

@@ -28,7 +28,8 @@ public final class AutoReplacement {
   private static final Logger LOG = LoggerFactory.getLogger("io.leasehold.audit");
 
   /**
-   * The leader's poll interval, and how long a follower must be unresponsive before polling starts.
+   * Once a follower has been unresponsive for this long, the leader polls the other members at this
+   * interval, to detect one with a new, empty data directory.
    */
   private static final Duration POLL_PAUSE = Duration.ofSeconds(1);
 

@@ -20,7 +20,7 @@ final class CommandKindTest {
 
   @ParameterizedTest
   @MethodSource("commands")
-  void everyCommandHasAKindThatReportsAllItsStringsAndItsTtl(Class<?> type) throws Exception {
+  void commandKindExtractsTheStringFieldsAndTtlOfEveryCommand(Class<?> type) throws Exception {
     Command command = (Command) example(type);
     List<RecordComponent> components = List.of(type.getRecordComponents());
 
@@ -38,7 +38,8 @@ final class CommandKindTest {
   }
 
   @Test
-  void onlyValuesReclaimScopesAndAbandoningNeedFormat2() throws Exception {
+  void entryFormat2IsNeededOnlyByAbandonSessionAndByAcquireWithValueOrReclaimFrom()
+      throws Exception {
     for (Class<?> type : Command.class.getPermittedSubclasses()) {
       Command command = (Command) example(type);
       boolean isNew = type == Command.Acquire.class || type == Command.AbandonSession.class;
@@ -56,7 +57,7 @@ final class CommandKindTest {
   }
 
   @Test
-  void placeholderCommandsEqualThoseOfEarlierReleases() {
+  void noOpsForReadBarriersAndRejectedCommandsMatchEarlierVersions() {
     assertThat(List.of(Placeholders.BARRIER, Placeholders.UNSUPPORTED, Placeholders.DENIED))
         .containsExactly(
             new Command.Confirm("barrier", 0),
@@ -65,7 +66,7 @@ final class CommandKindTest {
   }
 
   @Test
-  void recognisesTheFormatRejectionsOfBothReleases() {
+  void unsupportedEntryFormatErrorsOfRelease1AndRelease2AreRecognised() {
     assertThat(Placeholders.isFormatRejection("not every member supports this batch")).isTrue();
     assertThat(Placeholders.isFormatRejection("AcquireProto has fields unknown to this version"))
         .isTrue();
@@ -94,7 +95,7 @@ final class CommandKindTest {
   }
 
   @Test
-  void repliesReportReleasesAndGrantsExceptHandOvers() {
+  void holderNeedsNoEventForAReleaseOrDirectGrantButDoesForAHandOverOrExpiry() {
     Holder holder = new Holder(new SessionId(1, 2), "n1", "a");
     Event granted = new Event.Granted("printer", holder, 7, 1, 1);
 

@@ -136,7 +136,7 @@ final class BackupFileTest {
   }
 
   @Test
-  void restoreAcceptsAndKeepsThePlaceholdersOfAFreshVolume() throws IOException {
+  void restoreAcceptsAndKeepsLostAndFoundAndGitkeepInTheDataDirectory() throws IOException {
     Path file = root.resolve("leases.zip");
     write(file);
     Path lostAndFound = Files.createDirectories(root.resolve("n1/lost+found"));

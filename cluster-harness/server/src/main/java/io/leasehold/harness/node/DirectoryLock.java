@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Locks a data directory until this process exits. A second process would be rejected by the store,
- * but only after writing to the first one's log.
+ * but only after writing to the first one's diagnostic log.
  */
 final class DirectoryLock {
 

@@ -12,8 +12,9 @@ import java.time.Duration;
 final class ReplicaWatch {
 
   /**
-   * The interval between digests, as a multiple of the last one's duration. A digest reads the
-   * whole table, and must not starve the workload of CPU time.
+   * The minimum time between the starts of two digests, as a multiple of the first one's duration.
+   * {@link #REST_NANOS_MAX} caps that time. A digest reads the whole table, and must not starve the
+   * workload of CPU time.
    */
   private static final int REST_PER_DIGEST_TIME = 10;
 
