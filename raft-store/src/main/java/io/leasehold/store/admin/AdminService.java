@@ -64,12 +64,7 @@ public final class AdminService {
           boolean isAdmin = caller.isIn(options.clientAdmins());
           if (!isAdmin && !caller.isIn(options.clientMonitors())) {
             call.sendHeaders(new Metadata());
-            finish(
-                call,
-                deny(
-                    caller,
-                    noRight(store, caller)
-                        + ". To read only the status, use client-monitors instead"));
+            finish(call, deny(caller, noRight(store, caller)));
             return new ServerCall.Listener<>() {};
           }
           return new Exchange(call, isAdmin ? requests : monitorRequests) {
@@ -105,10 +100,10 @@ public final class AdminService {
         .identity()
         .map(
             identity ->
-                "client %s has no right to administer member %s; add its identity to the members' client-admins"
+                "client %s has no right to administer member %s; use an admin's certificate, or add its identity to the members' client-monitors (status only) or client-admins"
                     .formatted(identity, store.nodeId()))
         .orElse(
-            "plaintext clients have no right to administer member %s; set the members' client-admins to *, or use TLS and list an identity there"
+            "plaintext clients have no right to administer member %s; set the members' client-monitors (status only) or client-admins to *, or use TLS and list an identity there"
                 .formatted(store.nodeId()));
   }
 
