@@ -114,27 +114,17 @@ final class MemberConfigTest {
   void newVariablesReachTheStoreOptions() {
     MemberConfig config =
         MemberConfig.fromEnvironment(
-            Map.of(
-                "LEASEHOLD_CLUSTER",
-                "shop",
-                "LEASEHOLD_ID",
-                "n1",
-                "LEASEHOLD_MEMBERS",
-                "n1=a:1",
-                "LEASEHOLD_DIR",
-                "data",
-                "LEASEHOLD_CLIENT_PORT",
-                "2",
-                "LEASEHOLD_CLIENT_ADMINS_0",
-                "ops",
-                "LEASEHOLD_CLIENT_ADMINS_1",
-                "backup",
-                "LEASEHOLD_AUTO_REPLACE_AFTER",
-                "1m",
-                "LEASEHOLD_FENCING_TOKEN_FLOOR",
-                "4503599627370496",
-                "LEASEHOLD_BOOTSTRAP",
-                "off"));
+            Map.ofEntries(
+                Map.entry("LEASEHOLD_CLUSTER", "shop"),
+                Map.entry("LEASEHOLD_ID", "n1"),
+                Map.entry("LEASEHOLD_MEMBERS", "n1=a:1"),
+                Map.entry("LEASEHOLD_DIR", "data"),
+                Map.entry("LEASEHOLD_CLIENT_PORT", "2"),
+                Map.entry("LEASEHOLD_CLIENT_ADMINS_0", "ops"),
+                Map.entry("LEASEHOLD_CLIENT_ADMINS_1", "backup"),
+                Map.entry("LEASEHOLD_AUTO_REPLACE_AFTER", "1m"),
+                Map.entry("LEASEHOLD_FENCING_TOKEN_FLOOR", "4503599627370496"),
+                Map.entry("LEASEHOLD_BOOTSTRAP", "off")));
 
     assertThat(config.options())
         .isEqualTo(
