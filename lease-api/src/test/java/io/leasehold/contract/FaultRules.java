@@ -155,7 +155,10 @@ public interface FaultRules {
     losses.assertNone();
   }
 
-  /** Guards against a failure seen in other systems; see cases.md, 5, 20. */
+  /**
+   * See cases.md, 5, 20: in another system, a client relied on its old lock after reconnecting, and
+   * the lock then expired.
+   */
   @Test
   @DisplayName("R54 A loss is final for its token")
   default void lostHoldDoesNotComeBack() {
@@ -222,7 +225,10 @@ public interface FaultRules {
     losses.assertOnce(lease, token, LeaseLost.Reason.UNREACHABLE);
   }
 
-  /** Guards against a failure seen in other systems; see cases.md, 86. */
+  /**
+   * See cases.md, 86: in another system, the reaper slept until the first expiry and missed a
+   * shorter lease added later.
+   */
   @Test
   @DisplayName("R56 Each lease of a node expires by its own TTL")
   default void shortLeaseRunsOutBesideALongOne() {
@@ -245,7 +251,7 @@ public interface FaultRules {
     assertThat(scene.acquired(contender)).as("the long lease").isFalse();
   }
 
-  /** Guards against a failure seen in other systems; see cases.md, 73, 74. */
+  /** See cases.md, 73, 74: in another system, a release had an unknown outcome. */
   @Test
   @DisplayName("R58 A partitioned node's release takes effect locally, and later in the store")
   default void cutOffReleaseTakesEffectLater() {

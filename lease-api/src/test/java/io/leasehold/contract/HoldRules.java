@@ -16,12 +16,15 @@ public interface HoldRules {
 
   Scene scene();
 
-  /** Returns a number of TTLs that spans several renewals. */
+  /**
+   * Returns how long to hold the lease, as a multiple of its TTL, so that it is renewed several
+   * times.
+   */
   private static double manyTtls(Scene scene) {
     return Math.max(2, scene.cluster().rounds() / 25.0);
   }
 
-  /** Guards against a failure seen in other systems; see cases.md, 52. */
+  /** See cases.md, 52: in another system, with default settings the lock was lost every TTL. */
   @Test
   @DisplayName("R45 A hold is renewed, with the same token, while its node runs")
   default void holdIsRenewed() {
@@ -37,7 +40,7 @@ public interface HoldRules {
     losses.assertNone();
   }
 
-  /** Guards against a failure seen in other systems; see cases.md, 43. */
+  /** See cases.md, 43: in another system, a lock reacquired after a loss was not renewed. */
   @Test
   @DisplayName("R46 A lease acquired after a loss is renewed too")
   default void holdAfterALossIsRenewed() {

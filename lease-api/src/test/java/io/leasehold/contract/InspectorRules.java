@@ -61,7 +61,7 @@ public interface InspectorRules {
         .containsExactly(scene.name() + "/a", scene.name() + "/b", scene.name() + "/c");
   }
 
-  /** Guards against a failure seen in other systems; see cases.md, 116. */
+  /** See cases.md, 116: in another system, reads could return stale data by default. */
   @Test
   @DisplayName("R77 A read on any node sees all completed changes")
   default void readsAreLinearizable() {

@@ -42,7 +42,10 @@ public interface LossRules {
     second.assertOnce(lease, token, LeaseLost.Reason.REVOKED);
   }
 
-  /** Guards against a failure seen in other systems; see cases.md, 23. */
+  /**
+   * See cases.md, 23: in another system, a candidate that had never led was notified that it had
+   * stopped leading.
+   */
   @Test
   @DisplayName("R22 A lease that was never held is never reported lost")
   default void nothingIsToldOfAHoldThatNeverWas() {
@@ -126,7 +129,10 @@ public interface LossRules {
     assertThat(scene.token(lease)).isGreaterThan(before);
   }
 
-  /** Guards against a failure seen in other systems; see cases.md, 28. */
+  /**
+   * See cases.md, 28: in another system, releasing inside the callback reported the loss again and
+   * hung.
+   */
   @Test
   @DisplayName("R26 A release inside a handler does nothing")
   default void handlerMayRelease() {
@@ -242,7 +248,7 @@ public interface LossRules {
         .containsExactly(first, second);
   }
 
-  /** Guards against a failure seen in other systems; see cases.md, 101. */
+  /** See cases.md, 101: in another system, two callers in one session both held the lock. */
   @Test
   @DisplayName("R32 A loss notifies the handlers of all its handles, and no others")
   default void handlersBelongToTheHold() {

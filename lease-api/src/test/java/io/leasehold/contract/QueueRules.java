@@ -222,7 +222,7 @@ public interface QueueRules {
     assertThat(holder.checkAlive()).isFalse();
   }
 
-  /** Guards against a failure seen in other systems; see cases.md, 67, 109. */
+  /** See cases.md, 67, 109: in another system, the map of waiters leaked. */
   @Test
   @DisplayName("R44 Abandoned waits leave no state in the store")
   default void givenUpWaitsLeaveNothing() {

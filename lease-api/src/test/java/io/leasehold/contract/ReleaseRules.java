@@ -102,7 +102,10 @@ public interface ReleaseRules {
     assertThat(lease.checkAlive()).isFalse();
   }
 
-  /** Guards against a failure seen in other systems; see cases.md, 80. */
+  /**
+   * See cases.md, 80: in another system, a release let an acquire proceed and then discarded its
+   * lease.
+   */
   @Test
   @DisplayName("R18 An acquire during a release gets a new token")
   default void acquireAfterReleaseIsNotUndone() {

@@ -54,7 +54,7 @@ public interface RevokeRules {
     assertThat(scene.token(holder)).isGreaterThan(token);
   }
 
-  /** Guards against a failure seen in other systems; see cases.md, 103. */
+  /** See cases.md, 103: in another system, a client other than the holder released the lock. */
   @Test
   @DisplayName("R84 A revocation with another token does nothing")
   default void wrongTokenRevokesNothing() {

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Contention between the threads of two nodes, in real time. */
 @Timeout(value = 30, threadMode = ThreadMode.SEPARATE_THREAD)
-@SuppressWarnings("LockNotBeforeTry") // The tests omit try/finally on purpose.
+@SuppressWarnings("LockNotBeforeTry") // No try/finally, because unlock() is under test.
 final class LeaseLockContentionTest {
 
   private static final LeaseSettings PRINTER =
@@ -112,7 +112,7 @@ final class LeaseLockContentionTest {
     assertThat(other.tryLock()).isTrue();
   }
 
-  /** Guards against a failure seen in other systems; see cases.md, 100. */
+  /** See cases.md, 100: in another system, lock ownership was tied to a thread. */
   @Test
   void virtualThreadsThatWaitHoldNoCarrierThread() throws Exception {
     int threads = 4 * Runtime.getRuntime().availableProcessors();

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Locking, unlocking and failures. Leases use virtual time; threads wait in real time. */
 @Timeout(value = 30, threadMode = ThreadMode.SEPARATE_THREAD)
-@SuppressWarnings("LockNotBeforeTry") // The tests omit try/finally on purpose.
+@SuppressWarnings("LockNotBeforeTry") // No try/finally, because unlock() is under test.
 final class LeaseLockTest {
 
   private final SharedPrinter printer = new SharedPrinter();
@@ -130,7 +130,7 @@ final class LeaseLockTest {
   }
 
   @Test
-  void unlockAfterALossThrowsAndFreesTheLock() {
+  void unlockAfterALossThrowsAndFreesOnlyTheLocalLock() {
     lock.lock();
     cluster.disconnect("n1");
     time.advance(TTL);
@@ -196,7 +196,10 @@ final class LeaseLockTest {
 
   // --- Failing --------------------------------------------------------------------------------
 
-  /** Guards against a failure seen in other systems; see cases.md, 61. */
+  /**
+   * See cases.md, 61: in another system, closing during an acquire left the request queued until
+   * the session ended.
+   */
   @Test
   void lockOnAClosedProviderThrowsAndLocksNothing() {
     other.lock();

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Timeout.ThreadMode;
 
 /** Waiting for a lock, including interrupts and timeouts. */
 @Timeout(value = 30, threadMode = ThreadMode.SEPARATE_THREAD)
-@SuppressWarnings("LockNotBeforeTry") // The tests omit try/finally on purpose.
+@SuppressWarnings("LockNotBeforeTry") // No try/finally, because unlock() is under test.
 final class LeaseLockWaitTest {
 
   private final SharedPrinter printer = new SharedPrinter();
@@ -66,7 +66,10 @@ final class LeaseLockWaitTest {
     assertThat(lock.tryLock()).isTrue();
   }
 
-  /** Guards against a failure seen in other systems; see cases.md, 41, 59. */
+  /**
+   * See cases.md, 41, 59: in another system, an interrupted caller's grant was renewed
+   * indefinitely.
+   */
   @Test
   void interruptedWaiterLeavesTheQueue() {
     other.lock();
@@ -82,7 +85,10 @@ final class LeaseLockWaitTest {
     assertThat(lock.tryLock()).isTrue();
   }
 
-  /** Guards against a failure seen in other systems; see cases.md, 41, 57. */
+  /**
+   * See cases.md, 41, 57: in another system, an interrupted caller's grant was renewed
+   * indefinitely.
+   */
   @Test
   void grantAfterAnInterruptIsReleased() {
     cluster.disconnect("n1");
@@ -97,7 +103,10 @@ final class LeaseLockWaitTest {
     assertThat(lock.tryLock()).isTrue();
   }
 
-  /** Guards against a failure seen in other systems; see cases.md, 41, 59. */
+  /**
+   * See cases.md, 41, 59: in another system, an interrupted caller's grant was renewed
+   * indefinitely.
+   */
   @Test
   void grantThatRacesWithAnInterruptIsReleased() {
     LeaseLock racing = new LeaseLock(new InterruptedLease(printer.lease("n1")));
@@ -123,7 +132,10 @@ final class LeaseLockWaitTest {
     assertThat(lock.tryLock(1, TimeUnit.MINUTES)).isTrue();
   }
 
-  /** Guards against a failure seen in other systems; see cases.md, 57. */
+  /**
+   * See cases.md, 57: in another system, the client gave up and unlocked before the grant, blocking
+   * the lock permanently.
+   */
   @Test
   void grantAfterATimeoutIsReleased() throws InterruptedException {
     cluster.disconnect("n1");

@@ -156,7 +156,10 @@ final class PekkoClusterIT {
     assertThat(leases.node("n1").lease(same).fencingToken()).hasValue(second.fencingToken());
   }
 
-  /** Guards against a failure seen in other systems; see cases.md, 79. */
+  /**
+   * See cases.md, 79: in another system, shutdown did not await the release, so the next owner
+   * waited for the TTL.
+   */
   @Test
   void gracefulShutdownMovesTheSingletonBeforeItsLeaseExpires() {
     PekkoNode first = join("n1", "");
@@ -208,7 +211,10 @@ final class PekkoClusterIT {
             });
   }
 
-  /** Guards against a failure seen in other systems; see cases.md, 79. */
+  /**
+   * See cases.md, 79: in another system, shutdown did not await the release, so the next owner
+   * waited for the TTL.
+   */
   @Test
   void gracefulShutdownMovesAShardBeforeItsLeaseExpires() {
     PekkoNode first = join("n1", "");

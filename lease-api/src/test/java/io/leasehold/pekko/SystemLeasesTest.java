@@ -41,7 +41,10 @@ final class SystemLeasesTest {
         .toList();
   }
 
-  /** Guards against a failure seen in other systems; see cases.md, 79. */
+  /**
+   * See cases.md, 79: in another system, shutdown did not await the release, so the next owner
+   * waited for the TTL.
+   */
   @Test
   void coordinatedShutdownWaitsForPendingReleases() throws InterruptedException {
     PekkoNode node = PekkoNode.start(cluster.node("n1"), "");

@@ -144,7 +144,10 @@ final class SingletonTest {
     assertThat(stoppedFirst).isTrue();
   }
 
-  /** Guards against a failure seen in other systems; see cases.md, 25 and 26. */
+  /**
+   * See cases.md, 25 and 26: in another system, the guarded work died, but its lease was renewed
+   * indefinitely.
+   */
   @Test
   void taskThatFailsReleasesTheLease() {
     Singleton singleton = start("n1", job1);
@@ -307,7 +310,10 @@ final class SingletonTest {
         .withMessageContaining("cooldown");
   }
 
-  /** Guards against a failure seen in other systems; see cases.md, 77. */
+  /**
+   * See cases.md, 77: in another system, releasing before the guarded work ended produced two
+   * workers.
+   */
   @Test
   void shutdownWaitsForTheTaskAndThenReleases() {
     Singleton singleton = start("n1", job1);

@@ -28,7 +28,7 @@ import org.springframework.integration.support.locks.LockRegistry;
 
 // The timeout needs a separate thread, because lock() ignores interrupts.
 @Timeout(value = 10, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-@SuppressWarnings("LockNotBeforeTry") // The tests omit try/finally on purpose.
+@SuppressWarnings("LockNotBeforeTry") // No try/finally, because unlock() is under test.
 final class LeaseLockRegistryTest {
 
   private static final Duration TTL = Duration.ofSeconds(10);
@@ -232,7 +232,7 @@ final class LeaseLockRegistryTest {
   }
 
   @Test
-  void unlockAfterALossThrowsAndFreesTheLock() {
+  void unlockAfterALossThrowsAndFreesOnlyTheLocalLock() {
     lock.lock();
     cluster.disconnect("n1");
     time.advance(TTL);
@@ -280,7 +280,9 @@ final class LeaseLockRegistryTest {
         .isThrownBy(() -> registry.renewLock("printer"));
   }
 
-  /** Guards against a failure seen in other systems; see cases.md, 41. */
+  /**
+   * See cases.md, 41: in another system, an interrupted caller's grant was renewed indefinitely.
+   */
   @Test
   void grantAfterAnInterruptIsReleased() throws Exception {
     cluster.disconnect("n1");
@@ -296,7 +298,9 @@ final class LeaseLockRegistryTest {
     assertThat(registry.table.locals).isEmpty();
   }
 
-  /** Guards against a failure seen in other systems; see cases.md, 41. */
+  /**
+   * See cases.md, 41: in another system, an interrupted caller's grant was renewed indefinitely.
+   */
   @Test
   void interruptLeavesTheQueue() throws Exception {
     lock.lock();
@@ -364,7 +368,7 @@ final class LeaseLockRegistryTest {
   }
 
   @Test
-  void lockAndUnlockThrowAfterTheProviderCloses() {
+  void tryLockAndUnlockThrowAfterTheProviderCloses() {
     InMemoryLeases leases = cluster.node("n1");
     lock.lock();
     leases.close();

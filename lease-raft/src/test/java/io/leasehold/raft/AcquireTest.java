@@ -42,7 +42,9 @@ final class AcquireTest {
     assertThat(lease.remaining()).isEqualTo(VALIDITY.minusSeconds(1));
   }
 
-  /** Guards against a failure seen in other systems; see cases.md, 2. */
+  /**
+   * See cases.md, 2: in another system, a waiter with a 5 s lease was granted the lock after 20 s.
+   */
   @Test
   void grantArrivingAtItsDeadlineFailsAndIsReleased() {
     Lease lease = fixture.lease("a");
@@ -97,7 +99,7 @@ final class AcquireTest {
     fixture.assertNothingLost();
   }
 
-  /** Guards against a failure seen in other systems; see cases.md, 122. */
+  /** See cases.md, 122: in another system, a failed acquire still counted as a hold. */
   @Test
   void rejectedAcquireLeavesNoState() {
     Lease lease = fixture.lease("a");
@@ -187,7 +189,7 @@ final class AcquireTest {
     assertThat(fixture.holderInStore()).isEmpty();
   }
 
-  /** Guards against a failure seen in other systems; see cases.md, 101. */
+  /** See cases.md, 101: in another system, two callers in one session both held the lock. */
   @Test
   void concurrentAcquiresOfOneOwnerShareOneRequest() {
     Lease one = fixture.lease("a");

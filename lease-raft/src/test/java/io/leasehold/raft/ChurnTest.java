@@ -25,7 +25,7 @@ final class ChurnTest {
 
   private final ClientFixture fixture = new ClientFixture();
 
-  /** Guards against a failure seen in other systems; see cases.md, 67, 109. */
+  /** See cases.md, 67, 109: in another system, the map of waiters leaked. */
   @Test
   void acquiringAndReleasingManyNamesLeaksNoState() {
     LeaseSettings settings = ClientFixture.settings("a");

@@ -64,7 +64,7 @@ final class CloseTest {
     assertThat(fixture.result(closed)).isTrue();
   }
 
-  /** Guards against a failure seen in other systems; see cases.md, 65. */
+  /** See cases.md, 65: in another system, closing hung when no server was reachable. */
   @Test
   void closeWithoutAQuorumIsBoundedAndItsHoldsAreLost() {
     Lease lease = fixture.held();
@@ -83,7 +83,10 @@ final class CloseTest {
     assertThat(fixture.store.seen()).as("nothing is sent any more").hasSize(sent);
   }
 
-  /** Guards against a failure seen in other systems; see cases.md, 61. */
+  /**
+   * See cases.md, 61: in another system, closing during an acquire left the request queued until
+   * the session ended.
+   */
   @Test
   void acquireInFlightFailsAndLeavesNothingHeld() {
     Lease lease = fixture.lease("a");

@@ -26,7 +26,10 @@ final class LossTest {
 
   private final ClientFixture fixture = new ClientFixture();
 
-  /** Guards against a failure seen in other systems; see cases.md, 104, 14. */
+  /**
+   * See cases.md, 104, 14: in another system, a lock stayed blocked permanently after its row was
+   * deleted.
+   */
   @Test
   void revocationIsReportedImmediatelyAndConfirmed() {
     Lease lease = fixture.held();
@@ -83,7 +86,9 @@ final class LossTest {
     fixture.assertLost(LeaseLost.Reason.EXPIRED);
   }
 
-  /** Guards against a failure seen in other systems; see cases.md, 62. */
+  /**
+   * See cases.md, 62: in another system, a stale callback overwrote the state of a newer acquire.
+   */
   @Test
   void lateEventForAnOlderGrantDoesNotAffectTheNewerOne() {
     Lease lease = fixture.held();
@@ -123,7 +128,10 @@ final class LossTest {
     fixture.assertNothingLost();
   }
 
-  /** Guards against a failure seen in other systems; see cases.md, 23. */
+  /**
+   * See cases.md, 23: in another system, a candidate that had never led was notified that it had
+   * stopped leading.
+   */
   @Test
   void leaseThatWasNeverHeldReportsNoLoss() {
     Lease lease = fixture.lease("a");
@@ -137,7 +145,7 @@ final class LossTest {
     fixture.assertNothingLost();
   }
 
-  /** Guards against a failure seen in other systems; see cases.md, 32. */
+  /** See cases.md, 32: in another system, events fired before listeners were registered. */
   @Test
   void handlerRegisteredAfterALossReceivesOnlyLaterLosses() {
     Lease lease = fixture.held();
@@ -155,7 +163,7 @@ final class LossTest {
     assertThat(fixture.losses).hasSize(2);
   }
 
-  /** Guards against a failure seen in other systems; see cases.md, 34. */
+  /** See cases.md, 34: in another system, a listener was removed during notification. */
   @Test
   void handlersMayUnsubscribeThemselvesAndOthersAndAddMore() {
     Lease lease = fixture.held();
@@ -197,7 +205,10 @@ final class LossTest {
     assertThat(losses).hasSize(1);
   }
 
-  /** Guards against a failure seen in other systems; see cases.md, 28. */
+  /**
+   * See cases.md, 28: in another system, releasing inside the callback reported the loss again and
+   * hung.
+   */
   @Test
   void handlerMayRelease() {
     Lease lease = fixture.held();
@@ -212,7 +223,10 @@ final class LossTest {
     assertThat(fixture.holderInStore()).isEmpty();
   }
 
-  /** Guards against a failure seen in other systems; see cases.md, 46. */
+  /**
+   * See cases.md, 46: in another system, the renewal loop ended without reporting a loss or
+   * reacquiring.
+   */
   @Test
   void handlerMayAcquireAgain() {
     Lease lease = fixture.held();

@@ -113,7 +113,10 @@ final class QueueTest {
     assertThat(fixture.result(second)).isTrue();
   }
 
-  /** Guards against a failure seen in other systems; see cases.md, 2, for a hand-over. */
+  /**
+   * See cases.md, 2, for a hand-over: in another system, a waiter with a 5 s lease was granted the
+   * lock after 20 s.
+   */
   @Test
   void handOverReceivedAfterItsDeadlineIsReleased() {
     fixture.otherAcquires();
@@ -132,7 +135,10 @@ final class QueueTest {
     fixture.assertNothingLost();
   }
 
-  /** Guards against a failure seen in other systems; see cases.md, 1, 58, 64. */
+  /**
+   * See cases.md, 1, 58, 64: in another system, the server granted a lock without checking that the
+   * waiter was still alive, causing lost updates.
+   */
   @Test
   void waiterWithoutARenewalForItsTtlIsSkippedAndFails() {
     fixture.otherAcquires();
@@ -187,7 +193,10 @@ final class QueueTest {
     fixture.assertNothingLost();
   }
 
-  /** Guards against a failure seen in other systems; see cases.md, 57, 59. */
+  /**
+   * See cases.md, 57, 59: in another system, the client gave up and unlocked before the grant,
+   * blocking the lock permanently.
+   */
   @Test
   void cancellingLeavesTheQueue() {
     fixture.otherAcquires();

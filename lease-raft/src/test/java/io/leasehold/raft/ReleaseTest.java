@@ -63,7 +63,7 @@ final class ReleaseTest {
     assertThat(fixture.holderInStore()).isEmpty();
   }
 
-  /** Guards against a failure seen in other systems; see cases.md, 70. */
+  /** See cases.md, 70: in another system, a finally block unlocked a lock that was not held. */
   @Test
   void releaseOfAnUnheldLeaseDoesNothing() {
     Lease lease = fixture.lease("a");
@@ -92,7 +92,7 @@ final class ReleaseTest {
     fixture.assertLost(LeaseLost.Reason.UNREACHABLE);
   }
 
-  /** Guards against a failure seen in other systems; see cases.md, 73, 74. */
+  /** See cases.md, 73, 74: in another system, a release had an unknown outcome. */
   @Test
   void timedOutReleaseFailsAsIndeterminateAndStillTakesEffect() {
     Lease lease = fixture.held();
@@ -109,7 +109,7 @@ final class ReleaseTest {
     fixture.assertNothingLost();
   }
 
-  /** Guards against a failure seen in other systems; see cases.md, 73. */
+  /** See cases.md, 73: in another system, a release had an unknown outcome. */
   @Test
   void leaseWithAnUndeliveredReleaseIsFreeAfterItsTtl() {
     Lease lease = fixture.held();
@@ -127,7 +127,10 @@ final class ReleaseTest {
     fixture.assertNothingLost();
   }
 
-  /** Guards against a failure seen in other systems; see cases.md, 76. */
+  /**
+   * See cases.md, 76: in another system, a second unlock, after the one at shutdown, freed another
+   * node's lock.
+   */
   @Test
   void secondReleaseDoesNotAffectTheNextHolder() {
     Lease lease = fixture.held();
@@ -175,7 +178,10 @@ final class ReleaseTest {
     assertThat(fixture.holderInStore()).hasValue("a");
   }
 
-  /** Guards against a failure seen in other systems; see cases.md, 80. */
+  /**
+   * See cases.md, 80: in another system, a release let an acquire proceed and then discarded its
+   * lease.
+   */
   @Test
   void releaseDuringAnAcquireUndoesItsGrant() {
     Lease lease = fixture.lease("a");

@@ -89,7 +89,7 @@ final class RenewalTest {
     return fixture.store.seen().size() - before;
   }
 
-  /** Guards against a failure seen in other systems; see cases.md, 44, 46, 47. */
+  /** See cases.md, 44, 46, 47: in another system, the first error stopped all renewals. */
   @ParameterizedTest(name = "{0} failures")
   @ValueSource(ints = {1, 2, 3, 4})
   void leaseSurvivesFailedRenewalAttemptsBeforeItsDeadline(int failures) {
@@ -220,7 +220,7 @@ final class RenewalTest {
     assertThat(lease.remaining()).isGreaterThan(VALIDITY.minusMillis(50));
   }
 
-  /** Guards against a failure seen in other systems; see cases.md, 43. */
+  /** See cases.md, 43: in another system, a lock reacquired after a loss was not renewed. */
   @Test
   void leaseReacquiredAfterALossIsRenewed() {
     Lease lease = fixture.held();

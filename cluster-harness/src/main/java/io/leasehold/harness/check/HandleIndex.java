@@ -10,7 +10,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Collects the events of one handle and derives its holds. Not thread-safe. */
+/**
+ * Collects the recorded calls, liveness checks and losses of one {@code Lease} object, and derives
+ * its holds. Not thread-safe.
+ */
 final class HandleIndex {
 
   /**

@@ -83,7 +83,9 @@ final class FailoverTest {
     assertThat(since(start)).isLessThanOrEqualTo(ttl.multipliedBy(3).plus(ttl.dividedBy(3)));
   }
 
-  /** Guards against a failure seen in other systems; see cases.md, 83. */
+  /**
+   * See cases.md, 83: in another system, after a partition, the remaining TTL appeared infinite.
+   */
   @Test
   void remainingTimeStaysWithinTheTtlAcrossLeaderChanges() {
     held(HOLDER, "job");

@@ -29,7 +29,10 @@ public final class AdminProtocol {
 
   static final int REQUEST_BYTES_MAX = 4_096;
 
-  /** The most requests that one port handles at a time. */
+  /**
+   * The maximum number of concurrent administrative requests per port. On the client port, it
+   * applies to admins and to monitors separately.
+   */
   static final int IN_FLIGHT_MAX = 32;
 
   static final String SERVICE = "leasehold.admin.v1.Admin";

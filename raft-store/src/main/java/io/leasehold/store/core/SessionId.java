@@ -2,7 +2,10 @@ package io.leasehold.store.core;
 
 import org.jspecify.annotations.Nullable;
 
-/** A unique session id: 128 random bits chosen by the client. */
+/**
+ * A unique 128-bit session id. The process that opens the session draws it at random, or derives it
+ * from a random secret.
+ */
 public record SessionId(long high, long low) implements Comparable<SessionId> {
 
   @Override

@@ -51,7 +51,7 @@ public final class AutoReplacement {
   private record Failure(Replace change, String reason) {}
 
   /**
-   * @param timer the thread that calls {@link #tick}
+   * @param timer runs tasks on the thread that calls {@link #tick}
    */
   public AutoReplacement(
       String node,

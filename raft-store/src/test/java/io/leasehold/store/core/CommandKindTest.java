@@ -50,14 +50,14 @@ final class CommandKindTest {
   }
 
   @Test
-  void everyReplyHasAKind() throws Exception {
+  void everyReplyClassMapsToAReplyKindConstant() throws Exception {
     for (Class<?> type : Reply.class.getPermittedSubclasses()) {
       assertThat(ReplyKind.of((Reply) example(type))).isNotNull();
     }
   }
 
   @Test
-  void noOpsForReadBarriersAndRejectedCommandsMatchEarlierVersions() {
+  void noOpCommandsKeepTheFieldValuesThatEarlierReleasesExpect() {
     assertThat(List.of(Placeholders.BARRIER, Placeholders.UNSUPPORTED, Placeholders.DENIED))
         .containsExactly(
             new Command.Confirm("barrier", 0),

@@ -33,7 +33,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Backup and restore without a server, especially the token floor after a restore. */
+/**
+ * Tests backup and restore without a running member, especially the restored cluster's token floor:
+ * the value that all new fencing tokens must exceed.
+ */
 final class BackupFileTest {
 
   private static final Instant BACKUP = Instant.ofEpochSecond(1_700_000_000L);
@@ -91,7 +94,7 @@ final class BackupFileTest {
   }
 
   @Test
-  void newTokensAreAboveAFloorThatTheMemberHadNotAppliedYet() throws IOException {
+  void restoredTokenFloorExceedsTheBackupsFloorEvenIfItsLastTokenIsLower() throws IOException {
     BackupFile file = new BackupFile(root.resolve("leases.zip"));
     file.write(
         new BackupFile.Source("old", 2 * LAST_TOKEN, table, Optional.empty()),
@@ -104,7 +107,7 @@ final class BackupFileTest {
   }
 
   @Test
-  void newTokensAreAboveThoseThatALongPartitionedMemberMissed() throws IOException {
+  void restoringAStaleMembersBackupGivesTokensAboveThoseThatItMissed() throws IOException {
     Clock yearLater = at(BACKUP.plus(Duration.ofDays(365)));
     BackupFile file = new BackupFile(root.resolve("leases.zip"));
     file.write(source(table), root.resolve("scratch"), yearLater);
@@ -116,8 +119,8 @@ final class BackupFileTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void laterRecoveryOfARestoredClusterGetsAHigherTokenFloor(boolean restoreTimeIsRecorded)
-      throws IOException {
+  void tokenFloorSetByRecoveryGrowsWithTheTimeSinceTheClusterWasRestored(
+      boolean restoreTimeIsRecorded) throws IOException {
     Path file = root.resolve("leases.zip");
     write(file);
     Path survivor = root.resolve("survivor");
@@ -165,7 +168,7 @@ final class BackupFileTest {
   }
 
   @Test
-  void backupFromTheFutureIsRejected() throws IOException {
+  void restoreFailsIfTheLocalClockIsBeforeTheBackupsTimestamp() throws IOException {
     Path file = root.resolve("leases.zip");
     write(file);
 
@@ -220,7 +223,7 @@ final class BackupFileTest {
   }
 
   @Test
-  void backupOfAnEmptyTableFails() throws IOException {
+  void backupFailsIfNoLogEntryHasBeenApplied() throws IOException {
     Path file = root.resolve("leases.zip");
     try (RocksLeaseTable empty = RocksLeaseTable.open(root.resolve("empty"))) {
       Path scratch = root.resolve("scratch-of-nothing");

@@ -8,8 +8,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Acquires, holds and releases one kind of grant in a loop. Short waits, which exercise withdrawal,
- * alternate with waits so long that no timeout hides a deadlock. Confined to the holder's timer.
+ * Repeatedly acquires, holds and releases a semaphore permit, read lease, write lease or scope.
+ * Acquires alternate between a short timeout, which tests leaving the queue, and one so long that
+ * timing out cannot hide a deadlock. Confined to {@code holder.timer()}.
  */
 final class LockClient {
 
@@ -31,7 +32,10 @@ final class LockClient {
     }
   }
 
-  /** Creates a client whose {@code recipe} acquires with the given maximum wait. */
+  /**
+   * Creates a client. The function {@code recipe} starts one acquire; its argument is the maximum
+   * time to wait.
+   */
   LockClient(
       RecordedGrant.Holder holder,
       Duration ttl,

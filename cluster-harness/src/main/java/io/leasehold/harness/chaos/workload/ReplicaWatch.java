@@ -34,10 +34,13 @@ final class ReplicaWatch {
     this.nextPoll = recorder.now();
   }
 
-  /** Records one digest, unless the replica is unreadable, as it is while being replaced. */
+  /**
+   * Records a digest if one is due. Records nothing if the node is not yet a member, or if its
+   * replica is unreadable, as it is while being replaced.
+   */
   void poll() {
     if (leases.status().waitsFor().isPresent()) {
-      return; // The node is not a member yet.
+      return; // The replica is not ready, for example before it has joined.
     }
     long before = recorder.now();
     if (before - nextPoll < 0) {

@@ -13,9 +13,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Reads a session's claims (the leases that it holds or waits for) from the local replica. Each
- * page is a separate timer task, so a scan does not block the apply thread or delay deadlines.
- * Thread-safe.
+ * Reads a session's claims (the leases that it holds or waits for) from the local replica or, on a
+ * remote client, from a member. Each page is a separate timer task, so a scan does not block the
+ * apply thread or delay deadlines. Thread-safe.
  */
 final class ClaimScanner {
 
