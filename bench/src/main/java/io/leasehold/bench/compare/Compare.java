@@ -10,7 +10,6 @@ import io.leasehold.harness.DurationNotation;
 import java.io.File;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -40,7 +39,7 @@ public final class Compare implements Callable<Integer> {
 
   /**
    * The system property that passes the run's directory to this command when it relaunches itself
-   * under the {@link DelayLine}.
+   * under the delay line.
    */
   private static final String DELAYED_FOLDER = "leasehold.bench.delayedFolder";
 
@@ -147,7 +146,7 @@ public final class Compare implements Callable<Integer> {
     validate();
     String delayed = System.getProperty(DELAYED_FOLDER);
     if (delayed != null) {
-      return measure(Path.of(delayed), new DelayLine(Path.of(delayed))) ? 0 : 1;
+      return measure(Path.of(delayed), new LoopbackDelays(Path.of(delayed))) ? 0 : 1;
     }
     long start = System.nanoTime();
     PrintWriter out = cli().getOut();
@@ -195,8 +194,8 @@ public final class Compare implements Callable<Integer> {
   private boolean measureUnderDelayLine(Path folder) throws IOException, InterruptedException {
     List<String> command;
     try {
-      command = new ArrayList<>(DelayLine.build(folder));
-    } catch (IllegalStateException | UncheckedIOException e) {
+      command = new ArrayList<>(LoopbackDelays.build(folder));
+    } catch (IOException e) {
       if (!recipes.isEmpty()) {
         cli().getOut().println("Cannot delay the responses: " + e.getMessage());
         return false;
@@ -212,7 +211,7 @@ public final class Compare implements Callable<Integer> {
     return new ProcessBuilder(command).inheritIO().start().waitFor() == 0;
   }
 
-  private boolean measure(Path folder, @Nullable DelayLine delays)
+  private boolean measure(Path folder, @Nullable LoopbackDelays delays)
       throws IOException, InterruptedException {
     List<Candidate> candidates = new ArrayList<>();
     for (String name : names()) {

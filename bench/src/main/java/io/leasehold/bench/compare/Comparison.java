@@ -44,12 +44,12 @@ final class Comparison {
 
   private final Plan plan;
   private final Path folder;
-  private final @Nullable DelayLine delays;
+  private final @Nullable LoopbackDelays delays;
   private final PrintWriter out;
   private final Map<Scenario, List<Series>> results = new LinkedHashMap<>();
   private boolean complete = true;
 
-  Comparison(Plan plan, Path folder, @Nullable DelayLine delays, PrintWriter out) {
+  Comparison(Plan plan, Path folder, @Nullable LoopbackDelays delays, PrintWriter out) {
     this.plan = plan;
     this.folder = folder;
     this.delays = delays;
@@ -139,7 +139,8 @@ final class Comparison {
    * Prints each store's latency with no delay, only the network delay and only the sync delay. This
    * reveals a store that bypasses a delay.
    */
-  private void checkDelays(Rounds rounds, DelayLine line) throws IOException, InterruptedException {
+  private void checkDelays(Rounds rounds, LoopbackDelays line)
+      throws IOException, InterruptedException {
     Map<String, List<String>> rows = new LinkedHashMap<>();
     BiConsumer<String, Double> cell =
         (name, millis) ->

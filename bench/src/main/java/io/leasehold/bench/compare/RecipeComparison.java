@@ -45,7 +45,7 @@ final class RecipeComparison {
    *
    * @param contenders the stores that also run the contended rows
    */
-  boolean run(List<RecipeRow> rows, List<String> contenders, Path folder, DelayLine delays)
+  boolean run(List<RecipeRow> rows, List<String> contenders, Path folder, LoopbackDelays delays)
       throws IOException, InterruptedException {
     try {
       for (Candidate candidate : plan.candidates()) {

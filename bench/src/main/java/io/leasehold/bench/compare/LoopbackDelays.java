@@ -1,38 +1,35 @@
 package io.leasehold.bench.compare;
 
-import static java.util.Objects.requireNonNull;
-
 import io.leasehold.bench.load.DiskProbe;
+import io.leasehold.harness.chaos.DelayLine;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 
-/** Builds and controls {@code delay-line.c}, which delays packets and syncs of a process tree. */
-final class DelayLine {
+/**
+ * Delays the loopback packets and the syncs of a process tree that runs under a {@link DelayLine}.
+ */
+final class LoopbackDelays {
 
-  private static final String SOURCE = "delay-line.c";
-  private static final String CONTROL = "delays";
-  private static final String DEVICE = "delay0";
+  private static final String DEVICE = DelayLine.DEVICE;
   private static final double TARGET_MILLIS = 1;
   private static final int PINGS = 200;
 
   private final Path folder;
+  private final DelayLine line;
   private long packetNanos = 500_000;
   private long syncNanos = 500_000;
   private boolean routed;
 
   /** Attaches to the delay line that started this process, and configures its namespace. */
-  DelayLine(Path folder) throws IOException {
+  LoopbackDelays(Path folder) throws IOException {
     this.folder = folder;
+    this.line = DelayLine.in(folder);
     // This fails outside the delay line's namespace, before any routing is changed.
     Programs.run(folder, "ip link set " + DEVICE + " up mtu 65535 txqueuelen 10000");
     Programs.run(folder, "ip link set lo up");
@@ -48,13 +45,7 @@ final class DelayLine {
 
   /** Compiles and tries the program, and returns the prefix that runs a command under it. */
   static List<String> build(Path folder) throws IOException {
-    try (InputStream source = requireNonNull(DelayLine.class.getResourceAsStream(SOURCE))) {
-      Files.copy(source, folder.resolve(SOURCE));
-    }
-    Files.write(folder.resolve(CONTROL), new byte[2 * Long.BYTES]);
-    Programs.run(folder, "gcc -O2 -o delay-line " + SOURCE);
-    Programs.run(folder, "./delay-line " + CONTROL + " ip link show " + DEVICE);
-    return List.of(folder.resolve("delay-line").toString(), folder.resolve(CONTROL).toString());
+    return DelayLine.compile(folder, 0).prefix();
   }
 
   /** Adjusts the delays so that a round trip and a sync take 1 ms, including their own cost. */
@@ -70,10 +61,7 @@ final class DelayLine {
 
   /** Switches the delays, also for open connections. Undelayed packets use plain loopback. */
   void set(boolean network, boolean sync) throws IOException {
-    ByteBuffer delays = ByteBuffer.allocate(2 * Long.BYTES).order(ByteOrder.nativeOrder());
-    delays.putLong(packetNanos).putLong(sync ? syncNanos : 0);
-    // The program maps this file, so it must not be truncated.
-    Files.write(folder.resolve(CONTROL), delays.array(), StandardOpenOption.WRITE);
+    line.setDefaults(Duration.ofNanos(packetNanos), Duration.ofNanos(sync ? syncNanos : 0));
     if (network != routed) {
       Programs.run(folder, "ip rule " + (network ? "add" : "del") + " pref 1 iif lo lookup 1");
       routed = network;

@@ -1,0 +1,156 @@
+package io.leasehold.harness.chaos;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.abort;
+
+import java.io.IOException;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.net.SocketTimeoutException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Sends numbered datagrams to an echo in another network namespace. */
+@Timeout(60)
+final class DelayLineIT {
+
+  private static final int PACKETS = 100;
+  private static final int PORT = 7_000;
+  private static final String ROUTER = "10.77.0.254";
+
+  private final String prefix = "delay" + ProcessHandle.current().pid() + "-";
+
+  @TempDir private Path directory;
+
+  private record Echo(int number, long millis) {}
+
+  @Test
+  void linkDelaysPacketsInOrderAndItsSeedChoosesTheLostOnes() throws IOException {
+    List<Echo> echoes = exchange(7);
+
+    assertThat(echoes).allSatisfy(echo -> assertThat(echo.millis()).isGreaterThanOrEqualTo(60));
+    assertThat(numbers(echoes))
+        .isSorted()
+        .hasSizeBetween(70, 90)
+        .isEqualTo(numbers(exchange(7)))
+        .isNotEqualTo(numbers(exchange(8)));
+  }
+
+  private static List<Integer> numbers(List<Echo> echoes) {
+    return echoes.stream().map(Echo::number).toList();
+  }
+
+  private List<Echo> exchange(long seed) throws IOException {
+    String hub = prefix + "hub";
+    try {
+      Shell.run("cc", "--version");
+      Shell.run("ip", "netns", "add", hub);
+    } catch (IOException e) {
+      abort("needs a C compiler and network namespaces: " + e.getMessage());
+    }
+    try (DelayLine line = DelayLine.compile(directory, seed)) {
+      Shell.run("ip", "-n", hub, "link", "add", "hub", "up", "type", "bridge");
+      Shell.run("ip", "-n", hub, "addr", "add", ROUTER + "/24", "dev", "hub");
+      addNode(hub, 1);
+      addNode(hub, 2);
+      line.startIn(hub, "hub");
+      line.set(
+          "10.77.0.1",
+          "10.77.0.2",
+          new DelayLine.Link(Duration.ofMillis(100), Duration.ofMillis(40), 0.1));
+      Process echo = start(2, "echo");
+      try {
+        assertThat(echo.inputReader(UTF_8).readLine()).isEqualTo("ready");
+        return start(1, "10.77.0.2")
+            .inputReader(UTF_8)
+            .lines()
+            .map(text -> text.split(" ", -1))
+            .map(words -> new Echo(Integer.parseInt(words[0]), Long.parseLong(words[1])))
+            .toList();
+      } finally {
+        echo.destroyForcibly();
+      }
+    } finally {
+      List.of("1", "2", "hub").forEach(name -> Shell.attempt("ip", "netns", "del", prefix + name));
+    }
+  }
+
+  private void addNode(String hub, int number) throws IOException {
+    String node = prefix + number;
+    String port = "port" + number;
+    Shell.run("ip", "netns", "add", node);
+    Shell.run(
+        "ip", "-n", node, "link", "add", "eth0", "up", "type", "veth", "peer", port, "netns", hub);
+    Shell.run("ip", "-n", hub, "link", "set", port, "master", "hub", "up");
+    Shell.run("ip", "-n", node, "addr", "add", "10.77.0." + number + "/24", "dev", "eth0");
+    DelayLine.route(node, "10.77.0.0/24", ROUTER);
+  }
+
+  private Process start(int node, String argument) throws IOException {
+    String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+    String classPath = System.getProperty("java.class.path");
+    return new ProcessBuilder(
+            "ip",
+            "netns",
+            "exec",
+            prefix + node,
+            java,
+            "-cp",
+            classPath,
+            Peer.class.getName(),
+            argument)
+        .redirectError(ProcessBuilder.Redirect.INHERIT)
+        .start();
+  }
+
+  /** The echo, or the sender, which prints each returned number and its round trip. */
+  static final class Peer {
+
+    private Peer() {}
+
+    public static void main(String[] args) throws IOException {
+      DatagramPacket packet = new DatagramPacket(new byte[12], 12);
+      try (DatagramSocket socket = new DatagramSocket(PORT)) {
+        if (args[0].equals("echo")) {
+          System.out.println("ready");
+          while (true) {
+            socket.receive(packet);
+            socket.send(packet);
+          }
+        }
+        socket.connect(InetAddress.getByName(args[0]), PORT);
+        socket.setSoTimeout(50);
+        for (int number = 0; number < PACKETS; number++) {
+          send(socket, number);
+        }
+        // An end marker is repeated until one returns. It cannot overtake the numbers.
+        for (int markers = 0; markers < 400; ) {
+          try {
+            socket.receive(packet);
+            ByteBuffer data = ByteBuffer.wrap(packet.getData());
+            int number = data.getInt();
+            if (number == PACKETS) {
+              return;
+            }
+            System.out.println(number + " " + (System.nanoTime() - data.getLong()) / 1_000_000);
+          } catch (SocketTimeoutException e) {
+            send(socket, PACKETS);
+            markers++;
+          }
+        }
+      }
+    }
+
+    private static void send(DatagramSocket socket, int number) throws IOException {
+      byte[] data = ByteBuffer.allocate(12).putInt(number).putLong(System.nanoTime()).array();
+      socket.send(new DatagramPacket(data, data.length));
+    }
+  }
+}
