@@ -545,6 +545,20 @@
           <executions>
             <!-- One per release, newest first. The classes are committed, so a shallow clone is checked too. -->
             <execution>
+              <id>compatible-with-60ee112</id>
+              <goals>
+                <goal>cmp</goal>
+              </goals>
+              <phase>package</phase>
+              <configuration>
+                <oldVersion>
+                  <file>
+                    <path>${project.basedir}/src/test/api/60ee112.jar</path>
+                  </file>
+                </oldVersion>
+              </configuration>
+            </execution>
+            <execution>
               <id>compatible-with-f9b15d6</id>
               <goals>
                 <goal>cmp</goal>

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
@@ -19,7 +20,8 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Recipes of different versions exclude each other only if they use the same leases. Release 3
- * (f9b15d6) wrote the fixture from {@link #transcript}.
+ * (f9b15d6) wrote its fixture from {@link #transcript}, and release 4 (60ee112) from {@link
+ * #tickets}.
  */
 final class ReleasedRecipesTest {
   private static final Duration WAIT = Duration.ofMinutes(5);
@@ -33,6 +35,13 @@ final class ReleasedRecipesTest {
     try (InputStream fixture = getClass().getResourceAsStream("recipes-f9b15d6.txt")) {
       assertThat(transcript())
           .isEqualTo(withCurrentQueues(new String(fixture.readAllBytes(), UTF_8)).lines().toList());
+    }
+  }
+
+  @Test
+  void ticketsMatchRelease4() throws IOException {
+    try (InputStream fixture = getClass().getResourceAsStream("tickets-60ee112.txt")) {
+      assertThat(tickets()).isEqualTo(new String(fixture.readAllBytes(), UTF_8).lines().toList());
     }
   }
 
@@ -58,6 +67,33 @@ final class ReleasedRecipesTest {
       lines.add("key '%s' is in partition %s".formatted(key, Partitions.partitionOf(key, 1_000)));
     }
     return lines;
+  }
+
+  /** Lists the tickets in queue order. Only their random ids, the last 16 digits, are masked. */
+  List<String> tickets() {
+    try (InMemoryCluster cluster = InMemoryCluster.onVirtualTime(time)) {
+      LeaseProvider leases = cluster.node("n1");
+      ReadWriteLease catalog = ReadWriteLease.of(leases, settings("catalog", "a"), time, random);
+      for (int slot = 0; slot < LeaseSemaphore.PERMITS_MAX; slot++) {
+        var unused = leases.lease(settings("exports/permits/" + slot, "other")).acquire();
+      }
+      for (int permits : List.of(1, 17, LeaseSemaphore.PERMITS_MAX)) {
+        var unused =
+            LeaseSemaphore.of(leases, settings("exports", "a"), permits, time, random)
+                .acquireAsync(WAIT);
+        time.advance(Duration.ofSeconds(1));
+      }
+      for (boolean write : List.of(true, true, false, true)) {
+        var unused = write ? catalog.acquireWriteAsync(WAIT) : catalog.acquireReadAsync(WAIT);
+        time.advance(Duration.ofSeconds(1));
+      }
+      return leases.inspector().list().toCompletableFuture().join().stream()
+          .filter(lease -> lease.name().contains("#"))
+          .sorted(Comparator.comparingLong(LeaseStatus::fencingToken))
+          .map(it -> "%s owner=%s value='%s'".formatted(it.name(), it.owner(), it.value()))
+          .map(line -> line.replaceAll("[0-9a-f]{16} ", "<id> "))
+          .toList();
+    }
   }
 
   private void recordLocks(LeaseProvider leases) {

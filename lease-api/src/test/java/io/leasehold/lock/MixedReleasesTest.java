@@ -15,14 +15,19 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Callers of release 3 (f9b15d6) beside current ones, as during a deployment. */
+/** Callers of releases 3 (f9b15d6) and 4 (60ee112) beside current ones, as during a deployment. */
 final class MixedReleasesTest {
 
-  private static final LockCalls RELEASED = ReleasedRecipes.load(LockCalls.class, LockDriver.class);
+  private static final List<LockCalls> RELEASED =
+      Stream.of("f9b15d6", "60ee112")
+          .map(commit -> ReleasedRecipes.load(commit, LockCalls.class, LockDriver.class))
+          .toList();
 
   /** A call that waits this long is starved or deadlocked. */
   private static final Duration LONG_WAIT = Duration.ofSeconds(3);
@@ -33,13 +38,15 @@ final class MixedReleasesTest {
   private final Set<String> served = new HashSet<>();
   private boolean stopped;
 
-  static LongStream seeds() {
-    return LongStream.rangeClosed(1, 15);
+  static Stream<Arguments> seeds() {
+    return LongStream.rangeClosed(1, 15)
+        .boxed()
+        .flatMap(seed -> Stream.of(Arguments.of(3, seed), Arguments.of(4, seed)));
   }
 
   @ParameterizedTest
   @MethodSource("seeds")
-  void callersExcludeEachOtherAndNoneStarves(long seed) {
+  void callersExcludeEachOtherAndNoneStarves(int release, long seed) {
     SplittableRandom random = new SplittableRandom(seed);
     List<Kind> kinds =
         List.of(
@@ -55,7 +62,11 @@ final class MixedReleasesTest {
     for (int i = 0; i < 2 * kinds.size(); i++) {
       Duration latency = Duration.ofMillis(random.nextInt(1, 8));
       LeaseProvider node = new SlowProvider(fixture.node("n" + i), fixture.time, latency);
-      call(i % 2 == 0 ? RELEASED : new LockDriver(), kinds.get(i / 2), node, random);
+      call(
+          i % 2 == 0 ? RELEASED.get(release - 3) : new LockDriver(),
+          kinds.get(i / 2),
+          node,
+          random);
     }
 
     fixture.time.advance(LONG_WAIT.multipliedBy(2));
@@ -71,7 +82,7 @@ final class MixedReleasesTest {
     if (stopped) {
       return;
     }
-    String caller = kind + (release.equals(RELEASED) ? " of f9b15d6" : "");
+    String caller = kind + (RELEASED.contains(release) ? " of the earlier release" : "");
     Duration maxWait =
         random.nextInt(4) > 0 ? LONG_WAIT : Duration.ofMillis(20L * random.nextInt(3));
     var unused =

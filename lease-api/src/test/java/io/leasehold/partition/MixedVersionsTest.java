@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class MixedVersionsTest {
 
   private static final Application OLD =
-      ReleasedRecipes.load(Application.class, LinkedApplication.class);
+      ReleasedRecipes.load("f9b15d6", Application.class, LinkedApplication.class);
   private static final Application NEW = new LinkedApplication();
 
   private record Run(String node, Task task) {}

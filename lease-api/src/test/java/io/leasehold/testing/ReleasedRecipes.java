@@ -10,7 +10,7 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 
 /**
- * Runs test code against the recipes of release 3 (f9b15d6). The fixture holds the packages {@code
+ * Runs test code against the recipes of an earlier release. Each fixture holds the packages {@code
  * lock}, {@code partition} and {@code singleton} of that release's jar. All other classes are the
  * current ones, so both versions can share a store.
  */
@@ -19,11 +19,12 @@ public final class ReleasedRecipes extends ClassLoader {
   private final Map<String, byte[]> released = new HashMap<>();
   private final String driver;
 
-  private ReleasedRecipes(Class<?> driver) throws IOException {
-    super("f9b15d6", driver.getClassLoader());
+  private ReleasedRecipes(String commit, Class<?> driver) throws IOException {
+    super(commit, driver.getClassLoader());
     this.driver = driver.getName();
     try (var jar =
-        new ZipInputStream(getParent().getResourceAsStream("io/leasehold/recipes-f9b15d6.jar"))) {
+        new ZipInputStream(
+            getParent().getResourceAsStream("io/leasehold/recipes-" + commit + ".jar"))) {
       for (ZipEntry entry = jar.getNextEntry(); entry != null; entry = jar.getNextEntry()) {
         released.put(entry.getName(), jar.readAllBytes());
       }
@@ -33,13 +34,14 @@ public final class ReleasedRecipes extends ClassLoader {
   /**
    * Returns an instance of a driver that is linked against the released recipes.
    *
+   * @param commit of the release
    * @param type a public interface whose methods mention no recipe's type
    * @param driver has a constructor without parameters, and uses only public and its own classes
    */
-  public static <T> T load(Class<T> type, Class<? extends T> driver) {
+  public static <T> T load(String commit, Class<T> type, Class<? extends T> driver) {
     try {
       Constructor<?> constructor =
-          new ReleasedRecipes(driver).loadClass(driver.getName()).getDeclaredConstructor();
+          new ReleasedRecipes(commit, driver).loadClass(driver.getName()).getDeclaredConstructor();
       constructor.setAccessible(true);
       return type.cast(constructor.newInstance());
     } catch (IOException | ReflectiveOperationException e) {

@@ -31,8 +31,8 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Data written by earlier releases still opens. {@link #writeNode} produced the fixtures: {@code
  * node-folder-1.zip} at 2b73c7e, {@code node-folder-2.zip} and {@code backup-1.zip} at b6c38a8.
  * {@link #writeCluster} produced {@code cluster-9e6e8d9.zip} and {@code backup-9e6e8d9.zip}, and
- * {@link #writeMovedCluster} produced {@code cluster-f9b15d6.zip} and {@code backup-f9b15d6.zip}.
- * Never change a fixture; add one for each new format.
+ * {@link #writeMovedCluster} produced the clusters and backups of f9b15d6 and 60ee112. Never change
+ * a fixture; add one for each new format.
  */
 final class OldFolderIT {
 
@@ -165,7 +165,7 @@ final class OldFolderIT {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"9e6e8d9", "f9b15d6"})
+  @ValueSource(strings = {"9e6e8d9", "f9b15d6", "60ee112"})
   void clusterWithValuesAndCombinedEntriesStartsWithoutOneMember(String release) throws Exception {
     unpack("cluster-" + release + ".zip", root);
     StoreCluster.delete(root.resolve("n2/table")); // n2 has to replay its snapshot and log
@@ -188,7 +188,7 @@ final class OldFolderIT {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"9e6e8d9", "f9b15d6"})
+  @ValueSource(strings = {"9e6e8d9", "f9b15d6", "60ee112"})
   void flushedIndexOfAnEarlierReleaseRevealsALostLog(String release) throws Exception {
     unpack("cluster-" + release + ".zip", root);
     // Only node.flushed still knows of the entries after the snapshot.
@@ -202,7 +202,7 @@ final class OldFolderIT {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"9e6e8d9", "f9b15d6"})
+  @ValueSource(strings = {"9e6e8d9", "f9b15d6", "60ee112"})
   void backupWithValuesIsRestored(String release) throws Exception {
     Path backup = copy("backup-" + release + ".zip");
     StoreConfig config = restoredConfig();

@@ -32,6 +32,7 @@ public final class ServerInterface {
           "/leases/NAME",
           "/leases/NAME/acquire",
           "/leases/NAME/release",
+          "/leases/NAME/renew",
           "/live",
           "/members",
           "/members/ID",

@@ -26,6 +26,7 @@ import io.leasehold.store.codec.proto.ClientProtos.Response;
 import io.leasehold.store.codec.proto.ClientProtos.Topology;
 import io.leasehold.store.codec.proto.ClientProtos.Watch;
 import io.leasehold.store.codec.proto.ClientProtos.Welcome;
+import io.leasehold.store.codec.proto.IntroductionProto;
 import io.leasehold.store.codec.proto.ReplyProto;
 import io.leasehold.store.codec.proto.SessionIdProto;
 import io.leasehold.store.core.Batch;
@@ -58,7 +59,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Released clients and members still understand this version. Release 2 wrote the fixtures from
- * {@link #schema}, {@link #requests} and {@link #responses}, and release 3 the second schema. New
+ * {@link #schema}, {@link #requests} and {@link #responses}, and each later release a schema. New
  * fields need no change here.
  */
 final class ClientProtocolFixturesTest {
@@ -77,7 +78,7 @@ final class ClientProtocolFixturesTest {
       ClaimCursor.newBuilder().setTtlNanos(TTL).setName("jobs/a").setAcquisitionId(3).build();
 
   @ParameterizedTest
-  @ValueSource(strings = {"schema-1.txt", "schema-f9b15d6.txt"})
+  @ValueSource(strings = {"schema-1.txt", "schema-f9b15d6.txt", "schema-60ee112.txt"})
   void releasedFieldsKeepTheirNamesNumbersAndTypes(String fixture) throws IOException {
     try (InputStream in = getClass().getResourceAsStream(fixture)) {
       List<String> released =
@@ -118,13 +119,20 @@ final class ClientProtocolFixturesTest {
             new Reply.Held(List.of(new Reply.Hold("jobs/a", "grüße", TOKEN, 3)), List.of(4L)));
   }
 
-  /** Returns a line for each gRPC method, field and enum value of the client port. */
+  /**
+   * Returns a line for each gRPC method, field and enum value of the client port, and for the
+   * fields of the members' introductions.
+   */
   static List<String> schema() {
     List<String> lines = new ArrayList<>();
     lines.add(ClientProtocol.CONNECT.getFullMethodName() + " " + ClientProtocol.CONNECT.getType());
     ClientProtos.getDescriptor().getMessageTypes().forEach(message -> describe(message, lines));
     lines.add(AdminProtocol.CALL.getFullMethodName() + " " + AdminProtocol.CALL.getType());
     AdminProtos.getDescriptor().getMessageTypes().forEach(message -> describe(message, lines));
+    IntroductionProto.getDescriptor()
+        .getFile()
+        .getMessageTypes()
+        .forEach(message -> describe(message, lines));
     return lines;
   }
 

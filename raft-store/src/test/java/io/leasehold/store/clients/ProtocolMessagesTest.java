@@ -26,7 +26,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.Message;
 import org.apache.ratis.thirdparty.com.google.protobuf.TextFormat;
 import org.junit.jupiter.api.Test;
 
-/** The admin protocol and the client fields that release 3 added, as that release encoded them. */
+/** The admin protocol and the client fields that releases 3 and 4 added, as each encoded them. */
 final class ProtocolMessagesTest {
   private static final String REPORT =
       """
@@ -38,14 +38,21 @@ final class ProtocolMessagesTest {
 
   @Test
   void newClientFieldsAreReadAndWrittenAsReleased() throws IOException {
-    check("requests", requests(), ClientProtocol.CONNECT::parseRequest);
-    check("responses", responses(), ClientProtocol.CONNECT::parseResponse);
+    check("requests-f9b15d6.txt", requests(), ClientProtocol.CONNECT::parseRequest);
+    check("responses-f9b15d6.txt", responses(), ClientProtocol.CONNECT::parseResponse);
   }
 
   @Test
   void adminMessagesAreReadAndWrittenAsReleased() throws IOException {
-    check("admin-requests", adminRequests(), AdminProtocol.CALL::parseRequest);
-    check("admin-responses", adminResponses(), AdminProtocol.CALL::parseResponse);
+    check("admin-requests-f9b15d6.txt", adminRequests(), AdminProtocol.CALL::parseRequest);
+    check("admin-responses-f9b15d6.txt", adminResponses(), AdminProtocol.CALL::parseResponse);
+  }
+
+  @Test
+  void fieldsOfRelease4AreReadAndWrittenAsReleased() throws IOException {
+    check("requests-60ee112.txt", standbyRequests(), ClientProtocol.CONNECT::parseRequest);
+    check("responses-60ee112.txt", standbyResponses(), ClientProtocol.CONNECT::parseResponse);
+    check("admin-responses-60ee112.txt", quorumResponses(), AdminProtocol.CALL::parseResponse);
   }
 
   @Test
@@ -117,6 +124,26 @@ final class ProtocolMessagesTest {
         "chunk: 'PK'");
   }
 
+  static Map<String, Request> standbyRequests() throws IOException {
+    return parse(
+        Request.class,
+        "hello { cluster: 'shop' member: '/' avoided_member: 'n2' } standby: true",
+        "ping {} standby: true");
+  }
+
+  static Map<String, Response> standbyResponses() throws IOException {
+    return parse(Response.class, "welcome { member: 'n1' standbys: true } commits: 7");
+  }
+
+  static Map<String, AdminResponse> quorumResponses() throws IOException {
+    return parse(
+        AdminResponse.class,
+        """
+        report { node: 'n1' release: 4
+          quorum { group: 'g1' voters: ['n1', 'n2'] previous_voters: 'n1' healthy: 'n2' } }
+        """);
+  }
+
   /** Parses protobuf's text format, and names each message after its first field. */
   private static <M extends Message> Map<String, M> parse(Class<M> type, String... texts)
       throws IOException {
@@ -131,7 +158,7 @@ final class ProtocolMessagesTest {
       String fixture, Map<String, M> messages, Function<InputStream, M> parser) {
     Fixtures.check(
         ProtocolMessagesTest.class,
-        fixture + "-f9b15d6.txt",
+        fixture,
         messages,
         Message::toByteArray,
         bytes -> parser.apply(new ByteArrayInputStream(bytes)));

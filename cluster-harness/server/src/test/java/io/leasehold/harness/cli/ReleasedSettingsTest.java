@@ -15,9 +15,9 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Compares the effect of every key, through every {@link ConfigInput}, with results recorded on
- * release 3 (commit f9b15d6). A recorded line has a base configuration, a key, a value, and then
- * each input's change to the base, separated by bars. {@code "} repeats the previous input's
- * result.
+ * releases 3 (f9b15d6) and 4 (60ee112). A recorded line has a base configuration, a key, a value,
+ * and then each input's change to the base, separated by bars. {@code "} repeats the previous
+ * input's result.
  */
 final class ReleasedSettingsTest {
 
@@ -39,6 +39,13 @@ final class ReleasedSettingsTest {
 
     assertThat(released.stream().map(this::evaluate).filter(line -> !released.contains(line)))
         .containsExactlyInAnyOrderElementsOf(lines("settings-corrected.txt"));
+  }
+
+  @Test
+  void keysThatRelease4AddedKeepTheirResults() throws IOException {
+    List<String> released = lines("settings-60ee112.txt");
+
+    assertThat(released.stream().map(this::evaluate)).isNotEmpty().isEqualTo(released);
   }
 
   /** Returns the line with the results of the code on the class path. */
