@@ -3,6 +3,7 @@ package io.leasehold.bench.clients;
 import io.leasehold.bench.cluster.ClusterPlan;
 import io.leasehold.bench.process.ClassPaths;
 import io.leasehold.bench.process.Jvm;
+import io.leasehold.bench.stats.Spread;
 import io.leasehold.harness.process.WorkFolder;
 import java.io.BufferedReader;
 import java.io.File;

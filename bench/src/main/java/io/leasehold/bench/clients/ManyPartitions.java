@@ -3,6 +3,7 @@ package io.leasehold.bench.clients;
 import io.leasehold.bench.cluster.BenchLog;
 import io.leasehold.bench.cluster.ClusterPlan;
 import io.leasehold.bench.process.ChildProcess;
+import io.leasehold.bench.stats.Spread;
 import io.leasehold.harness.process.Patience;
 import io.leasehold.harness.process.WorkFolder;
 import java.io.IOException;

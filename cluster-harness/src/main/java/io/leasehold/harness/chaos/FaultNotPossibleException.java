@@ -1,7 +1,7 @@
 package io.leasehold.harness.chaos;
 
 /** A fault cannot be injected here. The message says why, for the history and the report. */
-final class FaultNotPossibleException extends Exception {
+public final class FaultNotPossibleException extends Exception {
 
   FaultNotPossibleException(String message) {
     super(message);

@@ -16,7 +16,7 @@ import java.util.TreeMap;
  * fails or delays fsync, as control files specify; it needs a C compiler. The other, libfaketime,
  * changes the clock rate. If a library is unavailable, its faults are not injected.
  */
-final class Shims {
+public final class Shims {
 
   private static final List<Path> FAKETIME =
       List.of(
@@ -33,7 +33,7 @@ final class Shims {
   }
 
   /** Compiles shim.c. If that fails, the result is not {@linkplain #isAvailable available}. */
-  static Shims compile(Path folder) {
+  public static Shims compile(Path folder) {
     try (InputStream source = Shims.class.getResourceAsStream("shim.c")) {
       if (source == null) {
         throw new IOException("shim.c is missing");
@@ -59,7 +59,7 @@ final class Shims {
   }
 
   /** The environment of a node's process whose clock runs at {@code rate}. */
-  Map<String, String> environment(Path control, double rate) {
+  public Map<String, String> environment(Path control, double rate) {
     List<String> preload = new ArrayList<>();
     Map<String, String> environment = new TreeMap<>();
     Optional<Path> faketime = faketime();
@@ -85,7 +85,8 @@ final class Shims {
   }
 
   /** Sets a node's fsync fault: {@code eio}, {@code delay MILLIS}, or empty for none. */
-  void setFsyncFault(Path control, String mode) throws IOException, FaultNotPossibleException {
+  public void setFsyncFault(Path control, String mode)
+      throws IOException, FaultNotPossibleException {
     writeControlFile(control.resolve("sync"), mode);
   }
 

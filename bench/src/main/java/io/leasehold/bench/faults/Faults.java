@@ -1,0 +1,30 @@
+package io.leasehold.bench.faults;
+
+
+import io.leasehold.harness.DurationNotation;
+import java.time.Duration;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+
+/** The entry point of the benchmarks under faults. */
+@Command(
+    name = "Faults",
+    mixinStandardHelpOptions = true,
+    showDefaultValues = true,
+    scope = CommandLine.ScopeType.INHERIT,
+    description = "Compares builds under faults of the network and the disk.",
+    subcommands = {LeaderKill.class, SnapshotTransfer.class, Rollout.class, SlowDisk.class})
+public final class Faults {
+
+  private Faults() {}
+
+  public static void main(String[] args) {
+    System.exit(commandLine().execute(args));
+  }
+
+  static CommandLine commandLine() {
+    return new CommandLine(new Faults())
+        .setCaseInsensitiveEnumValuesAllowed(true)
+        .registerConverter(Duration.class, DurationNotation::parse);
+  }
+}

@@ -1,0 +1,148 @@
+package io.leasehold.bench.faults;
+
+
+import io.leasehold.Lease;
+import io.leasehold.LeaseLimits;
+import io.leasehold.LeaseSettings;
+import io.leasehold.bench.process.Commands;
+import io.leasehold.bench.stats.Median;
+import io.leasehold.harness.node.NodeLog;
+import io.leasehold.raft.MemberConfig;
+import io.leasehold.raft.RaftLeases;
+import io.leasehold.store.Member;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
+
+/** An embedded member with default settings. It uses only API of release 4. */
+final class MemberNode implements NodeCommands.Store {
+
+  private static final Duration LONG_TTL = Duration.ofHours(1);
+  private static final int IN_FLIGHT = 500;
+
+  private final RaftLeases leases;
+  private final String id;
+  private final NodeCommands common = new NodeCommands(this);
+
+  private MemberNode(RaftLeases leases, String id) {
+    this.leases = leases;
+    this.id = id;
+  }
+
+  /** Arguments: node id, members, and the parent of the data directories. */
+  public static void main(String[] args) throws IOException {
+    Commands.haltWithParent();
+    String id = args[0];
+    NodeLog.toFile(Path.of(args[2], id + ".log"), "INFO");
+    RaftLeases leases =
+        RaftLeases.start(
+            MemberConfig.of("faults", id, Member.parseAll(args[1]), Path.of(args[2], id))
+                .withInsecureNetwork());
+    Runtime.getRuntime().addShutdownHook(new Thread(leases::close));
+    Commands.serve(new MemberNode(leases, id)::run);
+    Runtime.getRuntime().halt(0);
+  }
+
+  private long run(String[] words) {
+    return switch (words[0]) {
+      case "lead" -> join(leases.transferLeadership(id).exceptionally(failure -> false)) ? 1 : 0;
+      case "applied" -> leases.status().appliedIndex();
+      case "tolerance" ->
+          join(
+              leases
+                  .admin()
+                  .status()
+                  .thenApply(status -> status.failureTolerance())
+                  .exceptionally(failure -> -1));
+      case "snapshot" -> join(leases.snapshot());
+      case "fill" -> fill(Long.parseLong(words[1]));
+      case "latency" -> medianAcquireNanos(Duration.parse(words[1]));
+      default -> common.run(words);
+    };
+  }
+
+  @Override
+  public boolean leads() {
+    return leases.status().leader().equals(Optional.of(id));
+  }
+
+  @Override
+  public long term() {
+    return leases.status().term();
+  }
+
+  private Lease lease(String name, Duration ttl) {
+    return leases.lease(LeaseSettings.of(name, id, ttl));
+  }
+
+  @Override
+  public CompletionStage<Boolean> acquire(String name) {
+    Lease lease = lease(name, LONG_TTL);
+    return lease
+        .acquire()
+        .thenApply(
+            granted -> {
+              var unused = lease.release();
+              return granted;
+            });
+  }
+
+  @Override
+  public CompletionStage<BooleanSupplier> hold(String name, Duration ttl) {
+    Lease lease = lease(name, ttl);
+    return lease
+        .acquire()
+        .thenAccept(MemberNode::requireGranted)
+        .thenApply(granted -> lease::checkAlive);
+  }
+
+  /** Holds leases with random values, which RocksDB cannot compress, of about this many bytes. */
+  private long fill(long bytes) {
+    Random random = new Random(1);
+    byte[] value = new byte[LeaseLimits.VALUE_BYTES_MAX / 4 * 3];
+    long count = bytes / LeaseLimits.VALUE_BYTES_MAX;
+    List<CompletionStage<Boolean>> pending = new ArrayList<>();
+    for (long i = 1; i <= count; i++) {
+      random.nextBytes(value);
+      LeaseSettings settings = LeaseSettings.of(common.newName(), id, LONG_TTL);
+      pending.add(
+          leases.lease(settings.withValue(Base64.getEncoder().encodeToString(value))).acquire());
+      if (pending.size() == IN_FLIGHT || i == count) {
+        pending.forEach(acquire -> requireGranted(join(acquire)));
+        pending.clear();
+      }
+    }
+    return count;
+  }
+
+  /** Acquires and releases in turn for a while. A failed acquire counts as endless. */
+  private long medianAcquireNanos(Duration duration) {
+    List<Double> nanos = new ArrayList<>();
+    long begin = System.nanoTime();
+    do {
+      Lease lease = lease(common.newName(), LONG_TTL);
+      long start = System.nanoTime();
+      boolean granted = join(lease.acquire().exceptionally(failure -> false));
+      nanos.add(granted ? System.nanoTime() - start : Double.POSITIVE_INFINITY);
+      join(lease.release().handle((released, failure) -> true));
+    } while (System.nanoTime() - begin < duration.toNanos());
+    return Math.round(Median.of(nanos));
+  }
+
+  private static void requireGranted(boolean granted) {
+    if (!granted) {
+      throw new IllegalStateException("A free lease was not granted");
+    }
+  }
+
+  private static <T> T join(CompletionStage<T> stage) {
+    return stage.toCompletableFuture().join();
+  }
+}
