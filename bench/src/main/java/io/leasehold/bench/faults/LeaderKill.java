@@ -1,6 +1,5 @@
 package io.leasehold.bench.faults;
 
-
 import io.leasehold.harness.chaos.DelayLine;
 import io.leasehold.harness.process.Patience;
 import java.io.IOException;
@@ -47,7 +46,7 @@ final class LeaderKill extends FaultBenchmark {
       if (roundTrip.isZero()) {
         clusters.add(closeLater(new Cluster(subject, directory, Hosts.LOOPBACK)));
       } else {
-        Regions regions = Regions.create(directory, seed);
+        Regions regions = Regions.create(directory, seed, congestionControl);
         clusters.add(closeLater(new Cluster(subject, directory, regions)));
         regions.connect(new DelayLine.Link(roundTrip, jitter, 0));
       }

@@ -1,6 +1,5 @@
 package io.leasehold.bench.faults;
 
-
 import io.leasehold.harness.chaos.DelayLine;
 import io.leasehold.harness.chaos.Namespaces;
 import java.io.IOException;
@@ -11,13 +10,19 @@ import java.util.List;
 /** Nodes whose packets to each other pass a {@link DelayLine}. It starts without a delay. */
 record Regions(Namespaces namespaces, DelayLine line) implements Hosts {
 
-  static Regions create(Path directory, long seed) throws IOException {
+  /** {@code congestionControl} names the algorithm that the nodes' TCP connections use. */
+  static Regions create(Path directory, long seed, String congestionControl) throws IOException {
     DelayLine line = DelayLine.compile(Files.createDirectories(directory), seed);
     Regions regions = new Regions(Hosts.namespaces(directory), line);
     try {
       line.startIn(regions.namespaces.name(Namespaces.HUB), Namespaces.HUB);
       for (String node : Cluster.IDS) {
-        DelayLine.route(regions.namespaces.name(node), "10.77.0.0/16", Namespaces.HUB_ADDRESS);
+        DelayLine.route(
+            regions.namespaces.name(node),
+            "10.77.0.0/16",
+            Namespaces.HUB_ADDRESS,
+            "congctl",
+            congestionControl);
       }
       return regions;
     } catch (IOException e) {

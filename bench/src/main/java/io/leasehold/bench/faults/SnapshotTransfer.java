@@ -56,7 +56,8 @@ final class SnapshotTransfer extends FaultBenchmark {
     List<Cluster> clusters = new ArrayList<>();
     for (Subject subject : subjects) {
       Path directory = work.resolve(subject.name());
-      Hosts hosts = roundTrip.isZero() ? Hosts.LOOPBACK : Regions.create(directory, seed);
+      Hosts hosts =
+          roundTrip.isZero() ? Hosts.LOOPBACK : Regions.create(directory, seed, congestionControl);
       Cluster cluster = closeLater(new Cluster(subject, directory, hosts));
       if (hosts instanceof Regions delayed) {
         regions.put(cluster, delayed);
