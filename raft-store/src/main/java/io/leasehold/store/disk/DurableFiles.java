@@ -31,6 +31,11 @@ public final class DurableFiles {
 
   /** Replaces a file atomically and durably. */
   public static void replace(Path file, List<String> lines) throws IOException {
+    replace(file, String.join("\n", lines).getBytes(StandardCharsets.UTF_8));
+  }
+
+  /** Replaces a file atomically and durably. */
+  public static void replace(Path file, byte[] content) throws IOException {
     Path temporary = file.resolveSibling(file.getFileName() + ".new");
     try (FileChannel out =
         FileChannel.open(
@@ -38,7 +43,7 @@ public final class DurableFiles {
             StandardOpenOption.CREATE,
             StandardOpenOption.TRUNCATE_EXISTING,
             StandardOpenOption.WRITE)) {
-      ByteBuffer bytes = ByteBuffer.wrap(String.join("\n", lines).getBytes(StandardCharsets.UTF_8));
+      ByteBuffer bytes = ByteBuffer.wrap(content);
       while (bytes.hasRemaining()) {
         out.write(bytes);
       }

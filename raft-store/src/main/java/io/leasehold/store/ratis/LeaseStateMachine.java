@@ -113,6 +113,9 @@ final class LeaseStateMachine extends BaseStateMachine {
     /** An entry has been applied. On the apply thread. */
     void applied(long index, EntryOutcome outcome);
 
+    /** The leader's snapshot is complete, and about to be published. Under the server's monitor. */
+    default void replacing() {}
+
     /** The table has been replaced by a snapshot. On the apply thread. */
     void replaced(long index);
 
@@ -208,6 +211,7 @@ final class LeaseStateMachine extends BaseStateMachine {
   @Override
   public void pause() {
     snapshots.replacing();
+    listener.get().replacing();
     if (getLifeCycle().compareAndTransition(LifeCycle.State.RUNNING, LifeCycle.State.PAUSING)) {
       getLifeCycle().transition(LifeCycle.State.PAUSED);
     }

@@ -7,17 +7,20 @@ import io.leasehold.store.members.LeaderView;
 import io.leasehold.store.members.Membership;
 import io.leasehold.store.members.Watchdog;
 import io.leasehold.store.workaround.AtomicAppends;
+import io.leasehold.store.workaround.ConfigurationHistory;
 import io.leasehold.store.workaround.RatisInternals;
-import io.leasehold.store.workaround.RepeatedAppends;
 import io.leasehold.store.workaround.RoleSnapshot;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
 import org.apache.ratis.protocol.ClientId;
@@ -60,6 +63,7 @@ final class LocalServer
 
   private final Function<String, RaftPeerId> peers;
   private volatile RaftServer.@Nullable Division division;
+  private volatile @Nullable ConfigurationHistory configurations;
   private volatile CompletableFuture<Boolean> nextVote = new CompletableFuture<>();
 
   /**
@@ -72,6 +76,15 @@ final class LocalServer
   /** Called once, before the server exchanges any message with its group. */
   void bind(RaftServer server, RaftGroupId group) throws IOException {
     division = server.getDivision(group);
+  }
+
+  /** Applies the workarounds that replace parts of the server. Called right after {@link #bind}. */
+  void correct() throws IOException {
+    configurations = new ConfigurationHistory(division());
+  }
+
+  ConfigurationHistory configurations() {
+    return Objects.requireNonNull(configurations, "the server has not joined a group yet");
   }
 
   @Override
@@ -124,24 +137,43 @@ final class LocalServer
   /** Whether the request would truncate the log. False once the log is closed. */
   @Override
   public boolean isCutBy(AppendEntriesRequestProto request) {
-    RaftLog log = division().getRaftLog();
     try {
-      return request.getEntriesList().stream()
-          .map(TermIndex::valueOf)
-          .takeWhile(entry -> entry.getIndex() < log.getNextIndex())
-          .anyMatch(
-              entry -> {
-                TermIndex there = log.getTermIndex(entry.getIndex()); // null once it is purged
-                return there != null && !there.equals(entry);
-              });
+      return firstReplaced(request) < division().getRaftLog().getNextIndex();
     } catch (IllegalStateException e) {
       LOG.debug(LOG_CLOSED, e);
       return false;
     }
   }
 
+  /** Returns the first entry that conflicts with the request, or else the log's next index. */
+  private long firstReplaced(AppendEntriesRequestProto request) {
+    RaftLog log = division().getRaftLog();
+    try {
+      long next = log.getNextIndex();
+      for (LogEntryProto entry : request.getEntriesList()) {
+        if (entry.getIndex() >= next) {
+          break;
+        }
+        TermIndex there = log.getTermIndex(entry.getIndex()); // null once it is purged
+        if (there != null && there.getTerm() != entry.getTerm()) {
+          return entry.getIndex();
+        }
+      }
+      return next;
+    } catch (IllegalStateException e) {
+      LOG.debug(LOG_CLOSED, e);
+      return Long.MAX_VALUE;
+    }
+  }
+
   @Override
   public CompletableFuture<?> append(AppendEntriesRequestProto request) {
+    return request.getEntriesCount() == 0
+        ? process(request)
+        : configurations().replacingFrom(firstReplaced(request), () -> process(request));
+  }
+
+  private CompletableFuture<?> process(AppendEntriesRequestProto request) {
     try {
       return RatisInternals.append(division(), request);
     } catch (IOException | RuntimeException e) {
@@ -151,8 +183,43 @@ final class LocalServer
   }
 
   @Override
-  public void keepingConfigurations(long lastIndex, Runnable append) {
-    RepeatedAppends.keepingConfigurations(division(), lastIndex, append);
+  public void appending(AppendEntriesRequestProto request, Runnable process) {
+    var unused =
+        configurations()
+            .replacingFrom(
+                firstReplaced(request),
+                () -> {
+                  process.run();
+                  return true;
+                });
+  }
+
+  @Override
+  public void offering(InstallSnapshotRequestProto chunk, Runnable process) {
+    configurations().offering(chunk, process);
+  }
+
+  @Override
+  public Optional<TermIndex> uncommittedEntry(long index) {
+    try {
+      RaftLog log = division().getRaftLog();
+      return index > log.getLastCommittedIndex()
+          ? Optional.ofNullable(log.getTermIndex(index))
+          : Optional.empty();
+    } catch (IllegalStateException e) {
+      LOG.debug(LOG_CLOSED, e);
+      return Optional.empty();
+    }
+  }
+
+  @Override
+  public CompletableFuture<?> truncate(long index) {
+    try {
+      return configurations().truncate(index);
+    } catch (IllegalStateException e) {
+      LOG.debug(LOG_CLOSED, e);
+      return CompletableFuture.failedFuture(e);
+    }
   }
 
   @Override

@@ -73,6 +73,7 @@ final class ReplicaEvents implements LeaseStateMachine.Listener {
   @Override
   public void begins(RaftServer server, RaftGroupId group) throws IOException {
     local.bind(server, group);
+    local.correct();
     membership.follow();
   }
 
@@ -114,7 +115,13 @@ final class ReplicaEvents implements LeaseStateMachine.Listener {
   }
 
   @Override
+  public void replacing() {
+    local.configurations().installing();
+  }
+
+  @Override
   public void replaced(long index) {
+    local.configurations().saveInstalled();
     snapshotSchedule.installed();
     watchers.replaced(index);
     reads.applied(index);

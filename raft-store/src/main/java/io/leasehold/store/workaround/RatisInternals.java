@@ -131,7 +131,7 @@ public final class RatisInternals {
     return accessible(owner.getClass(), name).get(owner);
   }
 
-  private static Field accessible(Class<?> type, String name) throws NoSuchFieldException {
+  static Field accessible(Class<?> type, String name) throws NoSuchFieldException {
     Field field = type.getDeclaredField(name);
     field.setAccessible(true);
     return field;

@@ -8,17 +8,20 @@ import io.leasehold.store.guard.RecordedCall;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.TermIndexProto;
 import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
 import org.apache.ratis.thirdparty.io.grpc.ServerCall;
@@ -312,8 +315,28 @@ final class AtomicAppendsTest {
     }
 
     @Override
-    public void keepingConfigurations(long lastIndex, Runnable append) {
-      append.run();
+    public void appending(AppendEntriesRequestProto request, Runnable process) {
+      process.run();
+    }
+
+    @Override
+    public long term() {
+      return settledFor;
+    }
+
+    @Override
+    public Optional<TermIndex> uncommittedEntry(long index) {
+      return Optional.empty();
+    }
+
+    @Override
+    public CompletableFuture<?> truncate(long index) {
+      throw new AssertionError("only a snapshot truncates without an append");
+    }
+
+    @Override
+    public void offering(InstallSnapshotRequestProto chunk, Runnable process) {
+      throw new AssertionError("an append is no snapshot chunk");
     }
 
     @Override
