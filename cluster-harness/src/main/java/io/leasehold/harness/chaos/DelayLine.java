@@ -74,8 +74,9 @@ public final class DelayLine implements AutoCloseable {
       Files.write(code, source.readAllBytes());
     }
     Shell.run("cc", "-O2", "-o", line.program.toString(), code.toString());
-    ByteBuffer initial = buffer(FIRST_ROUTE + MAX_ROUTES * ROUTE_BYTES);
-    Files.write(line.control, initial.putLong(SEED, seed).putLong(COUNT, 1).array());
+    Files.write(line.control, new byte[FIRST_ROUTE + MAX_ROUTES * ROUTE_BYTES]);
+    line.write(SEED, buffer(Long.BYTES).putLong(seed));
+    line.write(COUNT, buffer(Long.BYTES).putLong(1));
     return line;
   }
 

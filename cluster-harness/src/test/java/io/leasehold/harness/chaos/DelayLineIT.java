@@ -2,8 +2,9 @@ package io.leasehold.harness.chaos;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.abort;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.leasehold.harness.process.Program;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
@@ -12,6 +13,7 @@ import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -23,9 +25,6 @@ final class DelayLineIT {
 
   private static final int PACKETS = 100;
   private static final int PORT = 7_000;
-  private static final String ROUTER = "10.77.0.254";
-
-  private final String prefix = "delay" + ProcessHandle.current().pid() + "-";
 
   @TempDir private Path directory;
 
@@ -48,27 +47,21 @@ final class DelayLineIT {
   }
 
   private List<Echo> exchange(long seed) throws IOException {
-    String hub = prefix + "hub";
-    try {
-      Shell.run("cc", "--version");
-      Shell.run("ip", "netns", "add", hub);
-    } catch (IOException e) {
-      abort("needs a C compiler and network namespaces: " + e.getMessage());
-    }
-    try (DelayLine line = DelayLine.compile(directory, seed)) {
-      Shell.run("ip", "-n", hub, "link", "add", "hub", "up", "type", "bridge");
-      Shell.run("ip", "-n", hub, "addr", "add", ROUTER + "/24", "dev", "hub");
-      addNode(hub, 1);
-      addNode(hub, 2);
-      line.startIn(hub, "hub");
+    assumeTrue(Shims.compile(directory).isAvailable(), "needs a C compiler");
+    try (Namespaces namespaces = PodsIT.namespacesOrSkip("a", "b");
+        DelayLine line = DelayLine.compile(directory, seed)) {
+      line.startIn(namespaces.name(Namespaces.HUB), Namespaces.HUB);
+      for (String node : namespaces.nodes()) {
+        DelayLine.route(namespaces.name(node), "10.77.0.0/16", Namespaces.HUB_ADDRESS);
+      }
       line.set(
-          "10.77.0.1",
-          "10.77.0.2",
+          namespaces.address("a"),
+          namespaces.address("b"),
           new DelayLine.Link(Duration.ofMillis(100), Duration.ofMillis(40), 0.1));
-      Process echo = start(2, "echo");
+      Process echo = start(namespaces.prefix("b"), "echo");
       try {
         assertThat(echo.inputReader(UTF_8).readLine()).isEqualTo("ready");
-        return start(1, "10.77.0.2")
+        return start(namespaces.prefix("a"), namespaces.address("b"))
             .inputReader(UTF_8)
             .lines()
             .map(text -> text.split(" ", -1))
@@ -77,37 +70,14 @@ final class DelayLineIT {
       } finally {
         echo.destroyForcibly();
       }
-    } finally {
-      List.of("1", "2", "hub").forEach(name -> Shell.attempt("ip", "netns", "del", prefix + name));
     }
   }
 
-  private void addNode(String hub, int number) throws IOException {
-    String node = prefix + number;
-    String port = "port" + number;
-    Shell.run("ip", "netns", "add", node);
-    Shell.run(
-        "ip", "-n", node, "link", "add", "eth0", "up", "type", "veth", "peer", port, "netns", hub);
-    Shell.run("ip", "-n", hub, "link", "set", port, "master", "hub", "up");
-    Shell.run("ip", "-n", node, "addr", "add", "10.77.0." + number + "/24", "dev", "eth0");
-    DelayLine.route(node, "10.77.0.0/24", ROUTER);
-  }
-
-  private Process start(int node, String argument) throws IOException {
-    String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-    String classPath = System.getProperty("java.class.path");
-    return new ProcessBuilder(
-            "ip",
-            "netns",
-            "exec",
-            prefix + node,
-            java,
-            "-cp",
-            classPath,
-            Peer.class.getName(),
-            argument)
-        .redirectError(ProcessBuilder.Redirect.INHERIT)
-        .start();
+  private static Process start(List<String> prefix, String argument) throws IOException {
+    List<String> command = new ArrayList<>(prefix);
+    command.addAll(Program.command(List.of(), Peer.class));
+    command.add(argument);
+    return new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD).start();
   }
 
   /** The echo, or the sender, which prints each returned number and its round trip. */
