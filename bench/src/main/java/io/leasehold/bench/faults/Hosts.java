@@ -1,6 +1,5 @@
 package io.leasehold.bench.faults;
 
-
 import io.leasehold.harness.chaos.Namespaces;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -9,7 +8,9 @@ import java.util.List;
 /** Where a cluster's nodes run. The default methods describe loopback. */
 interface Hosts extends AutoCloseable {
 
-  Hosts LOOPBACK = new Hosts() {};
+  static Hosts loopback() {
+    return new Hosts() {};
+  }
 
   /** The name or address at which the other nodes reach a node. */
   default String host(String node) {

@@ -44,7 +44,7 @@ final class LeaderKill extends FaultBenchmark {
     for (Subject subject : subjects) {
       Path directory = work.resolve(subject.name());
       if (roundTrip.isZero()) {
-        clusters.add(closeLater(new Cluster(subject, directory, Hosts.LOOPBACK)));
+        clusters.add(closeLater(new Cluster(subject, directory, Hosts.loopback())));
       } else {
         Regions regions = Regions.create(directory, seed, congestionControl);
         clusters.add(closeLater(new Cluster(subject, directory, regions)));

@@ -43,7 +43,7 @@ final class SnapshotTransfer extends FaultBenchmark {
   double loss = 0.01;
 
   @Option(names = "--limit", description = "A subject that exceeds it gets no further rounds.")
-  Duration limit = Duration.ofSeconds(120);
+  Duration limit = Duration.ofMinutes(2);
 
   private final Map<Cluster, Regions> regions = new HashMap<>();
 
@@ -57,7 +57,9 @@ final class SnapshotTransfer extends FaultBenchmark {
     for (Subject subject : subjects) {
       Path directory = work.resolve(subject.name());
       Hosts hosts =
-          roundTrip.isZero() ? Hosts.LOOPBACK : Regions.create(directory, seed, congestionControl);
+          roundTrip.isZero()
+              ? Hosts.loopback()
+              : Regions.create(directory, seed, congestionControl);
       Cluster cluster = closeLater(new Cluster(subject, directory, hosts));
       if (hosts instanceof Regions delayed) {
         regions.put(cluster, delayed);
