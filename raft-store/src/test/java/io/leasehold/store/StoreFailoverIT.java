@@ -267,7 +267,7 @@ final class StoreFailoverIT {
         .toList();
   }
 
-  private record Replacements(List<Long> replaced) implements LeaseStore.Watcher {
+  record Replacements(List<Long> replaced) implements LeaseStore.Watcher {
     @Override
     public void applied(long index, List<io.leasehold.store.core.Event> events) {}
 

@@ -2,10 +2,12 @@ package io.leasehold.store.clients;
 
 import io.leasehold.Subscription;
 import io.leasehold.store.LeaseStore;
+import io.leasehold.store.Member;
 import io.leasehold.store.StoreStatus;
 import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.BatchReply;
 import io.leasehold.store.core.StoreState;
+import java.net.InetAddress;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -34,6 +36,11 @@ public interface Backend {
 
   /** Returns a member's advertised client address, if it has reported one. */
   Optional<String> clientAddress(String member);
+
+  /** Returns the IP address at which this node last reached another member by its host name. */
+  default Optional<InetAddress> lastReached(Member member) {
+    return Optional.empty();
+  }
 
   /** Counts a client's rows in the local table. Blocks on disk I/O. */
   Usage usage(SessionRange client);

@@ -2,12 +2,14 @@ package io.leasehold.store.clients;
 
 import io.leasehold.store.Member;
 import io.leasehold.store.StoreStatus;
+import io.leasehold.store.codec.proto.ClientProtos.Endpoint;
 import io.leasehold.store.codec.proto.ClientProtos.Response;
 import io.leasehold.store.codec.proto.ClientProtos.Topology;
 import io.leasehold.time.Timer;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.function.IntSupplier;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 
 /**
  * Keeps the clients' view of the cluster current. A client learns of an election with its next
@@ -111,8 +113,7 @@ final class TopologyFeed {
     for (Member member : status.members()) {
       port.backend()
           .clientAddress(member.id())
-          .ifPresent(
-              address -> next.addMembersBuilder().setMember(member.id()).setAddress(address));
+          .ifPresent(address -> next.addMembers(endpoint(member, address)));
     }
     status
         .leader()
@@ -121,5 +122,13 @@ final class TopologyFeed {
             () -> next.setNotReady("member " + status.node() + " knows no leader"));
     status.failure().or(status::waitsFor).ifPresent(next::setNotReady);
     return next.build();
+  }
+
+  private Endpoint endpoint(Member member, String address) {
+    Endpoint.Builder endpoint = Endpoint.newBuilder().setMember(member.id()).setAddress(address);
+    port.backend()
+        .lastReached(member)
+        .ifPresent(ip -> endpoint.setIp(ByteString.copyFrom(ip.getAddress())));
+    return endpoint.build();
   }
 }

@@ -21,22 +21,21 @@ import org.slf4j.LoggerFactory;
  * A snapshot that is verified before Ratis sends it. Otherwise a leader with a corrupt snapshot
  * would prevent every lagging member from catching up. Thread-safe.
  *
- * <p>Ratis requests the file list for every chunk, so verification repeats only after an idle
- * period.
+ * <p>Each attempt requests the file list, so verification repeats only after an idle period.
  */
 final class SentSnapshot implements SnapshotInfo {
 
   private static final Logger LOG = LoggerFactory.getLogger(SentSnapshot.class);
 
   /**
-   * The idle time after which the snapshot is verified again. Longer than the gap between chunks,
+   * The idle time after which the snapshot is verified again. Longer than the gap between retries,
    * shorter than that between attempts to add a member.
    */
   private static final Duration IDLE_MAX = Duration.ofSeconds(3);
 
   /**
    * How long {@link #getFiles} waits for verification, during which the follower gets no heartbeat.
-   * After this timeout Ratis sends one and retries immediately.
+   * After this timeout the appender sends one and retries.
    */
   private static final Duration WAIT_MAX = Duration.ofMillis(200);
 
@@ -116,7 +115,7 @@ final class SentSnapshot implements SnapshotInfo {
     return "the snapshot in " + folder;
   }
 
-  /** Has no stack trace, because Ratis logs every occurrence. */
+  /** Has no stack trace, because it is expected and frequent. */
   private static final class NotSentException extends IllegalStateException {
 
     private static final long serialVersionUID = 1L;

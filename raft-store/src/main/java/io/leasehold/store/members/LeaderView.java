@@ -6,7 +6,9 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
 import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -86,6 +88,21 @@ public record LeaderView(Duration lasts, List<Follower> followers) {
         .mapToLong(Follower::matchIndex)
         .min()
         .orElse(Long.MAX_VALUE);
+  }
+
+  /** Returns the voters that responded within the given time. */
+  public Set<String> responsiveVoters(Duration heardWithin) {
+    return followers.stream()
+        .filter(follower -> follower.votes() && follower.silence().compareTo(heardWithin) <= 0)
+        .map(Follower::id)
+        .collect(Collectors.toSet());
+  }
+
+  public Optional<String> mostUpToDate(Set<String> candidates) {
+    return followers.stream()
+        .filter(follower -> candidates.contains(follower.id()))
+        .max(Comparator.comparingLong(Follower::matchIndex))
+        .map(Follower::id);
   }
 
   /** Selects the most up-to-date voter that responded within the given time. */

@@ -2,8 +2,11 @@ package io.leasehold.store.members;
 
 import io.leasehold.store.Member;
 import io.leasehold.store.guard.CallerGuard;
+import io.leasehold.store.workaround.HostResolverProvider;
 import io.leasehold.text.Quoted;
+import java.net.InetAddress;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.apache.ratis.grpc.GrpcUtil;
 import org.apache.ratis.thirdparty.io.grpc.CallOptions;
 import org.apache.ratis.thirdparty.io.grpc.Channel;
@@ -20,25 +23,46 @@ import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
 
 /**
- * Creates gRPC channels to other members. Immutable.
+ * Creates gRPC channels to other members. Thread-safe.
  *
  * @param from this node's peer id
+ * @param self this node's entry in its own member list
  * @param tls empty for plaintext
  */
-public record MemberChannels(String from, Optional<SslContext> tls) {
+public record MemberChannels(
+    String from, Optional<Member> self, Optional<SslContext> tls, Routes routes) {
 
   /** The response size limit. A response can be larger than its batch, which is limited to 2 MB. */
   private static final int ANSWER_BYTES_MAX = 8 << 20;
 
-  /** Returns a channel that connects on first use. */
+  /** Creates channels for a caller that is no member. */
+  public MemberChannels(String from, Optional<SslContext> tls) {
+    this(from, Optional.empty(), tls, new Routes());
+  }
+
+  /** Returns a channel that connects on first use, by the member's current route. */
   public ManagedChannel open(Member member) {
+    return open(member, routes.pinned(member), ip -> routes.reached(member, ip));
+  }
+
+  /**
+   * Returns a channel that tries a route.
+   *
+   * @param ip empty to resolve the member's host name
+   */
+  ManagedChannel open(Member member, Optional<InetAddress> ip) {
+    return open(member, ip, reached -> {});
+  }
+
+  private ManagedChannel open(
+      Member member, Optional<InetAddress> ip, Consumer<InetAddress> onResponse) {
     NettyChannelBuilder builder =
-        NettyChannelBuilder.forTarget(member.address())
+        NettyChannelBuilder.forTarget(HostResolverProvider.target(member, ip))
             .proxyDetector(target -> null)
             .disableRetry()
             .directExecutor()
             .maxInboundMessageSize(ANSWER_BYTES_MAX)
-            .intercept(new Calls());
+            .intercept(new Calls(onResponse));
     tls.ifPresentOrElse(builder::sslContext, builder::usePlaintext);
     return builder.build();
   }
@@ -63,10 +87,16 @@ public record MemberChannels(String from, Optional<SslContext> tls) {
   }
 
   /**
-   * Adds the caller header and strips serialized exceptions from trailers. Ratis would deserialize
+   * Adds the caller headers and strips serialized exceptions from trailers. Ratis would deserialize
    * arbitrary classes from them, and the status has the same message.
    */
   private final class Calls implements ClientInterceptor {
+
+    private final Consumer<InetAddress> onResponse;
+
+    Calls(Consumer<InetAddress> onResponse) {
+      this.onResponse = onResponse;
+    }
 
     @Override
     public <Q, R> ClientCall<Q, R> interceptCall(
@@ -75,8 +105,15 @@ public record MemberChannels(String from, Optional<SslContext> tls) {
         @Override
         public void start(Listener<R> listener, Metadata headers) {
           headers.put(CallerGuard.FROM, from);
+          self.ifPresent(own -> PeerInfoService.putCaller(headers, own));
           super.start(
               new SimpleForwardingClientCallListener<>(listener) {
+                @Override
+                public void onHeaders(Metadata responseHeaders) {
+                  PeerInfoService.remoteIp(getAttributes()).ifPresent(onResponse);
+                  super.onHeaders(responseHeaders);
+                }
+
                 @Override
                 public void onClose(Status status, Metadata trailers) {
                   trailers.discardAll(GrpcUtil.EXCEPTION_OBJECT_KEY);

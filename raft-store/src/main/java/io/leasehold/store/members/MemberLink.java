@@ -54,7 +54,6 @@ public final class MemberLink implements AutoCloseable {
   private final Ticker ticker;
   private final Executor failures;
   private final Object lock = new Object();
-  private volatile long polledNanos;
 
   @GuardedBy("lock")
   private @Nullable ManagedChannel channel;
@@ -76,7 +75,6 @@ public final class MemberLink implements AutoCloseable {
     this.channels = channels;
     this.ticker = ticker;
     this.failures = failures;
-    this.polledNanos = ticker.nanos() - SILENCE_MAX.toNanos();
   }
 
   Member member() {
@@ -191,8 +189,13 @@ public final class MemberLink implements AutoCloseable {
   }
 
   public boolean isConnected() {
+    return currentChannel().filter(on -> on.getState(false) == ConnectivityState.READY).isPresent();
+  }
+
+  /** Returns the channel without connecting; empty until the next request after a disconnect. */
+  Optional<ManagedChannel> currentChannel() {
     synchronized (lock) {
-      return channel != null && channel.getState(false) == ConnectivityState.READY;
+      return Optional.ofNullable(channel);
     }
   }
 
@@ -204,13 +207,6 @@ public final class MemberLink implements AutoCloseable {
     }
     if (current != null) {
       current.abandon();
-    }
-  }
-
-  /** Disconnects unless a peer info request has succeeded within {@link #SILENCE_MAX}. */
-  void disconnectUnlessResponsive() {
-    if (ticker.nanos() - polledNanos >= SILENCE_MAX.toNanos()) {
-      disconnect();
     }
   }
 
@@ -234,12 +230,7 @@ public final class MemberLink implements AutoCloseable {
   CompletableFuture<PeerInfo> fetchInfo(PeerQuestion question, Duration limit) {
     return channel()
         .map(current -> PeerInfoService.ask(current, question, limit))
-        .orElseGet(() -> CompletableFuture.failedFuture(new IllegalStateException(CLOSED)))
-        .thenApply(
-            info -> {
-              polledNanos = ticker.nanos();
-              return info;
-            });
+        .orElseGet(() -> CompletableFuture.failedFuture(new IllegalStateException(CLOSED)));
   }
 
   private Optional<ManagedChannel> channel() {

@@ -10,7 +10,7 @@ import io.leasehold.store.codec.EntryCodec;
 import io.leasehold.store.folder.DataDirectory;
 import io.leasehold.store.folder.FormatsFile;
 import io.leasehold.store.folder.Peers;
-import io.leasehold.store.workaround.RatisInternals;
+import io.leasehold.store.workaround.PeerTimers;
 import io.leasehold.store.workaround.ServerView;
 import io.leasehold.time.Ticker;
 import io.leasehold.time.Timer;
@@ -47,6 +47,7 @@ public final class Membership implements AutoCloseable {
   private final DataDirectory directory;
   private final Server local;
   private final Roster roster;
+  private final Routes routes;
   private final Listener listener;
   private final Callers callers;
   private final PeerDiscovery search;
@@ -92,6 +93,8 @@ public final class Membership implements AutoCloseable {
       DataDirectory directory,
       Server local,
       Roster roster,
+      Routes routes,
+      PeerTimers timers,
       PauseDetector pauses,
       Ticker ticker,
       Timer timer,
@@ -101,6 +104,7 @@ public final class Membership implements AutoCloseable {
     this.directory = directory;
     this.local = local;
     this.roster = roster;
+    this.routes = routes;
     this.condition = condition;
     this.listener = listener;
     this.bootstrap = options.bootstrap();
@@ -115,6 +119,8 @@ public final class Membership implements AutoCloseable {
             config,
             local,
             roster,
+            routes,
+            timers,
             watch,
             new MemberLocator(config.members(), this::probe, this::moved, ticker),
             replacementLimit,
@@ -150,7 +156,8 @@ public final class Membership implements AutoCloseable {
           question.caller().ifPresent(caller -> callers.introduced(caller, own.groupId()));
           question.caller().ifPresent(polls::recordAddresses);
           return own;
-        });
+        },
+        (caller, ip) -> routes.hint(caller.id(), caller, ip));
   }
 
   RaftGroupId groupId() {
@@ -174,7 +181,8 @@ public final class Membership implements AutoCloseable {
         group.isPresent() && predecessor().isPresent(),
         replacementLimit.ages(),
         Optional.of(directory.identity().proposed().map(id -> id.getUuid().toString()).orElse("")),
-        Optional.of(condition.get()));
+        Optional.of(condition.get()),
+        Optional.of(routes.connected()));
   }
 
   /**
@@ -329,16 +337,6 @@ public final class Membership implements AutoCloseable {
           config.nodeId(),
           unlisted);
     }
-  }
-
-  /** Runs several times a second while the Raft server is alive. */
-  public void tick() {
-    roster
-        .configuredOthers()
-        .forEach(
-            each ->
-                RatisInternals.redirect(local.division(), each.peer(), each.member().address()));
-    polls.tick();
   }
 
   private CompletableFuture<PeerInfo> probe(Member member) {

@@ -1,5 +1,7 @@
 package io.leasehold.store.members;
 
+import io.leasehold.store.Member;
+import java.net.InetAddress;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -23,6 +25,7 @@ import org.apache.ratis.protocol.RaftPeerId;
  * @param proposal the UUID of the group that it has agreed to bootstrap, or the empty string;
  *     absent from older versions
  * @param condition empty from older versions
+ * @param connected its {@link Routes#connected}; empty up to release 4
  */
 record PeerInfo(
     RaftPeerId peer,
@@ -36,7 +39,8 @@ record PeerInfo(
     boolean newcomer,
     Map<String, Duration> replacements,
     Optional<String> proposal,
-    Optional<ReplicaCondition> condition) {
+    Optional<ReplicaCondition> condition,
+    Optional<Map<Member, InetAddress>> connected) {
 
   PeerInfo(
       RaftPeerId peer,
@@ -55,6 +59,7 @@ record PeerInfo(
         true,
         false,
         Map.of(),
+        Optional.empty(),
         Optional.empty(),
         Optional.empty());
   }

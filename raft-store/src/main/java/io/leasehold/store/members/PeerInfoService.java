@@ -1,6 +1,9 @@
 package io.leasehold.store.members;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.leasehold.store.Member;
+import io.leasehold.store.codec.proto.ConnectionsProto;
 import io.leasehold.store.codec.proto.IntroductionProto;
 import io.leasehold.store.codec.proto.IntroductionQuestionProto;
 import io.leasehold.store.codec.proto.MemberProto;
@@ -10,6 +13,9 @@ import io.leasehold.text.Quoted;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -17,16 +23,22 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.Message;
 import org.apache.ratis.thirdparty.com.google.protobuf.Parser;
+import org.apache.ratis.thirdparty.io.grpc.Attributes;
 import org.apache.ratis.thirdparty.io.grpc.CallOptions;
 import org.apache.ratis.thirdparty.io.grpc.Channel;
+import org.apache.ratis.thirdparty.io.grpc.Grpc;
+import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
+import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
 import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.apache.ratis.thirdparty.io.grpc.stub.ClientCalls;
@@ -49,6 +61,9 @@ final class PeerInfoService {
           .setResponseMarshaller(new Bytes<>(IntroductionProto.parser()))
           .build();
 
+  private static final Metadata.Key<byte[]> CALLER =
+      Metadata.Key.of("leasehold-member-bin", Metadata.BINARY_BYTE_MARSHALLER);
+
   private PeerInfoService() {}
 
   private record Bytes<M extends Message>(Parser<M> parser)
@@ -70,11 +85,46 @@ final class PeerInfoService {
   }
 
   static ServerServiceDefinition service(Function<PeerQuestion, PeerInfo> self) {
+    return service(self, (caller, ip) -> {});
+  }
+
+  /**
+   * @param calledFrom receives each caller's entry in its own member list, and its source address
+   */
+  static ServerServiceDefinition service(
+      Function<PeerQuestion, PeerInfo> self, BiConsumer<Member, InetAddress> calledFrom) {
+    ServerCallHandler<IntroductionQuestionProto, IntroductionProto> handler =
+        ServerCalls.asyncUnaryCall((question, answer) -> respond(question, self, answer));
     return ServerServiceDefinition.builder(SERVICE)
         .addMethod(
             INTRODUCE,
-            ServerCalls.asyncUnaryCall((question, answer) -> respond(question, self, answer)))
+            (call, headers) -> {
+              Optional<InetAddress> source = remoteIp(call.getAttributes());
+              Optional.ofNullable(headers.get(CALLER))
+                  .flatMap(text -> member(new String(text, UTF_8)))
+                  .ifPresent(caller -> source.ifPresent(ip -> calledFrom.accept(caller, ip)));
+              return handler.startCall(call, headers);
+            })
         .build();
+  }
+
+  static void putCaller(Metadata headers, Member self) {
+    headers.put(CALLER, self.text().getBytes(UTF_8));
+  }
+
+  static Optional<InetAddress> remoteIp(Attributes connection) {
+    return connection.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR) instanceof InetSocketAddress remote
+        ? Optional.ofNullable(remote.getAddress())
+        : Optional.empty();
+  }
+
+  /** A malformed hint is ignored, because the rest of the message does not depend on it. */
+  private static Optional<Member> member(String text) {
+    try {
+      return Optional.of(Member.parse(text));
+    } catch (IllegalArgumentException e) {
+      return Optional.empty();
+    }
   }
 
   private static void respond(
@@ -159,7 +209,28 @@ final class PeerInfoService {
     peerInfo.proposal().ifPresent(proto::setProposal);
     peerInfo.condition().map(ReplicaCondition::appliedIndex).ifPresent(proto::setAppliedIndex);
     peerInfo.condition().flatMap(ReplicaCondition::problem).ifPresent(proto::setProblem);
+    peerInfo.connected().map(PeerInfoService::proto).ifPresent(proto::setConnections);
     return proto.build();
+  }
+
+  private static ConnectionsProto proto(Map<Member, InetAddress> connected) {
+    ConnectionsProto.Builder proto = ConnectionsProto.newBuilder();
+    connected.forEach(
+        (member, ip) -> proto.putIps(member.text(), ByteString.copyFrom(ip.getAddress())));
+    return proto.build();
+  }
+
+  private static Map<Member, InetAddress> connected(ConnectionsProto proto) {
+    Map<Member, InetAddress> connected = new HashMap<>();
+    for (Map.Entry<String, ByteString> each : proto.getIpsMap().entrySet()) {
+      try {
+        connected.put(
+            Member.parse(each.getKey()), InetAddress.getByAddress(each.getValue().toByteArray()));
+      } catch (UnknownHostException e) {
+        throw new IllegalArgumentException("an IP address has 4 or 16 bytes", e);
+      }
+    }
+    return connected;
   }
 
   static CompletableFuture<PeerInfo> ask(Channel channel, PeerQuestion question, Duration limit) {
@@ -208,7 +279,8 @@ final class PeerInfoService {
         proto.getNewcomer(),
         ages(proto.getReplacementAgesMap()),
         proto.hasProposal() ? Optional.of(proto.getProposal()) : Optional.empty(),
-        proto.hasAppliedIndex() ? Optional.of(condition(proto)) : Optional.empty());
+        proto.hasAppliedIndex() ? Optional.of(condition(proto)) : Optional.empty(),
+        proto.hasConnections() ? Optional.of(connected(proto.getConnections())) : Optional.empty());
   }
 
   private static ReplicaCondition condition(IntroductionProto proto) {

@@ -4,10 +4,10 @@ import io.leasehold.store.StoreConfig;
 import io.leasehold.store.codec.EntryCodec;
 import io.leasehold.store.folder.FormatsFile;
 import io.leasehold.store.folder.PeerIdentity;
+import io.leasehold.store.workaround.PeerTimers;
 import io.leasehold.store.workaround.ServerView;
 import io.leasehold.time.Ticker;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -21,12 +21,14 @@ import java.util.function.Supplier;
  */
 public final class PeerPolls implements AutoCloseable {
 
-  private static final Duration ANSWER_LIMIT = Duration.ofSeconds(1);
+  /** Allows for the handshakes at the longest round trip that {@link PeerTimers} adapts to. */
   private static final Duration CONNECT_LIMIT = Duration.ofMillis(1_500);
 
   private final StoreConfig config;
   private final ServerView local;
   private final Roster roster;
+  private final Routes routes;
+  private final PeerTimers timers;
   private final MemberWatch watch;
   private final MemberLocator locator;
   private final ReplacementLimit replacementLimit;
@@ -47,6 +49,8 @@ public final class PeerPolls implements AutoCloseable {
       StoreConfig config,
       ServerView local,
       Roster roster,
+      Routes routes,
+      PeerTimers timers,
       MemberWatch watch,
       MemberLocator locator,
       ReplacementLimit replacementLimit,
@@ -57,6 +61,8 @@ public final class PeerPolls implements AutoCloseable {
     this.config = config;
     this.local = local;
     this.roster = roster;
+    this.routes = routes;
+    this.timers = timers;
     this.watch = watch;
     this.locator = locator;
     this.replacementLimit = replacementLimit;
@@ -101,7 +107,7 @@ public final class PeerPolls implements AutoCloseable {
    * Periodically polls peers for their entry format and membership. A removed node is not notified
    * if it is a listener or was offline.
    */
-  void tick() {
+  public void tick() {
     boolean isLeader = local.leader().filter(config.nodeId()::equals).isPresent();
     if ((isLeader && !wasLeader) || (formatPoll.isDone() && formats.shared() < EntryCodec.FORMAT)) {
       askFormats();
@@ -127,7 +133,7 @@ public final class PeerPolls implements AutoCloseable {
               (member, link) -> {
                 if (clientAddresses.putIfAbsent(member, Optional.empty()) == null) {
                   var unused =
-                      link.fetchInfo(ANSWER_LIMIT)
+                      link.fetchInfo(timers.response())
                           .thenAccept(
                               answer -> clientAddresses.put(member, answer.clientAddress()));
                 }
@@ -142,7 +148,7 @@ public final class PeerPolls implements AutoCloseable {
     formatPoll =
         CompletableFuture.allOf(
             roster.links().values().stream()
-                .map(link -> link.fetchInfo(ANSWER_LIMIT).thenAccept(this::remember))
+                .map(link -> link.fetchInfo(timers.response()).thenAccept(this::remember))
                 .toArray(CompletableFuture[]::new));
   }
 
@@ -166,14 +172,16 @@ public final class PeerPolls implements AutoCloseable {
     Map<String, PeerInfo> answers = new ConcurrentHashMap<>();
     return CompletableFuture.allOf(
             roster.links().values().stream()
-                .map(link -> poll(link, question, ANSWER_LIMIT, answers))
+                .map(link -> poll(link, question, timers.response(), answers))
                 .toArray(CompletableFuture[]::new))
         .thenApply(done -> answers);
   }
 
-  /** Polls one member between the regular rounds. */
-  public void poll(MemberLink link) {
-    var unused = poll(link, question(), ANSWER_LIMIT, new HashMap<>());
+  /** Polls one member between the regular rounds, and completes with its response, if any. */
+  CompletableFuture<Optional<PeerInfo>> poll(MemberLink link, Duration limit) {
+    Map<String, PeerInfo> answers = new ConcurrentHashMap<>();
+    return poll(link, question(), limit, answers)
+        .handle((done, failure) -> Optional.ofNullable(answers.get(link.member().id())));
   }
 
   /**
@@ -235,6 +243,7 @@ public final class PeerPolls implements AutoCloseable {
     own.groupId().ifPresent(group -> watch.answered(member, answer, group));
     if (answer.groupId().equals(own.groupId())) {
       recordAddresses(answer);
+      answer.connected().ifPresent(ips -> ips.forEach((to, ip) -> routes.hint(member, to, ip)));
       if (own.isFormerMemberFor(answer)) {
         dismissed.run();
       }

@@ -10,6 +10,7 @@ import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
 import java.time.Duration;
+import java.util.Optional;
 
 /** The result of a TCP connection attempt to a member. */
 public enum PortProbe {
@@ -23,13 +24,15 @@ public enum PortProbe {
   /**
    * Connects as gRPC does: without a proxy, and to each address of the host in turn. Blocks.
    *
+   * @param ip the address to use instead of the host's
    * @param timeout per address; must be far below the operating system's connect timeout, which
    *     Java reports with the same exception type as a refusal
    */
-  public static PortProbe of(Member member, Duration timeout) {
+  public static PortProbe of(Member member, Optional<InetAddress> ip, Duration timeout) {
     InetAddress[] addresses;
     try {
-      addresses = InetAddress.getAllByName(member.host());
+      addresses =
+          ip.isPresent() ? new InetAddress[] {ip.get()} : InetAddress.getAllByName(member.host());
     } catch (UnknownHostException e) {
       return UNKNOWN;
     }

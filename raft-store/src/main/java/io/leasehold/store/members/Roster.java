@@ -160,6 +160,10 @@ public final class Roster implements AutoCloseable {
     return now.isGroup() && own != null && own.peer().equals(self);
   }
 
+  boolean isVoter() {
+    return isMember() && configured(config.nodeId()).filter(ConfiguredMember::votes).isPresent();
+  }
+
   /** Returns all members, sorted by name. */
   public List<Member> members() {
     return content.entries().values().stream().map(ConfiguredMember::member).toList();

@@ -2,6 +2,7 @@ package io.leasehold.store.ratis;
 
 import io.leasehold.Subscription;
 import io.leasehold.store.LeaseStore;
+import io.leasehold.store.Member;
 import io.leasehold.store.ProposeException;
 import io.leasehold.store.StoreStatus;
 import io.leasehold.store.clients.Backend;
@@ -15,6 +16,7 @@ import io.leasehold.store.folder.NodeIdentity;
 import io.leasehold.store.members.Membership;
 import io.leasehold.store.rocks.TableException;
 import io.leasehold.store.rocks.TableReader;
+import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -69,6 +71,11 @@ record ClientBackend(
   @Override
   public Optional<String> clientAddress(String member) {
     return membership.clientAddress(member);
+  }
+
+  @Override
+  public Optional<InetAddress> lastReached(Member member) {
+    return report.routes().lastReached(member);
   }
 
   @Override

@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -311,15 +312,14 @@ final class LocalServer
   }
 
   /**
-   * Transfers leadership to the most up-to-date voter. With up to three voters, this server's vote
-   * decides the election, so the result does not wait for the successor to take office.
+   * Transfers leadership to the most up-to-date candidate. With up to three voters, this server's
+   * vote decides the election, so the result does not wait for the successor to take office.
    *
-   * @param respondedWithin considers only members that responded within this time
    * @return whether it succeeded; immediately false if there is no candidate
    */
-  CompletableFuture<Boolean> yieldLeadership(Duration respondedWithin, Duration limit) {
+  CompletableFuture<Boolean> yieldLeadership(Set<String> candidates, Duration limit) {
     Optional<LeaderView> lead = lead();
-    Optional<String> successor = lead.flatMap(known -> known.transferee(respondedWithin));
+    Optional<String> successor = lead.flatMap(known -> known.mostUpToDate(candidates));
     if (successor.isEmpty()) {
       return CompletableFuture.completedFuture(false);
     }
@@ -408,10 +408,5 @@ final class LocalServer
     return role.hasLeaderInfo() && matches != null
         ? Optional.of(LeaderView.of(role, matches, peer -> group.getPeer(peer) != null))
         : Optional.empty();
-  }
-
-  @Override
-  public void dropConnection(String member) {
-    RatisInternals.dropConnection(division(), peers.apply(member));
   }
 }

@@ -5,14 +5,13 @@ import io.leasehold.store.Member;
 import io.leasehold.store.members.MemberLink;
 import io.leasehold.store.members.PortProbe;
 import io.leasehold.store.members.Roster;
+import io.leasehold.store.members.Routes;
 import io.leasehold.store.workaround.LeaderWatch;
-import java.time.Duration;
+import io.leasehold.store.workaround.PeerTimers;
 import java.util.concurrent.CompletableFuture;
 
 /** Implements {@link LeaderWatch}'s network with real connections. */
-record MemberLinks(Roster roster) implements LeaderWatch.Network {
-
-  private static final Duration CONNECT_TIMEOUT = Duration.ofMillis(100);
+record MemberLinks(Roster roster, Routes routes, PeerTimers timers) implements LeaderWatch.Network {
 
   @Override
   public void onBroken(Member member, Runnable task) {
@@ -34,9 +33,9 @@ record MemberLinks(Roster roster) implements LeaderWatch.Network {
   }
 
   /** Only a live host refuses; a dead or partitioned one does not respond. */
-  private static boolean refusesNow(Member member) {
+  private boolean refusesNow(Member member) {
     try {
-      return PortProbe.of(member, CONNECT_TIMEOUT) == PortProbe.REFUSED;
+      return PortProbe.of(member, routes.pinned(member), timers.leaderProbe()) == PortProbe.REFUSED;
     } catch (RuntimeException e) {
       return false;
     }

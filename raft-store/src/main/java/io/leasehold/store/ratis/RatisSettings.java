@@ -141,13 +141,9 @@ final class RatisSettings {
     RaftServerConfigKeys.Log.Appender.setWaitTimeMin(
         properties, TimeDuration.valueOf(200, TimeUnit.MICROSECONDS));
     RaftServerConfigKeys.Log.Appender.setBufferByteLimit(properties, SizeInBytes.valueOf("3MB"));
-    // With a full window of chunks to an unreachable member, the leader waits for all their
-    // timeouts (1.2 s here, 24 s by default), and a returning member receives nothing. These values
-    // need 3.5 Mbit/s.
+    // SnapshotTransfer has its own window, and no timeout.
     RaftServerConfigKeys.Log.Appender.setSnapshotChunkSizeMax(
         properties, SizeInBytes.valueOf("128KB"));
-    GrpcConfigKeys.Server.setInstallSnapshotRequestElementLimit(properties, 4);
-    GrpcConfigKeys.Server.setInstallSnapshotRequestTimeout(properties, millis(300));
     RaftServerConfigKeys.Log.Appender.setInstallSnapshotEnabled(properties, true);
     // The default backoff grows to 5 s, during which a returning member gets no heartbeat and
     // campaigns.

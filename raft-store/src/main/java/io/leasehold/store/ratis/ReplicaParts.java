@@ -15,6 +15,7 @@ import io.leasehold.store.core.Limits;
 import io.leasehold.store.folder.DataDirectory;
 import io.leasehold.store.folder.DiskMeasure;
 import io.leasehold.store.folder.NodeIdentity;
+import io.leasehold.store.folder.PeerIdentity;
 import io.leasehold.store.folder.SnapshotSchedule;
 import io.leasehold.store.folder.SnapshotTaker;
 import io.leasehold.store.guard.AddressBook;
@@ -30,9 +31,13 @@ import io.leasehold.store.members.MemberLink;
 import io.leasehold.store.members.Membership;
 import io.leasehold.store.members.MembershipChange;
 import io.leasehold.store.members.PauseDetector;
+import io.leasehold.store.members.PeerNetwork;
+import io.leasehold.store.members.Reconnector;
 import io.leasehold.store.members.ReplicaCondition;
 import io.leasehold.store.members.ReplicationCheck;
 import io.leasehold.store.members.Roster;
+import io.leasehold.store.members.Routes;
+import io.leasehold.store.members.Successors;
 import io.leasehold.store.members.Watchdog;
 import io.leasehold.store.meters.MicrometerRegistries;
 import io.leasehold.store.rocks.TableReader;
@@ -40,6 +45,7 @@ import io.leasehold.store.workaround.ElectionTrigger;
 import io.leasehold.store.workaround.EventLoops;
 import io.leasehold.store.workaround.LeaderWatch;
 import io.leasehold.store.workaround.LogAppenders;
+import io.leasehold.store.workaround.PeerTimers;
 import io.leasehold.store.workaround.RatisThreads;
 import io.leasehold.store.workaround.SentVotes;
 import io.leasehold.store.workaround.ServerStart;
@@ -82,6 +88,8 @@ final class ReplicaParts {
   final NodeTimer timer;
   final MemberCalls memberCalls;
   private final Roster roster;
+  private final Routes routes = new Routes();
+  private final Successors successors;
   final LocalServer local;
   final Membership membership;
   final WatchHub watchers = new WatchHub();
@@ -134,7 +142,10 @@ final class ReplicaParts {
             .tls()
             .map(files -> MemberTls.open(config, files, addresses, refusals, ticker, wallClock));
     tls.ifPresent(own -> opened.push(own::close));
-    MemberChannels channels = new MemberChannels(self.toString(), tls.map(MemberTls::forCalling));
+    PeerTimers timers = new PeerTimers();
+    MemberChannels channels =
+        new MemberChannels(
+            self.toString(), Optional.of(config.self()), tls.map(MemberTls::forCalling), routes);
     Function<Member, MemberLink> connect =
         member -> {
           addresses.add(member);
@@ -142,6 +153,7 @@ final class ReplicaParts {
         };
     this.roster = new Roster(config, self, directory.identity()::addressOf, connect);
     opened.push(roster::close);
+    this.successors = new Successors(roster, ticker, timer);
     this.local = new LocalServer(roster::peer);
     directory.logEvents().useTerm(local::term);
     this.ratisThreads = new RatisThreads(local);
@@ -153,6 +165,8 @@ final class ReplicaParts {
             directory,
             local,
             roster,
+            routes,
+            timers,
             pauses,
             ticker,
             timer,
@@ -218,11 +232,19 @@ final class ReplicaParts {
         new LogAppenders(
             new UnreadableLog(
                 ticker, e -> stateMachine.fatalErrors().fail("this member cannot read its log", e)),
+            timers,
+            peer -> routes.target(Member.at(PeerIdentity.nameOf(peer.getId()), peer.getAddress())),
             supervisor::abort);
-    ElectionTrigger elections = new ElectionTrigger(local, roster::peer);
+    ElectionTrigger elections = new ElectionTrigger(local, roster::peer, timers);
     this.leaderWatch =
         new LeaderWatch(
-            config.nodeId(), roster::voters, elections, new MemberLinks(roster), timer, ticker);
+            config.nodeId(),
+            roster::voters,
+            elections,
+            new MemberLinks(roster, routes, timers),
+            timers,
+            timer,
+            ticker);
     DiskStallDetector diskStalls = new DiskStallDetector(config, local, ticker);
     CorruptionStepDown corruptionStepDown =
         new CorruptionStepDown(
@@ -230,6 +252,9 @@ final class ReplicaParts {
             () -> snapshots.warning().isPresent(),
             new Leadership(local, elections),
             ticker);
+    PeerNetwork network =
+        new PeerNetwork(config.nodeId(), local, roster, channels, membership.polls(), timers);
+    Reconnector reconnector = network.reconnector(local, ticker, timer);
     this.report =
         new ReplicaReport(
             config,
@@ -238,6 +263,8 @@ final class ReplicaParts {
             stateMachine,
             roster,
             membership,
+            routes,
+            reconnector,
             diskStalls,
             tls,
             snapshotSchedule,
@@ -246,8 +273,7 @@ final class ReplicaParts {
             supervisor,
             closing,
             closed);
-    Watchdog watchdog =
-        new Watchdog(config, local, roster, membership.polls()::poll, pauses, ticker, timer);
+    Watchdog watchdog = new Watchdog(config, local, roster, pauses, ticker);
     String node = config.nodeId();
     LeaderAnnouncer leader = new LeaderAnnouncer(node, timer, leaderWatch, proposer, watchers);
     this.events =
@@ -284,7 +310,9 @@ final class ReplicaParts {
                 diskStalls::tick,
                 corruptionStepDown::tick,
                 this::watchMembers,
-                membership::tick,
+                network::tick,
+                reconnector::tick,
+                membership.polls()::tick,
                 () -> autoReplacement.ifPresent(AutoReplacement::tick),
                 snapshots::tick),
             closed);
@@ -331,6 +359,7 @@ final class ReplicaParts {
         local,
         stateMachine,
         roster,
+        successors,
         membership,
         reads,
         watchers,

@@ -1,5 +1,6 @@
 package io.leasehold.store.ratis;
 
+import io.leasehold.store.Member;
 import io.leasehold.store.StoreConfig;
 import io.leasehold.store.StoreFigures;
 import io.leasehold.store.StoreOptions;
@@ -12,8 +13,10 @@ import io.leasehold.store.folder.SnapshotTaker;
 import io.leasehold.store.guard.MemberTls;
 import io.leasehold.store.members.Membership;
 import io.leasehold.store.members.QuorumView;
+import io.leasehold.store.members.Reconnector;
 import io.leasehold.store.members.ReplicaCondition;
 import io.leasehold.store.members.Roster;
+import io.leasehold.store.members.Routes;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashSet;
@@ -34,6 +37,8 @@ record ReplicaReport(
     LeaseStateMachine stateMachine,
     Roster roster,
     Membership membership,
+    Routes routes,
+    Reconnector reconnector,
     DiskStallDetector diskStalls,
     Optional<MemberTls> tls,
     SnapshotSchedule snapshotSchedule,
@@ -129,7 +134,7 @@ record ReplicaReport(
 
   /** Returns the view as of the latest poll; empty unless the replica is running in a group. */
   Optional<QuorumView> quorum() {
-    return quorum(roster.others());
+    return quorum(routes.connected().keySet().stream().map(Member::id).toList());
   }
 
   private Optional<QuorumView> quorum(Collection<String> reachable) {
@@ -163,11 +168,19 @@ record ReplicaReport(
     return names;
   }
 
-  /** Like {@link #quorum}, but polls the other voters first. Never fails. */
+  /**
+   * Like {@link #quorum}, but first checks new connections to the other voters, and those that Raft
+   * will use. Never fails.
+   */
   CompletableFuture<Optional<QuorumView>> pollQuorum() {
     return quorum().isEmpty()
         ? CompletableFuture.completedFuture(Optional.empty())
-        : membership.polls().connectToVoters().thenApply(this::quorum);
+        : membership
+            .polls()
+            .connectToVoters()
+            .thenCompose(reconnector::confirm)
+            .exceptionally(closing -> Set.of())
+            .thenApply(this::quorum);
   }
 
   /** See {@link io.leasehold.store.LeaseStore#failureTolerance}. */

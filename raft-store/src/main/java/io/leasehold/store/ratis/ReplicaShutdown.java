@@ -8,12 +8,14 @@ import io.leasehold.store.folder.SnapshotTaker;
 import io.leasehold.store.guard.MemberTls;
 import io.leasehold.store.members.Membership;
 import io.leasehold.store.members.Roster;
+import io.leasehold.store.members.Successors;
 import io.leasehold.store.workaround.RatisInternals;
 import io.leasehold.store.workaround.ServerClosing;
 import io.leasehold.store.workaround.ServerStart;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -35,6 +37,7 @@ final class ReplicaShutdown {
   private final LocalServer local;
   private final LeaseStateMachine stateMachine;
   private final Roster roster;
+  private final Successors successors;
   private final Membership membership;
   private final ReplicaReads reads;
   private final WatchHub watchers;
@@ -55,6 +58,7 @@ final class ReplicaShutdown {
       LocalServer local,
       LeaseStateMachine stateMachine,
       Roster roster,
+      Successors successors,
       Membership membership,
       ReplicaReads reads,
       WatchHub watchers,
@@ -70,6 +74,7 @@ final class ReplicaShutdown {
     this.local = local;
     this.stateMachine = stateMachine;
     this.roster = roster;
+    this.successors = successors;
     this.membership = membership;
     this.reads = reads;
     this.watchers = watchers;
@@ -128,11 +133,19 @@ final class ReplicaShutdown {
     if (config.closeTimeout().isZero() || !local.isBound() || stopped.get()) {
       return;
     }
+    Duration limit = config.closeTimeout();
+    Set<String> candidates =
+        local
+            .lead()
+            .map(lead -> lead.responsiveVoters(config.electionTimeoutMax()))
+            .orElse(Set.of());
     try {
+      // This node keeps serving while it waits for a successor.
       boolean done =
-          local
-              .yieldLeadership(config.electionTimeoutMax(), config.closeTimeout())
-              .get(config.closeTimeout().toMillis(), TimeUnit.MILLISECONDS);
+          successors
+              .await(candidates, limit.dividedBy(2))
+              .thenComposeAsync(able -> local.yieldLeadership(able, limit), timer)
+              .get(limit.toMillis(), TimeUnit.MILLISECONDS);
       LOG.debug("node {}: leadership transferred: {}", config.nodeId(), done);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -2,7 +2,6 @@ package io.leasehold.store.workaround;
 
 import io.leasehold.concurrent.Threads;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -27,13 +26,12 @@ public final class ElectionTrigger implements LeaderWatch.Server {
 
   private static final Logger LOG = LoggerFactory.getLogger(ElectionTrigger.class);
 
-  /** The timeout for fetching a peer's last log entry. */
-  private static final Duration ASK_LIMIT = Duration.ofMillis(50);
-
   private final ServerView server;
   private final Function<String, RaftPeerId> peers;
+  private final PeerTimers timers;
 
-  public ElectionTrigger(ServerView server, Function<String, RaftPeerId> peers) {
+  public ElectionTrigger(ServerView server, Function<String, RaftPeerId> peers, PeerTimers timers) {
+    this.timers = timers;
     this.server = server;
     this.peers = peers;
   }
@@ -128,7 +126,8 @@ public final class ElectionTrigger implements LeaderWatch.Server {
             }
           });
     }
-    return loses.completeOnTimeout(false, ASK_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
+    return loses.completeOnTimeout(
+        false, timers.lastEntryRequest().toMillis(), TimeUnit.MILLISECONDS);
   }
 
   @Override

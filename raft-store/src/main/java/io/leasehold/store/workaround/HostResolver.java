@@ -6,6 +6,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.ratis.thirdparty.com.google.common.net.HostAndPort;
 import org.apache.ratis.thirdparty.io.grpc.EquivalentAddressGroup;
@@ -15,17 +16,19 @@ import org.apache.ratis.thirdparty.io.grpc.StatusOr;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Resolves one channel's host with the JDK. The channel retries failed lookups. Mutable state is
- * confined to the channel's synchronization context.
+ * Resolves one channel's host with the JDK, or to a given IP address. The channel retries failed
+ * lookups. Mutable state is confined to the channel's synchronization context.
  */
 final class HostResolver extends NameResolver {
 
   private final HostAndPort address;
+  private final Optional<byte[]> fixedIp;
   private final Args args;
   private @Nullable Listener2 listener;
   private boolean resolving;
 
-  HostResolver(HostAndPort address, Args args) {
+  HostResolver(HostAndPort address, Optional<byte[]> fixedIp, Args args) {
+    this.fixedIp = fixedIp;
     this.address = address.withDefaultPort(args.getDefaultPort());
     this.args = args;
   }
@@ -57,9 +60,12 @@ final class HostResolver extends NameResolver {
 
   private StatusOr<List<EquivalentAddressGroup>> lookUp() {
     try {
+      Stream<InetAddress> ips =
+          fixedIp.isPresent()
+              ? Stream.of(InetAddress.getByAddress(fixedIp.get()))
+              : Stream.of(InetAddress.getAllByName(address.getHost()));
       return StatusOr.fromValue(
-          Stream.of(InetAddress.getAllByName(address.getHost()))
-              .map(ip -> new EquivalentAddressGroup(new InetSocketAddress(ip, address.getPort())))
+          ips.map(ip -> new EquivalentAddressGroup(new InetSocketAddress(ip, address.getPort())))
               .toList());
     } catch (UnknownHostException | RuntimeException e) {
       return StatusOr.fromStatus(

@@ -28,9 +28,6 @@ public final class LeaderWatch {
 
   static final Duration PAUSE = Duration.ofSeconds(10);
 
-  /** The delay between followers' turns; longer than an election. */
-  static final Duration TURN = Duration.ofMillis(120);
-
   /**
    * A short delay after a disconnect, since a killed process may close its connections a moment
    * before its port.
@@ -47,6 +44,7 @@ public final class LeaderWatch {
   private final Supplier<List<Member>> voters;
   private final Server server;
   private final Network network;
+  private final PeerTimers timers;
   private final Timer timer;
   private final Ticker ticker;
 
@@ -64,12 +62,14 @@ public final class LeaderWatch {
       Supplier<List<Member>> voters,
       Server server,
       Network network,
+      PeerTimers timers,
       Timer timer,
       Ticker ticker) {
     this.node = node;
     this.voters = voters;
     this.server = server;
     this.network = network;
+    this.timers = timers;
     this.timer = timer;
     this.ticker = ticker;
     this.campaignedNanos = ticker.nanos() - PAUSE.toNanos();
@@ -238,7 +238,7 @@ public final class LeaderWatch {
   /** Runs a task after some turns, unless an election has taken place. */
   private void ifStillLeaderless(Member leader, long term, int turns, Runnable task) {
     later(
-        TURN.multipliedBy(turns),
+        timers.turn().multipliedBy(turns),
         () -> {
           if (follows(leader) && server.term() == term) {
             task.run();

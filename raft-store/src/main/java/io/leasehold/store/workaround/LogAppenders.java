@@ -8,6 +8,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.apache.ratis.RaftConfigKeys;
 import org.apache.ratis.conf.Parameters;
@@ -15,6 +16,7 @@ import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.grpc.server.GrpcLogAppender;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
+import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.rpc.RpcFactory;
 import org.apache.ratis.rpc.RpcType;
@@ -24,6 +26,7 @@ import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.server.raftlog.RaftLogIOException;
+import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.util.AwaitForSignal;
 import org.apache.ratis.util.LifeCycle;
 import org.apache.ratis.util.TimeDuration;
@@ -39,6 +42,9 @@ import org.slf4j.LoggerFactory;
  * appenders send a heartbeat on demand. They wake only if there is something to send, and do not
  * sleep between sends, except as {@link AppendPacing} decides.
  *
+ * <p>Heartbeats keep their interval on a distant or congested link, and during a {@link
+ * SnapshotSender snapshot transfer}.
+ *
  * <p>They also resend an entry whose acknowledgement was lost, survive failures while a peer joins,
  * and report log read errors, on which Ratis would restart an appender indefinitely.
  */
@@ -53,12 +59,21 @@ public final class LogAppenders {
   private final Set<Appender> appenders = ConcurrentHashMap.newKeySet();
   private final AppendPacing pacing = new AppendPacing(System::nanoTime);
   private final UnreadableLog unreadable;
+  private final PeerTimers timers;
+  private final Function<RaftPeer, String> targets;
   private final Consumer<Throwable> fatal;
 
   /**
+   * @param targets gives the gRPC target for a peer's address
    * @param fatal receives failures that restarting an appender does not repair
    */
-  public LogAppenders(UnreadableLog unreadable, Consumer<Throwable> fatal) {
+  public LogAppenders(
+      UnreadableLog unreadable,
+      PeerTimers timers,
+      Function<RaftPeer, String> targets,
+      Consumer<Throwable> fatal) {
+    this.timers = timers;
+    this.targets = targets;
     this.fatal = fatal;
     this.unreadable = unreadable;
   }
@@ -127,6 +142,8 @@ public final class LogAppenders {
     private final CommitNotice notice = new CommitNotice(System.nanoTime());
     private final AwaitForSignal signal = new LatchedSignal(this);
     private final AppendPacing.Follower pace = pacing.add();
+    private final SnapshotSender snapshots =
+        new SnapshotSender(this, super::shouldInstallSnapshot, System::nanoTime);
 
     Appender(RaftServer.Division server, LeaderState state, FollowerInfo follower) {
       super(server, state, follower);
@@ -151,7 +168,9 @@ public final class LogAppenders {
     @Override
     public void run() throws IOException {
       if (!isMember()) { // An earlier attempt to add this peer may have used another address.
-        RatisInternals.redirect(getServer(), getFollowerId(), getFollower().getPeer().getAddress());
+        boolean unused =
+            RatisInternals.redirect(
+                getServer(), getFollowerId(), targets.apply(getFollower().getPeer()));
       }
       for (boolean first = true; ; first = false) {
         try {
@@ -187,7 +206,41 @@ public final class LogAppenders {
       } catch (Error e) {
         fatal.accept(e);
         throw e;
+      } finally {
+        snapshots.cancel();
       }
+    }
+
+    /** Ratis calls this before each append. It must not send the snapshot itself. */
+    @Override
+    public @Nullable SnapshotInfo shouldInstallSnapshot() {
+      snapshots.advance();
+      return null;
+    }
+
+    private boolean canSendEntries() {
+      return !snapshots.isActive() && RatisInternals.canSendEntries(this);
+    }
+
+    /** While this holds, heartbeats name no previous entry, which the follower may still lack. */
+    @Override
+    public boolean hasPendingDataRequests() {
+      return super.hasPendingDataRequests() || !canSendEntries();
+    }
+
+    /**
+     * Ratis counts the heartbeat interval from the last response, which adds a round trip to it.
+     */
+    @Override
+    public long getHeartbeatWaitTimeMs() {
+      long timeoutMillis = getServer().properties().minRpcTimeoutMs();
+      long sinceRequestMillis =
+          getFollower().getLastRpcResponseTime().elapsedTimeMs() + timers.roundTrip().toMillis();
+      long sinceHeartbeatMillis = getFollower().getLastHeartbeatSendTime().elapsedTimeMs();
+      return Math.min(
+          super.getHeartbeatWaitTimeMs(),
+          Math.max(
+              timeoutMillis / 2 - sinceRequestMillis, timeoutMillis / 4 - sinceHeartbeatMillis));
     }
 
     /** Ratis' JVM-wide request timers reject all tasks once their thread has died. */
@@ -215,7 +268,7 @@ public final class LogAppenders {
     /** Ratis also calls this for each response and each change of any member's commit index. */
     @Override
     public void notifyLogAppender() {
-      if (recordAcknowledgement() || hasWork()) {
+      if (recordAcknowledgement() || hasWork() || snapshots.isActive()) {
         signal.signal();
       }
     }
@@ -237,7 +290,7 @@ public final class LogAppenders {
 
     @Override
     public boolean hasAppendEntries() {
-      return pace.delayNanos() == 0 && super.hasAppendEntries();
+      return pace.delayNanos() == 0 && super.hasAppendEntries() && canSendEntries();
     }
 
     /** A heartbeat cannot advance the commit index past entries that are unsent or in flight. */
@@ -256,12 +309,16 @@ public final class LogAppenders {
 
     @Override
     public long getWaitTimeMs() {
+      if (snapshots.isActive()) {
+        return getHeartbeatWaitTimeMs(); // Each response to a chunk ends the wait.
+      }
+      // gRPC does not notify Ratis when a full stream has room again.
+      long pollNanos = super.hasAppendEntries() && !canSendEntries() ? 0 : Long.MAX_VALUE;
       // Read the delays before calling the superclass. If a delay ends in between, the superclass
       // sees the pending work and does not wait.
       long pacedNanos = pace.delayNanos();
       long delayNanos =
-          Math.min(
-              pacedNanos > 0 ? pacedNanos : Long.MAX_VALUE, notice.waitNanos(System.nanoTime()));
+          Math.min(pacedNanos > 0 ? pacedNanos : pollNanos, notice.waitNanos(System.nanoTime()));
       return Math.min(TimeUnit.NANOSECONDS.toMillis(delayNanos) + 1, super.getWaitTimeMs());
     }
 
@@ -277,13 +334,14 @@ public final class LogAppenders {
       endListenerStaging();
       checkSilentJoiner();
       stopIfRemoved();
-      if (!heartbeat && pace.delayNanos() > 0 && getHeartbeatWaitTimeMs() > 0) {
+      boolean held = !canSendEntries();
+      if (!heartbeat && (held || pace.delayNanos() > 0) && getHeartbeatWaitTimeMs() > 0) {
         return null;
       }
       if (!heartbeat && getHeartbeatWaitTimeMs() <= 0) {
         resendIfUnacknowledged();
       }
-      AppendEntriesRequestProto request = super.newAppendEntriesRequest(callId, heartbeat);
+      AppendEntriesRequestProto request = super.newAppendEntriesRequest(callId, heartbeat || held);
       if (request != null) {
         if (request.getEntriesCount() > 0) {
           pace.entriesSent();
@@ -347,7 +405,7 @@ public final class LogAppenders {
       if (canTellCommit() && notice.take(System.nanoTime())) {
         triggerHeartbeat();
       }
-      return super.shouldSendAppendEntries();
+      return snapshots.isActive() || super.shouldSendAppendEntries();
     }
 
     @Override

@@ -9,6 +9,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.apache.ratis.grpc.metrics.GrpcServerMetrics;
+import org.apache.ratis.grpc.server.GrpcLogAppender;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.protocol.RaftClientAsynchronousProtocol;
 import org.apache.ratis.protocol.RaftClientReply;
@@ -22,6 +24,7 @@ import org.apache.ratis.server.impl.ServerImplUtils;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LogAppenderBase;
 import org.apache.ratis.server.protocol.RaftServerAsynchronousProtocol;
+import org.apache.ratis.thirdparty.io.grpc.stub.CallStreamObserver;
 import org.apache.ratis.util.DataQueue;
 import org.apache.ratis.util.LifeCycle;
 import org.slf4j.Logger;
@@ -87,22 +90,28 @@ public final class RatisInternals {
     }
   }
 
-  /** Makes Ratis call a peer at an address. It would keep the first that it has seen for an id. */
-  public static void redirect(RaftServer.Division division, RaftPeerId peer, String address) {
+  /**
+   * Makes Ratis call a peer at an address. It would keep the first that it has seen for an id.
+   *
+   * @return whether the address has changed, which drops the connections
+   */
+  public static boolean redirect(RaftServer.Division division, RaftPeerId peer, String address) {
     try {
       Object proxies =
           ((RaftServerRpcWithProxy<?, ?>) division.getRaftServer().getServerRpc()).getProxies();
       synchronized (field(proxies, "resetLock")) {
         Object entry = ((Map<?, ?>) field(proxies, "peers")).get(peer);
         if (entry == null || address.equals(((RaftPeer) field(entry, "peer")).getAddress())) {
-          return;
+          return false;
         }
         accessible(entry.getClass(), "peer")
             .set(entry, RaftPeer.newBuilder().setId(peer).setAddress(address).build());
       }
       dropConnection(division, peer);
+      return true;
     } catch (ReflectiveOperationException e) {
       LOG.debug("Cannot change the address of {}; the next start will", peer, e);
+      return false;
     }
   }
 
@@ -112,6 +121,44 @@ public final class RatisInternals {
       ((DataQueue<?>) accessible(LogAppenderBase.class, "buffer").get(appender)).clear();
     } catch (ReflectiveOperationException e) {
       throw new IOException("cannot reset " + appender, e);
+    }
+  }
+
+  /**
+   * Whether an appender can send entries without blocking. Ratis waits until the stream has room,
+   * and sends no heartbeat meanwhile.
+   */
+  static boolean canSendEntries(GrpcLogAppender appender) {
+    try {
+      Object streams = AppendStreams.BOTH.get(appender);
+      return streams == null
+          || ((CallStreamObserver<?>) AppendStreams.ENTRIES.get(streams)).isReady();
+    } catch (IllegalAccessException e) {
+      throw new LinkageError("cannot read the streams of " + appender, e);
+    }
+  }
+
+  /** Looks the fields up only once, because every append reads them. */
+  private static final class AppendStreams {
+    static final Field BOTH = required(GrpcLogAppender.class, "appendLogRequestObserver");
+    static final Field ENTRIES = required(BOTH.getType(), "appendLog");
+
+    private static Field required(Class<?> type, String name) {
+      try {
+        return accessible(type, name);
+      } catch (NoSuchFieldException e) {
+        throw new LinkageError("this Ratis version is not supported", e);
+      }
+    }
+  }
+
+  /** Counts a snapshot in the meter that Ratis' own transfer would update. */
+  static void countSentSnapshot(GrpcLogAppender appender) {
+    try {
+      ((GrpcServerMetrics) accessible(GrpcLogAppender.class, "grpcServerMetrics").get(appender))
+          .onInstallSnapshot();
+    } catch (ReflectiveOperationException e) {
+      LOG.debug("Cannot count a snapshot of {}", appender, e);
     }
   }
 

@@ -415,6 +415,7 @@ final class ClusterBootstrapTest {
                 false,
                 Map.of(),
                 Optional.of(proposal),
+                Optional.empty(),
                 Optional.empty()));
       }
     }

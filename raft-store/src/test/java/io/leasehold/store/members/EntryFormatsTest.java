@@ -86,6 +86,7 @@ final class EntryFormatsTest {
             false,
             Map.of(),
             Optional.empty(),
+            Optional.empty(),
             Optional.empty());
     formats.record(relaying);
     assertThat(formats.shared()).isEqualTo(2);

@@ -46,7 +46,8 @@ final class MemberProblemsTest {
               false,
               Map.of(),
               Optional.empty(),
-              condition),
+              condition,
+              Optional.empty()),
           GROUP);
     }
   }

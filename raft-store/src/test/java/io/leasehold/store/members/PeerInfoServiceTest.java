@@ -44,7 +44,8 @@ final class PeerInfoServiceTest {
         true,
         AGES,
         Optional.of(""),
-        Optional.of(new ReplicaCondition(7, Optional.of("has a stalled disk"))));
+        Optional.of(new ReplicaCondition(7, Optional.of("has a stalled disk"))),
+        Optional.empty());
   }
 
   private PeerInfo ask(PeerInfo node, PeerQuestion question) throws IOException {

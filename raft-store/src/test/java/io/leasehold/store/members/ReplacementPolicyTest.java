@@ -77,6 +77,7 @@ final class ReplacementPolicyTest {
         newcomer,
         Map.of(),
         Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 

@@ -83,8 +83,5 @@ final class ReplicationCheckTest {
       stepDowns++;
       return CompletableFuture.completedFuture(true);
     }
-
-    @Override
-    public void dropConnection(String member) {}
   }
 }

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.leasehold.store.ChildJvm;
 import io.leasehold.store.FreeMembers;
 import io.leasehold.store.Member;
+import io.leasehold.store.members.Routes;
+import io.leasehold.store.workaround.PeerTimers;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
@@ -61,7 +63,9 @@ final class MemberLinksTest {
 
     @SuppressWarnings("NullAway") // Probes do not use the roster.
     private static boolean refuses(String host, int port) {
-      return new MemberLinks(null).refuses(new Member("n2", host, port)).join();
+      return new MemberLinks(null, new Routes(), new PeerTimers())
+          .refuses(new Member("n2", host, port))
+          .join();
     }
   }
 }

@@ -19,6 +19,7 @@ final class LeaderWatchTest {
   private static final String LEADER = "n3";
 
   private final VirtualTime time = new VirtualTime();
+  private final PeerTimers timers = new PeerTimers();
   private final Cluster cluster = new Cluster();
 
   @Test
@@ -36,7 +37,7 @@ final class LeaderWatchTest {
     LeaderWatch unused = watching("n2");
 
     cluster.leaderExits();
-    pass(LeaderWatch.TURN.minusMillis(1));
+    pass(timers.turn().minusMillis(1));
     assertThat(cluster.campaigns).isEmpty();
     pass(Duration.ofMillis(1));
 
@@ -80,7 +81,7 @@ final class LeaderWatchTest {
     cluster.losing = true;
     cluster.leaderExits();
     cluster.losing = false;
-    pass(LeaderWatch.TURN.multipliedBy(2).minusMillis(1));
+    pass(timers.turn().multipliedBy(2).minusMillis(1));
     assertThat(cluster.campaigns).isEmpty();
     pass(Duration.ofMillis(1));
 
@@ -126,7 +127,7 @@ final class LeaderWatchTest {
     LeaderWatch unused = watching("n1");
     cluster.entriesToApply = LeaderWatch.ENTRIES_BEHIND_MAX + 1;
     cluster.leaderExits();
-    pass(LeaderWatch.TURN.multipliedBy(2).minusMillis(1));
+    pass(timers.turn().multipliedBy(2).minusMillis(1));
     assertThat(cluster.campaigns).isEmpty();
     pass(Duration.ofMillis(1));
 
@@ -139,7 +140,7 @@ final class LeaderWatchTest {
     cluster.entriesToApply = LeaderWatch.ENTRIES_BEHIND_MAX + 1;
     cluster.leaderExits();
     cluster.entriesToApply = LeaderWatch.ENTRIES_BEHIND_MAX;
-    pass(LeaderWatch.TURN);
+    pass(timers.turn());
 
     assertThat(cluster.campaigns).containsExactly(LEADER);
   }
@@ -223,20 +224,21 @@ final class LeaderWatchTest {
     pass(LeaderWatch.SOON);
     assertThat(cluster.campaigns).hasSize(1);
 
-    pass(LeaderWatch.TURN);
+    pass(timers.turn());
     assertThat(cluster.campaigns).as("its regular turn is used up").hasSize(1);
   }
 
   @Test
   void aLeaderDoesNotWatchItself() {
-    LeaderWatch leader = new LeaderWatch(LEADER, () -> MEMBERS, cluster, cluster, time, time);
+    LeaderWatch leader =
+        new LeaderWatch(LEADER, () -> MEMBERS, cluster, cluster, timers, time, time);
     leader.leaderChanged(Optional.of(LEADER));
 
     assertThat(cluster.onBroken).isEmpty();
   }
 
   private LeaderWatch watching(String node) {
-    LeaderWatch watch = new LeaderWatch(node, () -> MEMBERS, cluster, cluster, time, time);
+    LeaderWatch watch = new LeaderWatch(node, () -> MEMBERS, cluster, cluster, timers, time, time);
     watch.leaderChanged(Optional.of(LEADER));
     return watch;
   }

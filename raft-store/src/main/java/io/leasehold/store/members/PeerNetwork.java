@@ -1,0 +1,159 @@
+package io.leasehold.store.members;
+
+import io.leasehold.concurrent.Threads;
+import io.leasehold.store.Member;
+import io.leasehold.store.folder.PeerIdentity;
+import io.leasehold.store.members.Reconnector.Connection;
+import io.leasehold.store.members.Reconnector.Search;
+import io.leasehold.store.members.Reconnector.State;
+import io.leasehold.store.workaround.PeerTimers;
+import io.leasehold.store.workaround.RaftChannels;
+import io.leasehold.store.workaround.RatisInternals;
+import io.leasehold.store.workaround.ServerView;
+import io.leasehold.time.Ticker;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Implements the {@link Reconnector}'s network with the member links and Ratis' channels. */
+public record PeerNetwork(
+    String node,
+    ServerView local,
+    Roster roster,
+    MemberChannels channels,
+    PeerPolls polls,
+    PeerTimers timers)
+    implements Reconnector.Network {
+
+  private static final Logger LOG = LoggerFactory.getLogger(PeerNetwork.class);
+
+  /** Creates the reconnector that uses this network. */
+  public Reconnector reconnector(Reconnector.Server server, Ticker ticker, Executor timer) {
+    return new Reconnector(roster, channels.routes(), server, this, timers, ticker, timer);
+  }
+
+  @Override
+  public State state(Member member, Connection connection) {
+    return channel(member, connection)
+        .map(
+            channel ->
+                switch (channel.getState(false)) {
+                  case READY -> State.READY;
+                  case IDLE, CONNECTING -> State.CONNECTING;
+                  case TRANSIENT_FAILURE, SHUTDOWN -> State.DOWN;
+                })
+        .orElse(State.CONNECTING);
+  }
+
+  private Optional<ManagedChannel> channel(Member member, Connection connection) {
+    if (connection == Connection.REQUESTS) {
+      return roster.link(member.id()).flatMap(MemberLink::currentChannel);
+    }
+    try {
+      RaftChannels raft = RaftChannels.of(local.division(), roster.peer(member.id()));
+      return Optional.of(connection == Connection.ENTRIES ? raft.entries() : raft.heartbeats());
+    } catch (IOException e) {
+      LOG.debug("node {} has no Raft channel to {}", node, member.id(), e);
+      return Optional.empty();
+    }
+  }
+
+  @Override
+  public CompletableFuture<Boolean> check(Member member, Connection connection, Duration limit) {
+    // The link's check is a poll, which also exchanges the members' addresses.
+    Optional<CompletableFuture<Optional<PeerInfo>>> response =
+        connection == Connection.REQUESTS
+            ? roster.link(member.id()).map(link -> polls.poll(link, limit))
+            : channel(member, connection).map(channel -> ask(channel, limit));
+    return response
+        .map(info -> info.thenApply(answer -> isFrom(member, answer)))
+        .orElseGet(() -> CompletableFuture.completedFuture(false));
+  }
+
+  private static CompletableFuture<Optional<PeerInfo>> ask(ManagedChannel channel, Duration limit) {
+    return PeerInfoService.ask(channel, PeerQuestion.PLAIN, limit)
+        .handle((answer, failure) -> Optional.ofNullable(answer));
+  }
+
+  /**
+   * Another node may have taken over the member's old IP address. A member that has lost its data
+   * still counts, because it must be reached to be replaced.
+   */
+  private boolean isFrom(Member member, Optional<PeerInfo> answer) {
+    PeerIdentity self = PeerIdentity.of(roster.peer(node));
+    return answer
+        .map(info -> PeerIdentity.of(info.peer()))
+        .filter(peer -> peer.name().equals(member.id()) && peer.isNear(self))
+        .isPresent();
+  }
+
+  /** Uses its own thread, because name lookups and connecting block. */
+  @Override
+  public CompletableFuture<Search> search(Member member, List<Optional<InetAddress>> candidates) {
+    return CompletableFuture.supplyAsync(
+            () -> searchNow(member, candidates),
+            task -> Threads.daemon("leasehold-" + node + "-reconnect", task).start())
+        .exceptionally(
+            failure -> {
+              LOG.debug("node {} cannot search for {}", node, member.id(), failure);
+              return new Search(false, false, Optional.empty());
+            });
+  }
+
+  private Search searchNow(Member member, List<Optional<InetAddress>> candidates) {
+    boolean listens = false;
+    for (Optional<InetAddress> ip : candidates) {
+      // The port probe is much cheaper than a channel, and has a much shorter timeout.
+      if (PortProbe.of(member, ip, timers.portProbe()) == PortProbe.OPEN) {
+        listens = true;
+        if (responds(member, ip)) {
+          return new Search(true, true, ip);
+        }
+      }
+    }
+    return new Search(listens, false, Optional.empty());
+  }
+
+  private boolean responds(Member member, Optional<InetAddress> ip) {
+    ManagedChannel channel = channels.open(member, ip);
+    try {
+      // With this node's description, which tells an empty node that the cluster exists.
+      return isFrom(
+          member,
+          PeerInfoService.ask(channel, polls.question(), timers.response().multipliedBy(2))
+              .handle((answer, failure) -> Optional.ofNullable(answer))
+              .join());
+    } finally {
+      channel.shutdownNow();
+    }
+  }
+
+  @Override
+  public void drop(Member member, Set<Connection> connections) {
+    LOG.debug("node {} reconnects to {}: {}", node, member.id(), connections);
+    if (connections.contains(Connection.REQUESTS)) {
+      roster.link(member.id()).ifPresent(MemberLink::disconnect);
+    }
+    if (connections.contains(Connection.ENTRIES) && !redirect(member)) {
+      RatisInternals.dropConnection(local.division(), roster.peer(member.id()));
+    }
+  }
+
+  /** Makes Ratis use the saved addresses and pinned routes. Runs several times a second. */
+  public void tick() {
+    roster.configuredOthers().forEach(other -> redirect(other.member()));
+  }
+
+  private boolean redirect(Member member) {
+    return RatisInternals.redirect(
+        local.division(), roster.peer(member.id()), channels.routes().target(member));
+  }
+}

@@ -1,0 +1,119 @@
+package io.leasehold.store;
+
+import static io.leasehold.store.StoreCluster.LIMIT;
+import static io.leasehold.store.StoreCluster.get;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.leasehold.store.StoreCluster.Client;
+import io.leasehold.testing.FreePorts;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.SocketTimeoutException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * The member n3 restarts at a new IP address under its name, and its old address is silent. Then
+ * the leader n2 closes, so that n1, which has led before, needs n3.
+ */
+final class NewIpAddressIT {
+
+  private static final String OLD = "127.0.0.13";
+
+  @TempDir Path root;
+
+  @Test
+  void idleConnectionsFollowTheName() throws Exception {
+    jvm().run(Rollout.class, "127.0.0.23", "127.0.0.23");
+  }
+
+  /** Every call on loopback comes from 127.0.0.1. */
+  @Test
+  void memberIsReachedWhereItCallsFromWhileItsNameIsOutdated() throws Exception {
+    jvm().run(Rollout.class, "127.0.0.1", OLD);
+  }
+
+  private ChildJvm jvm() throws Exception {
+    return new ChildJvm(root)
+        .hosts(hosts(OLD).toArray(String[]::new))
+        .properties("sun.net.inetaddr.ttl=0");
+  }
+
+  private static List<String> hosts(String n3) {
+    return List.of("127.0.0.11 n1.pods", "127.0.0.12 n2.pods", n3 + " n3.pods");
+  }
+
+  static final class Rollout {
+
+    /** Takes the new address of n3, and the address that its name has afterwards. */
+    public static void main(String[] args) throws Exception {
+      Map<String, String> ips =
+          new HashMap<>(Map.of("n1", "127.0.0.11", "n2", "127.0.0.12", "n3", OLD));
+      List<Member> members =
+          Stream.of("n1", "n2", "n3")
+              .map(id -> new Member(id, id + ".pods", FreePorts.next()))
+              .toList();
+      try (StoreCluster cluster =
+          StoreCluster.start(
+              Path.of("data"),
+              members,
+              config ->
+                  config
+                      .withBindHost(ips.get(config.nodeId()))
+                      .withCloseTimeout(LIMIT)
+                      .withElectionTimeout(Duration.ofSeconds(2), Duration.ofSeconds(4)))) {
+        Client client = new Client(1);
+        client.open(cluster.leader(), Duration.ofMinutes(5));
+        for (String leader : List.of("n1", "n2")) {
+          await()
+              .atMost(LIMIT)
+              .until(() -> get(cluster.leader().transferLeadership(leader), LIMIT));
+          client.call(cluster.node(leader));
+        }
+
+        cluster.stop("n3");
+        try (ServerSocket silent =
+            new ServerSocket(cluster.member("n3").port(), 1_000, InetAddress.getByName(OLD))) {
+          ips.put("n3", args[0]);
+          Files.move(
+              Files.write(Path.of("hosts.new"), hosts(args[1])),
+              Path.of("hosts"),
+              StandardCopyOption.ATOMIC_MOVE);
+          cluster.start("n3");
+          await("every member reports a failure tolerance of 1")
+              .atMost(LIMIT.multipliedBy(2))
+              .until(() -> cluster.nodes().stream().allMatch(node -> node.failureTolerance() == 1));
+          int unused = acceptAll(silent);
+
+          // Both successors are possible: n1 either leads, or forwards its batch to n3.
+          cluster.stop("n2");
+          client.call(cluster.node("n1"));
+          await().atMost(LIMIT).until(() -> get(cluster.leader().transferLeadership("n1"), LIMIT));
+          client.call(cluster.node("n1"));
+
+          assertThat(acceptAll(silent)).as("connections to the old address").isZero();
+        }
+      }
+    }
+
+    private static int acceptAll(ServerSocket socket) throws Exception {
+      socket.setSoTimeout(1);
+      for (int count = 0; ; count++) {
+        try {
+          socket.accept().close();
+        } catch (SocketTimeoutException e) {
+          return count;
+        }
+      }
+    }
+  }
+}
