@@ -42,6 +42,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.thirdparty.io.netty.util.NetUtil;
 
 /**
  * Three client ports on one {@link ManualStore}, in virtual time. Each member's host name is its
@@ -56,6 +57,10 @@ final class FakeMembers implements Network {
   final List<FakeStream> streams = new ArrayList<>();
   final List<Request> requests = new ArrayList<>();
   final Map<String, List<String>> names = new HashMap<>();
+
+  /** The IP addresses at which members respond, and which the other members report. */
+  final Map<String, String> ips = new HashMap<>();
+
   private final Map<String, Fault> faults = new HashMap<>();
   private final Random random = new Random(1);
   ManualStore store = new ManualStore(time);
@@ -176,10 +181,21 @@ final class FakeMembers implements Network {
 
   @Override
   public Connection open(Address address, Request hello, Listener listener) {
-    FakeStream stream = new FakeStream(address.host(), listener);
+    FakeStream stream = new FakeStream(memberAt(address.host()), listener);
     streams.add(stream);
     stream.send(hello);
     return stream;
+  }
+
+  private String memberAt(String host) {
+    return IDS.stream().filter(id -> host.equals(ips.get(id))).findFirst().orElse(host);
+  }
+
+  private ByteString reportedIp(String member) {
+    String ip = ips.get(member);
+    return ip == null
+        ? ByteString.EMPTY
+        : ByteString.copyFrom(NetUtil.createByteArrayFromIpAddressString(ip));
   }
 
   final class FakeStream implements Connection, LeaseStore.Watcher {
@@ -224,7 +240,8 @@ final class FakeMembers implements Network {
                   topology
                       .addMembersBuilder()
                       .setMember(id)
-                      .setAddress(id + advertisedSuffix + ":1"));
+                      .setAddress(id + advertisedSuffix + ":1")
+                      .setIp(id.equals(member) ? ByteString.EMPTY : reportedIp(id)));
       return topology;
     }
 

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Member selection and failover of a whole client, in virtual time. */
 final class RemoteFailoverTest {
@@ -333,6 +334,47 @@ final class RemoteFailoverTest {
     time.advance(TTL);
 
     assertThat(lease.checkAlive()).isTrue();
+  }
+
+  @ParameterizedTest(name = "with standbys: {0}")
+  @ValueSource(booleans = {true, false})
+  void followsARolloutToNewIpAddressesWhileEveryNameIsOutdated(boolean standbys) {
+    members.standbys = standbys;
+    for (String id : FakeMembers.IDS) {
+      members.ips.put(id, "192.0.2." + id.substring(1));
+      members.names.put(id, List.of(members.ips.get(id)));
+    }
+    Lease lease = held(members.connect("n1:1,n2:1,n3:1"), Duration.ofSeconds(2));
+
+    for (String id : FakeMembers.IDS) {
+      members.set(id, Fault.DOWN);
+      time.advance(TTL);
+      members.ips.put(id, "198.51.100." + id.substring(1));
+      members.setAll(Fault.NONE);
+      time.advance(TTL);
+    }
+    members.set("n1", Fault.DOWN);
+    members.set("n2", Fault.DOWN);
+    time.advance(TTL);
+
+    assertThat(lease.checkAlive()).isTrue();
+  }
+
+  @Test
+  void reportedIpAddressesOfAnotherNetworkAreNotTried() {
+    for (String id : List.of("n2", "n3")) {
+      members.ips.put(id, "192.0.2." + id.substring(1));
+      members.names.put(id, List.of("proxy-" + id));
+    }
+    held(members.connect("n1:1"), TTL);
+
+    members.set("n1", Fault.DOWN);
+    time.advance(TTL);
+
+    assertThat(members.streams)
+        .extracting(stream -> stream.member)
+        .contains("proxy-n2")
+        .doesNotContain("n2", "n3");
   }
 
   @Test

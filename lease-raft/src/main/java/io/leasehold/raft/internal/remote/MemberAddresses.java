@@ -2,6 +2,8 @@ package io.leasehold.raft.internal.remote;
 
 import io.leasehold.raft.internal.runtime.ClientRuntime;
 import io.leasehold.store.codec.proto.ClientProtos.Endpoint;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -24,6 +26,10 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The seeds, the advertised addresses and their last known IP addresses. Confined to the strand.
+ *
+ * <p>After a member has restarted at a new IP address, DNS and the JVM's cache keep the old one for
+ * tens of seconds. Members report the new one sooner. Their reports are used once one of them has
+ * matched a lookup, which shows that this client reaches the members at the same IP addresses.
  */
 final class MemberAddresses {
 
@@ -36,6 +42,8 @@ final class MemberAddresses {
   private final Map<String, Address> advertised = new TreeMap<>();
   private final Map<Address, List<Address>> resolved = new HashMap<>();
   private final Set<Address> resolving = new HashSet<>();
+  private final Map<String, Address> reported = new TreeMap<>();
+  private boolean sharesNetwork;
   private Runnable onResolved = () -> {};
 
   MemberAddresses(
@@ -55,12 +63,45 @@ final class MemberAddresses {
     }
     for (Endpoint endpoint : source.topology().getMembersList()) {
       try {
-        advertised.put(endpoint.getMember(), Address.parse(endpoint.getAddress()));
-      } catch (IllegalArgumentException e) {
+        Address name = Address.parse(endpoint.getAddress());
+        advertised.put(endpoint.getMember(), name);
+        if (settings.discovery() && !endpoint.getIp().isEmpty()) {
+          String ip = InetAddress.getByAddress(endpoint.getIp().toByteArray()).getHostAddress();
+          reported.put(endpoint.getMember(), new Address(ip, name.port()));
+        }
+      } catch (IllegalArgumentException | UnknownHostException e) {
         LOG.debug("Ignoring an advertised address", e);
       }
     }
     resolved.keySet().retainAll(names());
+    reported.keySet().retainAll(advertised.keySet());
+    compareReports();
+  }
+
+  private void compareReports() {
+    sharesNetwork |=
+        reported.entrySet().stream()
+            .anyMatch(each -> lookedUp(each.getKey()).contains(each.getValue()));
+  }
+
+  private List<Address> lookedUp(String member) {
+    Address name = advertised.get(member);
+    return name == null ? List.of() : resolved.getOrDefault(name, List.of(name));
+  }
+
+  private Map<String, Address> usableReports() {
+    return sharesNetwork ? reported : Map.of();
+  }
+
+  /** Whether only a lookup leads to this address, and its member is reported to be elsewhere. */
+  boolean isOutdated(Address address) {
+    return !usableReports().containsValue(address)
+        && usableReports().entrySet().stream()
+            .anyMatch(
+                each -> {
+                  List<Address> lookedUp = lookedUp(each.getKey());
+                  return lookedUp.contains(address) && !lookedUp.contains(each.getValue());
+                });
   }
 
   private Collection<Address> discovered() {
@@ -97,6 +138,7 @@ final class MemberAddresses {
       onFailure.accept(name, Network.UNKNOWN_HOST);
     } else {
       resolved.put(name, found);
+      compareReports();
     }
     resolving.remove(name);
     if (resolving.isEmpty()) {
@@ -118,14 +160,12 @@ final class MemberAddresses {
    */
   String memberAt(Address address) {
     List<String> members =
-        advertised.entrySet().stream()
-            .filter(
-                each ->
-                    resolved
-                        .getOrDefault(each.getValue(), List.of(each.getValue()))
-                        .contains(address))
-            .map(Map.Entry::getKey)
-            .toList();
+        advertised.keySet().stream().filter(member -> lookedUp(member).contains(address)).toList();
+    for (Map.Entry<String, Address> report : usableReports().entrySet()) {
+      if (members.size() <= 1 && report.getValue().equals(address)) {
+        return report.getKey();
+      }
+    }
     return members.size() == 1 ? members.get(0) : "";
   }
 
@@ -143,26 +183,27 @@ final class MemberAddresses {
 
   /**
    * Returns all IP addresses in the order to try. Seeds come first, because advertised addresses
-   * may be unreachable from here.
+   * may be unreachable from here. Outdated addresses come last.
    *
    * @param failed the stream to replace. Its address comes last, or last among the seeds if it may
    *     be a load balancer
    */
   List<Address> inOrder(@Nullable MemberStream failed) {
-    Set<Address> order = new LinkedHashSet<>(shuffled(settings.seeds()));
+    Set<Address> order = new LinkedHashSet<>(shuffled(settings.seeds(), List.of()));
     if (failed != null && order.remove(failed.address())) {
       order.add(failed.address());
     }
-    order.addAll(shuffled(discovered()));
+    order.addAll(shuffled(discovered(), usableReports().values()));
     List<Address> list = new ArrayList<>(order);
     if (failed != null) {
       list.sort(Comparator.comparing(address -> memberAt(address).equals(failed.member())));
     }
+    list.sort(Comparator.comparing(this::isOutdated));
     return list;
   }
 
-  private List<Address> shuffled(Collection<Address> names) {
-    List<Address> all = new ArrayList<>();
+  private List<Address> shuffled(Collection<Address> names, Collection<Address> ips) {
+    List<Address> all = new ArrayList<>(ips);
     names.forEach(name -> all.addAll(resolved.getOrDefault(name, List.of())));
     Collections.shuffle(all, random);
     return all;

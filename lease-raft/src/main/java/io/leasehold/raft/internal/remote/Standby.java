@@ -229,6 +229,7 @@ final class Standby implements MemberStream.Owner {
     List<Address> others =
         addresses
             .select(addresses.inOrder(null), member -> !member.equals(inUse.member()))
+            .filter(address -> !addresses.isOutdated(address))
             .toList();
     if (others.isEmpty()) {
       checkAfter(CHECK_NANOS);
