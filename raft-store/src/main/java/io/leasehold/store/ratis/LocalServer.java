@@ -7,6 +7,7 @@ import io.leasehold.store.members.LeaderView;
 import io.leasehold.store.members.Membership;
 import io.leasehold.store.members.Watchdog;
 import io.leasehold.store.workaround.AtomicAppends;
+import io.leasehold.store.workaround.AtomicElections;
 import io.leasehold.store.workaround.ConfigurationHistory;
 import io.leasehold.store.workaround.RatisInternals;
 import io.leasehold.store.workaround.RoleSnapshot;
@@ -82,6 +83,7 @@ final class LocalServer
   /** Applies the workarounds that replace parts of the server. Called right after {@link #bind}. */
   void correct() throws IOException {
     configurations = new ConfigurationHistory(division());
+    AtomicElections.install(division());
   }
 
   ConfigurationHistory configurations() {

@@ -26,9 +26,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Ratis syncs a temporary file and renames it, but does not sync the rename, so a power failure
  * can leave both files. If the write fails, as on a full disk, it renames the empty file anyway. If
- * creation fails, the old vote stays while entries of the new term are appended. A candidate may
- * also overwrite a vote of a later term. A vote is sent only after it is saved, but these faults
- * can lose earlier votes.
+ * creation fails, the old vote stays while entries of the new term are appended. A vote is sent
+ * only after it is saved, but these faults can lose earlier votes.
  *
  * <p>Startup therefore uses the latest of the file, the temporary file, {@link TermFile} and the
  * term of the last log entry, which already has a leader. An empty file with no recorded term is
