@@ -209,6 +209,15 @@ final class PeerInfoService {
     peerInfo.proposal().ifPresent(proto::setProposal);
     peerInfo.condition().map(ReplicaCondition::appliedIndex).ifPresent(proto::setAppliedIndex);
     peerInfo.condition().flatMap(ReplicaCondition::problem).ifPresent(proto::setProblem);
+    peerInfo
+        .condition()
+        .flatMap(ReplicaCondition::syncTime)
+        .map(Duration::toNanos)
+        .ifPresent(proto::setSyncNanos);
+    peerInfo
+        .condition()
+        .map(ReplicaCondition::avoidsLeadership)
+        .ifPresent(proto::setAvoidsLeadership);
     peerInfo.connected().map(PeerInfoService::proto).ifPresent(proto::setConnections);
     return proto.build();
   }
@@ -286,7 +295,11 @@ final class PeerInfoService {
   private static ReplicaCondition condition(IntroductionProto proto) {
     return new ReplicaCondition(
         proto.getAppliedIndex(),
-        proto.hasProblem() ? Optional.of(Quoted.line(proto.getProblem())) : Optional.empty());
+        proto.hasProblem() ? Optional.of(Quoted.line(proto.getProblem())) : Optional.empty(),
+        proto.hasSyncNanos()
+            ? Optional.of(Duration.ofNanos(proto.getSyncNanos()))
+            : Optional.empty(),
+        proto.getAvoidsLeadership());
   }
 
   /** Rejects invalid member names, so that they never reach a log or terminal. */

@@ -8,6 +8,7 @@ import io.leasehold.store.workaround.PeerTimers;
 import io.leasehold.store.workaround.ServerView;
 import io.leasehold.time.Ticker;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -159,6 +160,20 @@ public final class PeerPolls implements AutoCloseable {
    */
   public CompletableFuture<Void> ask() {
     return poll().thenAccept(answers -> {});
+  }
+
+  /** Like {@link #ask()}, but completes with the conditions of the healthy members, by name. */
+  public CompletableFuture<Map<String, ReplicaCondition>> askConditions() {
+    return poll()
+        .thenApply(
+            answers -> {
+              Map<String, ReplicaCondition> conditions = new HashMap<>();
+              answers.forEach(
+                  (member, answer) ->
+                      answer.condition().ifPresent(known -> conditions.put(member, known)));
+              conditions.keySet().removeIf(member -> !watch.isHealthy(member));
+              return conditions;
+            });
   }
 
   /** Like {@link #ask()}, but completes with the responses by member name. */

@@ -1,10 +1,23 @@
 package io.leasehold.store.members;
 
+import java.time.Duration;
 import java.util.Optional;
 
 /**
  * The state of a member's replica, as it reports it to its peers.
  *
  * @param problem why it does not serve, as a phrase that follows its name
+ * @param syncTime the slowest of its latest log syncs; empty before the first, and up to release 4
+ * @param avoidsLeadership whether it would be likely to give leadership away again
  */
-public record ReplicaCondition(long appliedIndex, Optional<String> problem) {}
+public record ReplicaCondition(
+    long appliedIndex,
+    Optional<String> problem,
+    Optional<Duration> syncTime,
+    boolean avoidsLeadership) {
+
+  /** The condition as release 4 reports it. */
+  public ReplicaCondition(long appliedIndex, Optional<String> problem) {
+    this(appliedIndex, problem, Optional.empty(), false);
+  }
+}

@@ -4,6 +4,7 @@ import io.leasehold.store.StoreConfig;
 import io.leasehold.store.members.LeaderView;
 import io.leasehold.time.DurationText;
 import io.leasehold.time.Ticker;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -11,9 +12,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Transfers leadership when the leader's disk stalls. Its heartbeats would otherwise keep it the
- * leader while no request completes. A follower's disk counts as healthy if it has flushed further
- * than the leader's.
+ * Transfers leadership when the leader's disk stalls or is slow. Its heartbeats would otherwise
+ * keep it the leader while every request waits. After a stall, the successor is a follower that has
+ * flushed further than the leader; for a slow disk, {@link SlowDiskPolicy} selects it.
  *
  * <p>Confined to the node's timer, which calls {@link #tick} several times a second.
  */
@@ -24,7 +25,20 @@ final class DiskStallDetector {
   private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(1);
   private static final Duration TRANSFER_INTERVAL = Duration.ofSeconds(5);
 
+  /** A failed transfer blocks requests, so the interval doubles while a slow disk still works. */
+  private static final Duration TRANSFER_INTERVAL_MAX = Duration.ofMinutes(5);
+
+  /**
+   * How long a member that gave leadership away declines it from a slow leader. Leadership would
+   * otherwise circle among disks that are slow only under a leader's load. Doubles each time.
+   */
+  private static final Duration FIRST_AVOIDANCE = Duration.ofMinutes(10);
+
+  private static final Duration AVOIDANCE_MAX = Duration.ofDays(1);
+
   private final String nodeId;
+  private final Path directory;
+  private final SlowDiskPolicy slowDisk;
   private final Server server;
   private final Ticker ticker;
   private final Duration limit;
@@ -34,9 +48,16 @@ final class DiskStallDetector {
   private volatile boolean stands;
   private long transferNanos;
   private volatile Optional<String> warning = Optional.empty();
+  private volatile Optional<SlowDiskPolicy.Finding> slow = Optional.empty();
+  private Duration slowTransferInterval = TRANSFER_INTERVAL;
+  private Duration avoidance = FIRST_AVOIDANCE;
+  private volatile long avoidsUntilNanos;
 
-  DiskStallDetector(StoreConfig config, Server server, Ticker ticker) {
+  DiskStallDetector(StoreConfig config, Server server, SlowDiskPolicy slowDisk, Ticker ticker) {
     this.nodeId = config.nodeId();
+    this.directory = config.folder();
+    this.slowDisk = slowDisk;
+    this.avoidsUntilNanos = ticker.nanos();
     this.server = server;
     this.ticker = ticker;
     this.limit = config.electionTimeoutMax();
@@ -70,9 +91,15 @@ final class DiskStallDetector {
       stands = true;
       if (now - movedNanos >= limit.toNanos()) {
         reportStall(now);
-        yieldLeadership(now);
+        yieldStalled(now);
       }
     }
+    if (slow.filter(slowDisk::hasRecoveredFrom).isPresent()) {
+      slow = Optional.empty();
+      slowTransferInterval = TRANSFER_INTERVAL;
+      LOG.info("the disk of node {} is no longer slow", nodeId);
+    }
+    slowDisk.tick(server::lead, nowFlushed).ifPresent(finding -> yieldSlow(finding, now));
   }
 
   /** Returns how long pending writes have made no progress, or zero. Thread-safe. */
@@ -85,12 +112,37 @@ final class DiskStallDetector {
     return warning;
   }
 
+  /** Thread-safe. */
+  boolean isStalled() {
+    return warning.isPresent();
+  }
+
+  /**
+   * Returns a warning while the disk is as slow as it was found to be on the leader. Thread-safe.
+   */
+  Optional<String> slowWarning() {
+    return slow.map(this::describe);
+  }
+
+  /** Whether this member has recently given leadership away because of its disk. Thread-safe. */
+  boolean avoidsLeadership() {
+    return ticker.nanos() - avoidsUntilNanos < 0;
+  }
+
+  private String describe(SlowDiskPolicy.Finding finding) {
+    return "the disk of %s is slow: a Raft log sync takes %s, and at most %s on another member; move the data directory to a faster or less busy disk"
+        .formatted(
+            directory,
+            DurationText.of(Duration.ofMillis(finding.own().toMillis())),
+            DurationText.of(Duration.ofMillis(finding.follower().toMillis() + 1)));
+  }
+
   private void reportStall(long now) {
     boolean warned = warning.isPresent();
     warning =
         Optional.of(
-            "Raft log not flushed for %s; check the disk for stalls or high latency"
-                .formatted(stalledFor(now)));
+            "Raft log not flushed for %s; check the disk of %s for stalls or high latency"
+                .formatted(stalledFor(now), directory));
     if (!warned) {
       LOG.warn("node {}: {}", nodeId, warning.get());
     }
@@ -107,21 +159,39 @@ final class DiskStallDetector {
     return DurationText.of(Duration.ofMillis((now - movedNanos) / 1_000_000));
   }
 
-  private void yieldLeadership(long now) {
-    if (now - transferNanos < TRANSFER_INTERVAL.toNanos()) {
-      return;
+  private void yieldStalled(long now) {
+    if (now - transferNanos >= TRANSFER_INTERVAL.toNanos()) {
+      server
+          .lead()
+          .flatMap(lead -> lead.transfereeBeyond(flushed, limit))
+          .ifPresent(transferee -> transfer(transferee, "stalled", now));
     }
-    server
-        .lead()
-        .flatMap(lead -> lead.transfereeBeyond(flushed, limit))
-        .ifPresent(
-            transferee -> {
-              transferNanos = now;
-              LOG.warn(
-                  "node {} transfers leadership to {} because its own disk is stalled",
-                  nodeId,
-                  transferee);
-              var unused = server.transfer(transferee, TRANSFER_TIMEOUT);
-            });
+  }
+
+  private void yieldSlow(SlowDiskPolicy.Finding finding, long now) {
+    if (slow.isEmpty()) {
+      LOG.warn("node {}: {}", nodeId, describe(finding));
+    }
+    slow = Optional.of(finding);
+    if (finding.successor().isPresent() && now - transferNanos >= slowTransferInterval.toNanos()) {
+      slowTransferInterval = doubled(slowTransferInterval, TRANSFER_INTERVAL_MAX);
+      transfer(finding.successor().get(), "slow", now);
+    }
+  }
+
+  private void transfer(String transferee, String state, long now) {
+    transferNanos = now;
+    if (!avoidsLeadership()) {
+      avoidsUntilNanos = now + avoidance.toNanos();
+      avoidance = doubled(avoidance, AVOIDANCE_MAX);
+    }
+    LOG.warn(
+        "node {} transfers leadership to {} because its own disk is {}", nodeId, transferee, state);
+    var unused = server.transfer(transferee, TRANSFER_TIMEOUT);
+  }
+
+  private static Duration doubled(Duration duration, Duration max) {
+    Duration doubled = duration.multipliedBy(2);
+    return doubled.compareTo(max) < 0 ? doubled : max;
   }
 }

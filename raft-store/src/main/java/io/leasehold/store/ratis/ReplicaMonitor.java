@@ -16,7 +16,7 @@ final class ReplicaMonitor {
   /**
    * Must stay below {@link LeaderClock#STEP_MAX}, or lease time slows down. Each tick wakes a CPU.
    */
-  private static final Duration TICK = Duration.ofMillis(200);
+  static final Duration TICK = Duration.ofMillis(200);
 
   private final String node;
   private final DataDirectory directory;

@@ -12,6 +12,7 @@ import io.leasehold.store.core.Command;
 import io.leasehold.store.core.ExpiryView;
 import io.leasehold.store.core.LeaseMachine;
 import io.leasehold.store.core.Limits;
+import io.leasehold.store.disk.SyncTimes;
 import io.leasehold.store.folder.DataDirectory;
 import io.leasehold.store.folder.DiskMeasure;
 import io.leasehold.store.folder.NodeIdentity;
@@ -245,7 +246,15 @@ final class ReplicaParts {
             timers,
             timer,
             ticker);
-    DiskStallDetector diskStalls = new DiskStallDetector(config, local, ticker);
+    SyncTimes syncTimes = new SyncTimes(ticker);
+    directory.logEvents().timeSyncs(syncTimes);
+    DiskStallDetector diskStalls =
+        new DiskStallDetector(
+            config,
+            local,
+            new SlowDiskPolicy(
+                syncTimes, membership.polls()::askConditions, ReplicaMonitor.TICK, ticker),
+            ticker);
     CorruptionStepDown corruptionStepDown =
         new CorruptionStepDown(
             config,
@@ -266,6 +275,7 @@ final class ReplicaParts {
             routes,
             reconnector,
             diskStalls,
+            syncTimes,
             tls,
             snapshotSchedule,
             snapshots,

@@ -6,6 +6,7 @@ import io.leasehold.store.StoreFigures;
 import io.leasehold.store.StoreOptions;
 import io.leasehold.store.StoreStatus;
 import io.leasehold.store.core.StoreState;
+import io.leasehold.store.disk.SyncTimes;
 import io.leasehold.store.folder.DiskMeasure;
 import io.leasehold.store.folder.PeerIdentity;
 import io.leasehold.store.folder.SnapshotSchedule;
@@ -40,6 +41,7 @@ record ReplicaReport(
     Routes routes,
     Reconnector reconnector,
     DiskStallDetector diskStalls,
+    SyncTimes syncTimes,
     Optional<MemberTls> tls,
     SnapshotSchedule snapshotSchedule,
     SnapshotTaker snapshots,
@@ -107,13 +109,18 @@ record ReplicaReport(
         .or(diskMeasure::warning)
         .or(() -> tls.flatMap(MemberTls::warning))
         .or(() -> Membership.warning(behind))
+        .or(diskStalls::slowWarning)
         .or(stateMachine.stamp()::floorWarning)
         .or(options::warning);
   }
 
   /** Takes no lock that a stalled disk could hold. Omits details, because non-members may ask. */
   ReplicaCondition condition() {
-    return new ReplicaCondition(stateMachine.appliedIndex(), problem());
+    return new ReplicaCondition(
+        stateMachine.appliedIndex(),
+        problem(),
+        syncTimes.slowest(),
+        diskStalls.avoidsLeadership() || snapshots.warning().isPresent());
   }
 
   private Optional<String> problem() {
@@ -122,7 +129,7 @@ record ReplicaReport(
       return Optional.of("is shutting down");
     } else if (isOver()) {
       return Optional.of("has stopped serving");
-    } else if (diskStalls.warning().isPresent()) {
+    } else if (diskStalls.isStalled()) {
       return Optional.of("has a stalled disk");
     } else if (!local.isBound() || waitsFor().isPresent()) {
       return Optional.of("is not serving yet");

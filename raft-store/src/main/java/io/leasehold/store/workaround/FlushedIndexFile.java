@@ -4,11 +4,13 @@ import io.leasehold.store.StoreStartException;
 import io.leasehold.store.disk.IndexRecord;
 import io.leasehold.store.disk.Remedies;
 import io.leasehold.store.disk.SnapshotNames;
+import io.leasehold.store.disk.SyncTimes;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.LongSupplier;
@@ -37,6 +39,7 @@ public final class FlushedIndexFile implements StateMachine.DataApi, AutoCloseab
   private final RandomAccessFile file;
 
   private volatile LongSupplier currentTerm = () -> 0;
+  private volatile Optional<SyncTimes> syncTimes = Optional.empty();
   private long index;
   private int pendingTruncations;
 
@@ -49,6 +52,11 @@ public final class FlushedIndexFile implements StateMachine.DataApi, AutoCloseab
   /** Sets the source of the member's term, which must not block. */
   public void useTerm(LongSupplier term) {
     currentTerm = term;
+  }
+
+  /** Reports the start and end of each log sync. Call it before the server starts. */
+  public void timeSyncs(SyncTimes times) {
+    syncTimes = Optional.of(times);
   }
 
   /**
@@ -83,7 +91,12 @@ public final class FlushedIndexFile implements StateMachine.DataApi, AutoCloseab
 
   @Override
   public CompletableFuture<Void> flush(long lastWritten) {
-    return new AfterLogWrite(() -> flushed(lastWritten));
+    syncTimes.ifPresent(SyncTimes::started);
+    return new AfterLogWrite(
+        () -> {
+          flushed(lastWritten);
+          syncTimes.ifPresent(SyncTimes::finished);
+        });
   }
 
   private synchronized void flushed(long lastWritten) {

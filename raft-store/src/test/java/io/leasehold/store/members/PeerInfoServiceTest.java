@@ -44,7 +44,9 @@ final class PeerInfoServiceTest {
         true,
         AGES,
         Optional.of(""),
-        Optional.of(new ReplicaCondition(7, Optional.of("has a stalled disk"))),
+        Optional.of(
+            new ReplicaCondition(
+                7, Optional.of("has a stalled disk"), Optional.of(Duration.ofMillis(3)), true)),
         Optional.empty());
   }
 

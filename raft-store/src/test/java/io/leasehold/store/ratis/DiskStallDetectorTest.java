@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.store.Member;
 import io.leasehold.store.StoreConfig;
+import io.leasehold.store.disk.SyncTimes;
 import io.leasehold.store.members.LeaderView;
 import io.leasehold.time.VirtualTime;
 import java.nio.file.Path;
@@ -23,7 +24,12 @@ final class DiskStallDetectorTest {
 
   private final VirtualTime time = new VirtualTime();
   private final Server server = new Server();
-  private final DiskStallDetector disk = new DiskStallDetector(CONFIG, server, time);
+  private final DiskStallDetector disk =
+      new DiskStallDetector(
+          CONFIG,
+          server,
+          new SlowDiskPolicy(new SyncTimes(time), CompletableFuture::new, TICK, time),
+          time);
 
   private void pass(Duration duration) {
     for (Duration passed = Duration.ZERO;
@@ -125,7 +131,7 @@ final class DiskStallDetectorTest {
     assertThat(disk.warning())
         .get()
         .asString()
-        .contains("Raft log not flushed for", "check the disk");
+        .contains("Raft log not flushed for", "check the disk of n1");
 
     server.flushed = 12;
     pass(TICK);
