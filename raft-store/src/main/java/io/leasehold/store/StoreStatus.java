@@ -11,7 +11,8 @@ import java.util.Optional;
  *
  * @param node this node's id
  * @param role its Raft role
- * @param leader the leader's id; empty if unknown
+ * @param leader the leader's id; empty if unknown. It is this node only if the role is {@link
+ *     Role#LEADER}
  * @param term the Raft term
  * @param appliedIndex the last entry that this replica has applied
  * @param leaseTimeNanos the replicated clock after that entry
@@ -53,11 +54,14 @@ public record StoreStatus(
 
   /** A replica's Raft role. */
   public enum Role {
-    /** Timestamps and replicates the requests of all members. */
+    /**
+     * Timestamps and replicates the requests of all members. Reported only once a majority has
+     * stored an entry of this node's term, and while a majority responds.
+     */
     LEADER,
     /** Votes and applies replicated entries. Also reported by a node that has not joined yet. */
     FOLLOWER,
-    /** Knows no leader and is campaigning. */
+    /** Knows no leader: is campaigning, or was elected but is not confirmed by a majority. */
     CANDIDATE,
     /** Applies replicated entries, but does not vote or count toward a quorum. */
     LISTENER

@@ -55,7 +55,7 @@ public record LeaderView(Duration lasts, List<Follower> followers) {
   }
 
   /** Returns the time since the last contact with a quorum. */
-  Duration silenceOfMajority() {
+  public Duration silenceOfMajority() {
     List<Duration> sorted =
         followers.stream().filter(Follower::votes).map(Follower::silence).sorted().toList();
     // With itself, a leader of n + 1 members needs the (n + 1) / 2 others that answered last.

@@ -1,43 +1,60 @@
 package io.leasehold.store.ratis;
 
-import io.leasehold.store.workaround.LeaderWatch;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Publishes changes of the leader to the replica's components and the log. Thread-safe. */
+/**
+ * Publishes changes of the leader to the replica's components and the log. Thread-safe.
+ *
+ * <p>Reads the leader itself and publishes on one thread at a time, so that a late event cannot
+ * leave a deposed leader announced. Never blocks, because callers may hold Ratis' locks.
+ */
 final class LeaderAnnouncer {
 
   private static final Logger LOG = LoggerFactory.getLogger(LeaderAnnouncer.class);
 
   private final String node;
-  private final NodeTimer timer;
-  private final LeaderWatch leaderWatch;
-  private final Proposer proposer;
-  private final WatchHub watchers;
-  private final Object lock = new Object();
-  private Optional<String> announced = Optional.empty();
+  private final Supplier<Optional<String>> current;
+  private final Consumer<Optional<String>> components;
+  private final AtomicInteger requests = new AtomicInteger();
+  private volatile Optional<String> announced = Optional.empty();
 
+  /**
+   * @param current returns the leader that the status reports
+   */
   LeaderAnnouncer(
-      String node, NodeTimer timer, LeaderWatch leaderWatch, Proposer proposer, WatchHub watchers) {
+      String node, Supplier<Optional<String>> current, Consumer<Optional<String>> components) {
     this.node = node;
-    this.timer = timer;
-    this.leaderWatch = leaderWatch;
-    this.proposer = proposer;
-    this.watchers = watchers;
+    this.current = current;
+    this.components = components;
   }
 
-  /** Publishes the leader if it has changed. */
-  void announce(Optional<String> leader) {
-    synchronized (lock) {
-      if (announced.equals(leader)) {
-        return;
-      }
-      announced = leader;
-      timer.execute(() -> leaderWatch.leaderChanged(leader));
+  /** Publishes the leader if it has changed, or leaves that to a thread that is publishing. */
+  void refresh() {
+    if (requests.getAndIncrement() > 0) {
+      return;
     }
-    proposer.leaderChanged(leader);
-    LOG.info("node {}: {}", node, leader.map(id -> id + " leads").orElse("no leader is known"));
-    watchers.leaderChanged(leader);
+    try {
+      int seen;
+      do {
+        seen = requests.get();
+        publish(current.get());
+      } while (!requests.compareAndSet(seen, 0));
+    } catch (RuntimeException | Error e) {
+      requests.set(0);
+      throw e;
+    }
+  }
+
+  private void publish(Optional<String> leader) {
+    if (!announced.equals(leader)) {
+      announced = leader;
+      LOG.info("node {}: {}", node, leader.map(id -> id + " leads").orElse("no leader is known"));
+      components.accept(leader);
+    }
   }
 }

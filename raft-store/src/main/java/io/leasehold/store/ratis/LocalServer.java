@@ -53,6 +53,7 @@ final class LocalServer
         SnapshotTaker.Log,
         DiskStallDetector.Server,
         Membership.Server,
+        ReportedRole.Server,
         Watchdog.Server,
         RaftClientAsynchronousProtocol {
 
@@ -294,7 +295,8 @@ final class LocalServer
         : Optional.empty();
   }
 
-  StoreStatus.Role role() {
+  @Override
+  public StoreStatus.Role role() {
     if (!isBound()) {
       return StoreStatus.Role.FOLLOWER;
     }

@@ -52,20 +52,46 @@ final class Operations implements MembershipChange.Leading {
       throw new InvalidLeaseArgumentException(
           "to", "must be one of the members %s: '%s'".formatted(ids, to));
     }
-    Optional<String> leader = local.leader();
+    Optional<String> leader =
+        ReportedRole.of(config.nodeId(), local, config.electionTimeoutMax()).leader();
     if (leader.isEmpty()) {
       throw new ProposeException(
           "no leader is known, so leadership cannot be transferred: check that a majority of the members is running",
           true,
           null);
     }
-    if (leader.get().equals(to)) {
-      return CompletableFuture.completedFuture(true);
-    }
     // Enough for an election that succeeds in the first round.
     Duration limit = config.electionTimeoutMax().multipliedBy(2).plusSeconds(1);
+    if (leader.get().equals(to)) {
+      return confirmed(to, ticker.nanos() + limit.toNanos());
+    }
     return requireAnswer(to)
-        .thenCompose(answered -> transfer(to, ticker.nanos() + limit.toNanos()));
+        .thenCompose(
+            answered -> {
+              long untilNanos = ticker.nanos() + limit.toNanos();
+              return transfer(to, untilNanos)
+                  .thenCompose(
+                      done ->
+                          done
+                              ? confirmed(to, untilNanos)
+                              : CompletableFuture.completedFuture(false));
+            });
+  }
+
+  /** Waits until an elected member is ready, because only then does it report that it leads. */
+  private CompletableFuture<Boolean> confirmed(String member, long untilNanos) {
+    CompletableFuture<Boolean> ready =
+        member.equals(config.nodeId())
+            ? CompletableFuture.completedFuture(local.isReady())
+            : proposer.ask(member).handle((unused, failure) -> failure == null);
+    Timer.Cancellable limit = timer.schedule(ANSWER_LIMIT, () -> ready.complete(false));
+    return ready.thenCompose(
+        done -> {
+          limit.cancel();
+          return done || ticker.nanos() - untilNanos >= 0
+              ? CompletableFuture.completedFuture(done)
+              : pause.then(() -> confirmed(member, untilNanos));
+        });
   }
 
   /** A leader rejects requests until its transfer ends, so the target is probed first. */

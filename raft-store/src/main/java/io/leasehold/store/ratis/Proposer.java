@@ -214,7 +214,7 @@ final class Proposer {
   }
 
   /** Succeeds only if the member is a ready leader. Has no side effects. */
-  private CompletableFuture<Void> ask(String member) {
+  CompletableFuture<Void> ask(String member) {
     return reach(member)
         .thenAccept(
             answer -> {

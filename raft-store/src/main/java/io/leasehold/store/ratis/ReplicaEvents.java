@@ -137,7 +137,7 @@ final class ReplicaEvents implements LeaseStateMachine.Listener {
     try (TableReader view = stateMachine.reader()) {
       expiry.lead(view);
     }
-    leader.announce(Optional.of(node));
+    leader.refresh();
     timer.execute(this::commitTokenFloor);
   }
 
@@ -157,7 +157,7 @@ final class ReplicaEvents implements LeaseStateMachine.Listener {
   @Override
   public void leaderChanged(Optional<String> current) {
     if (!current.equals(Optional.of(node))) {
-      leader.announce(current);
+      leader.refresh();
     }
   }
 

@@ -5,7 +5,6 @@ import io.leasehold.store.members.Membership;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -18,13 +17,11 @@ final class ReplicaMonitor {
    */
   static final Duration TICK = Duration.ofMillis(200);
 
-  private final String node;
   private final DataDirectory directory;
   private final LocalServer local;
   private final LeaseStateMachine stateMachine;
   private final Membership membership;
   private final ExpiryLog expiryLog;
-  private final ReplicaReport report;
   private final LeaderAnnouncer leader;
   private final List<Runnable> alwaysChecks;
   private final List<Runnable> serverChecks;
@@ -38,24 +35,20 @@ final class ReplicaMonitor {
    * @param serverChecks run while the Raft server is alive
    */
   ReplicaMonitor(
-      String node,
       DataDirectory directory,
       LocalServer local,
       LeaseStateMachine stateMachine,
       Membership membership,
       ExpiryLog expiryLog,
-      ReplicaReport report,
       LeaderAnnouncer leader,
       List<Runnable> alwaysChecks,
       List<Runnable> serverChecks,
       BooleanSupplier closed) {
-    this.node = node;
     this.directory = directory;
     this.local = local;
     this.stateMachine = stateMachine;
     this.membership = membership;
     this.expiryLog = expiryLog;
-    this.report = report;
     this.leader = leader;
     this.alwaysChecks = alwaysChecks;
     this.serverChecks = serverChecks;
@@ -69,16 +62,12 @@ final class ReplicaMonitor {
 
   private void tick() {
     alwaysChecks.forEach(Runnable::run);
-    Optional<String> current = report.leader();
-    if (!current.equals(Optional.of(node))) {
-      // Corrects the announced leader if Ratis' leader change events arrived out of order.
-      leader.announce(current);
-    }
+    leader.refresh(); // Ratis has no event for a lost leader or an unresponsive majority.
     if (closed.getAsBoolean() || !local.isBound()) {
       return;
     }
     membership.follow();
-    if (current.isPresent()) {
+    if (local.leader().isPresent()) {
       expiryLog.beginAfter(() -> Math.max(local.committedIndex(), local.lastIndex()));
     }
     if (local.isAlive()) {

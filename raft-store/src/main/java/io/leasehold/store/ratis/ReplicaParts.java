@@ -285,7 +285,7 @@ final class ReplicaParts {
             closed);
     Watchdog watchdog = new Watchdog(config, local, roster, pauses, ticker);
     String node = config.nodeId();
-    LeaderAnnouncer leader = new LeaderAnnouncer(node, timer, leaderWatch, proposer, watchers);
+    LeaderAnnouncer leader = new LeaderAnnouncer(node, report::leader, this::leaderChanged);
     this.events =
         new ReplicaEvents(
             node,
@@ -305,13 +305,11 @@ final class ReplicaParts {
             stop);
     this.monitor =
         new ReplicaMonitor(
-            node,
             directory,
             local,
             stateMachine,
             membership,
             expiryLog,
-            report,
             leader,
             List.of(pauses::tick, () -> tls.ifPresent(MemberTls::tick), expiry::tick),
             List.of(
@@ -331,6 +329,12 @@ final class ReplicaParts {
   /** The state machine exists before its listener, and has no event until the server starts. */
   private LeaseStateMachine.Listener events() {
     return events;
+  }
+
+  private void leaderChanged(Optional<String> leader) {
+    timer.execute(() -> leaderWatch.leaderChanged(leader));
+    proposer.leaderChanged(leader);
+    watchers.leaderChanged(leader);
   }
 
   private ReplicaCondition condition() {

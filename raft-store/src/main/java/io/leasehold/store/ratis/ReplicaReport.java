@@ -50,9 +50,15 @@ record ReplicaReport(
     BooleanSupplier closing,
     BooleanSupplier closed) {
 
-  /** Returns the known leader; always empty once the replica has stopped. */
+  /** Returns the known leader, which is this node only while it is confirmed. */
   Optional<String> leader() {
-    return isOver() ? Optional.empty() : local.leader();
+    return role().leader();
+  }
+
+  private ReportedRole role() {
+    return isOver()
+        ? new ReportedRole(StoreStatus.Role.FOLLOWER, Optional.empty(), local.term())
+        : ReportedRole.of(config.nodeId(), local, config.electionTimeoutMax());
   }
 
   /** Whether the replica has stopped. */
@@ -77,11 +83,12 @@ record ReplicaReport(
 
   /** See {@link io.leasehold.store.LeaseStore#status}. */
   StoreStatus status() {
+    ReportedRole role = role();
     return new StoreStatus(
         config.nodeId(),
-        isOver() ? StoreStatus.Role.FOLLOWER : local.role(),
-        leader(),
-        local.term(),
+        role.role(),
+        role.leader(),
+        role.term(),
         stateMachine.appliedIndex(),
         stateMachine.appliedState().leaseTimeNanos(),
         roster.members(),
