@@ -232,7 +232,7 @@ tests:
           - exp_labels: {severity: warning, cluster: shop, node: n2}
             exp_annotations:
               summary: "Raft log writes are slow on n2"
-              remedy: &DiskSlow "Move the data directory to a less busy disk. A slow leader delays all requests, so if this node is the leader, call RaftLeases.transferLeadership meanwhile."
+              remedy: &DiskSlow "Move the data directory to a less busy disk. A slow leader delays all requests. It transfers leadership by itself if a majority of the voters has faster disks."
           - exp_labels: {severity: warning, member: n1}
             exp_annotations:
               summary: "Raft log writes are slow on n1"

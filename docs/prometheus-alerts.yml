@@ -75,7 +75,7 @@ groups:
           severity: warning
         annotations:
           summary: "Raft log writes are slow on {{ $labels.node }}{{ $labels.member }}"
-          remedy: "Move the data directory to a less busy disk. A slow leader delays all requests, so if this node is the leader, call RaftLeases.transferLeadership meanwhile."
+          remedy: "Move the data directory to a less busy disk. A slow leader delays all requests. It transfers leadership by itself if a majority of the voters has faster disks."
 
       - alert: LeaseholdDiskFills
         expr: leasehold_disk_free_bytes < 500000000 or leasehold_disk_used_bytes{part="log"} > 1000000000 or leasehold_snapshot_age_seconds > 7200
