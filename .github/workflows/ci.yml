@@ -31,7 +31,7 @@ jobs:
         with:
           environment-name: servers
           create-args: -c conda-forge etcd kubernetes-server
-      - run: sudo apt-get update -qq && sudo apt-get install -qq -y mariadb-server-core redis-server spin
+      - run: sudo apt-get update -qq && sudo apt-get install -qq -y gcc iproute2 iptables libfaketime mariadb-server-core redis-server spin
       # As root, because some tests mount file systems and create namespaces.
       - run: sudo -E env "PATH=$PATH:$MAMBA_ROOT_PREFIX/envs/servers/bin" .ci/run --no-skips
       - uses: actions/upload-artifact@v4

@@ -55,11 +55,20 @@ final class ChaosCluster implements AutoCloseable {
     Shims shims = Shims.compile(work);
     TimeNamespaces time = TimeNamespaces.probe();
     notes.put("network", network.means());
+    notes.put("topology", network.topology());
     notes.put("clocks", time.means());
     Path guarded = Files.createDirectories(work.resolve("guarded"));
     RunEnvironment env =
         new RunEnvironment(
-            settings, work, network, shims, time, log, ProgramCommand.node(), guarded);
+            settings,
+            work,
+            network,
+            new MovedAddresses(this::nodes, settings.addressCache(), log),
+            shims,
+            time,
+            log,
+            ProgramCommand.node(settings.addressCache()),
+            guarded);
     List<Double> rates = rates();
     Optional<Path> images = images();
     for (int place = 0; place < ids.size(); place++) {
@@ -148,12 +157,32 @@ final class ChaosCluster implements AutoCloseable {
           ProcessHandle.current().pid(),
           ids,
           clientIds,
+          this::topology,
           ProgramCommand.relay(),
           settings.folder().resolve("relays.log"));
     } catch (IOException e) {
+      if (settings.network() != NetworkKind.LOCAL) {
+        throw new IOException(
+            "cannot build the network %s (%s); run as root on Linux, with iproute2 and iptables%s"
+                .formatted(
+                    settings.network().word(),
+                    e.getMessage(),
+                    settings.network() == NetworkKind.REGIONS
+                        ? ", a C compiler and /dev/net/tun"
+                        : ""),
+            e);
+      }
       return LoopbackNetwork.open(
           ids, clientIds, false, "network namespaces unavailable (" + e.getMessage() + ")");
     }
+  }
+
+  private Topology topology(Namespaces namespaces) throws IOException {
+    return switch (settings.network()) {
+      case LOCAL -> Topology.local(namespaces);
+      case PODS -> PodTopology.create(namespaces, work);
+      case REGIONS -> RegionTopology.create(namespaces, work, settings.seed());
+    };
   }
 
   /** Assigns the clock rates to the members in an order that the seed determines. */

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -79,6 +80,33 @@ public final class ChaosCommand implements ExtraCommand {
               + " power, wipe, heap, large-session, client-kill, client-pause,"
               + " client-partition, client-link; or all, or none (default: ${DEFAULT-VALUE}).")
   private List<String> faults;
+
+  @Option(
+      names = "--network",
+      defaultValue = "local",
+      paramLabel = "NETWORK",
+      description =
+          "local: fixed addresses and no delay. pods: members are listed by name and restart at"
+              + " new addresses, and DNS lags. regions: round trips of 30 to 150 ms, with jitter"
+              + " and loss. The last two need root (default: ${DEFAULT-VALUE}).")
+  private String network;
+
+  @Option(
+      names = "--schedule",
+      paramLabel = "SCHEDULE",
+      description =
+          "bursts: faults overlap. serial: one fault at a time, with kills and restarts of the"
+              + " leader. mixed: serial, then bursts (default: bursts on the local network,"
+              + " otherwise mixed).")
+  private @Nullable String schedule;
+
+  @Option(
+      names = "--address-cache",
+      defaultValue = "30s",
+      paramLabel = "DURATION",
+      description =
+          "How long the nodes' JVMs cache a resolved address (default: ${DEFAULT-VALUE}, as in any JVM).")
+  private String addressCache;
 
   @Option(
       names = "--nodes",
@@ -194,10 +222,15 @@ public final class ChaosCommand implements ExtraCommand {
 
   private ChaosSettings settings() throws IOException {
     try {
+      NetworkKind kind = choice("--network", network, NetworkKind.class);
+      Schedule usual = kind == NetworkKind.LOCAL ? Schedule.BURSTS : Schedule.MIXED;
       return new ChaosSettings(
           seed,
           duration("--duration", duration),
           kinds(),
+          schedule == null ? usual : choice("--schedule", schedule, Schedule.class),
+          kind,
+          duration("--address-cache", addressCache),
           nodes,
           clients,
           balancer,
@@ -214,6 +247,17 @@ public final class ChaosCommand implements ExtraCommand {
     } catch (IllegalArgumentException e) {
       throw new ParameterException(spec.commandLine(), e.getMessage());
     }
+  }
+
+  private static <E extends Enum<E>> E choice(String option, String word, Class<E> type) {
+    List<E> choices = List.of(type.getEnumConstants());
+    List<String> words = choices.stream().map(one -> one.name().toLowerCase(Locale.ROOT)).toList();
+    if (!words.contains(word)) {
+      throw new IllegalArgumentException(
+          "%s: unknown value %s; expected one of %s"
+              .formatted(option, word, String.join(", ", words)));
+    }
+    return choices.get(words.indexOf(word));
   }
 
   private Duration checkedTtl() {
@@ -257,6 +301,9 @@ public final class ChaosCommand implements ExtraCommand {
   private String rerunCommand() {
     return "java -jar cluster-harness/target/cluster-harness.jar chaos --duration %s --seed %s --faults %s --nodes %s --clients %s --leases %s --ttl %s"
             .formatted(duration, seed, String.join(",", faults), nodes, clients, leases, ttl)
+        + (network.equals("local") ? "" : " --network " + network)
+        + (schedule == null ? "" : " --schedule " + schedule)
+        + (addressCache.equals("30s") ? "" : " --address-cache " + addressCache)
         + (balancer ? " --balancer" : "")
         + (noDiscovery ? " --no-discovery" : "")
         + (tls ? " --tls" : "")

@@ -33,6 +33,7 @@ final class ChaosNode {
   private boolean heapExhausted;
   private boolean shouldRun;
   private boolean ready;
+  private boolean calibrated;
 
   ChaosNode(NodeLaunch launch) throws IOException {
     this.id = launch.id();
@@ -97,7 +98,11 @@ final class ChaosNode {
       env.log().say("%s was dismissed during its addition; emptying it again", id);
       rejoin.begin();
     }
+    if (run > 0 && launch.disk() != null) {
+      env.network().prepareRestart(id).ifPresent(address -> env.moves().moved(id, address));
+    }
     run++;
+    calibrated = false;
     ready = false;
     shouldRun = true;
     heapExhausted = false;
@@ -125,7 +130,16 @@ final class ChaosNode {
       env.log().lifeAt(worker.endedAt(), id, run, Step.EXIT);
       return true;
     }
-    if (!ready && worker.hasSent("ready") && rejoin.pollMembership() && isBootstrapped()) {
+    if (!calibrated && isServingCommands()) {
+      // Not only when ready, because a pod works long before the others resolve its address.
+      calibrated = true;
+      calibrateClock();
+    }
+    if (!ready
+        && worker.hasSent("ready")
+        && rejoin.pollMembership()
+        && isBootstrapped()
+        && env.moves().isResolved(id)) {
       ready = true;
       env.log().life(id, run, Step.READY);
       calibrateClock();
@@ -228,6 +242,12 @@ final class ChaosNode {
     }
   }
 
+  /** A member's term; 0 if it does not respond. */
+  long term() {
+    List<String> status = status();
+    return status.size() > 2 ? Long.parseLong(status.get(2)) : 0;
+  }
+
   boolean leads() {
     return status().contains("LEADER");
   }
@@ -235,6 +255,10 @@ final class ChaosNode {
   /** Sends a command to its workload and returns the response. */
   String ask(String word, Duration limit) throws IOException {
     return running().ask(word, limit);
+  }
+
+  String ask(String word, String argument, Duration limit) throws IOException {
+    return running().ask(word, argument, limit);
   }
 
   /**

@@ -32,6 +32,7 @@ final class ChaosRun implements AutoCloseable {
   private static final Duration RECOVER_LIMIT = Duration.ofSeconds(60);
   private static final Duration RESTART_PAUSE = Duration.ofMillis(1_500);
   private static final Duration ABORT_LIMIT = Duration.ofMinutes(1);
+  private static final Duration OVERRUN_LIMIT = Duration.ofMinutes(2);
   private static final Duration STEP = Duration.ofMillis(50);
   private static final Duration POSTPONE_STEP = Duration.ofMillis(500);
   private static final Duration POSTPONE_LIMIT = Duration.ofSeconds(15);
@@ -193,12 +194,17 @@ final class ChaosRun implements AutoCloseable {
     FaultPlan plan =
         FaultPlan.of(settings.seed(), settings.duration(), settings.kinds(), settings.nodes());
     long begin = log.now();
-    for (Planned fault : plan.faults()) {
-      due.add(new Scheduled(fault.at(), () -> begin(fault, faults, log, begin, plan.end())));
-    }
     if (settings.autoReplace()) {
       ReplacementWatch wipes = new ReplacementWatch(cluster.members(), replacements, log);
       watch = () -> killDuringReplacement(wipes, faults, log, begin, plan.end());
+    }
+    injectSerially(log, faults, begin, settings.schedule().serialPart(plan.end()));
+    Duration burstsFrom =
+        settings.schedule() == Schedule.BURSTS
+            ? Duration.ZERO
+            : Duration.ofNanos(log.now() - begin);
+    for (Planned fault : plan.faultsFrom(burstsFrom)) {
+      due.add(new Scheduled(fault.at(), () -> begin(fault, faults, log, begin, plan.end())));
     }
     workUntil(log, begin, plan.end());
     faults.endAll();
@@ -213,6 +219,24 @@ final class ChaosRun implements AutoCloseable {
     if (!await(
         log, begin, RECOVER_LIMIT.plus(settings.ttl().multipliedBy(2)), recipes::isComplete)) {
       log.say("not every recipe or HTTP holder recovered; see the results below");
+    }
+  }
+
+  /** Injects one fault at a time until {@code end} after {@code begin}, and completes the last. */
+  private void injectSerially(RunLog log, FaultRunner faults, long begin, Duration end)
+      throws IOException {
+    List<Planned> plan =
+        FaultPlan.serial(
+            settings.seed(),
+            settings.duration(),
+            settings.kinds(),
+            settings.nodes(),
+            settings.network() == NetworkKind.PODS);
+    SerialFaults serial = new SerialFaults(plan, faults, cluster, log);
+    long deadline = begin + end.toNanos();
+    while (log.now() < deadline + (serial.isBusy() ? OVERRUN_LIMIT.toNanos() : 0)) {
+      serial.poll();
+      workUntil(log, begin, Duration.ofNanos(log.now() - begin).plus(STEP));
     }
   }
 

@@ -9,6 +9,7 @@ import java.util.Set;
 /**
  * The settings of a chaos run.
  *
+ * @param addressCache how long the nodes' JVMs cache a resolved address
  * @param balancer whether clients reach the members only through a TCP balancer
  * @param discovery whether clients may use the addresses that members advertise
  * @param autoReplace whether the leader replaces wiped members
@@ -20,6 +21,9 @@ record ChaosSettings(
     long seed,
     Duration duration,
     Set<FaultKind> kinds,
+    Schedule schedule,
+    NetworkKind network,
+    Duration addressCache,
     int nodes,
     int clients,
     boolean balancer,
@@ -47,6 +51,10 @@ record ChaosSettings(
     if (clients == 0 && balancer) {
       throw new IllegalArgumentException(
           "--balancer needs a client, but --clients is 0; raise it or omit --balancer");
+    }
+    if (balancer && network != NetworkKind.LOCAL) {
+      throw new IllegalArgumentException(
+          "--balancer runs on loopback, but --network is " + network.word() + "; omit one of them");
     }
     if (autoReplace && (nodes < 3 || !kinds.contains(FaultKind.WIPE))) {
       throw new IllegalArgumentException(

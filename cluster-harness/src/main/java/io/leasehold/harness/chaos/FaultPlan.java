@@ -24,6 +24,8 @@ record FaultPlan(List<Planned> faults, Duration end) {
   private static final int BURST_SIZE = 6;
   private static final String AT = "at";
   private static final String TASK = "task";
+  private static final String LEADER = "leader";
+  private static final String PREPARATION = "preparation";
 
   /** About half of these faults target the node that runs the singleton's task. */
   private static final Set<FaultKind> MAY_TARGET_SINGLETON =
@@ -53,6 +55,19 @@ record FaultPlan(List<Planned> faults, Duration end) {
       return parameter(AT).equals(TASK);
     }
 
+    /** Whether the fault targets the leader, if there is one. */
+    boolean targetsLeader() {
+      return parameter(AT).equals(LEADER);
+    }
+
+    /**
+     * Whether the fault prepares a later one. Its transfer goes to the victim even if that member
+     * leads.
+     */
+    boolean isPreparation() {
+      return parameters.containsKey(PREPARATION);
+    }
+
     Duration until() {
       return at.plus(length);
     }
@@ -76,6 +91,30 @@ record FaultPlan(List<Planned> faults, Duration end) {
     return ofMembers.isEmpty()
         ? clients.plan()
         : clients.addTo(new Generator(seed, duration, ofMembers, nodes).plan());
+  }
+
+  /**
+   * The faults for {@link SerialFaults}, which sets their times; more than fit into the duration.
+   * Each has one target. A kill or restart targets the leader.
+   *
+   * @param moves whether a restart changes a member's address. A kill or restart is then preceded
+   *     by two transfers and by that of a follower, so that a former leader has an idle connection
+   *     to an old address when the leader stops
+   */
+  static List<Planned> serial(
+      long seed, Duration duration, Set<FaultKind> kinds, int nodes, boolean moves) {
+    List<FaultKind> single =
+        kinds.stream()
+            .filter(FaultKind::isPlanned)
+            .filter(kind -> kind != FaultKind.RESTART_ALL)
+            .sorted()
+            .toList();
+    return new Generator(seed, duration, single, nodes).serial(moves);
+  }
+
+  /** The faults that begin at or after the given time. */
+  List<Planned> faultsFrom(Duration time) {
+    return faults.stream().filter(fault -> fault.at().compareTo(time) >= 0).toList();
   }
 
   /** Returns the length of the fault-free period at the end of a run. */
@@ -117,6 +156,32 @@ record FaultPlan(List<Planned> faults, Duration end) {
                 : at.plusMillis(400 + random.nextInt(2_600));
       }
       return new FaultPlan(faults, end);
+    }
+
+    List<Planned> serial(boolean moves) {
+      List<Planned> faults = new ArrayList<>();
+      while (!kinds.isEmpty() && faults.size() < duration.toSeconds()) {
+        Planned drawn = fault(Duration.ZERO, duration);
+        FaultKind kind = drawn.kind();
+        int victim = drawn.victim();
+        if (kind == FaultKind.KILL || kind == FaultKind.RESTART) {
+          if (moves && nodes > 2) {
+            faults.add(brief(FaultKind.TRANSFER, victim, Map.of(PREPARATION, "true")));
+            faults.add(brief(FaultKind.TRANSFER, victim + 1, Map.of(PREPARATION, "true")));
+            faults.add(brief(kind, victim + 2, Map.of(PREPARATION, "true")));
+          }
+          faults.add(brief(kind, victim, Map.of(AT, LEADER)));
+        } else if (kind == FaultKind.POWER) {
+          faults.add(brief(kind, victim, Map.of("scope", "one")));
+        } else {
+          faults.add(drawn);
+        }
+      }
+      return faults;
+    }
+
+    private static Planned brief(FaultKind kind, int victim, Map<String, String> parameters) {
+      return new Planned(kind, Duration.ZERO, Duration.ofSeconds(2), victim, parameters);
     }
 
     /** Adds one fault of each kind to every burst of a plan. */

@@ -2,6 +2,7 @@ package io.leasehold.harness.chaos;
 
 import io.leasehold.harness.chaos.FaultPlan.Planned;
 import io.leasehold.harness.chaos.Network.Undo;
+import io.leasehold.harness.check.history.HistoryEvent.Fault;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,7 +28,10 @@ final class FaultRunner {
   private final Map<Planned, Active> active = new LinkedHashMap<>();
   private int lastId;
 
-  private record Active(int id, List<String> targets, Undo undo) {}
+  /**
+   * @param term the killed leader's term; 0 for other faults
+   */
+  private record Active(int id, List<String> targets, Undo undo, long term) {}
 
   FaultRunner(
       List<ChaosNode> nodes, List<ChaosNode> clients, Network network, Shims shims, RunLog log) {
@@ -62,16 +66,19 @@ final class FaultRunner {
         }
       }
       if (isProcessFault(fault.kind())) {
+        boolean killsLeader =
+            fault.kind() == FaultKind.KILL && fault.targetsLeader() && victims.get(0).leads();
+        long term = killsLeader ? victims.get(0).term() : 0;
         log.begins(id, fault.kind(), targets, fault.parameters(), disturbs, means(fault.kind()));
         Undo undo = injectProcessFault(fault, victims);
-        active.put(fault, new Active(id, targets, undo));
+        active.put(fault, new Active(id, targets, undo, term));
       } else {
         // Record the fault once it is injected, with a timestamp that precedes its effects.
         long before = log.now();
         Undo undo = injectEnvironmentFault(fault, victims.get(0));
         log.beginsAt(
             before, id, fault.kind(), targets, fault.parameters(), disturbs, means(fault.kind()));
-        active.put(fault, new Active(id, targets, undo));
+        active.put(fault, new Active(id, targets, undo, 0));
       }
     } catch (FaultNotPossibleException e) {
       log.notInjected(
@@ -82,9 +89,15 @@ final class FaultRunner {
   void end(Planned fault) throws IOException {
     Active ended = active.remove(fault);
     if (ended != null) {
+      Map<String, String> measured = ended.term() == 0 ? Map.of() : electionsSince(ended.term());
       ended.undo().undo();
-      log.ends(ended.id(), fault.kind(), ended.targets());
+      log.ends(ended.id(), fault.kind(), ended.targets(), measured);
     }
+  }
+
+  private Map<String, String> electionsSince(long term) {
+    long latest = nodes.stream().mapToLong(ChaosNode::term).reduce(term, Math::max);
+    return Map.of(Fault.ELECTIONS, String.valueOf(latest - term));
   }
 
   /**
@@ -109,7 +122,7 @@ final class FaultRunner {
     String held = holder.ask("grow", LARGE_SESSION_LIMIT);
     log.say("%s holds %s leases and waits for %s", holder.id(), held, contended);
     other.send("unblock");
-    log.ends(id, kind, List.of(holder.id()));
+    log.ends(id, kind, List.of(holder.id()), Map.of());
     return Optional.of(holder);
   }
 

@@ -48,7 +48,11 @@ final class FaultTargets {
           members.stream().noneMatch(ChaosNode::leads)
               ? List.of()
               : chosenOr(
-                  chosen, node -> node.isReady() && !node.leads() && !hasActiveFault.test(node));
+                  chosen,
+                  node ->
+                      node.isReady()
+                          && (fault.isPreparation() || !node.leads())
+                          && !hasActiveFault.test(node));
       case PAUSE, RESTART, HEAP, CLIENT_PAUSE, CLIENT_PARTITION, CLIENT_LINK ->
           chosenOr(chosen, ChaosNode::isReady);
       // Without a leader, use the planned node, which may become the next leader.
@@ -71,12 +75,15 @@ final class FaultTargets {
 
   /**
    * Returns the process that the plan names. Client faults and faults that target the singleton
-   * prefer the process that runs the singleton's task.
+   * prefer the process that runs the singleton's task, and faults that target the leader prefer it.
    */
   private ChaosNode chosen(Planned fault) {
     boolean ofClient = fault.kind().targetsClient();
     List<ChaosNode> candidates = ofClient ? clients : members;
     ChaosNode named = candidates.get(fault.victim() % candidates.size());
+    if (fault.targetsLeader()) {
+      return members.stream().filter(ChaosNode::leads).findFirst().orElse(named);
+    }
     return ofClient || fault.targetsSingleton() ? singleton(candidates).orElse(named) : named;
   }
 

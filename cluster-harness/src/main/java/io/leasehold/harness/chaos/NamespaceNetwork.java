@@ -7,13 +7,15 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Puts each node in its own network namespace, connected by a bridge in another. Partitions are
- * iptables rules. Delays redirect connections through a relay at the bridge, because many hosts
- * lack netem. Needs root, {@code ip} and {@code iptables}.
+ * Injects faults between {@link Namespaces}, on top of a {@link Topology}. Partitions are iptables
+ * rules. Delays redirect connections through a relay at the bridge, because many hosts lack netem.
+ * Needs root, {@code ip} and {@code iptables}.
  */
 final class NamespaceNetwork implements Network {
 
@@ -21,10 +23,11 @@ final class NamespaceNetwork implements Network {
   private static final int CLIENT_PORT = 7_101;
   private static final int HTTP_PORT = 7_102;
   private static final int RELAY_PORT = 7_200;
-  private static final String HUB = "10.77.0.254";
+  private static final String HUB = Namespaces.HUB_ADDRESS;
   private static final Duration RELAY_LIMIT = Duration.ofSeconds(20);
 
-  private final String prefix;
+  private final Namespaces namespaces;
+  private final Topology topology;
   private final List<String> members;
 
   /** The members, then the remote clients. */
@@ -32,6 +35,10 @@ final class NamespaceNetwork implements Network {
 
   private final List<Link> links = new ArrayList<>();
   private final List<String> slowed = new ArrayList<>();
+
+  /** The active faults' rules, which are computed again when an address changes. */
+  private final List<Supplier<List<List<String>>>> inserted = new ArrayList<>();
+
   private @Nullable Worker relays;
   private int disturbances;
 
@@ -42,10 +49,11 @@ final class NamespaceNetwork implements Network {
     }
   }
 
-  private NamespaceNetwork(String prefix, List<String> members, List<String> clients) {
-    this.prefix = prefix;
+  private NamespaceNetwork(Topology topology, List<String> members) {
+    this.namespaces = topology.namespaces();
+    this.topology = topology;
     this.members = List.copyOf(members);
-    this.nodes = Stream.concat(members.stream(), clients.stream()).toList();
+    this.nodes = namespaces.nodes();
   }
 
   /**
@@ -57,11 +65,25 @@ final class NamespaceNetwork implements Network {
    * @throws IOException if the host rejects a command; the message names it
    */
   static NamespaceNetwork open(
-      long run, List<String> members, List<String> clients, ProgramCommand relay, Path log)
+      long run,
+      List<String> members,
+      List<String> clients,
+      Topology.Factory topology,
+      ProgramCommand relay,
+      Path log)
       throws IOException {
-    NamespaceNetwork network = new NamespaceNetwork("lease" + run + "-", members, clients);
+    Namespaces namespaces =
+        Namespaces.create(
+            "lease" + run + "-", Stream.concat(members.stream(), clients.stream()).toList());
+    NamespaceNetwork network;
     try {
-      network.build();
+      network = new NamespaceNetwork(topology.create(namespaces), members);
+    } catch (IOException e) {
+      namespaces.close();
+      throw e;
+    }
+    try {
+      network.prepareIptables();
       network.startRelays(relay, log);
     } catch (IOException e) {
       network.close();
@@ -70,24 +92,9 @@ final class NamespaceNetwork implements Network {
     return network;
   }
 
-  private void build() throws IOException {
-    String hub = prefix + "hub";
-    Shell.run("ip", "netns", "add", hub);
-    Shell.run("ip", "-n", hub, "link", "add", "hub", "type", "bridge");
-    Shell.run("ip", "-n", hub, "link", "set", "hub", "up");
-    Shell.run("ip", "-n", hub, "addr", "add", HUB + "/24", "dev", "hub");
+  private void prepareIptables() throws IOException {
     for (String node : nodes) {
-      String namespace = prefix + node;
-      String port = "port" + nodes.indexOf(node);
-      Shell.run("ip", "netns", "add", namespace);
-      Shell.run(
-          "ip", "link", "add", "eth0", "netns", namespace, "type", "veth", "peer", "name", port,
-          "netns", hub);
-      Shell.run("ip", "-n", hub, "link", "set", port, "master", "hub", "up");
-      Shell.run("ip", "-n", namespace, "addr", "add", address(node) + "/24", "dev", "eth0");
-      Shell.run("ip", "-n", namespace, "link", "set", "eth0", "up");
-      Shell.run("ip", "-n", namespace, "link", "set", "lo", "up");
-      Shell.run("ip", "netns", "exec", namespace, "iptables", "-w", "-L", "-n");
+      Shell.run("ip", "netns", "exec", namespaces.name(node), "iptables", "-w", "-L", "-n");
       if (!members.contains(node)) {
         // This rule has no target. It only makes conntrack follow connections from their start,
         // which cutLink needs.
@@ -97,7 +104,7 @@ final class NamespaceNetwork implements Network {
   }
 
   private void startRelays(ProgramCommand relay, Path log) throws IOException {
-    List<String> command = new ArrayList<>(prefix("hub"));
+    List<String> command = new ArrayList<>(namespaces.prefix(Namespaces.HUB));
     command.addAll(relay.words());
     for (String from : nodes) {
       for (String to : members) {
@@ -113,6 +120,11 @@ final class NamespaceNetwork implements Network {
       command.add("%s %s %s %s".formatted(HUB, relayPort(link), address(link.to()), link.port()));
     }
     relays = Worker.start(command, log, System::nanoTime);
+    for (Link link : links) {
+      // A relayed connection ends in the hub, so it lacks the topology's delay.
+      long millis = topology.roundTrip(link.from(), link.to()).toMillis() / 2;
+      relays.send("%s impose distance delay %s".formatted(links.indexOf(link), millis));
+    }
   }
 
   private int relayPort(Link link) {
@@ -120,7 +132,7 @@ final class NamespaceNetwork implements Network {
   }
 
   private String address(String node) {
-    return "10.77.0." + (nodes.indexOf(node) + 1);
+    return namespaces.address(node);
   }
 
   @Override
@@ -129,13 +141,18 @@ final class NamespaceNetwork implements Network {
   }
 
   @Override
+  public String topology() {
+    return topology.means();
+  }
+
+  @Override
   public List<Member> members(String self) {
-    return members.stream().map(node -> new Member(node, address(node), PORT)).toList();
+    return members.stream().map(node -> new Member(node, topology.host(node), PORT)).toList();
   }
 
   @Override
   public Member clientPort(String member) {
-    return new Member(member, address(member), CLIENT_PORT);
+    return new Member(member, topology.host(member), CLIENT_PORT);
   }
 
   @Override
@@ -145,7 +162,7 @@ final class NamespaceNetwork implements Network {
 
   @Override
   public Member httpPort(String member) {
-    return new Member(member, address(member), HTTP_PORT);
+    return new Member(member, topology.host(member), HTTP_PORT);
   }
 
   @Override
@@ -160,24 +177,53 @@ final class NamespaceNetwork implements Network {
 
   @Override
   public List<String> prefix(String node) {
-    return List.of("ip", "netns", "exec", prefix + node);
+    return topology.prefix(node);
+  }
+
+  @Override
+  public Optional<String> prepareRestart(String member) throws IOException {
+    String old = address(member);
+    List<List<String>> outdated = activeRules();
+    topology.prepareRestart(member);
+    if (address(member).equals(old)) {
+      return Optional.empty();
+    }
+    // In this order, so that no active fault has a gap.
+    append(activeRules());
+    delete(outdated);
+    for (Link link : links) {
+      if (link.to().equals(member)) {
+        Objects.requireNonNull(relays)
+            .send("%s target %s".formatted(links.indexOf(link), address(member)));
+      }
+    }
+    return Optional.of(address(member));
+  }
+
+  private List<List<String>> activeRules() {
+    return inserted.stream().flatMap(rules -> rules.get().stream()).toList();
   }
 
   @Override
   public Undo cut(String node, String direction, boolean reset) throws IOException {
-    return block(List.of(), node, direction, reset);
+    return insert(() -> block(List.of(), node, direction, reset));
   }
 
   @Override
   public Undo cutLink(String client, String member, String direction, boolean reset)
       throws IOException {
     // Match on the original destination, to include connections that are redirected to a relay.
-    return block(
-        List.of("-m", "conntrack", "--ctorigdst", address(member)), client, direction, reset);
+    return insert(
+        () ->
+            block(
+                List.of("-m", "conntrack", "--ctorigdst", address(member)),
+                client,
+                direction,
+                reset));
   }
 
-  private Undo block(List<String> match, String node, String direction, boolean reset)
-      throws IOException {
+  private List<List<String>> block(
+      List<String> match, String node, String direction, boolean reset) {
     List<List<String>> rules = new ArrayList<>();
     List<String> target = new ArrayList<>(match);
     target.addAll(
@@ -190,14 +236,23 @@ final class NamespaceNetwork implements Network {
     if (!direction.equals("in")) {
       rules.add(rule(node, "OUTPUT", "-o", target));
     }
-    return insert(rules);
+    return rules;
   }
 
   private List<String> rule(String node, String chain, String flag, List<String> target) {
     List<String> rule =
         new ArrayList<>(
             List.of(
-                "ip", "netns", "exec", prefix + node, "iptables", "-w", "-A", chain, flag, "eth0"));
+                "ip",
+                "netns",
+                "exec",
+                namespaces.name(node),
+                "iptables",
+                "-w",
+                "-A",
+                chain,
+                flag,
+                "eth0"));
     rule.addAll(target);
     return rule;
   }
@@ -206,18 +261,28 @@ final class NamespaceNetwork implements Network {
   public Undo lose(String node, String probability) throws IOException {
     List<String> lost =
         List.of("-m", "statistic", "--mode", "random", "--probability", probability, "-j", "DROP");
-    return insert(List.of(rule(node, "INPUT", "-i", lost)));
+    return insert(() -> List.of(rule(node, "INPUT", "-i", lost)));
   }
 
-  private static Undo insert(List<List<String>> rules) throws IOException {
+  private Undo insert(Supplier<List<List<String>>> rules) throws IOException {
+    append(rules.get());
+    inserted.add(rules);
+    return () -> {
+      inserted.remove(rules);
+      delete(rules.get());
+    };
+  }
+
+  private static void append(List<List<String>> rules) throws IOException {
     for (List<String> rule : rules) {
       Shell.run(rule);
     }
-    return () -> {
-      for (List<String> rule : rules) {
-        Shell.run(rule.stream().map(word -> word.equals("-A") ? "-D" : word).toList());
-      }
-    };
+  }
+
+  private static void delete(List<List<String>> rules) throws IOException {
+    for (List<String> rule : rules) {
+      Shell.run(rule.stream().map(word -> word.equals("-A") ? "-D" : word).toList());
+    }
   }
 
   @Override
@@ -229,14 +294,10 @@ final class NamespaceNetwork implements Network {
     }
     String key = "d" + ++disturbances;
     List<Link> touched = links.stream().filter(link -> link.touches(node)).toList();
-    List<List<String>> rules = new ArrayList<>();
     for (Link link : touched) {
       started.send("%s impose %s %s".formatted(links.indexOf(link), key, how));
-      rules.add(outputRule(link, "nat", "DNAT", "--to-destination", HUB + ":" + relayPort(link)));
-      // DNAT does not affect existing connections, so reset them to force a reconnect.
-      rules.add(outputRule(link, "filter", "REJECT", "--reject-with", "tcp-reset"));
     }
-    Undo direct = insert(rules);
+    Undo direct = insert(() -> redirect(touched));
     return () -> {
       direct.undo();
       for (Link link : touched) {
@@ -246,6 +307,16 @@ final class NamespaceNetwork implements Network {
     };
   }
 
+  private List<List<String>> redirect(List<Link> touched) {
+    List<List<String>> rules = new ArrayList<>();
+    for (Link link : touched) {
+      rules.add(outputRule(link, "nat", "DNAT", "--to-destination", HUB + ":" + relayPort(link)));
+      // DNAT does not affect existing connections, so reset them to force a reconnect.
+      rules.add(outputRule(link, "filter", "REJECT", "--reject-with", "tcp-reset"));
+    }
+    return rules;
+  }
+
   private List<String> outputRule(Link link, String table, String... target) {
     List<String> rule =
         new ArrayList<>(
@@ -253,7 +324,7 @@ final class NamespaceNetwork implements Network {
                 "ip",
                 "netns",
                 "exec",
-                prefix + link.from(),
+                namespaces.name(link.from()),
                 "iptables",
                 "-w",
                 "-t",
@@ -273,7 +344,7 @@ final class NamespaceNetwork implements Network {
 
   @Override
   public Undo slow(String node, String rate) throws IOException {
-    String namespace = prefix + node;
+    String namespace = namespaces.name(node);
     Shell.run(
         "tc", "-n", namespace, "qdisc", "replace", "dev", "eth0", "root", "tbf", "rate", rate,
         "burst", "16kbit", "latency", "800ms");
@@ -292,7 +363,7 @@ final class NamespaceNetwork implements Network {
     if (relays != null) {
       relays.kill();
     }
-    nodes.forEach(node -> Shell.attempt("ip", "netns", "del", prefix + node));
-    Shell.attempt("ip", "netns", "del", prefix + "hub");
+    topology.close();
+    namespaces.close();
   }
 }

@@ -18,7 +18,11 @@ public final class Namespaces implements AutoCloseable {
   /** The hub's address, which all nodes can reach. */
   public static final String HUB_ADDRESS = "10.77.0.254";
 
-  private static final String SUBNET = "/16";
+  private static final String PREFIX_LENGTH = "/16";
+
+  /** The subnet of all addresses. */
+  public static final String SUBNET = "10.77.0.0" + PREFIX_LENGTH;
+
   private static final int HOSTS_PER_OCTET = 250;
   private static final int ADDRESSES_MAX = 256 * HOSTS_PER_OCTET;
 
@@ -56,7 +60,7 @@ public final class Namespaces implements AutoCloseable {
     Shell.run("ip", "netns", "add", name(HUB));
     ip(HUB, "link add " + HUB + " type bridge");
     ip(HUB, "link set " + HUB + " up");
-    ip(HUB, "addr add " + HUB_ADDRESS + SUBNET + " dev " + HUB);
+    ip(HUB, "addr add " + HUB_ADDRESS + PREFIX_LENGTH + " dev " + HUB);
     for (String node : nodes) {
       String port = "port" + nodes.indexOf(node);
       Shell.run("ip", "netns", "add", name(node));
@@ -74,7 +78,7 @@ public final class Namespaces implements AutoCloseable {
     }
     String address = "10.77." + assigned / HOSTS_PER_OCTET + "." + (assigned % HOSTS_PER_OCTET + 1);
     assigned++;
-    ip(node, "addr add " + address + SUBNET + " dev eth0");
+    ip(node, "addr add " + address + PREFIX_LENGTH + " dev eth0");
     addresses.put(node, address);
   }
 
@@ -103,7 +107,7 @@ public final class Namespaces implements AutoCloseable {
     String old = address(node);
     // Without a permanent entry, a failed ARP request would report the host as unreachable.
     String silence = "neigh replace " + old + " lladdr " + UNUSED_MAC + " nud permanent dev ";
-    ip(node, "addr del " + old + SUBNET + " dev eth0");
+    ip(node, "addr del " + old + PREFIX_LENGTH + " dev eth0");
     assignAddress(node);
     ip(HUB, silence + HUB);
     for (String other : nodes) {
@@ -112,7 +116,7 @@ public final class Namespaces implements AutoCloseable {
   }
 
   /** Runs {@code ip} in a namespace, with arguments that are separated by spaces. */
-  void ip(String node, String arguments) throws IOException {
+  private void ip(String node, String arguments) throws IOException {
     Shell.run(("ip -n " + name(node) + " " + arguments).split(" ", -1));
   }
 

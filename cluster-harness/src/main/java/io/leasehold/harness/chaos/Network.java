@@ -11,6 +11,11 @@ interface Network extends AutoCloseable {
   /** Describes this network, for the report. */
   String means();
 
+  /** Describes the addresses and distances, for the report. */
+  default String topology() {
+    return "fixed addresses";
+  }
+
   /** The members' Raft addresses as the given node reaches them. */
   List<Member> members(String node);
 
@@ -36,6 +41,11 @@ interface Network extends AutoCloseable {
 
   /** The command prefix that starts a node's process in this network. */
   List<String> prefix(String node);
+
+  /** Prepares a stopped member's restart. Returns its new address if it has moved. */
+  default Optional<String> prepareRestart(String member) throws IOException {
+    return Optional.empty();
+  }
 
   /**
    * Partitions a node from all others.

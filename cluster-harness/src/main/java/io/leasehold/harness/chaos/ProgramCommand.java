@@ -3,6 +3,8 @@ package io.leasehold.harness.chaos;
 import io.leasehold.harness.chaos.relay.RelayMain;
 import io.leasehold.harness.chaos.workload.WorkloadMain;
 import io.leasehold.harness.process.Program;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -12,13 +14,25 @@ import java.util.List;
  */
 record ProgramCommand(List<String> words) {
 
+  /** The JVM's default. */
+  private static final Duration DEFAULT_ADDRESS_CACHE = Duration.ofSeconds(30);
+
   ProgramCommand {
     words = List.copyOf(words);
   }
 
-  /** The command of a member or remote client. */
-  static ProgramCommand node() {
-    return ofThisProcess(WorkloadMain.class, 256);
+  /** The command of a member or remote client, which caches addresses for the given time. */
+  static ProgramCommand node(Duration addressCache) {
+    List<String> words = new ArrayList<>(ofThisProcess(WorkloadMain.class, 256).words());
+    if (!addressCache.equals(DEFAULT_ADDRESS_CACHE)) {
+      words.add(1, "-Dsun.net.inetaddr.ttl=" + addressCache.toSeconds());
+    }
+    return new ProgramCommand(words);
+  }
+
+  /** The command that measures round trips. */
+  static ProgramCommand roundTrips() {
+    return ofThisProcess(RoundTripMain.class, 16);
   }
 
   /** The command of the relay process, which delays network links. */

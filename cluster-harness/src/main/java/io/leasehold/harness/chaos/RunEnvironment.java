@@ -12,6 +12,7 @@ record RunEnvironment(
     ChaosSettings settings,
     Path work,
     Network network,
+    MovedAddresses moves,
     Shims shims,
     TimeNamespaces time,
     RunLog log,

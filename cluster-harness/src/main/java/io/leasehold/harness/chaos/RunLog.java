@@ -66,9 +66,11 @@ final class RunLog implements AutoCloseable {
     say("%s %s %s", kind.word(), String.join(",", targets), parameters.isEmpty() ? "" : parameters);
   }
 
-  void ends(int id, FaultKind kind, List<String> targets) {
-    writer.append(new Fault(now(), id, false, kind.word(), targets, Map.of(), false, true, ""));
-    say("%s %s ended", kind.word(), String.join(",", targets));
+  void ends(int id, FaultKind kind, List<String> targets, Map<String, String> measured) {
+    writer.append(new Fault(now(), id, false, kind.word(), targets, measured, false, true, ""));
+    say(
+        "%s %s ended %s",
+        kind.word(), String.join(",", targets), measured.isEmpty() ? "" : measured);
   }
 
   /** Records a fault that could not be injected, with the reason. */

@@ -102,9 +102,14 @@ final class Worker {
 
   /** Sends a request and waits for the response. Only one request of each kind may be pending. */
   String ask(String word, Duration limit) throws IOException {
+    return ask(word, "", limit);
+  }
+
+  /** Like {@link #ask(String, Duration)}, for a request with an argument. */
+  String ask(String word, String argument, Duration limit) throws IOException {
     CompletableFuture<String> response = new CompletableFuture<>();
     responses.put(word, response);
-    send(word);
+    send((word + " " + argument).strip());
     var unused = ended.thenRun(() -> response.completeExceptionally(new IOException("exited")));
     return get(response, word, limit);
   }

@@ -13,6 +13,7 @@ sealed interface Check
         Linearizability,
         LossesHaveCauses,
         LossNotifications,
+        MinorityFaults,
         ObservedOrder,
         PartitionBalance,
         PromptTurnover,
@@ -23,10 +24,12 @@ sealed interface Check
         ReplicaDigests,
         NotAliveAfterRelease,
         SingletonTasks,
+        SplitVotes,
         TokenIdentity,
         TokenOrder,
         FailuresHaveNoEffect,
-        WellFormed {
+        WellFormed,
+        WritePauses {
 
   void check(History history, Findings findings);
 }

@@ -9,6 +9,7 @@ import io.leasehold.harness.check.history.HistoryEvent.Sample;
 import io.leasehold.harness.check.history.HistoryEvent.Watched;
 import io.leasehold.harness.check.history.HistoryHeader;
 import io.leasehold.harness.check.history.Recipe;
+import io.leasehold.harness.check.history.SteadyLeases;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -96,8 +97,10 @@ record History(
     return grants.getOrDefault(recipe, List.of());
   }
 
+  /** The longest TTL of the contended leases. */
   long longestTtlNanos() {
     return leases.stream()
+        .filter(lease -> !SteadyLeases.includes(lease.name()))
         .flatMap(lease -> lease.calls().stream())
         .mapToLong(call -> call.invoke().ttlNanos())
         .max()

@@ -38,7 +38,10 @@ public final class HistoryChecker {
           new Recovery(),
           new PartitionBalance(),
           new RecipeProgress(),
-          new HttpProgress());
+          new HttpProgress(),
+          new MinorityFaults(),
+          new WritePauses(),
+          new SplitVotes());
 
   private HistoryChecker() {}
 

@@ -208,16 +208,22 @@ final class HistoryIndex {
   }
 
   private List<FaultSpan> spans() {
-    Map<Integer, Long> ends = new HashMap<>();
+    Map<Integer, Fault> ends = new HashMap<>();
     for (Fault fault : faults) {
       if (!fault.begins()) {
-        ends.put(fault.id(), fault.at());
+        ends.put(fault.id(), fault);
       }
     }
     return faults.stream()
         .filter(Fault::begins)
         .sorted(Comparator.comparingLong(Fault::at))
-        .map(fault -> new FaultSpan(fault, ends.getOrDefault(fault.id(), endedAt)))
+        .map(
+            fault -> {
+              Fault end = ends.get(fault.id());
+              return end == null
+                  ? new FaultSpan(fault, endedAt)
+                  : new FaultSpan(fault.and(end), end.at());
+            })
         .toList();
   }
 

@@ -39,7 +39,10 @@ public enum Rule {
   L3("after the last fault every node acquires and releases again"),
   L4("in the end all partitions are assigned, with loads within one"),
   L5("every recipe makes progress, without deadlock or starvation"),
-  L6("after the last fault HTTP holders acquire, renew and release again");
+  L6("after the last fault HTTP holders acquire, renew and release again"),
+  L7("a fault in a minority costs no other node a lease with a TTL of 10 s"),
+  L8("a fault in a minority pauses the other members' writes for under 4.7 s"),
+  L9("most kills of the leader need one election");
 
   private final String promise;
 

@@ -117,6 +117,7 @@ final class VerdictText {
           totals.taskRuns(),
           totals.struckTasks().isEmpty() ? "none" : numbers(totals.struckTasks()));
     }
+    WritePauses.summary(history).forEach(out::println);
     out.printf(
         Locale.ROOT,
         "longest outage: %s from %s%n%n",

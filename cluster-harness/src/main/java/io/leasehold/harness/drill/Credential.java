@@ -33,6 +33,7 @@ public record Credential(PrivateKey key, X509Certificate certificate) {
   private static final int OCTET_STRING = 0x04;
   private static final int GENERALIZED_TIME = 0x18;
   private static final int SEQUENCE = 0x30;
+  private static final int DNS_NAME = 0x82;
   private static final int URI_NAME = 0x86;
   private static final int IP_ADDRESS = 0x87;
   private static final int EXTENSIONS = 0xa3;
@@ -52,8 +53,16 @@ public record Credential(PrivateKey key, X509Certificate certificate) {
    * Issues a certificate for a new key, with the URI and the addresses as its alternative names.
    */
   public Credential issue(String uri, InetAddress... addresses) {
+    return issueWith(uri, Stream.of(addresses).map(host -> der(IP_ADDRESS, host.getAddress())));
+  }
+
+  /** Like {@link #issue(String, InetAddress...)}, with a host name. */
+  public Credential issueForHost(String uri, String host) {
+    return issueWith(uri, Stream.of(der(DNS_NAME, host.getBytes(StandardCharsets.US_ASCII))));
+  }
+
+  private Credential issueWith(String uri, Stream<byte[]> hosts) {
     Stream<byte[]> identity = Stream.of(der(URI_NAME, uri.getBytes(StandardCharsets.US_ASCII)));
-    Stream<byte[]> hosts = Stream.of(addresses).map(host -> der(IP_ADDRESS, host.getAddress()));
     byte[] names = der(SEQUENCE, Stream.concat(identity, hosts).toArray(byte[][]::new));
     return create(this, der(SEQUENCE, hex(SUBJECT_ALT_NAME), der(OCTET_STRING, names)));
   }

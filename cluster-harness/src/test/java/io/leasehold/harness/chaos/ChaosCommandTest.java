@@ -56,6 +56,17 @@ class ChaosCommandTest {
   }
 
   @Test
+  void unknownNetworkOrScheduleIsRejectedWithTheValidOnes() {
+    assertThat(run("--network", "moon")).isEqualTo(2);
+    assertThat(run("--schedule", "never")).isEqualTo(2);
+    assertThat(run("--network", "pods", "--balancer")).isEqualTo(2);
+    assertThat(err.toString())
+        .contains("moon; expected one of local, pods, regions")
+        .contains("never; expected one of bursts, serial, mixed")
+        .contains("--balancer runs on loopback, but --network is pods");
+  }
+
+  @Test
   void helpNamesEveryFault() {
     String help = new CommandLine(new ChaosCommand()).setUsageHelpWidth(500).getUsageMessage();
 

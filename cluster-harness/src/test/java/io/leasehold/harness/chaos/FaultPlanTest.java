@@ -19,6 +19,35 @@ class FaultPlanTest {
   private static final Duration TWO_MINUTES = Duration.ofMinutes(2);
 
   @Test
+  void serialPlanHasEveryFaultThatCanTargetOneNode() {
+    List<Planned> faults = FaultPlan.serial(7, TWO_MINUTES, ALL, 3, false);
+
+    assertThat(faults).isEqualTo(FaultPlan.serial(7, TWO_MINUTES, ALL, 3, false));
+    assertThat(faults).noneMatch(fault -> fault.parameter("scope").equals("all"));
+    assertThat(faults.stream().map(Planned::kind).distinct())
+        .containsExactlyInAnyOrderElementsOf(
+            EnumSet.complementOf(
+                EnumSet.of(FaultKind.RESTART_ALL, FaultKind.DRIFT, FaultKind.LARGE_SESSION)));
+  }
+
+  @Test
+  void onPodsTheLeaderStopsAfterAFormerLeadersPeerHasMoved() {
+    List<Planned> faults =
+        FaultPlan.serial(7, TWO_MINUTES, Set.of(FaultKind.RESTART), 3, true).subList(0, 4);
+
+    assertThat(faults)
+        .extracting(Planned::kind)
+        .containsExactly(
+            FaultKind.TRANSFER, FaultKind.TRANSFER, FaultKind.RESTART, FaultKind.RESTART);
+    assertThat(faults.subList(0, 3))
+        .extracting(fault -> fault.victim() % 3)
+        .doesNotHaveDuplicates();
+    assertThat(faults)
+        .extracting(Planned::targetsLeader)
+        .containsExactly(false, false, false, true);
+  }
+
+  @Test
   void seedDeterminesThePlan() {
     FaultPlan plan = FaultPlan.of(7, TWO_MINUTES, ALL, 3);
 

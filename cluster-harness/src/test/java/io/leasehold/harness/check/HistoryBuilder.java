@@ -19,6 +19,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Builds a test history for the lease {@code printer}, with times in milliseconds. The bounds are
@@ -181,9 +182,10 @@ final class HistoryBuilder {
     events.add(new Mark(nanos(end), Mark.What.END));
     HistoryHeader.Parameters parameters =
         new HistoryHeader.Parameters(0.1, 0, nanos(1_000), nanos(100), nanos(10_000));
+    String clients = notes.getOrDefault(HistoryHeader.CLIENTS_NOTE, "n1");
+    List<String> nodes = Stream.of(("n1,n2,n3," + clients).split(",", -1)).distinct().toList();
     HistoryHeader header =
-        new HistoryHeader(
-            HistoryHeader.FORMAT, 1, "test", "", List.of("n1", "n2", "n3"), parameters, notes);
+        new HistoryHeader(HistoryHeader.FORMAT, 1, "test", "", nodes, parameters, notes);
     return HistoryChecker.check(header, events);
   }
 

@@ -20,7 +20,12 @@ public record RunCertificates(Path directory) {
     Files.writeString(file(CA), ca.certificatePem());
     for (Member member : members) {
       String identity = "leasehold:" + WorkloadCommand.CLUSTER + "/" + member.id();
-      write(member.id(), ca.issue(identity, InetAddress.getByName(member.host())));
+      boolean isName = Character.isLetter(member.host().charAt(0));
+      write(
+          member.id(),
+          isName
+              ? ca.issueForHost(identity, member.host())
+              : ca.issue(identity, InetAddress.getByName(member.host())));
     }
     for (String client : clients) {
       write(client, ca.issue("leasehold-client:" + WorkloadCommand.CLUSTER + "/" + client));

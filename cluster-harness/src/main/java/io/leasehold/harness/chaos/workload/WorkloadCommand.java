@@ -14,6 +14,7 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.PrintStream;
+import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -47,6 +48,7 @@ public final class WorkloadCommand implements Callable<Integer> {
   private static final int HTTP_HOLDERS_MAX = 10;
   private static final String HEAP = "heap ";
 
+  private static final String RESOLVE = "resolve ";
   private static final String SINGLETON = "singleton";
   private static final int CLIENT_LEASES_MAX = 10_000;
   private static final Duration SAMPLE_PAUSE = Duration.ofMillis(4);
@@ -206,9 +208,10 @@ public final class WorkloadCommand implements Callable<Integer> {
         new SingletonWork(recorded, settings, task, new SplittableRandom(seed), timer, mix);
     List<String> all = Stream.concat(names.stream(), Stream.of(SINGLETON)).toList();
     Operator operator = new Operator(id, run, all, leases.inspector(), recorder, timer, mix);
+    SteadyWork steady = new SteadyWork(id, run, recorded, sampler, timer);
     new WorkTimer("sampler").repeat(SAMPLE_PAUSE, sampler::round);
     RecipeWork recipes = new RecipeWork(id, run, leases, ttl, recorder, new Mix(-seed * 31));
-    Work work = new Work(clients, httpHolders, singleton, recipes, operator);
+    Work work = new Work(clients, httpHolders, singleton, recipes, steady, operator);
     var unused = timer.schedule(Duration.ZERO, work::start);
     return work;
   }
@@ -239,6 +242,9 @@ public final class WorkloadCommand implements Callable<Integer> {
         default -> {
           if (line.startsWith(HEAP)) {
             exhaustHeap(Duration.ofMillis(Long.parseLong(line.substring(HEAP.length()))), work);
+          } else if (line.startsWith(RESOLVE)) {
+            InetAddress address = InetAddress.getByName(line.substring(RESOLVE.length()));
+            responses.println("@resolve " + address.getHostAddress());
           } else if (!role.execute(line)) {
             responses.println("@what? " + line);
           }
@@ -260,6 +266,7 @@ public final class WorkloadCommand implements Callable<Integer> {
       List<HttpHolder> httpHolders,
       SingletonWork singleton,
       RecipeWork recipes,
+      SteadyWork steady,
       Operator operator) {
 
     void start() {
@@ -268,6 +275,7 @@ public final class WorkloadCommand implements Callable<Integer> {
       httpHolders.forEach(HttpHolder::start);
       singleton.start();
       recipes.start();
+      steady.start();
     }
 
     /**
@@ -287,6 +295,7 @@ public final class WorkloadCommand implements Callable<Integer> {
       httpHolders.forEach(HttpHolder::stop);
       singleton.stop();
       recipes.stop();
+      steady.stop();
     }
   }
 }

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.leasehold.LeaseEvent;
 import io.leasehold.LeaseLost;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -276,7 +277,7 @@ public sealed interface HistoryEvent {
    * @param id the same in both events
    * @param kind such as {@code pause} or {@code partition}; a {@link #STALL} is only observed
    * @param targets the affected nodes
-   * @param parameters such as the length of a pause
+   * @param parameters such as the length of a pause; the end adds those that were measured
    * @param disturbs whether the fault may delay responses and cause losses while it lasts; false
    *     for a wall-clock jump
    * @param injected false if the fault was planned but could not be injected
@@ -297,11 +298,21 @@ public sealed interface HistoryEvent {
     /** The kind that a process records when it detects that it was stalled. */
     public static final String STALL = "stall";
 
+    /** The parameter of a leader's kill that counts the terms until its end. */
+    public static final String ELECTIONS = "elections";
+
     public Fault {
       requireNonNull(kind, "kind");
       targets = targets == null ? List.of() : List.copyOf(targets);
       parameters = parameters == null ? Map.of() : Map.copyOf(parameters);
       means = means == null ? "" : means;
+    }
+
+    /** Returns this start of a fault with the parameters of its end added. */
+    public Fault and(Fault end) {
+      Map<String, String> all = new HashMap<>(parameters);
+      all.putAll(end.parameters);
+      return new Fault(at, id, begins, kind, targets, all, disturbs, injected, means);
     }
   }
 

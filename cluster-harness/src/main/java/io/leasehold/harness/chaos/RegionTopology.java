@@ -1,0 +1,120 @@
+package io.leasehold.harness.chaos;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Places the nodes in three regions, in turn. All packets between nodes pass a {@link DelayLine},
+ * which delays them by the regions' distance, with jitter and loss.
+ */
+final class RegionTopology implements Topology {
+
+  /** The round trips between the regions, in milliseconds. */
+  private static final int[][] ROUND_TRIPS = {{30, 70, 110}, {70, 30, 150}, {110, 150, 30}};
+
+  private static final Duration JITTER = Duration.ofMillis(10);
+
+  /** In each direction. */
+  private static final double LOSS = 0.005;
+
+  private final Namespaces namespaces;
+  private final DelayLine line;
+  private final List<String> measured = new ArrayList<>();
+
+  private RegionTopology(Namespaces namespaces, DelayLine line) {
+    this.namespaces = namespaces;
+    this.line = line;
+  }
+
+  /**
+   * Starts the delay line and measures every link.
+   *
+   * @throws IOException if the host cannot run it, or a delay is not in effect
+   */
+  static Topology create(Namespaces namespaces, Path work, long seed) throws IOException {
+    RegionTopology regions = new RegionTopology(namespaces, DelayLine.compile(work, seed));
+    try {
+      regions.connect();
+      regions.measure();
+    } catch (IOException e) {
+      regions.close();
+      throw e;
+    }
+    return regions;
+  }
+
+  private void connect() throws IOException {
+    line.startIn(namespaces.name(Namespaces.HUB), Namespaces.HUB);
+    for (String node : namespaces.nodes()) {
+      DelayLine.route(namespaces.name(node), Namespaces.SUBNET, Namespaces.HUB_ADDRESS);
+      for (String other : before(node)) {
+        line.set(host(node), host(other), new DelayLine.Link(roundTrip(node, other), JITTER, LOSS));
+      }
+    }
+  }
+
+  private List<String> before(String node) {
+    return namespaces.nodes().subList(0, namespaces.nodes().indexOf(node));
+  }
+
+  private void measure() throws IOException {
+    for (String node : namespaces.nodes()) {
+      List<String> others = before(node);
+      if (others.isEmpty()) {
+        continue;
+      }
+      List<String> command = new ArrayList<>(prefix(node));
+      command.addAll(ProgramCommand.roundTrips().words());
+      others.forEach(other -> command.add(host(other)));
+      Process probe =
+          new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD).start();
+      List<String> millis = probe.inputReader(UTF_8).lines().toList();
+      if (millis.size() != others.size()) {
+        throw new IOException(node + " cannot reach the other nodes through the delay line");
+      }
+      for (int i = 0; i < others.size(); i++) {
+        verify(others.get(i), node, Long.parseLong(millis.get(i)));
+      }
+    }
+  }
+
+  private void verify(String one, String other, long millis) throws IOException {
+    long least = roundTrip(one, other).minus(JITTER).toMillis();
+    if (millis < least) {
+      throw new IOException(
+          "packets bypass the delay line: the round trip from %s to %s took %s ms, less than %s ms"
+              .formatted(other, one, millis, least));
+    }
+    measured.add(one + "-" + other + " " + millis);
+  }
+
+  @Override
+  public Namespaces namespaces() {
+    return namespaces;
+  }
+
+  @Override
+  public String means() {
+    return "regions with %s ms of jitter and %s%% loss; measured round trips in ms: %s"
+        .formatted(JITTER.toMillis(), LOSS * 100, String.join(", ", measured));
+  }
+
+  @Override
+  public Duration roundTrip(String one, String other) {
+    return Duration.ofMillis(ROUND_TRIPS[region(one)][region(other)]);
+  }
+
+  private int region(String node) {
+    return namespaces.nodes().indexOf(node) % ROUND_TRIPS.length;
+  }
+
+  @Override
+  public void close() {
+    line.close();
+  }
+}

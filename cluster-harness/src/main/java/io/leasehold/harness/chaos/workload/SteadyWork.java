@@ -1,0 +1,78 @@
+package io.leasehold.harness.chaos.workload;
+
+import io.leasehold.LeaseSettings;
+import io.leasehold.harness.check.history.SteadyLeases;
+import io.leasehold.time.Timer;
+import java.time.Duration;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Uses a process' two {@link SteadyLeases}: holds one until the end of the run, and acquires and
+ * releases the other in a loop. Confined to the workload's timer.
+ */
+final class SteadyWork {
+
+  private static final Duration PAUSE = Duration.ofMillis(100);
+
+  private final RecordedLease held;
+  private final RecordedLease probe;
+  private final Timer timer;
+  private boolean stopped;
+
+  SteadyWork(String node, int run, RecordedLeases leases, Sampler sampler, Timer timer) {
+    this.held = leases.lease(settings(SteadyLeases.held(node, run), node));
+    this.probe = leases.lease(settings(SteadyLeases.probe(node, run), node));
+    this.timer = timer;
+    sampler.add(held.handle(), held);
+    sampler.add(probe.handle(), probe);
+  }
+
+  private static LeaseSettings settings(String name, String node) {
+    return LeaseSettings.of(name, node, SteadyLeases.TTL);
+  }
+
+  void start() {
+    // Both stay subscribed until the process exits. A subscription also records the losses.
+    var unusedHeld = held.onLost(loss -> later(this::hold));
+    var unusedProbe = probe.onLost(loss -> {});
+    hold();
+    probe();
+  }
+
+  void stop() {
+    stopped = true;
+    var unusedHeld = held.release();
+    var unusedProbe = probe.release();
+  }
+
+  private void hold() {
+    acquire(held, () -> {}, this::hold);
+  }
+
+  private void probe() {
+    acquire(probe, () -> after(probe.release(), this::probe), this::probe);
+  }
+
+  private void acquire(RecordedLease lease, Runnable onGrant, Runnable otherwise) {
+    var unused =
+        lease
+            .acquire()
+            .whenComplete(
+                (granted, failure) -> later(failure == null && granted ? onGrant : otherwise));
+  }
+
+  private void after(CompletionStage<?> call, Runnable action) {
+    var unused = call.whenComplete((result, failure) -> later(action));
+  }
+
+  private void later(Runnable action) {
+    var unused =
+        timer.schedule(
+            PAUSE,
+            () -> {
+              if (!stopped) {
+                action.run();
+              }
+            });
+  }
+}
