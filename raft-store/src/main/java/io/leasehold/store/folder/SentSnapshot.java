@@ -28,8 +28,8 @@ final class SentSnapshot implements SnapshotInfo {
   private static final Logger LOG = LoggerFactory.getLogger(SentSnapshot.class);
 
   /**
-   * The idle time after which the snapshot is verified again. Longer than the gap between retries,
-   * shorter than that between attempts to add a member.
+   * The idle time after which the snapshot is verified again. Longer than the gap between most
+   * retries, shorter than that between attempts to add a member.
    */
   private static final Duration IDLE_MAX = Duration.ofSeconds(3);
 
@@ -44,6 +44,12 @@ final class SentSnapshot implements SnapshotInfo {
   private final List<FileInfo> files;
   private final Ticker ticker;
   private volatile boolean damaged;
+
+  /**
+   * Whether the latest verification has yet to be used. Retries may be further apart than the idle
+   * time.
+   */
+  private volatile boolean awaited;
 
   /** Completes only if verification succeeds. */
   @GuardedBy("this")
@@ -72,7 +78,9 @@ final class SentSnapshot implements SnapshotInfo {
   @Override
   public List<FileInfo> getFiles() {
     try {
-      return verified().get(WAIT_MAX.toMillis(), TimeUnit.MILLISECONDS);
+      List<FileInfo> intact = verified().get(WAIT_MAX.toMillis(), TimeUnit.MILLISECONDS);
+      awaited = false;
+      return intact;
     } catch (TimeoutException | ExecutionException e) {
       throw new NotSentException(
           this + (damaged ? " is damaged and must be replaced" : " is still being verified"));
@@ -85,9 +93,10 @@ final class SentSnapshot implements SnapshotInfo {
   private synchronized CompletableFuture<List<FileInfo>> verified() {
     long now = ticker.nanos();
     CompletableFuture<List<FileInfo>> known = verified;
-    if (known == null || (known.isDone() && now - askedNanos > IDLE_MAX.toNanos())) {
+    if (known == null || (!awaited && now - askedNanos > IDLE_MAX.toNanos())) {
       CompletableFuture<List<FileInfo>> read = new CompletableFuture<>();
       Threads.daemon("leasehold-snapshot-check", () -> read(read)).start();
+      awaited = true;
       known = read;
       verified = read;
     }

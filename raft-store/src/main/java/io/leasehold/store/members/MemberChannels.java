@@ -49,13 +49,9 @@ public record MemberChannels(
    * Returns a channel that tries a route.
    *
    * @param ip empty to resolve the member's host name
+   * @param onResponse receives the address from which each response comes
    */
-  ManagedChannel open(Member member, Optional<InetAddress> ip) {
-    return open(member, ip, reached -> {});
-  }
-
-  private ManagedChannel open(
-      Member member, Optional<InetAddress> ip, Consumer<InetAddress> onResponse) {
+  ManagedChannel open(Member member, Optional<InetAddress> ip, Consumer<InetAddress> onResponse) {
     NettyChannelBuilder builder =
         NettyChannelBuilder.forTarget(HostResolverProvider.target(member, ip))
             .proxyDetector(target -> null)

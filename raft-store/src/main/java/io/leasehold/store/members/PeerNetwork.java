@@ -6,6 +6,7 @@ import io.leasehold.store.folder.PeerIdentity;
 import io.leasehold.store.members.Reconnector.Connection;
 import io.leasehold.store.members.Reconnector.Search;
 import io.leasehold.store.members.Reconnector.State;
+import io.leasehold.store.workaround.LogAppenders;
 import io.leasehold.store.workaround.PeerTimers;
 import io.leasehold.store.workaround.RaftChannels;
 import io.leasehold.store.workaround.RatisInternals;
@@ -19,6 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,7 +32,8 @@ public record PeerNetwork(
     Roster roster,
     MemberChannels channels,
     PeerPolls polls,
-    PeerTimers timers)
+    PeerTimers timers,
+    LogAppenders appenders)
     implements Reconnector.Network {
 
   private static final Logger LOG = LoggerFactory.getLogger(PeerNetwork.class);
@@ -95,6 +98,11 @@ public record PeerNetwork(
         .isPresent();
   }
 
+  @Override
+  public boolean sendsSnapshotTo(Member member) {
+    return appenders.sendsSnapshotTo(roster.peer(member.id()));
+  }
+
   /** Uses its own thread, because name lookups and connecting block. */
   @Override
   public CompletableFuture<Search> search(Member member, List<Optional<InetAddress>> candidates) {
@@ -104,7 +112,7 @@ public record PeerNetwork(
         .exceptionally(
             failure -> {
               LOG.debug("node {} cannot search for {}", node, member.id(), failure);
-              return new Search(false, false, Optional.empty());
+              return Search.failed(false);
             });
   }
 
@@ -114,23 +122,26 @@ public record PeerNetwork(
       // The port probe is much cheaper than a channel, and has a much shorter timeout.
       if (PortProbe.of(member, ip, timers.portProbe()) == PortProbe.OPEN) {
         listens = true;
-        if (responds(member, ip)) {
-          return new Search(true, true, ip);
+        Optional<InetAddress> reached = reach(member, ip);
+        if (reached.isPresent()) {
+          return new Search(true, reached, ip);
         }
       }
     }
-    return new Search(listens, false, Optional.empty());
+    return Search.failed(listens);
   }
 
-  private boolean responds(Member member, Optional<InetAddress> ip) {
-    ManagedChannel channel = channels.open(member, ip);
+  /** Returns the address at which the member responded by a route, if it did. */
+  private Optional<InetAddress> reach(Member member, Optional<InetAddress> route) {
+    AtomicReference<InetAddress> reached = new AtomicReference<>();
+    ManagedChannel channel = channels.open(member, route, reached::set);
     try {
       // With this node's description, which tells an empty node that the cluster exists.
-      return isFrom(
-          member,
+      Optional<PeerInfo> answer =
           PeerInfoService.ask(channel, polls.question(), timers.response().multipliedBy(2))
-              .handle((answer, failure) -> Optional.ofNullable(answer))
-              .join());
+              .handle((info, failure) -> Optional.ofNullable(info))
+              .join();
+      return Optional.ofNullable(reached.get()).filter(ip -> isFrom(member, answer));
     } finally {
       channel.shutdownNow();
     }
@@ -142,14 +153,19 @@ public record PeerNetwork(
     if (connections.contains(Connection.REQUESTS)) {
       roster.link(member.id()).ifPresent(MemberLink::disconnect);
     }
-    if (connections.contains(Connection.ENTRIES) && !redirect(member)) {
+    boolean unused = redirect(member);
+    if (connections.contains(Connection.ENTRIES)) {
       RatisInternals.dropConnection(local.division(), roster.peer(member.id()));
     }
   }
 
-  /** Makes Ratis use the saved addresses and pinned routes. Runs several times a second. */
+  /** Makes Ratis use the saved addresses. Runs several times a second. */
   public void tick() {
-    roster.configuredOthers().forEach(other -> redirect(other.member()));
+    for (ConfiguredMember other : roster.configuredOthers()) {
+      if (redirect(other.member())) {
+        RatisInternals.dropConnection(local.division(), other.peer());
+      }
+    }
   }
 
   private boolean redirect(Member member) {

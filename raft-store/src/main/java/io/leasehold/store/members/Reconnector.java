@@ -41,6 +41,9 @@ public final class Reconnector {
    */
   static final Duration CONGESTED_LIMIT = Duration.ofSeconds(30);
 
+  /** Keeps a confirmation, with the poll before it, within the timeout of a member's report. */
+  private static final Duration CONFIRM_LIMIT = Duration.ofSeconds(1);
+
   private final Roster roster;
   private final Routes routes;
   private final Server server;
@@ -86,7 +89,9 @@ public final class Reconnector {
     /** Tries a new connection on each of the {@link Routes#candidates} in turn. */
     CompletableFuture<Search> search(Member member, List<Optional<InetAddress>> candidates);
 
-    /** Drops connections. They are recreated on demand, by the current route. */
+    boolean sendsSnapshotTo(Member member);
+
+    /** Applies the current route, and drops connections. They are recreated on demand. */
     void drop(Member member, Set<Connection> connections);
   }
 
@@ -94,10 +99,15 @@ public final class Reconnector {
    * The result of a search.
    *
    * @param listens whether anything accepted a TCP connection
-   * @param responds whether the member responded
-   * @param ip the hinted address at which it did; empty if it responded by name
+   * @param reached the address at which the member responded, if it did
+   * @param route the candidate that led there
    */
-  record Search(boolean listens, boolean responds, Optional<InetAddress> ip) {}
+  record Search(boolean listens, Optional<InetAddress> reached, Optional<InetAddress> route) {
+
+    static Search failed(boolean listens) {
+      return new Search(listens, Optional.empty(), Optional.empty());
+    }
+  }
 
   Reconnector(
       Roster roster,
@@ -152,7 +162,7 @@ public final class Reconnector {
     Optional<LeaderView> lead = server.lead();
     for (ConfiguredMember other : roster.configuredOthers()) {
       String name = other.member().id();
-      if (reachable.contains(name)) {
+      if (reachable.contains(name) && !roster.isClosed()) {
         confirmed.add(name);
         Peer peer = peers.computeIfAbsent(other.member(), Peer::new);
         peer.select(lead);
@@ -163,7 +173,7 @@ public final class Reconnector {
           // On the leader, the commit that precedes this check has used the congested connection.
           if (!isCongested(connection, lead)) {
             checks.add(
-                peer.check(connection, lead)
+                peer.check(connection, false, CONFIRM_LIMIT)
                     .thenAccept(
                         responds -> {
                           if (!responds) {
@@ -213,6 +223,10 @@ public final class Reconnector {
     private Duration pause = RETRY_PAUSE;
 
     private Optional<InetAddress> callsFrom = Optional.empty();
+
+    /** The address at which the connections last worked. */
+    private Optional<InetAddress> ip = Optional.empty();
+
     private boolean searching;
     private long searchedNanos = ticker.nanos() - CHECK_INTERVAL.toNanos();
 
@@ -226,6 +240,9 @@ public final class Reconnector {
       boolean moved = !source.equals(callsFrom);
       callsFrom = source;
       boolean works = works();
+      if (works) {
+        ip = Optional.ofNullable(routes.connected().get(member)).or(() -> ip);
+      }
       if (works || moved) {
         pause = RETRY_PAUSE;
       }
@@ -238,7 +255,9 @@ public final class Reconnector {
       checks.forEach(
           (connection, each) -> {
             if (each.pending == 0 && hasElapsed(interval, each.startedNanos)) {
-              var unused = check(connection, lead);
+              boolean congested = isCongested(connection, lead);
+              var unused =
+                  check(connection, congested, congested ? CONGESTED_LIMIT : timers.response());
             }
           });
       if (!searching && needsSearch() && (moved || hasElapsed(pause, searchedNanos))) {
@@ -290,15 +309,14 @@ public final class Reconnector {
                   });
     }
 
-    CompletableFuture<Boolean> check(Connection connection, Optional<LeaderView> lead) {
+    CompletableFuture<Boolean> check(Connection connection, boolean congested, Duration limit) {
       Checks current = checks.computeIfAbsent(connection, any -> new Checks());
-      boolean congested = isCongested(connection, lead);
       boolean measures = !congested && votes() && isReady(connection);
       long start = ticker.nanos();
       current.pending++;
       current.startedNanos = start;
       return network
-          .check(member, connection, congested ? CONGESTED_LIMIT : timers.response())
+          .check(member, connection, limit)
           .thenApply(
               responds -> {
                 if (responds && measures) {
@@ -311,7 +329,8 @@ public final class Reconnector {
 
     private void checked(Connection connection, Checks of, boolean congested, boolean responds) {
       of.pending--;
-      if (checks.get(connection) != of) {
+      // A closed timer runs tasks on the calling thread.
+      if (roster.isClosed() || checks.get(connection) != of) {
         return;
       }
       Optional<LeaderView> lead = server.lead();
@@ -321,9 +340,10 @@ public final class Reconnector {
         of.result = Result.FAILED;
       } else if (congested || connection == Connection.REQUESTS || lead.isEmpty()) {
         of.result = Result.STALLED;
-      } else if (isSilent(lead)) {
+      } else if (isSilent(lead) && !network.sendsSnapshotTo(member)) {
         // Otherwise the responses to appends show that the link is only slow. The congested
-        // connection shares the link, and TCP may take long to resume it after a partition.
+        // connection shares the link, and TCP may take long to resume it after a partition. A
+        // snapshot transfer would start over, so it gets the longer limit.
         of.result = Result.STALLED;
         checks.computeIfAbsent(Connection.ENTRIES, any -> new Checks()).result = Result.STALLED;
       }
@@ -332,17 +352,19 @@ public final class Reconnector {
 
     private void found(Search search) {
       searching = false;
-      if (peers.get(member) != this) {
+      if (roster.isClosed() || peers.get(member) != this) {
         return;
       }
       if (search.listens()) {
         Duration doubled = pause.multipliedBy(2);
         pause = doubled.compareTo(CHECK_INTERVAL) < 0 ? doubled : CHECK_INTERVAL;
       }
-      if (!search.responds() || !needsSearch()) {
+      if (search.reached().isEmpty() || !needsSearch()) {
         return;
       }
-      if (routes.pin(member, search.ip())) {
+      routes.pin(member, search.route());
+      if (ip.isPresent() && !ip.equals(search.reached())) {
+        ip = search.reached();
         drop(EnumSet.allOf(Connection.class));
       } else {
         dropFailed();

@@ -229,6 +229,12 @@ public final class Roster implements AutoCloseable {
     return entry == null ? RaftPeerId.valueOf(name) : entry.peer();
   }
 
+  boolean isClosed() {
+    synchronized (lock) {
+      return closed;
+    }
+  }
+
   @Override
   public void close() {
     synchronized (lock) {

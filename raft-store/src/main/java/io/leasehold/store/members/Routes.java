@@ -80,12 +80,9 @@ public final class Routes {
    * Sets the address for new connections.
    *
    * @param ip empty to resolve the name
-   * @return whether it has changed
    */
-  synchronized boolean pin(Member member, Optional<InetAddress> ip) {
-    Optional<InetAddress> before = pinned(member);
+  synchronized void pin(Member member, Optional<InetAddress> ip) {
     route(member).ifPresent(route -> route.pinned = ip.orElse(null));
-    return !before.equals(pinned(member));
   }
 
   public synchronized Optional<InetAddress> pinned(Member member) {

@@ -1,10 +1,8 @@
 package io.leasehold.store.members;
 
 import io.leasehold.store.Member;
-import io.leasehold.time.Ticker;
 import io.leasehold.time.Timer;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -20,58 +18,59 @@ public final class Successors {
   private static final Duration PAUSE = Duration.ofMillis(50);
 
   private final Roster roster;
-  private final Ticker ticker;
-  private final Delay pause;
+  private final Timer timer;
 
-  public Successors(Roster roster, Ticker ticker, Timer timer) {
+  public Successors(Roster roster, Timer timer) {
     this.roster = roster;
-    this.ticker = ticker;
-    this.pause = new Delay(timer, PAUSE);
+    this.timer = timer;
   }
 
   /**
    * Waits until some voters are connected to a quorum without this node. Never fails.
    *
    * @param candidates the other voters that respond to this leader
-   * @return those voters; all candidates if they are no quorum or the limit has passed
+   * @return those voters. Otherwise all candidates if they are no quorum, or after the limit those
+   *     that have responded
    */
   public CompletableFuture<Set<String>> await(Set<String> candidates, Duration limit) {
     int quorum = roster.voters().size() / 2 + 1;
-    return candidates.size() < quorum
-        ? CompletableFuture.completedFuture(candidates)
-        : poll(candidates, quorum, ticker.nanos() + limit.toNanos());
-  }
-
-  private CompletableFuture<Set<String>> poll(Set<String> candidates, int quorum, long untilNanos) {
-    long leftNanos = untilNanos - ticker.nanos();
-    if (leftNanos <= 0) {
+    if (candidates.size() < quorum) {
       return CompletableFuture.completedFuture(candidates);
     }
     Map<String, PeerInfo> answers = new ConcurrentHashMap<>();
     CompletableFuture<Set<String>> found = new CompletableFuture<>();
-    List<CompletableFuture<Void>> requests =
-        candidates.stream()
-            .flatMap(name -> roster.link(name).stream())
-            .map(
-                link ->
-                    link.fetchInfo(Duration.ofNanos(leftNanos))
-                        .thenAccept(
-                            answer -> {
-                              answers.put(link.member().id(), answer);
-                              Set<String> able = among(Map.copyOf(answers), quorum);
-                              if (!able.isEmpty()) {
-                                found.complete(able);
-                              }
-                            }))
-            .toList();
     var unused =
-        CompletableFuture.allOf(requests.toArray(CompletableFuture[]::new))
-            .whenComplete((done, failure) -> found.complete(Set.of()));
-    return found.thenCompose(
-        able ->
-            able.isEmpty()
-                ? pause.then(() -> poll(candidates, quorum, untilNanos))
-                : CompletableFuture.completedFuture(able));
+        timer.schedule(
+            limit,
+            () -> found.complete(answers.isEmpty() ? candidates : Set.copyOf(answers.keySet())));
+    candidates.stream()
+        .flatMap(name -> roster.link(name).stream())
+        .forEach(link -> poll(link, limit, quorum, answers, found));
+    return found;
+  }
+
+  /** Polls each voter on its own, so that a silent one does not delay the others. */
+  private void poll(
+      MemberLink link,
+      Duration limit,
+      int quorum,
+      Map<String, PeerInfo> answers,
+      CompletableFuture<Set<String>> found) {
+    if (found.isDone()) {
+      return;
+    }
+    var unused =
+        link.fetchInfo(limit)
+            .thenAccept(answer -> answers.put(link.member().id(), answer))
+            .whenComplete(
+                (done, failure) -> {
+                  Set<String> able = among(Map.copyOf(answers), quorum);
+                  if (able.isEmpty()) {
+                    timer.schedule(PAUSE, () -> poll(link, limit, quorum, answers, found));
+                  } else {
+                    found.complete(able);
+                  }
+                });
   }
 
   /** Requires both directions, because followers forward their renewals to the leader. */

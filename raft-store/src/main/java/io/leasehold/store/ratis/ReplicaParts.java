@@ -154,7 +154,7 @@ final class ReplicaParts {
         };
     this.roster = new Roster(config, self, directory.identity()::addressOf, connect);
     opened.push(roster::close);
-    this.successors = new Successors(roster, ticker, timer);
+    this.successors = new Successors(roster, timer);
     this.local = new LocalServer(roster::peer);
     directory.logEvents().useTerm(local::term);
     this.ratisThreads = new RatisThreads(local);
@@ -262,7 +262,8 @@ final class ReplicaParts {
             new Leadership(local, elections),
             ticker);
     PeerNetwork network =
-        new PeerNetwork(config.nodeId(), local, roster, channels, membership.polls(), timers);
+        new PeerNetwork(
+            config.nodeId(), local, roster, channels, membership.polls(), timers, appenders);
     Reconnector reconnector = network.reconnector(local, ticker, timer);
     this.report =
         new ReplicaReport(

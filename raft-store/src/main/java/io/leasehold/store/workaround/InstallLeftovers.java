@@ -1,6 +1,7 @@
 package io.leasehold.store.workaround;
 
 import io.leasehold.store.disk.DurableFiles;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -68,7 +69,15 @@ public final class InstallLeftovers {
   }
 
   private static boolean isStale(Path folder) {
-    long age = System.currentTimeMillis() - folder.toFile().lastModified();
+    long age = System.currentTimeMillis() - lastWritten(folder.toFile());
     return age > STALE.toMillis();
+  }
+
+  /** Writing to a file does not change the time of its directories. */
+  private static long lastWritten(File file) {
+    File[] children = file.listFiles();
+    return Stream.of(children == null ? new File[0] : children)
+        .mapToLong(InstallLeftovers::lastWritten)
+        .reduce(file.lastModified(), Math::max);
   }
 }

@@ -89,6 +89,12 @@ public final class LogAppenders {
         .anyMatch(each -> each.getFollowerId().equals(peer) && each.isRunning());
   }
 
+  /** Whether a snapshot transfer to this peer is in progress. */
+  public boolean sendsSnapshotTo(RaftPeerId peer) {
+    return appenders.stream()
+        .anyMatch(each -> each.getFollowerId().equals(peer) && each.snapshots.isSending());
+  }
+
   /** Whether this server is a leader with followers. */
   public boolean hasFollowers() {
     return !appenders.isEmpty();
@@ -167,10 +173,11 @@ public final class LogAppenders {
      */
     @Override
     public void run() throws IOException {
-      if (!isMember()) { // An earlier attempt to add this peer may have used another address.
-        boolean unused =
-            RatisInternals.redirect(
-                getServer(), getFollowerId(), targets.apply(getFollower().getPeer()));
+      // An earlier attempt to add this peer may have used another address.
+      if (!isMember()
+          && RatisInternals.redirect(
+              getServer(), getFollowerId(), targets.apply(getFollower().getPeer()))) {
+        RatisInternals.dropConnection(getServer(), getFollowerId());
       }
       for (boolean first = true; ; first = false) {
         try {

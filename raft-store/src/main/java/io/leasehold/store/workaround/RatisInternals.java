@@ -91,9 +91,10 @@ public final class RatisInternals {
   }
 
   /**
-   * Makes Ratis call a peer at an address. It would keep the first that it has seen for an id.
+   * Makes Ratis open later connections to a peer at an address. It would keep the first that it has
+   * seen for an id.
    *
-   * @return whether the address has changed, which drops the connections
+   * @return whether the address has changed
    */
   public static boolean redirect(RaftServer.Division division, RaftPeerId peer, String address) {
     try {
@@ -107,7 +108,6 @@ public final class RatisInternals {
         accessible(entry.getClass(), "peer")
             .set(entry, RaftPeer.newBuilder().setId(peer).setAddress(address).build());
       }
-      dropConnection(division, peer);
       return true;
     } catch (ReflectiveOperationException e) {
       LOG.debug("Cannot change the address of {}; the next start will", peer, e);

@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Brings one follower up to the leader's snapshot, in place of Ratis. Confined to the appender's
- * thread, except for {@link #isActive}.
+ * thread, except for {@link #isActive} and {@link #isSending}.
  *
  * <p>Ratis starts over if one chunk is late, and sends no heartbeat meanwhile. On a slow or lossy
  * link, the follower would campaign, count as unresponsive and never catch up.
@@ -29,7 +29,7 @@ final class SnapshotSender {
   private final Supplier<@Nullable SnapshotInfo> needed;
   private final Ticker ticker;
 
-  private @Nullable SnapshotTransfer transfer;
+  private volatile @Nullable SnapshotTransfer transfer;
   private long failedNanos;
   private boolean warned;
   private volatile boolean active;
@@ -47,6 +47,10 @@ final class SnapshotSender {
   /** Whether the follower needs a snapshot, and so must get only heartbeats. */
   boolean isActive() {
     return active;
+  }
+
+  boolean isSending() {
+    return transfer != null;
   }
 
   /** Starts, continues or completes a transfer. */
@@ -115,8 +119,9 @@ final class SnapshotSender {
 
   /** Abandons a transfer in progress. */
   void cancel() {
-    if (transfer != null) {
-      transfer.cancel();
+    SnapshotTransfer current = transfer;
+    if (current != null) {
+      current.cancel();
       transfer = null;
     }
   }

@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.thirdparty.com.google.common.net.InetAddresses;
 import org.junit.jupiter.api.AfterEach;
@@ -177,6 +178,28 @@ final class ReconnectorTest {
   }
 
   @Test
+  void snapshotTransferSurvivesAPauseOfTheMember() {
+    net.leads = true;
+    net.sendsSnapshot = true;
+    net.silence = Duration.ofSeconds(5);
+    Stream.of(Connection.values()).forEach(each -> net.delays.put(each, Duration.ofSeconds(10)));
+    pass(20);
+
+    assertThat(net.dropped).containsOnly(REQUESTS);
+  }
+
+  @Test
+  void workingConnectionsSurviveAChangeOfRouteToTheSameAddress() {
+    routes.hint("n2", N2, OLD);
+    net.dns = NEW;
+    net.dead.add(REQUESTS);
+    pass(8);
+
+    assertThat(net.dropped).containsExactly(REQUESTS);
+    assertThat(routes.connected()).containsExactly(Map.entry(N2, OLD));
+  }
+
+  @Test
   void searchesBackOffFromAPortThatRejectsThisNode() {
     net.restartAt(OLD);
     net.rejects = true;
@@ -224,6 +247,7 @@ final class ReconnectorTest {
     Duration silence = Duration.ZERO;
     boolean leads;
     boolean rejects;
+    boolean sendsSnapshot;
     int checks;
     int searches;
 
@@ -271,8 +295,14 @@ final class ReconnectorTest {
           candidates.stream()
               .filter(route -> route.orElse(dns).equals(ip))
               .findFirst()
-              .map(route -> new Search(true, !rejects, route))
-              .orElse(new Search(false, false, Optional.empty())));
+              .map(
+                  route -> rejects ? Search.failed(true) : new Search(true, Optional.of(ip), route))
+              .orElse(Search.failed(false)));
+    }
+
+    @Override
+    public boolean sendsSnapshotTo(Member member) {
+      return sendsSnapshot;
     }
 
     @Override

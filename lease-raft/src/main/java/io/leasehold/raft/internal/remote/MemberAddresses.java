@@ -43,7 +43,10 @@ final class MemberAddresses {
   private final Map<Address, List<Address>> resolved = new HashMap<>();
   private final Set<Address> resolving = new HashSet<>();
   private final Map<String, Address> reported = new TreeMap<>();
-  private boolean sharesNetwork;
+
+  /** The members whose reported address has once been the result of a lookup. */
+  private final Set<String> matched = new HashSet<>();
+
   private Runnable onResolved = () -> {};
 
   MemberAddresses(
@@ -75,13 +78,17 @@ final class MemberAddresses {
     }
     resolved.keySet().retainAll(names());
     reported.keySet().retainAll(advertised.keySet());
+    matched.retainAll(advertised.keySet());
     compareReports();
   }
 
   private void compareReports() {
-    sharesNetwork |=
-        reported.entrySet().stream()
-            .anyMatch(each -> lookedUp(each.getKey()).contains(each.getValue()));
+    reported.forEach(
+        (member, address) -> {
+          if (lookedUp(member).contains(address)) {
+            matched.add(member);
+          }
+        });
   }
 
   private List<Address> lookedUp(String member) {
@@ -90,7 +97,7 @@ final class MemberAddresses {
   }
 
   private Map<String, Address> usableReports() {
-    return sharesNetwork ? reported : Map.of();
+    return matched.isEmpty() ? Map.of() : reported;
   }
 
   /** Whether only a lookup leads to this address, and its member is reported to be elsewhere. */
@@ -100,7 +107,9 @@ final class MemberAddresses {
             .anyMatch(
                 each -> {
                   List<Address> lookedUp = lookedUp(each.getKey());
-                  return lookedUp.contains(address) && !lookedUp.contains(each.getValue());
+                  return matched.contains(each.getKey())
+                      && lookedUp.contains(address)
+                      && !lookedUp.contains(each.getValue());
                 });
   }
 

@@ -229,7 +229,8 @@ final class Standby implements MemberStream.Owner {
     List<Address> others =
         addresses
             .select(addresses.inOrder(null), member -> !member.equals(inUse.member()))
-            .filter(address -> !addresses.isOutdated(address))
+            // A report can be out of date too.
+            .filter(address -> failures >= QUICK_RETRIES || !addresses.isOutdated(address))
             .toList();
     if (others.isEmpty()) {
       checkAfter(CHECK_NANOS);
