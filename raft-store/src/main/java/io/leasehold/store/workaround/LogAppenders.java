@@ -15,7 +15,6 @@ import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.grpc.server.GrpcLogAppender;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
-import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.rpc.RpcFactory;
@@ -54,7 +53,6 @@ public final class LogAppenders {
 
   private static final String KEY = LogAppenders.class.getName();
   private static final Duration RETRY_PAUSE = Duration.ofMillis(50);
-  private static final Duration JOINER_SILENCE_MAX = Duration.ofSeconds(10);
 
   private final Set<Appender> appenders = ConcurrentHashMap.newKeySet();
   private final AppendPacing pacing = new AppendPacing(System::nanoTime);
@@ -148,23 +146,13 @@ public final class LogAppenders {
     private final CommitNotice notice = new CommitNotice(System.nanoTime());
     private final AwaitForSignal signal = new LatchedSignal(this);
     private final AppendPacing.Follower pace = pacing.add();
+    private final FollowerMembership membership = new FollowerMembership(this);
     private final SnapshotSender snapshots =
         new SnapshotSender(this, super::shouldInstallSnapshot, System::nanoTime);
 
     Appender(RaftServer.Division server, LeaderState state, FollowerInfo follower) {
       super(server, state, follower);
-      if (state.isFollowerBootstrapping(follower) && isMember()) {
-        // Ratis restarts a member's appender as if it were joining; see endListenerStaging.
-        RatisInternals.markCaughtUp(follower);
-        follower.setNextIndex(getRaftLog().getNextIndex());
-      }
-    }
-
-    private boolean isMember() {
-      return getServer()
-              .getRaftConf()
-              .getPeer(getFollowerId(), RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER)
-          != null;
+      membership.restarted();
     }
 
     /**
@@ -174,7 +162,7 @@ public final class LogAppenders {
     @Override
     public void run() throws IOException {
       // An earlier attempt to add this peer may have used another address.
-      if (!isMember()
+      if (!membership.isMember()
           && RatisInternals.redirect(
               getServer(), getFollowerId(), targets.apply(getFollower().getPeer()))) {
         RatisInternals.dropConnection(getServer(), getFollowerId());
@@ -184,7 +172,7 @@ public final class LogAppenders {
           replicate();
           return;
         } catch (IOException | RuntimeException e) {
-          if (isMember() || !isRunning()) {
+          if (membership.isMember() || !isRunning()) {
             throw e;
           }
           if (first) {
@@ -338,9 +326,7 @@ public final class LogAppenders {
     @Override
     public @Nullable AppendEntriesRequestProto newAppendEntriesRequest(
         long callId, boolean heartbeat) throws RaftLogIOException {
-      endListenerStaging();
-      checkSilentJoiner();
-      stopIfRemoved();
+      membership.check();
       boolean held = !canSendEntries();
       if (!heartbeat && (held || pace.delayNanos() > 0) && getHeartbeatWaitTimeMs() > 0) {
         return null;
@@ -356,40 +342,6 @@ public final class LogAppenders {
         notice.sent(Math.min(request.getLeaderCommit(), AtomicAppends.lastEntry(request)));
       }
       return request;
-    }
-
-    /**
-     * Ratis checks an addition's timeout only when the leader is idle or the peer responds. Under
-     * load, a peer that dies while it joins would block all further changes.
-     */
-    private void checkSilentJoiner() {
-      if (getLeaderState().isFollowerBootstrapping(getFollower())
-          && getFollower().getLastRpcResponseTime().elapsedTimeMs()
-              > JOINER_SILENCE_MAX.toMillis()) {
-        getLeaderState().onFollowerSuccessAppendEntries(getFollower()); // only schedules the check
-      }
-    }
-
-    /**
-     * Stops the appender of a removed peer. A leader that is elected during joint consensus would
-     * keep it, and report the peer's replacement as unresponsive.
-     */
-    private void stopIfRemoved() {
-      if (!getLeaderState().isFollowerBootstrapping(getFollower()) && !isMember()) {
-        getLeaderState().restart(this); // starts no new appender for a non-member
-      }
-    }
-
-    /**
-     * Ratis treats a listener as still catching up for as long as the leader that added it leads.
-     * If the listener is down, the next addition fails, even that of its replacement. Any failed
-     * addition ends replication to it.
-     */
-    private void endListenerStaging() {
-      if (getLeaderState().isFollowerBootstrapping(getFollower())
-          && getServer().getRaftConf().getPeer(getFollowerId(), RaftPeerRole.LISTENER) != null) {
-        RatisInternals.markCaughtUp(getFollower());
-      }
     }
 
     /**
