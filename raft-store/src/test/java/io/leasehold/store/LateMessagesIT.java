@@ -231,6 +231,41 @@ final class LateMessagesIT {
     install(current.subList(1, current.size()));
   }
 
+  @Test
+  void crashBeforeAnInstallationHasPurgedTheLogDoesNotBlockAppends() throws Exception {
+    long end = snapshotEnd.getIndex();
+    append(leader(1).append(START, 0, configuration(1, 0, three), entry(1, 1)));
+    Path segment = current().resolve("log_inprogress_0");
+    byte[] open = Files.readAllBytes(segment);
+    install(snapshot(1, "only", configuration(1, 0, three)));
+
+    cluster.stop("n1");
+    Files.write(segment, open);
+    restart();
+    awaitReady();
+
+    append(leader(1).append(snapshotEnd, end, entry(1, end + 1)));
+  }
+
+  @Test
+  void membershipIsSavedAlthoughRatisFailsToWriteIt() throws Exception {
+    // Ratis writes the file under this name first.
+    Files.createDirectories(current().resolve("raft-meta.conf.tmp").resolve("obstacle"));
+
+    append(leader(1).append(START, 1, configuration(1, 0, three), configuration(1, 1, five)));
+
+    await()
+        .atMost(LIMIT)
+        .ignoreExceptions()
+        .until(
+            () -> LogEntryProto.parseFrom(Files.readAllBytes(current().resolve("raft-meta.conf"))),
+            configuration(1, 1, five)::equals);
+  }
+
+  private Path current() {
+    return division("n1").getRaftStorage().getStorageDir().getCurrentDir().toPath();
+  }
+
   /** The leader of an odd term is n2, and that of an even term is n3. */
   private ScriptedPeer leader(long term) {
     return new ScriptedPeer(

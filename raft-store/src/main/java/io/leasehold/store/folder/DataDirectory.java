@@ -8,6 +8,7 @@ import io.leasehold.store.disk.DurableFiles;
 import io.leasehold.store.disk.Layout;
 import io.leasehold.store.disk.Remedies;
 import io.leasehold.store.rocks.RocksLeaseTable;
+import io.leasehold.store.workaround.ConfigurationFile;
 import io.leasehold.store.workaround.FlushedIndexFile;
 import io.leasehold.store.workaround.InstallLeftovers;
 import io.leasehold.store.workaround.LogTail;
@@ -216,6 +217,12 @@ public final class DataDirectory implements AutoCloseable {
     vote = new VoteFile(root, raftGroup(), identity().peer().toString());
     vote().restore(identity().hasJoined());
     requireRaftState();
+    configurationFile().repair();
+    LogTail.dropIfBehindSnapshot(raftGroup());
+  }
+
+  public ConfigurationFile configurationFile() {
+    return new ConfigurationFile(raftGroup());
   }
 
   /**

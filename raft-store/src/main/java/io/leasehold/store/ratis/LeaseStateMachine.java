@@ -24,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientRequest;
@@ -224,6 +225,7 @@ final class LeaseStateMachine extends BaseStateMachine {
           .startAndTransition(
               () -> {
                 snapshots.replaced();
+                directory.configurationFile().adoptStaged();
                 RocksLeaseTable replaced = table;
                 if (replaced != null) {
                   replaced.close();
@@ -349,6 +351,16 @@ final class LeaseStateMachine extends BaseStateMachine {
   public void notifyTermIndexUpdated(long term, long index) {
     updateLastAppliedTermIndex(term, index);
     listener.get().passed(index);
+  }
+
+  @Override
+  public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto members) {
+    LogEntryProto.Builder entry = LogEntryProto.newBuilder().setTerm(term).setIndex(index);
+    try {
+      directory.configurationFile().require(entry.setConfigurationEntry(members).build());
+    } catch (IOException e) {
+      fatalErrors.fail("this member cannot save its membership", e);
+    }
   }
 
   @Override

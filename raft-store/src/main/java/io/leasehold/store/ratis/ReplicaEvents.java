@@ -121,7 +121,6 @@ final class ReplicaEvents implements LeaseStateMachine.Listener {
 
   @Override
   public void replaced(long index) {
-    local.configurations().saveInstalled();
     snapshotSchedule.installed();
     watchers.replaced(index);
     reads.applied(index);

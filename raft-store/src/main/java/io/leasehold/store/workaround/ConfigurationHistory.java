@@ -4,6 +4,7 @@ import io.leasehold.store.disk.DurableFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.reflect.Method;
+import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps a server's configurations in step with its log and snapshot. Use it under the server's
- * monitor, except for {@link #saveInstalled}.
+ * monitor.
  *
  * <p>Ratis keeps the configurations in a map by log index, and uses the last one. It removes too
  * many: all from an append's first entry on, even if the log keeps them; those that a truncating
@@ -31,8 +32,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ConfigurationHistory {
 
-  private static final String FILE = "raft-meta.conf";
-
   private final RaftServer.Division division;
   private final Object state;
   private final Method update;
@@ -40,7 +39,7 @@ public final class ConfigurationHistory {
   private final ByIndex configurations = new ByIndex();
 
   private @Nullable LogEntryProto offered;
-  private volatile @Nullable LogEntryProto installed;
+  private String transfer = "";
 
   /** Takes over the configurations of a server that has not received a message yet. */
   public ConfigurationHistory(RaftServer.Division division) throws IOException {
@@ -89,43 +88,37 @@ public final class ConfigurationHistory {
                 .setIndex(chunk.getSnapshotChunk().getTermIndex().getIndex())
                 .build()
             : null;
+    transfer = chunk.getSnapshotChunk().getRequestId();
     try {
       process.run();
+      if (chunk.getSnapshotChunk().getDone()) {
+        // Ratis has renamed the snapshot into place. No later entry may be acknowledged before that
+        // is durable.
+        DurableFiles.force(group());
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot sync the installed snapshot", e);
     } finally {
       offered = null;
     }
   }
 
-  /**
-   * Adopts the configuration of a complete snapshot. Call it before the snapshot is published: a
-   * crash may leave a configuration that is ahead of the log, but must not leave one behind it.
-   */
+  /** Syncs a complete snapshot and adopts its configuration. Call it before it is published. */
   public void installing() {
     LogEntryProto configuration = offered;
-    if (configuration == null) {
-      return;
+    try {
+      InstallLeftovers.syncDownload(group(), transfer);
+      if (configuration != null) {
+        new ConfigurationFile(group()).stage(configuration);
+        call(update, List.of(configuration), configuration.getIndex());
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot save the leader's snapshot", e);
     }
-    installed = configuration;
-    saveInstalled();
-    call(update, List.of(configuration), configuration.getIndex());
   }
 
-  /**
-   * Saves the installed snapshot's configuration for the next start. The apply thread calls this
-   * again after the installation, since it may have saved an earlier configuration meanwhile.
-   */
-  public synchronized void saveInstalled() {
-    LogEntryProto configuration = installed;
-    if (configuration == null) {
-      return;
-    }
-    try {
-      DurableFiles.replace(
-          division.getRaftStorage().getStorageDir().getCurrentDir().toPath().resolve(FILE),
-          configuration.toByteArray());
-    } catch (IOException e) {
-      throw new UncheckedIOException("cannot save the snapshot's configuration", e);
-    }
+  private Path group() {
+    return division.getRaftStorage().getStorageDir().getRoot().toPath();
   }
 
   private Method method(String name, Class<?> parameter) throws NoSuchMethodException {

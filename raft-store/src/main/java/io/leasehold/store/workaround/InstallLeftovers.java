@@ -53,6 +53,15 @@ public final class InstallLeftovers {
     DurableFiles.deleteTree(snapshots.resolveSibling(INCOMING));
   }
 
+  /** Syncs a download. Ratis deletes the old snapshots and the log as soon as it has renamed it. */
+  static void syncDownload(Path group, String transfer) throws IOException {
+    try (Stream<Path> all = Files.walk(group.resolve(INCOMING).resolve("snapshot-" + transfer))) {
+      for (Path each : all.toList()) {
+        DurableFiles.force(each);
+      }
+    }
+  }
+
   /** Deletes incomplete downloads, except recent ones that may still finish. */
   public static void deleteStale(Path snapshots) throws IOException {
     Path incoming = snapshots.resolveSibling(INCOMING);
