@@ -218,7 +218,7 @@ public final class DataDirectory implements AutoCloseable {
     vote().restore(identity().hasJoined());
     requireRaftState();
     configurationFile().repair();
-    LogTail.dropIfBehindSnapshot(raftGroup());
+    SupersededLog.delete(raftGroup());
   }
 
   public ConfigurationFile configurationFile() {

@@ -49,7 +49,7 @@ final class DiskStallDetector {
   private long transferNanos;
   private volatile Optional<String> warning = Optional.empty();
   private volatile Optional<SlowDiskPolicy.Finding> slow = Optional.empty();
-  private Duration slowTransferInterval = TRANSFER_INTERVAL;
+  private volatile Duration slowTransferInterval = TRANSFER_INTERVAL;
   private Duration avoidance = FIRST_AVOIDANCE;
   private volatile long avoidsUntilNanos;
 
@@ -187,7 +187,15 @@ final class DiskStallDetector {
     }
     LOG.warn(
         "node {} transfers leadership to {} because its own disk is {}", nodeId, transferee, state);
-    var unused = server.transfer(transferee, TRANSFER_TIMEOUT);
+    var unused =
+        server
+            .transfer(transferee, TRANSFER_TIMEOUT)
+            .thenAccept(
+                done -> {
+                  if (done) {
+                    slowTransferInterval = TRANSFER_INTERVAL;
+                  }
+                });
   }
 
   private static Duration doubled(Duration duration, Duration max) {

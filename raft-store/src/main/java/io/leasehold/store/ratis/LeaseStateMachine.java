@@ -16,6 +16,7 @@ import io.leasehold.store.rocks.RocksLeaseTable;
 import io.leasehold.store.rocks.TableReader;
 import io.leasehold.time.Ticker;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Clock;
 import java.util.Collection;
 import java.util.List;
@@ -212,7 +213,12 @@ final class LeaseStateMachine extends BaseStateMachine {
   @Override
   public void pause() {
     snapshots.replacing();
-    listener.get().replacing();
+    try {
+      listener.get().replacing();
+    } catch (UncheckedIOException e) {
+      fatalErrors.fail("this member cannot install the leader's snapshot", e);
+      throw e;
+    }
     if (getLifeCycle().compareAndTransition(LifeCycle.State.RUNNING, LifeCycle.State.PAUSING)) {
       getLifeCycle().transition(LifeCycle.State.PAUSED);
     }
@@ -360,6 +366,8 @@ final class LeaseStateMachine extends BaseStateMachine {
       directory.configurationFile().require(entry.setConfigurationEntry(members).build());
     } catch (IOException e) {
       fatalErrors.fail("this member cannot save its membership", e);
+      // Apply no later entry, so that the next start applies this one again.
+      throw new UncheckedIOException(e);
     }
   }
 

@@ -1,7 +1,6 @@
 package io.leasehold.store.workaround;
 
 import io.leasehold.store.disk.DurableFiles;
-import io.leasehold.store.disk.SnapshotNames;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -10,7 +9,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
-import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
@@ -91,17 +89,11 @@ public final class LogTail {
     }
   }
 
-  /**
-   * Deletes a log that ends before the newest snapshot, as after a crash during its installation.
-   * Ratis would keep the open segment, and reject every entry after the snapshot as a gap.
-   */
-  public static void dropIfBehindSnapshot(Path groupFolder) throws IOException {
-    NavigableMap<Long, Path> snapshots = SnapshotNames.inGroup(groupFolder);
-    if (!snapshots.isEmpty() && lastIndex(groupFolder).orElse(UNKNOWN_END) < snapshots.lastKey()) {
-      for (Segment segment : segments(groupFolder)) {
-        Files.delete(segment.file());
-        DurableFiles.force(segment.file().resolveSibling("."));
-      }
+  /** Deletes the whole log. */
+  public static void delete(Path groupFolder) throws IOException {
+    for (Segment segment : segments(groupFolder)) {
+      Files.delete(segment.file());
+      DurableFiles.force(segment.file().resolveSibling("."));
     }
   }
 
