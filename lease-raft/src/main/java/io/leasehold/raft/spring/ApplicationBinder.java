@@ -1,26 +1,40 @@
 package io.leasehold.raft.spring;
 
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.beans.factory.annotation.BeanFactoryAnnotationUtils;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.support.StaticListableBeanFactory;
 import org.springframework.boot.context.properties.ConfigurationPropertiesBindHandlerAdvisor;
+import org.springframework.boot.context.properties.ConfigurationPropertiesBinding;
 import org.springframework.boot.context.properties.bind.BindHandler;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.bind.PropertySourcesPlaceholdersResolver;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.boot.convert.ApplicationConversionService;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.support.PropertySourcesPlaceholderConfigurer;
+import org.springframework.core.convert.ConversionService;
+import org.springframework.core.convert.converter.Converter;
+import org.springframework.core.convert.converter.GenericConverter;
+import org.springframework.core.convert.support.DefaultConversionService;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.Environment;
 import org.springframework.core.env.PropertySources;
+import org.springframework.format.Formatter;
+import org.springframework.format.support.FormattingConversionService;
 
 /**
- * Creates a binder with the application's placeholder files and bind advisors, which may decrypt a
- * password. Spring Boot does not expose its own.
+ * Creates a binder with the application's placeholder files, converters, property editors and bind
+ * advisors, which may decrypt a password. Spring Boot does not expose its own.
  */
 final class ApplicationBinder {
 
   private ApplicationBinder() {}
 
-  static Binder of(Environment environment, ListableBeanFactory beans) {
+  static Binder of(Environment environment, ConfigurableListableBeanFactory beans) {
     var configurers =
         beans.getBeansOfType(PropertySourcesPlaceholderConfigurer.class, false, false).values();
     PropertySources sources =
@@ -38,8 +52,42 @@ final class ApplicationBinder {
     return new Binder(
         SpringSource.withoutServiceLinks(ConfigurationPropertySources.from(sources)),
         new PropertySourcesPlaceholdersResolver(sources),
-        ApplicationConversionService.getSharedInstance(),
-        null,
-        handler);
+        conversionServices(beans),
+        beans::copyRegisteredEditorsTo,
+        handler,
+        null);
+  }
+
+  /**
+   * Returns the services that Spring Boot uses for configuration properties, in its order. The
+   * binder adds the standard conversions.
+   */
+  private static List<ConversionService> conversionServices(ConfigurableListableBeanFactory beans) {
+    String name = ConfigurableApplicationContext.CONVERSION_SERVICE_BEAN_NAME;
+    if (beans.containsBean(name) && beans.isTypeMatch(name, ConversionService.class)) {
+      return List.of(beans.getBean(name, ConversionService.class));
+    }
+    return Stream.concat(
+            bindingConverters(beans).stream(), Stream.ofNullable(beans.getConversionService()))
+        .toList();
+  }
+
+  private static Optional<ConversionService> bindingConverters(ListableBeanFactory beans) {
+    String qualifier = ConfigurationPropertiesBinding.VALUE;
+    FormattingConversionService service = new FormattingConversionService();
+    DefaultConversionService.addCollectionConverters(service);
+    boolean found;
+    try {
+      found = !ApplicationConversionService.addBeans(service, beans, qualifier).isEmpty();
+    } catch (NoSuchMethodError beforeBoot35) {
+      StaticListableBeanFactory qualified = new StaticListableBeanFactory();
+      for (Class<?> type : List.of(Converter.class, GenericConverter.class, Formatter.class)) {
+        BeanFactoryAnnotationUtils.qualifiedBeansOfType(beans, type, qualifier)
+            .forEach(qualified::addBean);
+      }
+      ApplicationConversionService.addBeans(service, qualified);
+      found = qualified.getBeanDefinitionCount() > 0;
+    }
+    return found ? Optional.of(service) : Optional.empty();
   }
 }

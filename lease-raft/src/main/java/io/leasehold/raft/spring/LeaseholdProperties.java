@@ -34,8 +34,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.core.env.Environment;
 import org.springframework.util.ClassUtils;
@@ -54,7 +54,7 @@ final class LeaseholdProperties {
   private final ObjectProvider<SslBundles> bundles;
   private volatile Optional<String> warning = Optional.empty();
 
-  LeaseholdProperties(Environment environment, ListableBeanFactory beans) {
+  LeaseholdProperties(Environment environment, ConfigurableListableBeanFactory beans) {
     source = new SpringSource(environment, beans);
     values = new SettingValues(source);
     reader = new ConfigReader(values);

@@ -24,6 +24,7 @@ import io.leasehold.raft.SettingNames;
 import io.leasehold.raft.SettingSource;
 import io.leasehold.raft.SettingSource.Value;
 import io.leasehold.text.Padding;
+import io.leasehold.time.DurationText;
 import java.io.File;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -34,8 +35,9 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.context.properties.bind.BindException;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
@@ -50,6 +52,7 @@ import org.springframework.boot.origin.Origin;
 import org.springframework.core.NestedExceptionUtils;
 import org.springframework.core.env.Environment;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
+import org.springframework.util.ClassUtils;
 
 /** Settings from Spring's property sources, in Spring's precedence and notations. */
 final class SpringSource implements SettingSource {
@@ -79,7 +82,7 @@ final class SpringSource implements SettingSource {
     this(environment, null);
   }
 
-  SpringSource(Environment environment, @Nullable ListableBeanFactory beans) {
+  SpringSource(Environment environment, @Nullable ConfigurableListableBeanFactory beans) {
     this.environment = environment;
     sources = withoutServiceLinks(ConfigurationPropertySources.get(environment));
     binder = new Binder(sources, new PropertySourcesPlaceholdersResolver(environment));
@@ -87,8 +90,8 @@ final class SpringSource implements SettingSource {
   }
 
   /**
-   * Chooses the binder for a property. The application's placeholder files and bind advisors apply
-   * only to the keys that earlier releases bound as configuration properties.
+   * Chooses the binder for a property. The application's placeholder files, converters and bind
+   * advisors apply only to the keys that earlier releases bound as configuration properties.
    */
   private Binder binder(Setting setting, String property) {
     boolean bound =
@@ -141,7 +144,11 @@ final class SpringSource implements SettingSource {
           .map(
               text ->
                   new Value(
-                      setting, property, text, origin(property), raw -> normalize(setting, raw)));
+                      setting,
+                      property,
+                      text,
+                      origin(property),
+                      raw -> normalize(setting, property, raw)));
     } catch (BindException e) {
       if (setting.isSecret()) {
         throw new LeaseholdPropertyException(
@@ -202,7 +209,7 @@ final class SpringSource implements SettingSource {
         Origin.from(source.getConfigurationProperty(name)), "the application's properties");
   }
 
-  private String normalize(Setting setting, String raw) {
+  private String normalize(Setting setting, String property, String raw) {
     String text = Padding.strip(raw);
     if (setting == LOCKS_PREFIX || setting == LOCKS_OWNER) {
       return raw;
@@ -214,13 +221,27 @@ final class SpringSource implements SettingSource {
           : setting == DIR ? text : TlsLocations.resolve(text).toString();
     }
     Class<?> type = setting.syntax().type();
+    if (type == Duration.class) {
+      return attempt(() -> DurationStyle.detectAndParse(text))
+          .or(() -> attempt(() -> DurationText.parse(text)).map(valid -> text))
+          .or(() -> convert(setting, property, type))
+          .orElse(text);
+    }
+    return ClassUtils.isPrimitiveWrapper(type) && setting != FENCING_TOKEN_FLOOR
+        ? convert(setting, property, type).orElse(text)
+        : text;
+  }
+
+  private Optional<String> convert(Setting setting, String property, Class<?> type) {
+    return attempt(() -> binder(setting, property).bind(property, type).orElse(null));
+  }
+
+  /** Returns a parser's result as text; empty if the value is not in the parser's notation. */
+  private static Optional<String> attempt(Supplier<@Nullable Object> parser) {
     try {
-      if (Number.class.isAssignableFrom(type) && setting != FENCING_TOKEN_FLOOR) {
-        return binder(setting, setting.property()).bind(setting.property(), type).get().toString();
-      }
-      return type == Duration.class ? DurationStyle.detectAndParse(text).toString() : text;
-    } catch (BindException | IllegalArgumentException notSpringsNotation) {
-      return text;
+      return Optional.ofNullable(parser.get()).map(Object::toString);
+    } catch (BindException | IllegalArgumentException otherNotation) {
+      return Optional.empty();
     }
   }
 
