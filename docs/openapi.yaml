@@ -393,7 +393,8 @@ paths:
       operationId: downloadBackup
       summary: Download a backup
       description: >-
-        A member sends one backup at a time, and answers 503 meanwhile. It disconnects a reader that stalls for a minute.
+        A member sends one backup at a time. Up to eight more requests wait for at most two minutes; the others get 503.
+        It disconnects a reader that stalls for a minute.
       security: [{}, {token: []}]
       responses:
         "200":

@@ -143,7 +143,7 @@ public final class AdminService {
     private final ServerCall<AdminRequest, AdminResponse> call;
     private final Semaphore limit;
     private final Semaphore changed = new Semaphore(0);
-    private volatile boolean cancelled;
+    private final CompletableFuture<Void> cancelled = new CompletableFuture<>();
 
     Exchange(ServerCall<AdminRequest, AdminResponse> call, Semaphore limit) {
       this.call = call;
@@ -184,21 +184,26 @@ public final class AdminService {
 
     @Override
     public void onCancel() {
-      cancelled = true;
+      cancelled.complete(null);
       changed.release();
     }
 
     @Override
+    public void whenGone(Runnable task) {
+      var unused = cancelled.thenRun(task);
+    }
+
+    @Override
     public boolean send(AdminResponse response, Duration timeout) throws InterruptedException {
-      while (!cancelled && !call.isReady()) {
+      while (!cancelled.isDone() && !call.isReady()) {
         if (!changed.tryAcquire(timeout.toNanos(), TimeUnit.NANOSECONDS)) {
           return false;
         }
       }
-      if (!cancelled) {
+      if (!cancelled.isDone()) {
         call.sendMessage(response);
       }
-      return !cancelled;
+      return !cancelled.isDone();
     }
   }
 

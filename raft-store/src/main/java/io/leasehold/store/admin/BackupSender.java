@@ -12,7 +12,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 
@@ -25,10 +24,13 @@ public final class BackupSender {
   /** The transfer is aborted if the client reads nothing for this long. */
   private static final Duration STALL_TIMEOUT = Duration.ofMinutes(1);
 
+  /** The longest wait for earlier backups. It outlasts one stalled client. */
+  private static final Duration WAIT_MAX = STALL_TIMEOUT.multipliedBy(2);
+
   private final String node;
   private final Scratch scratch;
   private final Duration stallTimeout;
-  private final AtomicBoolean busy = new AtomicBoolean();
+  private final BackupQueue queue;
 
   /** Supplies paths in the data directory, whose files the next start deletes. */
   public interface Scratch {
@@ -40,6 +42,9 @@ public final class BackupSender {
 
     /** Waits until the client can take a response; returns false if it has left or is stalled. */
     boolean send(AdminResponse response, Duration timeout) throws InterruptedException;
+
+    /** Runs a task once the client has left, or immediately if it already has. */
+    default void whenGone(Runnable task) {}
   }
 
   public BackupSender(String node, Scratch scratch) {
@@ -47,6 +52,11 @@ public final class BackupSender {
   }
 
   public BackupSender(String node, Scratch scratch, Duration stallTimeout) {
+    this(node, scratch, stallTimeout, WAIT_MAX);
+  }
+
+  BackupSender(String node, Scratch scratch, Duration stallTimeout, Duration waitMax) {
+    this.queue = new BackupQueue(waitMax);
     this.stallTimeout = stallTimeout;
     this.node = node;
     this.scratch = scratch;
@@ -84,17 +94,27 @@ public final class BackupSender {
 
   private CompletableFuture<AdminResponse> start(
       Function<Path, AdminResponse> source, Receiver client) {
-    if (!busy.compareAndSet(false, true)) {
-      return CompletableFuture.completedFuture(
-          AdminCodec.rejection(
-              Failure.Code.LIMIT,
-              "member %s is already sending a backup; retry when that has ended".formatted(node)));
-    }
+    CompletableFuture<Boolean> turn = queue.enter();
+    client.whenGone(() -> turn.complete(false));
+    return turn.thenCompose(
+        admitted ->
+            admitted ? sendInTurn(source, client) : CompletableFuture.completedFuture(busy()));
+  }
+
+  private AdminResponse busy() {
+    return AdminCodec.rejection(
+        Failure.Code.LIMIT,
+        "member %s is already sending a backup, and lets at most %s others wait for %s; retry later, or use another member"
+            .formatted(node, BackupQueue.WAITING_MAX, DurationText.of(queue.waitMax())));
+  }
+
+  private CompletableFuture<AdminResponse> sendInTurn(
+      Function<Path, AdminResponse> source, Receiver client) {
     return CompletableFuture.completedFuture(client)
         .thenApplyAsync(
             to -> sendNow(source, to),
             task -> Threads.daemon("leasehold-" + node + "-backup-sender", task).start())
-        .whenComplete((last, failure) -> busy.set(false));
+        .whenComplete((last, failure) -> queue.leave());
   }
 
   private AdminResponse sendNow(Function<Path, AdminResponse> source, Receiver client) {

@@ -8,11 +8,14 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.BiConsumer;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -23,6 +26,7 @@ final class BackupSenderTest {
   @TempDir private Path directory;
 
   private final List<AdminResponse> received = new CopyOnWriteArrayList<>();
+  private final CountDownLatch timedOut = new CountDownLatch(1);
   private final BackupSender sender = new BackupSender("n1", () -> directory.resolve("spool"));
 
   @Test
@@ -38,23 +42,76 @@ final class BackupSenderTest {
   }
 
   @Test
-  void stalledClientBlocksOthersOnlyUntilItTimesOut() {
-    CountDownLatch timedOut = new CountDownLatch(1);
-    CompletableFuture<AdminResponse> stalled =
-        sender.send(
-            new Source(),
-            (next, timeout) -> {
-              timedOut.await();
-              return false;
-            });
+  void laterBackupsWaitInOrderUpToALimit() {
+    var stalled = stall(sender);
+    List<Integer> order = new CopyOnWriteArrayList<>();
+    List<CompletableFuture<AdminResponse>> waiting =
+        IntStream.range(0, BackupQueue.WAITING_MAX)
+            .mapToObj(i -> sender.send(new Source(), (next, timeout) -> order.add(i)))
+            .toList();
 
-    AdminResponse second = sender.send(new Source(), (next, timeout) -> true).join();
+    AdminResponse surplus = sender.send(new Source(), (next, timeout) -> true).join();
+    assertThat(surplus.getFailure().getMessage()).contains("already sending a backup");
+    assertThat(waiting).noneMatch(CompletableFuture::isDone);
     timedOut.countDown();
 
-    assertThat(second.getFailure().getMessage()).contains("already sending a backup");
     assertThat(stalled.join().getFailure().getMessage()).contains("read nothing");
+    assertThat(waiting).noneMatch(each -> each.join().hasFailure());
+    assertThat(order).isSorted();
     assertThat(directory).isEmptyDirectory();
-    assertThat(sender.send(new Source(), (next, timeout) -> true).join().hasFailure()).isFalse();
+  }
+
+  @Test
+  void waitEndsAtItsLimitAndDoesNotBlockTheNextBackup() {
+    Duration brief = Duration.ofMillis(1);
+    BackupSender impatient = new BackupSender("n1", () -> directory.resolve("spool"), brief, brief);
+    var stalled = stall(impatient);
+
+    AdminResponse late = impatient.send(new Source(), (next, timeout) -> received.add(next)).join();
+    timedOut.countDown();
+    stalled.join();
+
+    assertThat(late.getFailure().getMessage()).contains("already sending a backup", "1 ms");
+    assertThat(impatient.send(new Source(), (next, timeout) -> true).join().hasFailure()).isFalse();
+    assertThat(received).isEmpty();
+  }
+
+  @Test
+  void waitersThatHaveLeftFreeTheirPlacesAndGetNoBackup() {
+    var unusedStalled = stall(sender);
+    List<Runnable> departures = new ArrayList<>();
+    BackupSender.Receiver leaving =
+        new BackupSender.Receiver() {
+          @Override
+          public boolean send(AdminResponse next, Duration timeout) {
+            return received.add(next);
+          }
+
+          @Override
+          public void whenGone(Runnable task) {
+            departures.add(task);
+          }
+        };
+    for (int i = 0; i < BackupQueue.WAITING_MAX; i++) {
+      var unused = sender.send(new Source(), leaving);
+    }
+    departures.forEach(Runnable::run);
+
+    var last = sender.send(new Source(), (next, timeout) -> true);
+    timedOut.countDown();
+
+    assertThat(last.join().hasFailure()).isFalse();
+    assertThat(received).isEmpty();
+  }
+
+  /** Starts a backup whose client reads nothing until {@link #timedOut}. */
+  private CompletableFuture<AdminResponse> stall(BackupSender busy) {
+    return busy.send(
+        new Source(),
+        (next, timeout) -> {
+          timedOut.await();
+          return false;
+        });
   }
 
   @Test

@@ -16,8 +16,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Passes a backup from the {@link BackupSender} to an HTTP client. The last chunk is held back
- * until the sender is free, so a client can request the next backup as soon as it has this one.
- * Confined to the event loop, except for {@link #send}.
+ * until the sender has deleted its copy and passed on the turn. Confined to the event loop, except
+ * for {@link #send}.
  */
 final class BackupResponse implements BackupSender.Receiver {
 
@@ -36,6 +36,11 @@ final class BackupResponse implements BackupSender.Receiver {
   public boolean send(AdminResponse part, Duration timeout) throws InterruptedException {
     exchange.onSuccess(CompletableFuture.completedFuture(part), this::write);
     return Boolean.TRUE.equals(written.poll(timeout.toNanos(), TimeUnit.NANOSECONDS));
+  }
+
+  @Override
+  public void whenGone(Runnable task) {
+    exchange.whenGone(task);
   }
 
   private void write(AdminResponse part) {

@@ -14,12 +14,14 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.Socket;
-import java.net.http.HttpResponse;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.stream.IntStream;
 import javax.net.SocketFactory;
 import javax.net.ssl.SSLException;
 import org.junit.jupiter.api.AutoClose;
@@ -39,25 +41,30 @@ final class BackupOverHttpTest {
   private HttpAccess access = HttpAccess.of(HttpNodes.ANY_PORT, Optional.empty());
 
   @Test
-  void pausedDownloadKeepsOneSpoolFileAndBlocksOtherBackupsUntilItDisconnects() throws IOException {
+  void backupsWaitBehindAPausedDownloadWithoutASpoolFileOfTheirOwn() throws IOException {
     HostPort at = start(Duration.ofHours(1));
+    List<CompletableFuture<Path>> requests;
     try (Socket paused = new Socket(at.host(), at.port())) {
       requestAndPause(paused);
-      for (int i = 0; i < 7; i++) {
-        HttpResponse<String> response = nodes.send("api", "GET", "/backup", "");
-        assertThat(response.statusCode()).isEqualTo(503);
-        assertThat(response.body()).contains("already sending a backup");
-      }
+      nodes.backupPadding = 0;
+      requests =
+          IntStream.range(0, 9)
+              .mapToObj(i -> NodeClient.of(at).backup(downloads.resolve(i + ".zip")))
+              .toList();
+
+      // The rejection of the ninth shows that the other eight wait.
+      assertThat(CompletableFuture.anyOf(requests.toArray(CompletableFuture<?>[]::new)))
+          .failsWithin(Duration.ofMinutes(1))
+          .withThrowableThat()
+          .withMessageContaining("already sending a backup");
       assertThat(spool.toFile().list()).hasSize(1);
     }
 
-    Path file = downloads.resolve("backup.zip");
-    await()
-        .atMost(Duration.ofMinutes(1))
-        .ignoreExceptions()
-        .until(() -> NodeClient.of(at).backup(file).join().equals(file));
-    assertThat(Files.size(file)).isGreaterThan(SIZE);
-    assertThat(BackupReport.read(file)).isPresent();
+    await().atMost(Duration.ofMinutes(1)).until(() -> requests.stream().allMatch(Future::isDone));
+    assertThat(requests)
+        .filteredOn(request -> !request.isCompletedExceptionally())
+        .hasSize(8)
+        .allSatisfy(request -> assertThat(BackupReport.read(request.join())).isPresent());
     assertThat(spool).isEmptyDirectory();
   }
 

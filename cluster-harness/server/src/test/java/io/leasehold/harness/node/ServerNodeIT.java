@@ -15,6 +15,7 @@ import io.leasehold.raft.MemberConfig;
 import io.leasehold.raft.RemoteLeases;
 import io.leasehold.raft.RemoteLeasesConfig;
 import io.leasehold.store.Member;
+import io.leasehold.store.admin.BackupSender;
 import io.leasehold.store.guard.HttpsCertificate;
 import io.leasehold.testing.FreePorts;
 import io.leasehold.testing.RecordedLog;
@@ -198,7 +199,7 @@ final class ServerNodeIT {
   }
 
   @Test
-  void backupInProgressRejectsAnotherOnBothTheHttpAndClientPorts() throws Exception {
+  void backupsOfTheHttpAndClientPortsShareOneQueue() throws Exception {
     config = config.withClientAdmins(Set.of("*"));
     String seed = HostPort.LOOPBACK + ":" + config.clientPort().orElseThrow();
     CompletableFuture<Void> writing = new CompletableFuture<>();
@@ -207,16 +208,26 @@ final class ServerNodeIT {
       Awaitility.await()
           .atMost(Duration.ofMinutes(1))
           .until(NodeClient.of(member.http())::isHealthy);
-      var unused =
-          ((LocalMember) member.backend())
-              .backupSender()
-              .sendFile(file -> writing, (part, timeout) -> false);
+      BackupSender sender = ((LocalMember) member.backend()).backupSender();
+      // One is in progress, and these leave one of the eight places in the queue.
+      for (int i = 0; i < 8; i++) {
+        var unused = sender.sendFile(file -> writing, (part, timeout) -> false);
+      }
+      List<CompletableFuture<?>> requests =
+          List.of(
+              NodeClient.of(member.http()).backup(directory.resolve("http.zip")),
+              client.admin().backup(directory.resolve("client.zip")).toCompletableFuture());
 
-      assertThat(get(member, "/backup").body()).contains("already sending a backup");
-      assertThat(client.admin().backup(directory.resolve("backup.zip")))
+      assertThat(CompletableFuture.anyOf(requests.get(0), requests.get(1)))
           .failsWithin(Duration.ofMinutes(1))
           .withThrowableThat()
           .withMessageContaining("already sending a backup");
+      writing.cancel(false);
+
+      assertThat(requests)
+          .filteredOn(request -> !request.isCompletedExceptionally())
+          .singleElement()
+          .satisfies(waiting -> assertThat(waiting).succeedsWithin(Duration.ofMinutes(1)));
     } finally {
       writing.cancel(false);
     }
