@@ -11,6 +11,7 @@ import io.leasehold.LeaseUnavailableException;
 import io.leasehold.Subscription;
 import io.leasehold.concurrent.Futures;
 import io.leasehold.holder.Arguments;
+import io.leasehold.holder.WaitMeters;
 import io.leasehold.text.Quoted;
 import io.leasehold.time.DurationText;
 import io.leasehold.time.Timer;
@@ -142,6 +143,13 @@ final class Acquisition<T extends HeldLease> {
   /** Returns a handle for a lease that only orders callers, and so lacks the user's value. */
   Lease gate(String name) {
     return handle(settings.withName(name).withValue(""));
+  }
+
+  /** Like {@link #gate}, for a lease that the meters omit, because no work runs under it. */
+  Lease ticket(String name) {
+    Lease ticket = gate(name);
+    WaitMeters.of(ticket).exclude();
+    return ticket;
   }
 
   /** Returns this call's settings, from which those for {@link #handle} are derived. */

@@ -11,6 +11,7 @@ import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
 import io.leasehold.LeaseStatus;
 import io.leasehold.Subscription;
+import io.leasehold.holder.WaitMeters;
 import io.leasehold.text.Quoted;
 import io.leasehold.time.Timer;
 import java.time.Duration;
@@ -218,11 +219,20 @@ public final class ReadWriteLease {
     START_OVER
   }
 
-  /**
-   * Waits until no writer has a lower token. Each reader has its own watch, which starts after the
-   * reader's grant, so a user's callback that blocks the watch's thread delays no other reader.
-   */
+  /** Waits until no writer has a lower token. */
   private CompletionStage<LeaseScope> awaitWriter(Acquisition<LeaseScope> call, Lease reader) {
+    CompletableFuture<Boolean> served = new CompletableFuture<>();
+    var unused = call.newPhase().thenRun(() -> served.complete(false));
+    WaitMeters.of(reader).countAsWaiter(name + WRITER, served);
+    return watchWriter(call, reader, served);
+  }
+
+  /**
+   * Each reader has its own watch, which starts after the reader's grant, so a user's callback that
+   * blocks the watch's thread delays no other reader.
+   */
+  private CompletionStage<LeaseScope> watchWriter(
+      Acquisition<LeaseScope> call, Lease reader, CompletableFuture<Boolean> served) {
     long token = tokenOf(reader);
     CompletableFuture<Next> next = new CompletableFuture<>();
     CompletableFuture<Void> waiting = call.newPhaseHolding(reader);
@@ -234,15 +244,20 @@ public final class ReadWriteLease {
           watch.close();
           waiting.complete(null);
           return switch (reader.checkAlive() ? step : Next.START_OVER) {
-            case ENTER -> keep(call, reader);
-            case LOOK_AGAIN -> awaitWriter(call, reader);
+            case ENTER -> {
+              served.complete(true);
+              yield keep(call, reader);
+            }
+            case LOOK_AGAIN -> watchWriter(call, reader, served);
             case PASS_THROUGH_THE_WRITERS_LEASE -> {
               // Release the reader's lease first: the writer may be waiting for it.
               call.discard(reader);
+              served.complete(false);
               yield readBehindOlderWriter(call);
             }
             case START_OVER -> {
               call.discard(reader);
+              served.complete(false);
               yield call.hasEnded() ? failedFuture(new CancellationException()) : read(call);
             }
           };

@@ -4,6 +4,7 @@ import io.leasehold.Lease;
 import io.leasehold.LeaseLimits;
 import io.leasehold.LeaseStatus;
 import io.leasehold.Subscription;
+import io.leasehold.holder.WaitMeters;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -45,7 +46,13 @@ record TicketQueue(Contender contender, String prefix, String watched, Supplier<
             contender.provider(), watched, () -> new QueueView(prefix, turns.get()), user);
     CompletableFuture<Void> left = call.newPhase();
     var unused = left.thenRun(() -> watch.leave(user, contender.timer()));
-    new Place(call, watch.view(), newName(request), onTurn, left).takeTicket();
+    String name = newName(request);
+    // From its turn on, the call requests a lease, and the provider counts any further wait.
+    CompletableFuture<Boolean> served = new CompletableFuture<>();
+    var unusedGivingUp = left.thenRun(() -> served.complete(false));
+    WaitMeters.of(call.ticket(name)).countAsWaiter(prefix, served);
+    IntConsumer endWait = turn -> served.complete(true);
+    new Place(call, watch.view(), name, endWait.andThen(onTurn), left).takeTicket();
     return () -> left.complete(null);
   }
 
@@ -68,7 +75,7 @@ record TicketQueue(Contender contender, String prefix, String watched, Supplier<
       implements QueueView.Waiter {
 
     void takeTicket() {
-      call.inBackground(() -> call.take(call.gate(name)).thenAccept(this::waitWith));
+      call.inBackground(() -> call.take(call.ticket(name)).thenAccept(this::waitWith));
     }
 
     private void waitWith(Lease ticket) {
@@ -101,7 +108,7 @@ record TicketQueue(Contender contender, String prefix, String watched, Supplier<
     @Override
     public void causeChange() {
       String marker = name.substring(0, name.length() - 1) + QueueView.MARKER;
-      call.inBackground(() -> call.take(call.gate(marker)).thenAccept(call::discard));
+      call.inBackground(() -> call.take(call.ticket(marker)).thenAccept(call::discard));
     }
 
     @Override

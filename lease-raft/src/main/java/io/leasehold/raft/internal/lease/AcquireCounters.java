@@ -2,12 +2,15 @@ package io.leasehold.raft.internal.lease;
 
 import io.leasehold.raft.meters.ClientMetrics;
 
-/** Numbers a client's acquire requests and counts the queued ones. Confined to the strand. */
+/** Numbers a client's acquire requests and counts its waiters. Confined to the strand. */
 final class AcquireCounters {
 
   private final ClientMetrics meters;
   private long lastId;
   private int queued;
+
+  /** The callers of recipes that wait outside the store's queues. */
+  private int inRecipes;
 
   AcquireCounters(ClientMetrics meters) {
     this.meters = meters;
@@ -22,10 +25,22 @@ final class AcquireCounters {
   }
 
   void enqueued() {
-    meters.waiting(++queued);
+    queued++;
+    meters.waiting(queued + inRecipes);
   }
 
   void dequeued() {
-    meters.waiting(--queued);
+    queued--;
+    meters.waiting(queued + inRecipes);
+  }
+
+  void recipeWaitBegan() {
+    inRecipes++;
+    meters.waiting(queued + inRecipes);
+  }
+
+  void recipeWaitEnded() {
+    inRecipes--;
+    meters.waiting(queued + inRecipes);
   }
 }

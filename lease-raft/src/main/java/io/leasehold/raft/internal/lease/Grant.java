@@ -42,6 +42,9 @@ final class Grant {
   /** The position within its group of the {@link GrantTable}, or -1. Confined to the strand. */
   int slot = -1;
 
+  /** Whether the gauge of held leases includes this grant. Confined to the strand. */
+  boolean counted;
+
   /**
    * @param grantedIndex a log index at or after the grant
    * @param validityNanos the time from a renewal to the deadline: the TTL minus the margin

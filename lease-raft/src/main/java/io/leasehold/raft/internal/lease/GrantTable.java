@@ -46,7 +46,6 @@ final class GrantTable {
         byValidity.computeIfAbsent(grant.validityNanos(), validity -> new ArrayList<>());
     grants.add(grant);
     grant.slot = grants.size() - 1;
-    meters.held(++count);
     scheduleDeadlineCheck();
     schedule.add(grant.renewalIntervalNanos(), grant.validityNanos(), runtime.nowNanos());
   }
@@ -60,12 +59,21 @@ final class GrantTable {
         grants.set(last.slot, last);
       }
       grant.slot = -1;
-      meters.held(--count);
+      count(grant, false);
       if (grants.isEmpty()) {
         byValidity.remove(grant.validityNanos());
       }
     }
     schedule.remove(grant.renewalIntervalNanos(), grant.validityNanos());
+  }
+
+  /** Includes a grant of this table in the gauge of held leases, or excludes it. */
+  void count(Grant grant, boolean counted) {
+    if (grant.counted != counted) {
+      grant.counted = counted;
+      count += counted ? 1 : -1;
+      meters.held(count);
+    }
   }
 
   List<Grant> all() {

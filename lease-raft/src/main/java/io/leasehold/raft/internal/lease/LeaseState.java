@@ -32,6 +32,8 @@ final class LeaseState implements AcquireOperation.Owner {
   private volatile boolean keepsLostGrants;
   private volatile boolean heldExternally;
   private volatile @Nullable DeferredRelease deferredRelease;
+  private volatile boolean metered = true;
+  private boolean heldByWaiter;
   private @Nullable AcquireOperation operation;
   private CompletableFuture<Void> lastRelease = RELEASED;
 
@@ -81,6 +83,35 @@ final class LeaseState implements AcquireOperation.Owner {
   @Override
   public boolean expiresOnClose() {
     return expiresOnClose;
+  }
+
+  /** Safe on any thread. */
+  void excludeFromMeters() {
+    metered = false;
+  }
+
+  /** Safe on any thread. */
+  boolean isMetered() {
+    return metered;
+  }
+
+  /** Records whether the holder is a recipe's caller that still waits. */
+  void setHeldByWaiter(boolean waits) {
+    heldByWaiter = waits;
+    recount();
+  }
+
+  private void recount() {
+    Grant current = grant;
+    if (current != null) {
+      client.grants().count(current, metered && !heldByWaiter);
+    }
+  }
+
+  private void countLoss(LeaseLost.Reason reason) {
+    if (metered && !heldByWaiter) {
+      client.meters().lost(name, reason);
+    }
   }
 
   /** Returns the current grant, which may have ended. Safe on any thread. */
@@ -267,6 +298,7 @@ final class LeaseState implements AcquireOperation.Owner {
     }
     grant = granted;
     client.grants().add(granted);
+    recount();
   }
 
   void sessionLost() {
@@ -315,7 +347,7 @@ final class LeaseState implements AcquireOperation.Owner {
     }
     LeaseLost loss = new LeaseLost(name, owner, lost.token(), reason, message);
     client.lossLog().lost(loss);
-    client.meters().lost(name, reason);
+    countLoss(reason);
     client.losses().deliver(this, loss);
   }
 
@@ -377,7 +409,7 @@ final class LeaseState implements AcquireOperation.Owner {
   /** Reports that the provider closed without releasing this grant. */
   @Override
   public void lostByClose(Grant ended) {
-    client.meters().lost(name, LeaseLost.Reason.CLOSED);
+    countLoss(LeaseLost.Reason.CLOSED);
     client
         .losses()
         .deliver(

@@ -7,6 +7,7 @@ import io.leasehold.LeaseSettings;
 import io.leasehold.LeaseUnavailableException;
 import io.leasehold.Subscription;
 import io.leasehold.holder.Arguments;
+import io.leasehold.holder.WaitMeters;
 import io.leasehold.raft.internal.runtime.Completion;
 import io.leasehold.raft.meters.ClientMetrics.AcquireOutcome;
 import java.time.Duration;
@@ -16,7 +17,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 /** A handle: a shared {@link LeaseState} and the settings for acquiring it. Thread-safe. */
-final class RaftLease implements Lease {
+final class RaftLease implements Lease, WaitMeters {
 
   /** Caps waits so that nanosecond arithmetic cannot overflow. */
   private static final Duration WAIT_MAX = Duration.ofDays(3650);
@@ -49,7 +50,9 @@ final class RaftLease implements Lease {
     CallMetrics.OfAcquire measure =
         new CallMetrics.OfAcquire(client, settings.name(), waits, calledNanos);
     if (client.runtime().isClosing()) {
-      measure.ended(AcquireOutcome.UNAVAILABLE);
+      if (state.isMetered()) {
+        measure.ended(AcquireOutcome.UNAVAILABLE);
+      }
       return CompletableFuture.failedFuture(
           new LeaseUnavailableException(
               "The provider is closed; lease '%s' was not requested".formatted(settings.name())));
@@ -76,6 +79,34 @@ final class RaftLease implements Lease {
   @Override
   public void expireOnClose() {
     state.expireOnClose();
+  }
+
+  @Override
+  public void exclude() {
+    state.excludeFromMeters();
+  }
+
+  @Override
+  public void countAsWaiter(String awaited, CompletionStage<Boolean> served) {
+    CallMetrics.OfAcquire wait =
+        new CallMetrics.OfAcquire(client, awaited, true, client.nowNanos());
+    client
+        .runtime()
+        .run(
+            () -> {
+              state.setHeldByWaiter(true);
+              client.counters().recipeWaitBegan();
+            });
+    var unused = served.thenAccept(entered -> client.runtime().run(() -> endWait(wait, entered)));
+  }
+
+  private void endWait(CallMetrics.OfAcquire wait, boolean entered) {
+    state.setHeldByWaiter(false);
+    client.counters().recipeWaitEnded();
+    wait.answered(entered, null);
+    if (entered) {
+      client.meters().handedOver(wait.lease());
+    }
   }
 
   LeaseState state() {
@@ -118,6 +149,9 @@ final class RaftLease implements Lease {
 
   private <T> Completion<T> completion(Runnable onCancel, Completion.Measure<T> measure) {
     return new Completion<>(
-        client.runtime()::callback, client.session()::callerAnswered, onCancel, measure);
+        client.runtime()::callback,
+        client.session()::callerAnswered,
+        onCancel,
+        state.isMetered() ? measure : new CallMetrics.Omitted<>());
   }
 }
