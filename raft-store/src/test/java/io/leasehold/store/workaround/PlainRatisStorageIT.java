@@ -2,10 +2,12 @@ package io.leasehold.store.workaround;
 
 import static io.leasehold.store.workaround.ScriptedPeer.START;
 import static io.leasehold.store.workaround.ScriptedPeer.at;
+import static io.leasehold.store.workaround.ScriptedPeer.configuration;
 import static io.leasehold.store.workaround.ScriptedPeer.entries;
 import static io.leasehold.store.workaround.ScriptedPeer.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -62,6 +64,18 @@ final class PlainRatisStorageIT {
     n1.append(append);
 
     assertThat(n1.log().loadMetadata().getTerm()).isZero();
+  }
+
+  @Test
+  void failureToSaveTheMembershipIsIgnored() throws IOException {
+    Files.createDirectories(n1.file("current/raft-meta.conf.tmp/obstacle"));
+
+    n1.append(n1.in(1).append(START, 1, configuration(1, 0, n1.five), entry(1, 1)));
+
+    await()
+        .atMost(PlainServer.LIMIT)
+        .until(() -> n1.division().getInfo().getLastAppliedIndex() == 1);
+    assertThat(n1.file("current/raft-meta.conf")).doesNotExist();
   }
 
   @Test
