@@ -9,6 +9,7 @@ import io.leasehold.store.workaround.AtomicAppends;
 import io.leasehold.store.workaround.LiteralProperties;
 import io.leasehold.store.workaround.OutgoingTlsFactory;
 import io.leasehold.store.workaround.SentVotes;
+import io.leasehold.store.workaround.TiedPreVotes;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -49,6 +50,7 @@ final class RatisSettings {
       AtomicAppends.Server server,
       List<ServerServiceDefinition> services,
       SentVotes votes,
+      TiedPreVotes ties,
       CallerGuard callers,
       ConnectionFilter filter,
       Optional<MemberTls> tls) {
@@ -59,7 +61,9 @@ final class RatisSettings {
         parameters,
         (builder, types) ->
             callers // added last, so it runs before AtomicAppends
-                .applyTo(filter.applyTo(guard.customize(builder, types).intercept(votes)))
+                .applyTo(
+                    filter.applyTo(
+                        guard.customize(builder, types).intercept(votes).intercept(ties)))
                 .addServices(services));
     return parameters;
   }

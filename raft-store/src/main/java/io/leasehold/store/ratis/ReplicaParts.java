@@ -50,6 +50,7 @@ import io.leasehold.store.workaround.PeerTimers;
 import io.leasehold.store.workaround.RatisThreads;
 import io.leasehold.store.workaround.SentVotes;
 import io.leasehold.store.workaround.ServerStart;
+import io.leasehold.store.workaround.TiedPreVotes;
 import io.leasehold.store.workaround.UnreadableLog;
 import io.leasehold.time.Ticker;
 import java.io.IOException;
@@ -406,6 +407,7 @@ final class ReplicaParts {
             local,
             List.of(membership.peerInfoService(), admin),
             new SentVotes(local::voteSent),
+            new TiedPreVotes(local),
             callers,
             new ConnectionFilter(
                 config.nodeId(), tls, membership.callers()::connectionOpened, refusals, ticker),
