@@ -1,0 +1,82 @@
+package io.leasehold.harness.chaos;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.abort;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.leasehold.harness.check.HistoryChecker;
+import io.leasehold.harness.check.Rule;
+import io.leasehold.harness.check.Verdict;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
+import picocli.CommandLine;
+
+/** A short chaos run in each simulated network violates no rule. */
+@Tag("chaos")
+@Isolated
+final class ChaosNetworksIT {
+
+  @TempDir private Path directory;
+
+  private final StringWriter out = new StringWriter();
+
+  @BeforeEach
+  void requireRootAndPrograms() {
+    try (Namespaces namespaces = PodsIT.namespacesOrSkip()) {
+      Shell.run("ip", "netns", "exec", namespaces.name(Namespaces.HUB), "iptables", "-w", "-L");
+      Shell.run("cc", "--version");
+    } catch (IOException e) {
+      abort("needs iptables and a C compiler: " + e.getMessage());
+    }
+    assumeTrue(Shims.faketime().isPresent(), "needs libfaketime");
+  }
+
+  @Test
+  void leaderRestartsAfterAFollowerHasMoved() throws Exception {
+    Verdict verdict =
+        run("--network pods --faults restart,drift --duration 15s --address-cache 5s");
+
+    assertThat(out.toString()).contains("all nodes resolve the new address");
+    assertThat(verdict.totals().byKind().get("restart")).isGreaterThanOrEqualTo(2);
+  }
+
+  @Test
+  void leaderIsKilledAcrossRegions() throws Exception {
+    assumeTrue(Files.exists(Path.of("/dev/net/tun")), "needs /dev/net/tun");
+
+    Verdict verdict = run("--network regions --faults kill,drift --duration 50s");
+
+    assertThat(out.toString()).contains("measured round trips");
+    assertThat(verdict.rules().get(Rule.L9).judged()).as("%s", out).isPositive();
+  }
+
+  private Verdict run(String options) throws Exception {
+    List<String> arguments = new ArrayList<>(List.of(options.split(" ", -1)));
+    arguments.addAll(
+        List.of("--schedule=serial", "--clients=1", "--leases=5", "--report=" + directory));
+    CommandLine command = new CommandLine(new ChaosCommand());
+    command.setOut(new PrintWriter(out, true));
+    command.setErr(new PrintWriter(out, true));
+
+    int code = command.execute(arguments.toArray(String[]::new));
+
+    System.out.println(out);
+    assertThat(code).as("%s", out).isZero();
+    Verdict verdict = HistoryChecker.check(directory.resolve("history.jsonl")).verdict();
+    assertThat(verdict.totals().byKind()).containsKey("drift");
+    assertThat(List.of(Rule.L6, Rule.L7, Rule.L8))
+        .as("%s", out)
+        .allMatch(rule -> verdict.rules().get(rule).judged() > 0);
+    return verdict;
+  }
+}
