@@ -7,8 +7,10 @@ import static org.awaitility.Awaitility.await;
 import io.leasehold.store.members.Watchdog;
 import io.leasehold.testing.RecordedLog;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
+import org.apache.ratis.server.DivisionInfo;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -16,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** Every survivor of a lost quorum logs a warning, whatever its role. */
+/** Every survivor of a lost quorum logs a warning, whatever its role, and voters campaign. */
 @Execution(ExecutionMode.CONCURRENT)
 final class LostQuorumIT {
 
@@ -67,6 +69,32 @@ final class LostQuorumIT {
         awaitWarning(cluster.nodes().get(0).node());
         awaitWarning(listener.node());
       }
+    }
+  }
+
+  /** Ratis would keep it a follower for four times the longest election timeout. */
+  @Test
+  void leaderThatLostItsFollowersCampaignsAtItsFirstElectionTimeout() {
+    Duration timeoutMax = Duration.ofSeconds(3);
+    try (StoreCluster cluster =
+        StoreCluster.start(
+            root, config -> config.withElectionTimeout(Duration.ofSeconds(2), timeoutMax))) {
+      StoreNode leader = cluster.leader();
+      DivisionInfo info = RaftPort.divisionOf(leader).orElseThrow().getInfo();
+      cluster.nodes().stream()
+          .map(StoreNode::node)
+          .filter(id -> !id.equals(leader.node()))
+          .forEach(cluster::stop);
+      await().atMost(LIMIT).until(info::isFollower);
+      long followerSince = System.nanoTime();
+
+      // A rejected campaign makes it a follower again, which restarts the role's time.
+      await()
+          .atMost(timeoutMax.multipliedBy(4).minusMillis(500))
+          .until(
+              () ->
+                  Duration.ofNanos(System.nanoTime() - followerSince).toMillis()
+                      > info.getRoleInfoProto().getRoleElapsedTimeMs() + 1_000);
     }
   }
 

@@ -85,6 +85,7 @@ final class LocalServer
   void correct() throws IOException {
     configurations = new ConfigurationHistory(division());
     AtomicElections.install(division());
+    RatisInternals.campaignWithoutPenalty(division());
   }
 
   ConfigurationHistory configurations() {

@@ -95,9 +95,8 @@ final class RatisSettings {
         properties, time(config.electionTimeoutMin()));
     // A returning member must not depose a healthy leader.
     RaftServerConfigKeys.LeaderElection.setPreVote(properties, true);
-    // By default, a leader that lost its quorum waits 10 s before campaigning, even as the only
-    // viable candidate. A leader also steps down after a JVM pause longer than this setting;
-    // another leader has been elected by then anyway.
+    // A leader steps down after a JVM pause longer than this; another has been elected by then
+    // anyway. RatisInternals.campaignWithoutPenalty removes the setting's other effect.
     RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(
         properties, time(config.electionTimeoutMax().multipliedBy(4)));
     // Ratis would close the server after a one-minute pause while the application keeps running.

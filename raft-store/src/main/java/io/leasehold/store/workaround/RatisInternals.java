@@ -27,6 +27,7 @@ import org.apache.ratis.server.protocol.RaftServerAsynchronousProtocol;
 import org.apache.ratis.thirdparty.io.grpc.stub.CallStreamObserver;
 import org.apache.ratis.util.DataQueue;
 import org.apache.ratis.util.LifeCycle;
+import org.apache.ratis.util.TimeDuration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -69,6 +70,19 @@ public final class RatisInternals {
       LOG.debug("Cannot wait for the Raft server to close", e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
+    }
+  }
+
+  /**
+   * Lets a leader that has lost its quorum campaign like any follower. It often has the newest log,
+   * so no other member can win, and its pre-vote cannot disturb a successor. Ratis' setting for
+   * this wait also makes a leader step down after a pause of that length, so it cannot be zero.
+   */
+  public static void campaignWithoutPenalty(RaftServer.Division division) throws IOException {
+    try {
+      accessible(division.getClass(), "leaderStepDownWaitTime").set(division, TimeDuration.ZERO);
+    } catch (ReflectiveOperationException e) {
+      throw new IOException("cannot access Ratis' server; use a supported version", e);
     }
   }
 
