@@ -59,6 +59,11 @@ public record Call(Invoke invoke, @Nullable Return end) {
     return invoke.op() == Operation.REVOKE;
   }
 
+  /** Whether this is a revocation that succeeded or has an unknown outcome. */
+  public boolean mayHaveRevoked() {
+    return isRevoke() && (isUnknown() || (isOk() && isYes()));
+  }
+
   public boolean isGrant() {
     return isAcquire() && isOk() && isYes();
   }

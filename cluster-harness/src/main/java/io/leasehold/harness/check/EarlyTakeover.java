@@ -3,9 +3,9 @@ package io.leasehold.harness.check;
 import java.util.List;
 
 /**
- * S5: unless a hold may have been released or revoked, the next grant comes at least one TTL, less
- * the drift, after its session's last known renewal. The grant and every confirming acquire count
- * as renewals at their invocation time, because they reached the store after it.
+ * S5: unless a hold may have been released, revoked or reclaimed, the next grant comes at least one
+ * TTL, less the drift, after its session's last known renewal. The grant and every confirming
+ * acquire count as renewals at their invocation time, because they reached the store after it.
  */
 final class EarlyTakeover implements Check {
 
@@ -13,6 +13,7 @@ final class EarlyTakeover implements Check {
   public void check(History history, Findings findings) {
     double drift = history.header().parameters().drift();
     for (LeaseHistory lease : history.leases()) {
+      UnsafeEnds unsafe = new UnsafeEnds(history, lease);
       for (int i = 0; i < lease.holds().size(); i++) {
         Hold hold = lease.holds().get(i);
         Hold successor = lease.successor(i);
@@ -20,7 +21,7 @@ final class EarlyTakeover implements Check {
           continue;
         }
         long taken = successor.provenAt();
-        if (EarliestEnd.byIntent(history, lease, hold) <= taken || lease.endedUnsafely(i)) {
+        if (EarliestEnd.byIntent(history, lease, hold) <= taken || unsafe.includes(i)) {
           continue;
         }
         findings.checked(Rule.S5, 1);

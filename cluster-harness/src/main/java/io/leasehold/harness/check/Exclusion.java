@@ -5,7 +5,7 @@ import java.util.List;
 /**
  * S1: if hold g precedes hold h of the same lease, no alive sample of g lies entirely after h is
  * known to have started. A hold is known to have started once its acquire has returned or it was
- * sampled alive. A confirming acquire of g counts as a sample.
+ * sampled alive. A confirming acquire of g counts as a sample. {@link UnsafeEnds} are exempt.
  */
 final class Exclusion implements Check {
 
@@ -13,9 +13,10 @@ final class Exclusion implements Check {
   public void check(History history, Findings findings) {
     for (LeaseHistory lease : history.leases()) {
       findings.checked(Rule.S1, lease.holds().size());
+      UnsafeEnds unsafe = new UnsafeEnds(history, lease);
       for (int i = 0; i < lease.holds().size(); i++) {
         Hold successor = lease.successor(i);
-        if (successor != null) {
+        if (successor != null && !unsafe.includes(i)) {
           check(lease, i, successor, findings);
         }
       }
@@ -25,7 +26,7 @@ final class Exclusion implements Check {
   private static void check(LeaseHistory lease, int index, Hold successor, Findings findings) {
     Hold hold = lease.holds().get(index);
     long over = successor.provenAt();
-    if (hold.lastTrue() != null && hold.lastAliveAt() > over && !lease.endedUnsafely(index)) {
+    if (hold.lastTrue() != null && hold.lastAliveAt() > over) {
       findings.violated(
           Rule.S1,
           lease.name(),
@@ -42,7 +43,7 @@ final class Exclusion implements Check {
               Evidence.last("still alive", hold.lastTrue())));
     }
     for (Call confirm : hold.confirms()) {
-      if (confirm.invokedAt() > over && !lease.endedUnsafely(index)) {
+      if (confirm.invokedAt() > over) {
         findings.violated(
             Rule.S1,
             lease.name(),

@@ -1,6 +1,5 @@
 package io.leasehold.harness.check;
 
-import io.leasehold.harness.check.history.Handle;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -61,27 +60,6 @@ final class LeaseHistory {
   long supersededAt(int index) {
     Hold successor = successors[index];
     return successor == null ? Call.NEVER : successor.provenAt();
-  }
-
-  /**
-   * Whether the hold at {@code index} ended in a way that is documented as unsafe: an unsafe
-   * revocation, or a following acquire by the same owner with reclaim enabled.
-   */
-  boolean endedUnsafely(int index) {
-    Hold hold = holds.get(index);
-    for (Call call : revocations) {
-      if (call.invoke().unsafe() && call.invoke().token() == hold.token()) {
-        return true;
-      }
-    }
-    return index + 1 < holds.size() && reclaims(holds.get(index + 1), hold.handle());
-  }
-
-  private static boolean reclaims(Hold next, Handle former) {
-    Call acquire = next.acquire();
-    return acquire != null
-        && acquire.invoke().reclaim()
-        && acquire.handle().owner().equals(former.owner());
   }
 
   /** Returns the first revocation of this hold that may have taken effect, or null. */

@@ -22,22 +22,23 @@ final class LossNotifications implements Check {
   @Override
   public void check(History history, Findings findings) {
     for (LeaseHistory lease : history.leases()) {
+      UnsafeEnds unsafe = new UnsafeEnds(history, lease);
       for (int i = 0; i < lease.holds().size(); i++) {
         Hold hold = lease.holds().get(i);
         if (!hold.losses().isEmpty()) {
           findings.checked(Rule.S13, 1);
           checkReported(history, hold, findings);
         } else if (hold.acquire() != null) {
-          checkUnreported(history, lease, i, findings);
+          // After an unsafe end, the holder cannot know of the next grant yet.
+          checkUnreported(history, hold, unsafe.includes(i) ? null : lease.successor(i), findings);
         }
       }
     }
   }
 
   private static void checkUnreported(
-      History history, LeaseHistory lease, int index, Findings findings) {
-    Hold hold = lease.holds().get(index);
-    Proof proof = proofOfLoss(history, lease, index);
+      History history, Hold hold, @Nullable Hold successor, Findings findings) {
+    Proof proof = proofOfLoss(history, hold, successor);
     if (proof == null || proof.at() >= hold.releaseInvokedAt()) {
       return;
     }
@@ -60,19 +61,17 @@ final class LossNotifications implements Check {
     }
     findings.violated(
         Rule.S13,
-        lease.name(),
+        hold.handle().lease(),
         proof.at(),
         "the loss of token %s was never reported".formatted(hold.token()),
         evidence);
   }
 
-  private static @Nullable Proof proofOfLoss(History history, LeaseHistory lease, int index) {
-    Hold hold = lease.holds().get(index);
+  private static @Nullable Proof proofOfLoss(History history, Hold hold, @Nullable Hold successor) {
     Proof proof = null;
     if (hold.firstFalse() != null) {
       proof = new Proof(hold.firstFalseAt(), Evidence.first("not alive", hold.firstFalse()));
     }
-    Hold successor = lease.successor(index);
     if (successor != null && (proof == null || successor.provenAt() < proof.at())) {
       long at = Math.max(successor.provenAt(), hold.grantedAt());
       proof = new Proof(at, Evidence.grantOf("next hold", successor));

@@ -8,14 +8,15 @@ import java.util.List;
 /**
  * L2: every loss has a cause. An expiry or a lost session requires a fault of a member or of the
  * holder's process within the preceding TTL. A revocation requires a revoke call, a takeover before
- * expiry requires a reclaim by the same owner, and a close requires a node shutdown. {@link
- * HttpOwners} defines the reasons of HTTP holders.
+ * expiry requires a reclaim by a newer session of the same owner, and a close requires a node
+ * shutdown. {@link HttpOwners} defines the reasons of HTTP holders.
  */
 final class LossesHaveCauses implements Check {
 
   @Override
   public void check(History history, Findings findings) {
     for (LeaseHistory lease : history.leases()) {
+      UnsafeEnds unsafe = new UnsafeEnds(history, lease);
       for (int i = 0; i < lease.holds().size(); i++) {
         Hold hold = lease.holds().get(i);
         for (Lost lost : hold.losses()) {
@@ -23,7 +24,7 @@ final class LossesHaveCauses implements Check {
             continue;
           }
           findings.checked(Rule.L2, 1);
-          if (!hasCause(history, lease, i, hold.acquire(), lost)) {
+          if (!hasCause(history, lease, unsafe, i, hold.acquire(), lost)) {
             findings.violated(
                 Rule.L2,
                 lease.name(),
@@ -37,7 +38,7 @@ final class LossesHaveCauses implements Check {
   }
 
   private static boolean hasCause(
-      History history, LeaseHistory lease, int index, Call acquire, Lost lost) {
+      History history, LeaseHistory lease, UnsafeEnds unsafe, int index, Call acquire, Lost lost) {
     Hold hold = lease.holds().get(index);
     Call revocation = lease.revocationOf(hold);
     boolean revoked = revocation != null && revocation.invokedAt() <= lost.at();
@@ -51,7 +52,7 @@ final class LossesHaveCauses implements Check {
     if (lost.reason() == Reason.CLOSED) {
       return history.nodeOf(hold.handle()).endedAt() <= lost.at();
     }
-    if (lease.endedUnsafely(index)) {
+    if (unsafe.mayExplain(index, lost)) {
       return true;
     }
     long since = lost.from() - acquire.invoke().ttlNanos();

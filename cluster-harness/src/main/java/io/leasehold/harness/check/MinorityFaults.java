@@ -19,6 +19,7 @@ final class MinorityFaults implements Check {
     MajoritySide side = new MajoritySide(history);
     List<FaultSpan> faults = side.memberFaults();
     for (LeaseHistory lease : history.leases()) {
+      UnsafeEnds unsafe = new UnsafeEnds(history, lease);
       for (int i = 0; i < lease.holds().size(); i++) {
         Hold hold = lease.holds().get(i);
         long ttl = hold.acquire() == null ? 0 : hold.acquire().invoke().ttlNanos();
@@ -28,7 +29,7 @@ final class MinorityFaults implements Check {
         findings.checked(
             Rule.L7, faults.stream().filter(fault -> survived(hold, ttl, fault, side)).count());
         for (Lost lost : hold.losses()) {
-          if (!hasOtherCause(lease, i, lost)) {
+          if (!hasOtherCause(lease, unsafe, i, lost)) {
             checkLoss(hold, ttl, lost, side, findings);
           }
         }
@@ -43,11 +44,12 @@ final class MinorityFaults implements Check {
         && side.includes(hold.handle().node(), from, from + ttl);
   }
 
-  private static boolean hasOtherCause(LeaseHistory lease, int index, Lost lost) {
+  private static boolean hasOtherCause(
+      LeaseHistory lease, UnsafeEnds unsafe, int index, Lost lost) {
     Call revocation = lease.revocationOf(lease.holds().get(index));
     return lost.reason() == Reason.CLOSED
         || (revocation != null && revocation.invokedAt() <= lost.at())
-        || lease.endedUnsafely(index);
+        || unsafe.mayExplain(index, lost);
   }
 
   private static void checkLoss(

@@ -66,10 +66,11 @@ final class OrderSearch {
     this.history = history;
     this.lease = lease;
     drift = history.header().parameters().drift();
+    UnsafeEnds unsafe = new UnsafeEnds(history, lease);
     for (int i = 0; i < lease.holds().size(); i++) {
       Hold hold = lease.holds().get(i);
       holds.put(hold.token(), hold);
-      mayEndFrom.put(hold.token(), lease.endedUnsafely(i) ? Long.MIN_VALUE : earliestEnd(hold));
+      mayEndFrom.put(hold.token(), Math.min(unsafe.earliest(i), earliestEnd(hold)));
       if (hold.release() != null && hold.grantedAt() < hold.release().invokedAt()) {
         endedBy.computeIfAbsent(hold.release(), none -> new HashSet<>()).add(hold.token());
       }

@@ -13,7 +13,7 @@ import java.util.PriorityQueue;
 
 /**
  * FIFO: an acquire that is invoked after a waiter entered the queue is not granted before that
- * waiter.
+ * waiter, unless it may reclaim the lease.
  *
  * <p>The time of entry is not observable, but a node sends its calls in order. The waiter is
  * therefore in the queue once the store has responded to a call that the same node submitted later.
@@ -64,7 +64,7 @@ final class QueueOrder implements Check {
       }
       for (Call waiter : waiting) {
         long entered = requireNonNull(responses.get(runOf(waiter))).firstAfterSubmission(waiter);
-        if (entered < later.invokedAt()) {
+        if (entered < later.invokedAt() && !later.invoke().reclaim()) {
           checkPair(history, lease, waiter, later, findings);
         }
       }

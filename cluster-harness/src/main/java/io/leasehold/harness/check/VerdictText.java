@@ -96,6 +96,13 @@ final class VerdictText {
         totals.holds(),
         totals.leases(),
         totals.losses());
+    long reclaims =
+        history.leases().stream()
+            .mapToLong(lease -> new UnsafeEnds(history, lease).reclaimCount())
+            .sum();
+    if (reclaims > 0) {
+      out.printf(Locale.ROOT, "%,d holds were reclaimed from a running process%n", reclaims);
+    }
     if (history.header().notes().containsKey(HistoryHeader.HTTP_NOTE)) {
       out.println(HttpProgress.summary(history));
     }

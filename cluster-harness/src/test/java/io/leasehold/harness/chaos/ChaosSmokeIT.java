@@ -60,6 +60,7 @@ class ChaosSmokeIT {
     assertThat(judgement.verdict().totals().byKind())
         .containsKeys("client-kill", "client-pause", "client-partition", "client-link");
     assertThat(out.toString()).containsPattern("HTTP holders: [1-9][0-9,]* grants, [1-9]");
+    assertThat(out.toString()).contains("holds were reclaimed");
     Set<String> holders = new HashSet<>();
     HistoryReader.read(
         folder.resolve("history.jsonl"),

@@ -57,7 +57,9 @@ final class RecordedLease implements Lease {
     int releasesBefore = releases.get();
     long call = recorder.nextCall();
     long ttlNanos = settings().ttl().toNanos();
-    recorder.write(Invoke.acquire(recorder.now(), call, handle, ttlNanos, maxWait.toNanos()));
+    recorder.write(
+        Invoke.acquire(recorder.now(), call, handle, ttlNanos, maxWait.toNanos())
+            .withReclaim(settings().reclaim()));
     CompletionStage<Boolean> stage;
     try {
       stage = lease.acquire(maxWait);

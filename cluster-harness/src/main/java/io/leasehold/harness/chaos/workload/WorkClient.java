@@ -66,7 +66,8 @@ final class WorkClient {
       return;
     }
     state = State.ACQUIRING;
-    call(mix.wait(ttl), this::acquired);
+    // The checker must assume that a reclaim whose wait timed out has ended another's hold.
+    call(lease.settings().reclaim() ? Duration.ZERO : mix.wait(ttl), this::acquired);
   }
 
   private void call(Duration wait, Consumer<Boolean> then) {

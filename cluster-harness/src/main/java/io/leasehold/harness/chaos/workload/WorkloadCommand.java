@@ -50,6 +50,7 @@ public final class WorkloadCommand implements Callable<Integer> {
 
   private static final String RESOLVE = "resolve ";
   private static final String SINGLETON = "singleton";
+  private static final String RECLAIMED = "reclaimed";
   private static final int CLIENT_LEASES_MAX = 10_000;
   private static final Duration SAMPLE_PAUSE = Duration.ofMillis(4);
 
@@ -181,14 +182,10 @@ public final class WorkloadCommand implements Callable<Integer> {
     Sampler sampler = new Sampler(id, recorder);
     GuardedCounter counter = new GuardedCounter(guarded);
     List<String> names = IntStream.range(0, leaseCount).mapToObj("lease%02d"::formatted).toList();
-    for (String name : names) {
-      // Use several owners per node, to test that owners on the same node also exclude each other.
-      for (String owner : List.of("a", "b", "c")) {
-        RecordedLease lease =
-            recorded.lease(LeaseSettings.of(name, id + owner, ttl).withAcquireRetries(1));
-        sampler.add(lease.handle(), lease);
-        clients.add(new WorkClient(lease, recorder, timer, mix, counter));
-      }
+    for (LeaseSettings contender : contenders(names, ttl)) {
+      RecordedLease lease = recorded.lease(contender.withAcquireRetries(1));
+      sampler.add(lease.handle(), lease);
+      clients.add(new WorkClient(lease, recorder, timer, mix, counter));
     }
     List<HttpHolder> httpHolders = new ArrayList<>();
     if (httpBackends != null) {
@@ -214,6 +211,23 @@ public final class WorkloadCommand implements Callable<Integer> {
     Work work = new Work(clients, httpHolders, singleton, recipes, steady, operator);
     var unused = timer.schedule(Duration.ZERO, work::start);
     return work;
+  }
+
+  private List<LeaseSettings> contenders(List<String> names, Duration ttl) {
+    List<LeaseSettings> contenders = new ArrayList<>();
+    for (String name : names) {
+      // Use several owners per node, to test that owners on the same node also exclude each other.
+      for (String owner : List.of("a", "b", "c")) {
+        contenders.add(LeaseSettings.of(name, id + owner, ttl));
+      }
+    }
+    // All processes share an owner, so newer sessions reclaim from older ones that still run.
+    contenders.add(LeaseSettings.of(RECLAIMED, "shared", ttl).withReclaim(true));
+    if (position == 1) {
+      // One waiter suffices for reclaims to meet a queue; more would keep the lease to themselves.
+      contenders.add(LeaseSettings.of(RECLAIMED, id + "a", ttl));
+    }
+    return contenders;
   }
 
   private void serveRequests(Role role, Work work) throws IOException {

@@ -95,6 +95,10 @@ public sealed interface HistoryEvent {
       return new Invoke(at, call, Operation.ACQUIRE, by, ttlNanos, waitNanos, false, 0, false);
     }
 
+    public Invoke withReclaim(boolean reclaims) {
+      return new Invoke(at, call, op, handle, ttlNanos, waitNanos, reclaims, token, unsafe);
+    }
+
     public static Invoke release(long at, long call, Handle by) {
       return new Invoke(at, call, Operation.RELEASE, by, 0, 0, false, 0, false);
     }
