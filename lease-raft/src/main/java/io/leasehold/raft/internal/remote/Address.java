@@ -2,7 +2,9 @@ package io.leasehold.raft.internal.remote;
 
 import io.leasehold.text.Padding;
 import io.leasehold.text.Quoted;
+import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.StringJoiner;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -44,6 +46,23 @@ public record Address(String host, int port) {
       throw malformed("the seed's port must be 1 to 65535", text);
     }
     return new Address(matcher.group(text.startsWith("[") ? "ipv6" : "host"), port);
+  }
+
+  /**
+   * Returns this port at an IP address, which is written as a name lookup would write it.
+   *
+   * @throws IllegalArgumentException unless the address has 4 or 16 bytes
+   */
+  Address at(byte[] ip) {
+    if (ip.length != 4 && ip.length != 16) {
+      throw new IllegalArgumentException("an IP address has 4 or 16 bytes, not " + ip.length);
+    }
+    boolean v4 = ip.length == 4;
+    StringJoiner text = new StringJoiner(v4 ? "." : ":");
+    for (ByteBuffer bytes = ByteBuffer.wrap(ip); bytes.hasRemaining(); ) {
+      text.add(v4 ? Integer.toString(bytes.get() & 0xff) : Integer.toHexString(bytes.getChar()));
+    }
+    return new Address(text.toString(), port);
   }
 
   private static String causeOfMismatch(String text) {

@@ -2,8 +2,6 @@ package io.leasehold.raft.internal.remote;
 
 import io.leasehold.raft.internal.runtime.ClientRuntime;
 import io.leasehold.store.codec.proto.ClientProtos.Endpoint;
-import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -69,10 +67,9 @@ final class MemberAddresses {
         Address name = Address.parse(endpoint.getAddress());
         advertised.put(endpoint.getMember(), name);
         if (settings.discovery() && !endpoint.getIp().isEmpty()) {
-          String ip = InetAddress.getByAddress(endpoint.getIp().toByteArray()).getHostAddress();
-          reported.put(endpoint.getMember(), new Address(ip, name.port()));
+          reported.put(endpoint.getMember(), name.at(endpoint.getIp().toByteArray()));
         }
-      } catch (IllegalArgumentException | UnknownHostException e) {
+      } catch (IllegalArgumentException e) {
         LOG.debug("Ignoring an advertised address", e);
       }
     }
