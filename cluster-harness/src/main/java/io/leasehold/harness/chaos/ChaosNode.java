@@ -244,8 +244,17 @@ final class ChaosNode {
 
   /** A member's term; 0 if it does not respond. */
   long term() {
+    return statusNumber(2);
+  }
+
+  /** A member's applied index; 0 if it does not respond. */
+  long appliedIndex() {
+    return statusNumber(3);
+  }
+
+  private long statusNumber(int position) {
     List<String> status = status();
-    return status.size() > 2 ? Long.parseLong(status.get(2)) : 0;
+    return status.size() > position ? Long.parseLong(status.get(position)) : 0;
   }
 
   boolean leads() {

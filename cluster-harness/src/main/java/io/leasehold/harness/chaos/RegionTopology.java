@@ -9,13 +9,16 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Places the nodes in three regions, in turn. All packets between nodes pass a {@link DelayLine},
- * which delays them by the regions' distance, with jitter and loss.
+ * Places the nodes in four regions in turn, beginning with one that the seed selects. All packets
+ * between nodes pass a {@link DelayLine}, which delays them by the regions' distance, with jitter
+ * and loss.
  */
 final class RegionTopology implements Topology {
 
   /** The round trips between the regions, in milliseconds. */
-  private static final int[][] ROUND_TRIPS = {{30, 70, 110}, {70, 30, 150}, {110, 150, 30}};
+  private static final int[][] ROUND_TRIPS = {
+    {30, 80, 85, 150}, {80, 30, 90, 130}, {85, 90, 30, 110}, {150, 130, 110, 30}
+  };
 
   private static final Duration JITTER = Duration.ofMillis(10);
 
@@ -24,11 +27,13 @@ final class RegionTopology implements Topology {
 
   private final Namespaces namespaces;
   private final DelayLine line;
+  private final long seed;
   private final List<String> measured = new ArrayList<>();
 
-  private RegionTopology(Namespaces namespaces, DelayLine line) {
+  private RegionTopology(Namespaces namespaces, DelayLine line, long seed) {
     this.namespaces = namespaces;
     this.line = line;
+    this.seed = seed;
   }
 
   /**
@@ -37,7 +42,7 @@ final class RegionTopology implements Topology {
    * @throws IOException if the host cannot run it, or a delay is not in effect
    */
   static Topology create(Namespaces namespaces, Path work, long seed) throws IOException {
-    RegionTopology regions = new RegionTopology(namespaces, DelayLine.compile(work, seed));
+    RegionTopology regions = new RegionTopology(namespaces, DelayLine.compile(work, seed), seed);
     try {
       regions.connect();
       regions.measure();
@@ -110,7 +115,7 @@ final class RegionTopology implements Topology {
   }
 
   private int region(String node) {
-    return namespaces.nodes().indexOf(node) % ROUND_TRIPS.length;
+    return Math.floorMod(namespaces.nodes().indexOf(node) + seed - 1, ROUND_TRIPS.length);
   }
 
   @Override

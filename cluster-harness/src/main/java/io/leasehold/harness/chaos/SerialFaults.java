@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
@@ -16,9 +17,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class SerialFaults {
 
-  /** The checker's settle time, and some time for a member to catch up. */
+  /** The checker's settle time, and the time until a member records that it has caught up. */
   private static final long QUIET_NANOS =
-      HistoryHeader.Parameters.defaults().settleNanos() + Duration.ofSeconds(2).toNanos();
+      HistoryHeader.Parameters.defaults().settleNanos() + Duration.ofSeconds(3).toNanos();
 
   /** The longest time that a stopped leader stays down while the others have no leader. */
   private static final long ELECTION_LIMIT_NANOS = Duration.ofSeconds(10).toNanos();
@@ -33,6 +34,11 @@ final class SerialFaults {
   private long activeUntil;
   private long quietUntil;
 
+  /** The index that all members must apply after a fault; 0 until all nodes are ready. */
+  private long catchUpIndex;
+
+  private boolean caughtUp;
+
   SerialFaults(List<Planned> plan, FaultRunner faults, ChaosCluster cluster, RunLog log) {
     this.pending = new ArrayDeque<>(plan);
     this.faults = faults;
@@ -45,7 +51,7 @@ final class SerialFaults {
   void poll() throws IOException {
     if (active != null) {
       endIfDue(active);
-    } else if (!faults.isIdle() || !cluster.nodes().stream().allMatch(ChaosNode::isReady)) {
+    } else if (!hasRecovered()) {
       quietUntil = log.now() + QUIET_NANOS;
     } else if (!pending.isEmpty() && (log.now() >= quietUntil || isTransfer(pending.element()))) {
       active = pending.remove();
@@ -55,6 +61,21 @@ final class SerialFaults {
     }
   }
 
+  private boolean hasRecovered() {
+    if (!faults.isIdle() || !cluster.nodes().stream().allMatch(ChaosNode::isReady)) {
+      catchUpIndex = 0;
+      caughtUp = false;
+    } else if (!caughtUp) {
+      LongSummaryStatistics applied =
+          cluster.members().stream().mapToLong(ChaosNode::appliedIndex).summaryStatistics();
+      if (catchUpIndex == 0) {
+        catchUpIndex = applied.getMax() + 1;
+      }
+      caughtUp = applied.getMin() >= catchUpIndex;
+    }
+    return caughtUp;
+  }
+
   private void endIfDue(Planned fault) throws IOException {
     if (log.now() < activeUntil || (fault.targetsLeader() && awaitsElection())) {
       return;
@@ -62,6 +83,8 @@ final class SerialFaults {
     faults.end(fault);
     active = null;
     if (!isTransfer(fault)) {
+      catchUpIndex = 0;
+      caughtUp = false;
       quietUntil = log.now() + QUIET_NANOS;
     }
   }

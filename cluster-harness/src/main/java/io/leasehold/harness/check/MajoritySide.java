@@ -16,9 +16,9 @@ import java.util.Set;
  * other within the interval thus count together. Immutable.
  *
  * <p>A node is unhealthy while it is the target of a fault, down, paused or not yet ready. A pod is
- * ready only once all nodes resolve its address. A member then stays unhealthy until its replica
- * has a grant that was made afterwards, and every node for the settle time after that. A stall that
- * the process observed counts too. Clock faults, leadership transfers and load do not.
+ * ready only once all nodes resolve its address. Every node stays unhealthy for the settle time. A
+ * member also stays unhealthy until half that time after its replica is seen with a later grant. A
+ * stall that the process observed counts too. Clock faults, leadership transfers and load do not.
  */
 final class MajoritySide {
 
@@ -90,16 +90,20 @@ final class MajoritySide {
     faults.stream()
         .filter(span -> hits(span, node))
         .forEach(span -> outages.add(new Disturbance(span.beganAt(), span.endedAt())));
+    long settle = history.header().parameters().settleNanos();
     if (isMember(node)) {
       outages.replaceAll(
-          outage -> new Disturbance(outage.from(), caughtUpAt(history, node, outage.to())));
+          outage -> {
+            long caughtUp = caughtUpAt(history, node, outage.to());
+            return new Disturbance(outage.from(), Math.max(outage.to(), caughtUp - settle / 2));
+          });
     }
     List<Disturbance> stalls =
         history.faults().stream()
             .filter(span -> span.isStall() && hits(span, node))
             .map(span -> new Disturbance(span.beganAt(), span.endedAt() + AFTER_STALL_NANOS))
             .toList();
-    return new FaultFreeTime(outages, history.header().parameters().settleNanos()).without(stalls);
+    return new FaultFreeTime(outages, settle).without(stalls);
   }
 
   /** The periods in which the node's process was down, starting or paused. */
