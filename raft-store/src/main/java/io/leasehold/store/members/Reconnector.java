@@ -152,8 +152,7 @@ public final class Reconnector {
    * @return the members that responded on every connection
    */
   public CompletableFuture<Set<String>> confirm(Set<String> reachable) {
-    return CompletableFuture.supplyAsync(() -> confirmNow(reachable), timer)
-        .thenCompose(confirmed -> confirmed);
+    return CompletableFuture.completedFuture(reachable).thenComposeAsync(this::confirmNow, timer);
   }
 
   private CompletableFuture<Set<String>> confirmNow(Set<String> reachable) {
