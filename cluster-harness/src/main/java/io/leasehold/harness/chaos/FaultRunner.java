@@ -30,8 +30,10 @@ final class FaultRunner {
 
   /**
    * @param term the killed leader's term; 0 for other faults
+   * @param degradesLeader whether the fault has degraded the link of a leader
    */
-  private record Active(int id, List<String> targets, Undo undo, long term) {}
+  private record Active(
+      int id, List<String> targets, Undo undo, long term, boolean degradesLeader) {}
 
   FaultRunner(
       List<ChaosNode> nodes, List<ChaosNode> clients, Network network, Shims shims, RunLog log) {
@@ -71,14 +73,15 @@ final class FaultRunner {
         long term = killsLeader ? victims.get(0).term() : 0;
         log.begins(id, fault.kind(), targets, fault.parameters(), disturbs, means(fault.kind()));
         Undo undo = injectProcessFault(fault, victims);
-        active.put(fault, new Active(id, targets, undo, term));
+        active.put(fault, new Active(id, targets, undo, term, false));
       } else {
         // Record the fault once it is injected, with a timestamp that precedes its effects.
         long before = log.now();
+        boolean degradesLeader = degradesLeader(fault, targets);
         Undo undo = injectEnvironmentFault(fault, victims.get(0));
         log.beginsAt(
             before, id, fault.kind(), targets, fault.parameters(), disturbs, means(fault.kind()));
-        active.put(fault, new Active(id, targets, undo, 0));
+        active.put(fault, new Active(id, targets, undo, 0, degradesLeader));
       }
     } catch (FaultNotPossibleException e) {
       log.notInjected(
@@ -90,9 +93,20 @@ final class FaultRunner {
     Active ended = active.remove(fault);
     if (ended != null) {
       Map<String, String> measured = ended.term() == 0 ? Map.of() : electionsSince(ended.term());
+      if (ended.degradesLeader() || degradesLeader(fault, ended.targets())) {
+        measured = Map.of(Fault.DEGRADED_LEADER, "true");
+      }
       ended.undo().undo();
       log.ends(ended.id(), fault.kind(), ended.targets(), measured);
     }
+  }
+
+  private boolean degradesLeader(Planned fault, List<String> targets) {
+    boolean degrades =
+        fault.kind() == FaultKind.SLOW
+            || fault.kind() == FaultKind.LOSSY
+            || (fault.kind() == FaultKind.DELAY && fault.parameter("how").startsWith("delay"));
+    return degrades && nodes.stream().anyMatch(node -> targets.contains(node.id()) && node.leads());
   }
 
   private Map<String, String> electionsSince(long term) {

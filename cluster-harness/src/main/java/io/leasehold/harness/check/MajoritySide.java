@@ -2,6 +2,7 @@ package io.leasehold.harness.check;
 
 import io.leasehold.harness.check.FaultFreeTime.Disturbance;
 import io.leasehold.harness.check.history.HistoryEvent.Digest;
+import io.leasehold.harness.check.history.HistoryEvent.Fault;
 import io.leasehold.harness.check.history.HistoryEvent.Life;
 import io.leasehold.harness.check.history.HistoryHeader;
 import java.util.ArrayList;
@@ -18,7 +19,8 @@ import java.util.Set;
  * <p>A node is unhealthy while it is the target of a fault, down, paused or not yet ready. A pod is
  * ready only once all nodes resolve its address. Every node stays unhealthy for the settle time. A
  * member also stays unhealthy until half that time after its replica is seen with a later grant. A
- * stall that the process observed counts too. Clock faults, leadership transfers and load do not.
+ * stall that the process observed counts too. Clock faults, leadership transfers and load do not. A
+ * slow or lossy link of the leader makes every node unhealthy, because that leader keeps leading.
  */
 final class MajoritySide {
 
@@ -82,7 +84,9 @@ final class MajoritySide {
   }
 
   private static boolean hits(FaultSpan span, String node) {
-    return span.fault().targets().isEmpty() || span.fault().targets().contains(node);
+    return span.fault().targets().isEmpty()
+        || span.fault().parameters().containsKey(Fault.DEGRADED_LEADER)
+        || span.fault().targets().contains(node);
   }
 
   private FaultFreeTime healthyTime(History history, String node) {

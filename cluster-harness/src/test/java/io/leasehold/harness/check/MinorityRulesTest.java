@@ -51,6 +51,14 @@ final class MinorityRulesTest {
   }
 
   @Test
+  void degradedLinkOfTheLeaderExcusesALoss() {
+    loseAt38Seconds(10_000);
+    fault("slow", "n2", 30_000, 39_000, Map.of(Fault.DEGRADED_LEADER, "true"));
+
+    assertThat(score(Rule.L7)).isEqualTo(EXCUSED);
+  }
+
+  @Test
   void shorterTtlMayBeLost() {
     loseAt38Seconds(9_999);
     fault("kill", "n2", 30_000, 39_000);

@@ -305,6 +305,9 @@ public sealed interface HistoryEvent {
     /** The parameter of a leader's kill that counts the terms until its end. */
     public static final String ELECTIONS = "elections";
 
+    /** The parameter of a fault that made the leader's link slow or lossy, without cutting it. */
+    public static final String DEGRADED_LEADER = "degradedLeader";
+
     public Fault {
       requireNonNull(kind, "kind");
       targets = targets == null ? List.of() : List.copyOf(targets);
