@@ -1,6 +1,5 @@
 package io.leasehold.bench.faults;
 
-
 import io.leasehold.harness.DurationNotation;
 import java.time.Duration;
 import picocli.CommandLine;

@@ -1,6 +1,5 @@
 package io.leasehold.bench.faults;
 
-
 import io.leasehold.Lease;
 import io.leasehold.LeaseLimits;
 import io.leasehold.LeaseSettings;

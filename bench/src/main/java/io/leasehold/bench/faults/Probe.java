@@ -1,6 +1,5 @@
 package io.leasehold.bench.faults;
 
-
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 

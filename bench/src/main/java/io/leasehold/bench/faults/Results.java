@@ -1,6 +1,5 @@
 package io.leasehold.bench.faults;
 
-
 import io.leasehold.bench.stats.Spread;
 import java.util.HashMap;
 import java.util.LinkedHashSet;

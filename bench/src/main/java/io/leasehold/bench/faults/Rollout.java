@@ -1,6 +1,5 @@
 package io.leasehold.bench.faults;
 
-
 import io.leasehold.harness.chaos.Namespaces;
 import io.leasehold.harness.chaos.Pods;
 import io.leasehold.harness.process.Patience;

@@ -1,6 +1,5 @@
 package io.leasehold.bench.faults;
 
-
 import io.leasehold.harness.chaos.FaultNotPossibleException;
 import io.leasehold.harness.chaos.Shims;
 import java.io.IOException;

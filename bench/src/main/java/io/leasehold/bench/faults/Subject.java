@@ -1,6 +1,5 @@
 package io.leasehold.bench.faults;
 
-
 import io.leasehold.bench.process.ClassPaths;
 
 /**

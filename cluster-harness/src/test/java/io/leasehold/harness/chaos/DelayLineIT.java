@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.leasehold.harness.process.Program;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
@@ -75,7 +74,7 @@ final class DelayLineIT {
 
   private static Process start(List<String> prefix, String argument) throws IOException {
     List<String> command = new ArrayList<>(prefix);
-    command.addAll(Program.command(List.of(), Peer.class));
+    command.addAll(PodsIT.java(Peer.class));
     command.add(argument);
     return new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD).start();
   }

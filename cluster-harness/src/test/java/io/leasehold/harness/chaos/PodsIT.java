@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.abort;
 
-import io.leasehold.harness.process.Program;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -45,9 +44,15 @@ final class PodsIT {
     }
   }
 
+  /** Runs a test class, which the harness' jar does not contain. */
+  static List<String> java(Class<?> main) {
+    String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+    return List.of(java, "-cp", System.getProperty("java.class.path"), main.getName());
+  }
+
   private static String dial(Pods pods, String from, String to) throws IOException {
     List<String> command = new ArrayList<>(pods.prefix(from));
-    command.addAll(Program.command(List.of(), Dial.class));
+    command.addAll(java(Dial.class));
     command.add(Pods.host(to));
     Process process =
         new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD).start();

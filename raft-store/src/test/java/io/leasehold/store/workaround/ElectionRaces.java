@@ -43,6 +43,8 @@ public final class ElectionRaces implements AutoCloseable {
     this.voter = voter;
     InetSocketAddress address = NetUtils.createSocketAddr(voter.getAddress());
     port = NettyServerBuilder.forAddress(address).addService(new Voter()).build().start();
+    // The connection may be backing off from the time when this port was closed.
+    RatisInternals.dropConnection(server, voter.getId());
   }
 
   /** Grants a pre-vote, and returns whether the term rises while the monitor is held. */
