@@ -11,7 +11,8 @@ import java.util.Set;
 /**
  * S10: a call that definitely failed has no effect. Every observed grant must match an acquire that
  * returned its token or has an unknown outcome. A waiter that timed out also matches, because it
- * may have been granted the lease at the last moment and released it.
+ * may have been granted the lease at the last moment and released it. So does a rejected reclaim:
+ * if a newer process takes its grant over before the response arrives, the client asks again.
  */
 final class FailuresHaveNoEffect implements Check {
 
@@ -62,7 +63,8 @@ final class FailuresHaveNoEffect implements Check {
     void add(Call call) {
       if (call.isGrant() && call.token() != 0) {
         tokens.add(call.token());
-      } else if (call.mayHideAGrant() || (call.isRefusal() && call.invoke().waitNanos() > 0)) {
+      } else if (call.mayHideAGrant()
+          || (call.isRefusal() && (call.invoke().waitNanos() > 0 || call.invoke().reclaim()))) {
         firstOpen = Math.min(firstOpen, call.invokedAt());
       }
     }

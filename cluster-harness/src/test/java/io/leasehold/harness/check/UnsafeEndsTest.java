@@ -6,6 +6,7 @@ import static io.leasehold.harness.check.HistoryBuilder.C;
 import static io.leasehold.harness.check.HistoryBuilder.nanos;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leasehold.LeaseEvent;
 import io.leasehold.LeaseLost.Reason;
 import io.leasehold.harness.check.history.Handle;
 import io.leasehold.harness.check.history.HistoryEvent.Invoke;
@@ -53,6 +54,19 @@ final class UnsafeEndsTest {
   void onlyALaterRunOfANodeMayReclaim() {
     assertThat(reclaimed(A, A_RESTARTED, 0).violatedRulesAt(400)).isEmpty();
     assertThat(reclaimed(A_RESTARTED, A, 0).violatedRulesAt(400)).contains(Rule.S1, Rule.S5);
+  }
+
+  @Test
+  void onlyARejectedReclaimMayHaveBeenGrantedAndTakenOverFirst() {
+    for (boolean reclaims : new boolean[] {true, false}) {
+      HistoryBuilder history =
+          new HistoryBuilder()
+              .and(reclaim(A, 10).withReclaim(reclaims))
+              .observed(C, 20, LeaseEvent.Kind.GRANTED, A, 7)
+              .and(Return.answered(nanos(50), CALL, false));
+
+      assertThat(history.violatedRulesAt(400).contains(Rule.S10)).isEqualTo(!reclaims);
+    }
   }
 
   @Test
