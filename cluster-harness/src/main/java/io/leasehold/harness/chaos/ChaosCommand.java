@@ -155,10 +155,9 @@ public final class ChaosCommand implements ExtraCommand {
 
   @Option(
       names = "--ttl",
-      defaultValue = "2s",
       paramLabel = "DURATION",
-      description = "TTL of every lease (default: ${DEFAULT-VALUE}).")
-  private String ttl;
+      description = "TTL of the contended leases (default: 2s, or 5s across regions).")
+  private @Nullable String ttl;
 
   @Option(
       names = "--report",
@@ -260,10 +259,16 @@ public final class ChaosCommand implements ExtraCommand {
     return choices.get(words.indexOf(word));
   }
 
+  /** Across regions, a renewal under load can take longer than a lease of 2 s is valid. */
+  private String ttl() {
+    boolean distant = choice("--network", network, NetworkKind.class) == NetworkKind.REGIONS;
+    return ttl != null ? ttl : distant ? "5s" : "2s";
+  }
+
   private Duration checkedTtl() {
-    Duration checked = duration("--ttl", ttl);
+    Duration checked = duration("--ttl", ttl());
     if (checked.compareTo(Duration.ofMillis(500)) < 0) {
-      throw new IllegalArgumentException("--ttl must be at least 500ms: " + ttl);
+      throw new IllegalArgumentException("--ttl must be at least 500ms: " + ttl());
     }
     return checked;
   }
@@ -300,7 +305,7 @@ public final class ChaosCommand implements ExtraCommand {
 
   private String rerunCommand() {
     return "java -jar cluster-harness/target/cluster-harness.jar chaos --duration %s --seed %s --faults %s --nodes %s --clients %s --leases %s --ttl %s"
-            .formatted(duration, seed, String.join(",", faults), nodes, clients, leases, ttl)
+            .formatted(duration, seed, String.join(",", faults), nodes, clients, leases, ttl())
         + (network.equals("local") ? "" : " --network " + network)
         + (schedule == null ? "" : " --schedule " + schedule)
         + (addressCache.equals("30s") ? "" : " --address-cache " + addressCache)
