@@ -13,10 +13,13 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class PodsIT {
+
+  private static final AtomicInteger CALLS = new AtomicInteger();
 
   @Test
   void aReplacedPodsOldAddressIsSilentAndOthersResolveTheNewOneLate(@TempDir Path directory)
@@ -38,7 +41,9 @@ final class PodsIT {
   /** Creates namespaces, or skips the test on a host that does not allow it. */
   static Namespaces namespacesOrSkip(String... nodes) {
     try {
-      return Namespaces.create("test" + ProcessHandle.current().pid() + "-", List.of(nodes));
+      // Test classes run in parallel, so each call needs its own names.
+      String prefix = "test" + ProcessHandle.current().pid() + "-" + CALLS.incrementAndGet() + "-";
+      return Namespaces.create(prefix, List.of(nodes));
     } catch (IOException e) {
       return abort("needs root and iproute2: " + e.getMessage());
     }
