@@ -2,6 +2,7 @@ package io.leasehold.harness.check;
 
 import io.leasehold.LeaseEvent.Kind;
 import io.leasehold.harness.check.history.HistoryEvent.Watched;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -11,8 +12,8 @@ import java.util.Set;
 /**
  * S10: a call that definitely failed has no effect. Every observed grant must match an acquire that
  * returned its token or has an unknown outcome. A waiter that timed out also matches, because it
- * may have been granted the lease at the last moment and released it. So does a rejected reclaim:
- * if a newer process takes its grant over before the response arrives, the client asks again.
+ * may have been granted the lease at the last moment and released it. So does a reclaim that
+ * another process may have taken over before the response arrived, because the client asks again.
  */
 final class FailuresHaveNoEffect implements Check {
 
@@ -26,7 +27,7 @@ final class FailuresHaveNoEffect implements Check {
         if (call.isAcquire()) {
           Claimant claimant =
               new Claimant(lease.name(), call.handle().node(), call.handle().owner());
-          origins.computeIfAbsent(claimant, none -> new Origins()).add(call);
+          origins.computeIfAbsent(claimant, none -> new Origins(lease)).add(call);
         }
       }
     }
@@ -58,19 +59,46 @@ final class FailuresHaveNoEffect implements Check {
   /** The acquires of one owner that can explain a grant that a watch reported. */
   private static final class Origins {
     private final Set<Long> tokens = new HashSet<>();
+    private final List<Call> reclaims = new ArrayList<>();
+    private final LeaseHistory lease;
     private long firstOpen = Call.NEVER;
 
+    Origins(LeaseHistory lease) {
+      this.lease = lease;
+    }
+
     void add(Call call) {
+      if (call.invoke().reclaim() && call.isOk()) {
+        reclaims.add(call);
+      }
       if (call.isGrant() && call.token() != 0) {
         tokens.add(call.token());
-      } else if (call.mayHideAGrant()
-          || (call.isRefusal() && (call.invoke().waitNanos() > 0 || call.invoke().reclaim()))) {
+      } else if (call.mayHideAGrant() || (call.isRefusal() && call.invoke().waitNanos() > 0)) {
         firstOpen = Math.min(firstOpen, call.invokedAt());
       }
     }
 
     boolean explain(Watched grant) {
-      return tokens.contains(grant.token()) || firstOpen <= grant.at();
+      return tokens.contains(grant.token())
+          || firstOpen <= grant.at()
+          || reclaims.stream()
+              .filter(call -> call.invokedAt() <= grant.at() && mayFollow(call, grant))
+              .anyMatch(call -> mayHaveBeenTakenOver(call, grant));
+    }
+
+    private boolean mayHaveBeenTakenOver(Call call, Watched grant) {
+      return lease.calls().stream()
+          .filter(rival -> rival.invoke().reclaim() && !rival.isFailed())
+          .filter(rival -> rival.handle().owner().equals(call.handle().owner()))
+          .filter(rival -> !rival.handle().equals(call.handle()) && mayFollow(rival, grant))
+          .anyMatch(
+              rival ->
+                  rival.invokedAt() <= call.returnedAt()
+                      && (rival.isUnknown() || rival.returnedAt() >= call.invokedAt()));
+    }
+
+    private static boolean mayFollow(Call call, Watched grant) {
+      return call.token() == 0 || call.token() > grant.token();
     }
   }
 }

@@ -57,16 +57,23 @@ final class UnsafeEndsTest {
   }
 
   @Test
-  void onlyARejectedReclaimMayHaveBeenGrantedAndTakenOverFirst() {
-    for (boolean reclaims : new boolean[] {true, false}) {
-      HistoryBuilder history =
-          new HistoryBuilder()
-              .and(reclaim(A, 10).withReclaim(reclaims))
-              .observed(C, 20, LeaseEvent.Kind.GRANTED, A, 7)
-              .and(Return.answered(nanos(50), CALL, false));
+  void rejectedReclaimExplainsAGrantOnlyIfAnotherProcessMayHaveTakenItOver() {
+    assertThat(rejectedBeside(A_ELSEWHERE, 30, 8, true)).doesNotContain(Rule.S10);
+    assertThat(rejectedBeside(A_ELSEWHERE, 30, 8, false)).as("no reclaim").contains(Rule.S10);
+    assertThat(rejectedBeside(A_ELSEWHERE, 60, 8, true)).as("too late").contains(Rule.S10);
+    assertThat(rejectedBeside(A_ELSEWHERE, 30, 6, true)).as("older token").contains(Rule.S10);
+    assertThat(rejectedBeside(B, 30, 8, true)).as("another owner").contains(Rule.S10);
+  }
 
-      assertThat(history.violatedRulesAt(400).contains(Rule.S10)).isEqualTo(!reclaims);
-    }
+  /** A's acquire is granted token 7 but returns false at 50 ms, and a rival reclaims. */
+  private static Set<Rule> rejectedBeside(Handle rival, long at, long token, boolean reclaims) {
+    return new HistoryBuilder()
+        .and(reclaim(A, 10).withReclaim(reclaims))
+        .observed(C, 20, LeaseEvent.Kind.GRANTED, A, 7)
+        .and(Return.answered(nanos(50), CALL, false))
+        .and(Invoke.acquire(nanos(at), CALL + 1, rival, nanos(1_000), 0).withReclaim(true))
+        .and(Return.granted(nanos(at + 10), CALL + 1, token))
+        .violatedRulesAt(400);
   }
 
   @Test
