@@ -280,7 +280,10 @@ final class ChaosNode {
     send("heap " + length.toMillis());
   }
 
-  /** Waits until the workload responds again or its process has ended. */
+  /**
+   * Waits until the workload responds again or its process has ended. A process that stays silent
+   * is recorded as resumed too, so that the checker reports what it then fails to do.
+   */
   void awaitHeap() {
     if (!heapExhausted) {
       // The process has been restarted since exhaustHeap.
@@ -290,6 +293,9 @@ final class ChaosNode {
     int attempts = HEAP_ATTEMPTS;
     while (isReady() && status().isEmpty() && attempts > 0) {
       attempts--;
+    }
+    if (attempts == 0) {
+      env.log().say("%s has not responded since its heap was exhausted; see %s", id, logFile());
     }
     if (isReady()) {
       env.log().life(id, run, Step.RESUME);

@@ -1,5 +1,6 @@
 package io.leasehold.harness.chaos.workload;
 
+import io.leasehold.concurrent.Threads;
 import io.leasehold.harness.process.Patience;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
@@ -8,6 +9,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Fills this process' heap for a while. The workload's threads wait meanwhile, because a history
  * with missing events could not be checked; the library's threads keep running.
+ *
+ * <p>One thread fills the heap and another frees it. On a full heap, a single allocation can wait
+ * for most of a minute behind the full collections that other threads cause.
  */
 final class HeapExhaustion {
 
@@ -20,26 +24,25 @@ final class HeapExhaustion {
   private static final Duration TIME_TO_REACH_GATE = Duration.ofMillis(300);
   private static final long REFILL_NANOS = Duration.ofMillis(500).toNanos();
 
-  private static @Nullable Object ballast;
+  private static final long FILL_NANOS_MAX = Duration.ofSeconds(15).toNanos();
+  private static final long POLL_NANOS = Duration.ofMillis(20).toNanos();
+
+  private volatile boolean full;
+  private volatile boolean ended;
+  private @Nullable Object ballast;
 
   private HeapExhaustion() {}
 
-  /** Keeps the heap full for the given time, then frees it. */
+  /** Frees the heap after the given time, or later if filling it takes longer, up to a limit. */
   static void run(Duration length) {
+    // Rehearse while there is memory, because the JVM allocates when it links a call.
+    new HeapExhaustion().freeAfter(POLL_NANOS, POLL_NANOS);
     synchronized (GATE) {
       Patience.rest(TIME_TO_REACH_GATE);
-      long end = System.nanoTime() + length.toNanos();
-      // Call parkNanos once before the heap is full, because the JVM allocates when it links a
-      // call.
-      LockSupport.parkNanos(1);
-      try {
-        do {
-          fill();
-          LockSupport.parkNanos(REFILL_NANOS);
-        } while (System.nanoTime() - end < 0);
-      } finally {
-        ballast = null;
-      }
+      long nanos = length.toNanos();
+      HeapExhaustion heap = new HeapExhaustion();
+      Threads.daemon("heap-filler", heap::keepFull).start();
+      heap.freeAfter(FILL_NANOS_MAX, nanos);
     }
   }
 
@@ -50,14 +53,41 @@ final class HeapExhaustion {
     }
   }
 
-  private static void fill() {
-    int size = 1 << 18;
-    while (size > 0) {
-      try {
-        ballast = new Object[] {ballast, new byte[size]};
-      } catch (OutOfMemoryError full) {
-        size >>= 9;
-      }
+  /** Allocates nothing. */
+  private void freeAfter(long fillNanosMax, long nanosMin) {
+    long start = System.nanoTime();
+    while (!full && System.nanoTime() - start < fillNanosMax) {
+      LockSupport.parkNanos(POLL_NANOS);
     }
+    while (System.nanoTime() - start < nanosMin) {
+      LockSupport.parkNanos(POLL_NANOS);
+    }
+    synchronized (this) {
+      ended = true;
+      ballast = null;
+    }
+  }
+
+  private void keepFull() {
+    while (!ended) {
+      int size = 1 << 18;
+      while (size > 0 && !ended) {
+        try {
+          retain(new Object[] {this, new byte[size]});
+        } catch (OutOfMemoryError e) {
+          size >>= 9;
+        }
+      }
+      full = true;
+      LockSupport.parkNanos(REFILL_NANOS);
+    }
+  }
+
+  /** Links a node after its allocation, so that a waiting allocation keeps no ballast reachable. */
+  private synchronized void retain(Object[] node) {
+    if (ballast != null) {
+      node[0] = ballast;
+    }
+    ballast = node;
   }
 }
