@@ -37,6 +37,9 @@ final class ChaosRun implements AutoCloseable {
   private static final Duration POSTPONE_STEP = Duration.ofMillis(500);
   private static final Duration POSTPONE_LIMIT = Duration.ofSeconds(15);
 
+  /** On new JVMs, the ordinary workload alone saturates two cores for about this long. */
+  private static final Duration WARM_UP = Duration.ofSeconds(20);
+
   private final ChaosSettings settings;
   private final ReplacementTally replacements;
   private final Ticker clock;
@@ -182,6 +185,7 @@ final class ChaosRun implements AutoCloseable {
    * #RECOVER_LIMIT}), so that the checker cannot attribute a lost lease to a fault.
    */
   private void largeSession(RunLog log, FaultRunner faults) throws IOException {
+    workUntil(log, log.now(), WARM_UP);
     Optional<ChaosNode> holder = faults.buildLargeSession();
     if (holder.isPresent()) {
       Duration faultFree = Collections.min(List.of(settings.ttl().multipliedBy(3), RECOVER_LIMIT));

@@ -26,7 +26,7 @@ final class LargeSession {
   private static final int CONTENDED = 400;
 
   private static final int BLOCK_ATTEMPTS = 5;
-  private static final int ACQUIRES_IN_FLIGHT = 200;
+  private static final int ACQUIRES_IN_FLIGHT = 100;
   private static final Duration TTL = Duration.ofSeconds(10);
   private static final Duration WAIT = Duration.ofMinutes(5);
 
