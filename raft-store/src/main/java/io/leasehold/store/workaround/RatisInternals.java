@@ -75,8 +75,8 @@ public final class RatisInternals {
 
   /**
    * Lets a leader that has lost its quorum campaign like any follower. It often has the newest log,
-   * so no other member can win, and its pre-vote cannot depose a successor. Ratis' setting for
-   * this wait also makes a leader step down after a pause of that length, so it cannot be zero.
+   * so no other member can win, and its pre-vote cannot depose a successor. Ratis' setting for this
+   * wait also makes a leader step down after a pause of that length, so it cannot be zero.
    */
   public static void campaignWithoutPenalty(RaftServer.Division division) throws IOException {
     try {
