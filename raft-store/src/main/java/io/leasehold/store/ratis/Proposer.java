@@ -1,6 +1,5 @@
 package io.leasehold.store.ratis;
 
-import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.leasehold.concurrent.Futures;
 import io.leasehold.store.ProposeException;
 import io.leasehold.store.codec.BatchCodec;
@@ -11,13 +10,10 @@ import io.leasehold.store.core.BatchReply;
 import io.leasehold.store.folder.PeerIdentity;
 import io.leasehold.store.members.MemberLink;
 import io.leasehold.store.members.Roster;
+import io.leasehold.store.ratis.AttemptTargets.Target;
 import java.io.IOException;
-import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
@@ -42,8 +38,6 @@ import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
  */
 final class Proposer {
 
-  private static final int TRACKED_BATCHES_MAX = 1_024;
-
   private final String node;
   private final Supplier<RaftGroupId> group;
   private final RaftClientAsynchronousProtocol server;
@@ -52,16 +46,7 @@ final class Proposer {
   private final BatchCodec batches;
   private final ClientId clientId = ClientId.randomId();
   private final AtomicLong callIds = new AtomicLong();
-  private final Object lock = new Object();
-
-  /** The members already tried, for the most recently sent batches. */
-  @GuardedBy("lock")
-  private final Map<Optional<Batch.Origin>, Set<String>> triedByBatch =
-      new LinkedHashMap<>(16, 0.75f, true);
-
-  /** A peer's leader hint, used while the local server knows no leader. */
-  @GuardedBy("lock")
-  private Optional<String> suggestedLeader = Optional.empty();
+  private final AttemptTargets targets;
 
   /**
    * @param server the local server
@@ -80,6 +65,7 @@ final class Proposer {
     this.knownLeader = knownLeader;
     this.roster = roster;
     this.batches = batches;
+    this.targets = new AttemptTargets(knownLeader, roster::others);
   }
 
   /** Makes one attempt; see {@link io.leasehold.store.LeaseStore#propose}. */
@@ -109,15 +95,23 @@ final class Proposer {
 
   private CompletableFuture<List<BatchReply>> route(
       ProposedMessage message, Optional<Batch.Origin> origin, int attempt) {
-    Target target;
-    synchronized (lock) {
-      target = choose(origin, attempt);
-    }
-    if (target.member().isEmpty()) {
+    Target target = targets.choose(origin, attempt).orElse(null);
+    if (target == null) {
       return CompletableFuture.failedFuture(
           new ProposeException("no leader is known: try again shortly", true, null));
     }
-    String member = target.member().get();
+    return deliver(message, target)
+        .whenComplete(
+            (replies, failure) -> {
+              Throwable cause = failure == null ? null : Futures.unwrap(failure).getCause();
+              if (cause != null) {
+                targets.failed(origin, target.member(), cause);
+              }
+            });
+  }
+
+  private CompletableFuture<List<BatchReply>> deliver(ProposedMessage message, Target target) {
+    String member = target.member();
     if (member.equals(node)) {
       return submit(message);
     }
@@ -152,10 +146,7 @@ final class Proposer {
 
   /** Discards leader hints and fails requests pending at members other than the new leader. */
   void leaderChanged(Optional<String> leader) {
-    synchronized (lock) {
-      suggestedLeader = Optional.empty();
-      triedByBatch.clear();
-    }
+    targets.leaderChanged();
     leader.ifPresent(
         id ->
             roster
@@ -166,33 +157,6 @@ final class Proposer {
                         link.abandon();
                       }
                     }));
-  }
-
-  private record Target(Optional<String> member, boolean believedLeader) {}
-
-  @GuardedBy("lock")
-  private Target choose(Optional<Batch.Origin> origin, int attempt) {
-    Set<String> tried = triedByBatch.computeIfAbsent(origin, unused -> new HashSet<>());
-    if (triedByBatch.size() > TRACKED_BATCHES_MAX) {
-      triedByBatch.remove(triedByBatch.keySet().iterator().next());
-    }
-    if (attempt == 0) {
-      tried.clear();
-    }
-    Optional<String> known = knownLeader.get();
-    Optional<String> leader = known.isPresent() ? known : suggestedLeader;
-    if (leader.isPresent() && tried.add(leader.get())) {
-      return new Target(leader, true);
-    }
-    if (attempt > 0) {
-      for (String other : roster.others()) {
-        if (tried.add(other)) {
-          return new Target(Optional.of(other), false);
-        }
-      }
-      tried.clear();
-    }
-    return new Target(leader, true);
   }
 
   /** Completes on any response from a member. Has no timeout. */
@@ -284,10 +248,8 @@ final class Proposer {
     NotLeaderException notLeader = answer.getNotLeaderException();
     if (notLeader != null) {
       RaftPeer suggested = notLeader.getSuggestedLeader();
-      synchronized (lock) {
-        suggestedLeader =
-            Optional.ofNullable(suggested).map(RaftPeer::getId).map(PeerIdentity::nameOf);
-      }
+      targets.suggest(
+          Optional.ofNullable(suggested).map(RaftPeer::getId).map(PeerIdentity::nameOf));
     }
     Throwable cause = answer.getException();
     return exception(

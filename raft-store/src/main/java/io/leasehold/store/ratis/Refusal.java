@@ -4,6 +4,7 @@ import org.apache.ratis.protocol.exceptions.GroupMismatchException;
 import org.apache.ratis.protocol.exceptions.LeaderNotReadyException;
 import org.apache.ratis.protocol.exceptions.LeaderSteppingDownException;
 import org.apache.ratis.protocol.exceptions.NotLeaderException;
+import org.apache.ratis.protocol.exceptions.ResourceUnavailableException;
 import org.apache.ratis.protocol.exceptions.ServerNotReadyException;
 import org.apache.ratis.protocol.exceptions.StateMachineException;
 
@@ -31,6 +32,14 @@ record Refusal(String sentence, boolean beforeLog) {
       return new Refusal("the leader rejected the batch: " + reason(cause), true);
     }
     return new Refusal("the request failed: " + cause.getMessage(), false);
+  }
+
+  /** Whether only a member that considers itself the leader rejects a request for this cause. */
+  static boolean isFromLeader(Throwable cause) {
+    return cause instanceof LeaderNotReadyException
+        || cause instanceof LeaderSteppingDownException
+        || cause instanceof ResourceUnavailableException
+        || cause instanceof StateMachineException;
   }
 
   private static String reason(Throwable cause) {
