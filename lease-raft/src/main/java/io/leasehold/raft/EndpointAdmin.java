@@ -1,5 +1,6 @@
 package io.leasehold.raft;
 
+import io.leasehold.store.codec.proto.AdminProtos.ClusterUsage;
 import static java.util.Objects.requireNonNull;
 
 import io.leasehold.InvalidLeaseArgumentException;
@@ -48,7 +49,9 @@ final class EndpointAdmin implements ClusterAdmin {
         response -> toStatus(response.getStatus()));
   }
 
-  @Override
+  CompletionStage<ClusterUsage> clients() { return call(AdminRequest.newBuilder().setClients(AdminRequest.Empty.getDefaultInstance()), AdminResponse::getClients); }
+
+@Override
   public CompletionStage<Void> addMember(Member member) {
     return call(AdminRequest.newBuilder().setAdd(AdminCodec.toProto(member)), response -> true)
         .thenAccept(done -> {});

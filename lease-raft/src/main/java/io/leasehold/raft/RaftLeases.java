@@ -1,5 +1,7 @@
 package io.leasehold.raft;
 
+import io.leasehold.store.StoreInternals;
+import io.leasehold.raft.meters.IdentityMeters;
 import static java.util.Objects.requireNonNull;
 
 import io.leasehold.InvalidLeaseArgumentException;
@@ -496,7 +498,11 @@ public final class RaftLeases implements LeaseProvider {
       NodeMeters measured =
           NodeMeters.open(meters, config.cluster(), store, SystemClocks.ticker(), metersByLease);
       assembly.closeFirst(measured); // The meters read the store, so they must close first.
-      return measured.holder();
+      StoreInternals internals = new StoreInternals(store);
+IdentityMeters identities = new IdentityMeters(meters, config.cluster(), store.node(), internals.accounts().report());
+assembly.closeFirst(identities);
+internals.onUsage(identities::update);
+return measured.holder();
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.leasehold.raft;
 
+import io.leasehold.store.admission.Quotas;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
@@ -58,7 +59,7 @@ final class MemberConfigTest {
               MemberConfig::withClientPrefixes,
               MemberConfig::clientPrefixes,
               Map.of("p", Set.of("p/"))),
-          plain(MemberConfig::withClientMaxConnections, MemberConfig::clientMaxConnections, 18),
+          plain(MemberConfig::withClientQuotas, MemberConfig::clientQuotas, Map.of("p.leases", 5)), plain(MemberConfig::withClientMaxConnections, MemberConfig::clientMaxConnections, 18),
           plain(MemberConfig::withClientMaxSessions, MemberConfig::clientMaxSessions, 19),
           plain(MemberConfig::withClientMaxLeases, MemberConfig::clientMaxLeases, 20),
           optional(MemberConfig::withAutoReplaceAfter, MemberConfig::autoReplaceAfter, seconds(21)),
@@ -106,7 +107,7 @@ final class MemberConfigTest {
                 .withClientAdmins(Set.of("a"))
                 .withClientMonitors(Set.of("m"))
                 .withClientPrefixes(Map.of("p", Set.of("p/")))
-                .withAutoReplaceAfter(seconds(21)))
+                .withClientQuotas(Map.of("p.leases", 5)).withAutoReplaceAfter(seconds(21)))
         .isEqualTo(all);
   }
 
@@ -131,7 +132,7 @@ final class MemberConfigTest {
             new StoreOptions(
                 Set.of("ops", "backup"),
                 Set.of(),
-                Map.of(),
+                Map.of(), Quotas.NONE,
                 Optional.of(seconds(60)),
                 false,
                 1L << 52,

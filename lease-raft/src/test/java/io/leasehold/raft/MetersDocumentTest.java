@@ -1,5 +1,9 @@
 package io.leasehold.raft;
 
+import io.leasehold.store.admission.Accounts;
+import io.leasehold.store.StoreOptions;
+import io.leasehold.raft.meters.IdentityMeters;
+import io.leasehold.store.core.StoreState;
 import static java.util.stream.Collectors.toSet;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -149,7 +153,10 @@ final class MetersDocumentTest {
     new ClientFixture(
         Limits.DEFAULT, store -> NodeMeters.open(registry, "shop", store, () -> 0, false).holder());
 
-    Set<Row> exported = registry.getMeters().stream().map(Row::of).collect(toSet());
+    Accounts accounts = new Accounts(StoreOptions.DEFAULT, Optional.empty(), () -> StoreState.INITIAL);
+var unused = new IdentityMeters(registry, "shop", "n1", accounts.report());
+
+Set<Row> exported = registry.getMeters().stream().map(Row::of).collect(toSet());
     assertThat(exported).containsExactlyInAnyOrderElementsOf(documented());
     assertThat(registry.getMeters())
         .allSatisfy(

@@ -1,5 +1,8 @@
 package io.leasehold.store;
 
+import java.util.function.Consumer;
+import io.leasehold.store.admission.Accounts;
+import io.leasehold.store.admission.UsageReport;
 import io.leasehold.Internal;
 import io.leasehold.store.admin.AuditLog;
 import io.leasehold.store.admin.BackupSender;
@@ -18,7 +21,13 @@ public record StoreInternals(StoreNode store) {
     return store.replica().backupSender();
   }
 
-  /** Returns a view of the store whose administrative requests are logged for a caller. */
+  /** Returns the member's rights, limits and usage by identity. */
+public Accounts accounts() { return store.replica().accounts(); }
+
+/** Passes the usage to a listener every second. The listener must not block or throw. */
+public void onUsage(Consumer<UsageReport> listener) { store.replica().onUsage(listener); }
+
+/** Returns a view of the store whose administrative requests are logged for a caller. */
   public StoreNode onBehalfOf(AuditLog caller) {
     return store.onBehalfOf(caller);
   }

@@ -1,5 +1,6 @@
 package io.leasehold.store;
 
+import io.leasehold.store.admission.Quotas;
 import static java.util.Objects.requireNonNull;
 
 import io.leasehold.Internal;
@@ -23,6 +24,7 @@ import java.util.function.Consumer;
  * @param clientMonitors the client identities that may read the status; {@code *} permits all
  * @param clientPrefixes the name prefixes that each client identity may use; empty for no
  *     restriction
+ * @param clientQuotas the caps on client identities
  * @param autoReplaceAfter how long a member must have an empty data directory before the leader
  *     replaces it; empty if the leader never does
  * @param bootstrap whether this node may take part in forming a new cluster
@@ -36,7 +38,7 @@ public record StoreOptions(
     Set<String> clientAdmins,
     Set<String> clientMonitors,
     Map<String, Set<String>> clientPrefixes,
-    Optional<Duration> autoReplaceAfter,
+    Quotas clientQuotas, Optional<Duration> autoReplaceAfter,
     boolean bootstrap,
     long fencingTokenFloor,
     boolean ephemeralPort,
@@ -47,7 +49,7 @@ public record StoreOptions(
 
   public static final StoreOptions DEFAULT =
       new StoreOptions(
-          Set.of(), Set.of(), Map.of(), Optional.empty(), true, 0, false, Optional.empty());
+          Set.of(), Set.of(), Map.of(), Quotas.NONE, Optional.empty(), true, 0, false, Optional.empty());
 
   /**
    * Validates the settings.
@@ -117,7 +119,9 @@ public record StoreOptions(
     return with(copy -> copy.clientPrefixes = prefixes);
   }
 
-  public StoreOptions withAutoReplaceAfter(Duration delay) {
+  public StoreOptions withClientQuotas(Quotas quotas) { return with(copy -> copy.clientQuotas = quotas); }
+
+public StoreOptions withAutoReplaceAfter(Duration delay) {
     return with(copy -> copy.autoReplaceAfter = Optional.of(delay));
   }
 
@@ -143,7 +147,7 @@ public record StoreOptions(
     return new StoreOptions(
         copy.clientAdmins,
         copy.clientMonitors,
-        copy.clientPrefixes,
+        copy.clientPrefixes, copy.clientQuotas,
         copy.autoReplaceAfter,
         copy.bootstrap,
         copy.fencingTokenFloor,
@@ -154,7 +158,7 @@ public record StoreOptions(
   private final class MutableCopy {
     Set<String> clientAdmins = clientAdmins();
     Set<String> clientMonitors = clientMonitors();
-    Map<String, Set<String>> clientPrefixes = clientPrefixes();
+    Map<String, Set<String>> clientPrefixes = clientPrefixes(); Quotas clientQuotas = clientQuotas();
     Optional<Duration> autoReplaceAfter = autoReplaceAfter();
     boolean bootstrap = bootstrap();
     long fencingTokenFloor = fencingTokenFloor();

@@ -124,7 +124,11 @@ public enum NodeMeter {
       "",
       "",
       "Connections, requests and commands that the client port rejected"),
-  APPLIED("leasehold.applied", Kind.GAUGE, "index", "", "Index of the last applied log entry"),
+  CLIENTS_USAGE("leasehold.clients.usage", Kind.GAUGE, "", "resource", "Client connections of this member, or sessions or leases of the cluster, that count towards the shared limit"),
+CLIENTS_LIMIT("leasehold.clients.limit", Kind.GAUGE, "", "resource", "The limit that all identities share, without the reserves; 0 connections without a client port"),
+IDENTITY_USAGE("leasehold.identity.usage", Kind.GAUGE, "", "identity, resource", "Connections, sessions, leases or watches of the 20 identities nearest to a limit; the identity (other) sums the rest"),
+IDENTITY_QUOTA("leasehold.identity.quota", Kind.GAUGE, "", "identity, resource", "The cap in client-quotas; NaN without one"),
+APPLIED("leasehold.applied", Kind.GAUGE, "index", "", "Index of the last applied log entry"),
   BEHIND(
       "leasehold.behind",
       Kind.GAUGE,

@@ -39,7 +39,7 @@ public final class Administration {
 
   private final String cluster;
   private final LeaseStore replica;
-  private final Peers peers;
+  private final Peers peers; private final ClientUsage usage;
   private final Supplier<CompletableFuture<Optional<QuorumView>>> poll;
 
   private final QuorumCheck quorum;
@@ -61,12 +61,12 @@ public final class Administration {
   public Administration(
       String cluster,
       LeaseStore replica,
-      Peers peers,
+      Peers peers, ClientUsage usage,
       Supplier<CompletableFuture<Optional<QuorumView>>> poll,
       Timer timer) {
     this.cluster = cluster;
     this.replica = replica;
-    this.peers = peers;
+    this.peers = peers; this.usage = usage;
     this.poll = poll;
 
     this.quorum = new QuorumCheck(replica, timer);
@@ -102,7 +102,8 @@ public final class Administration {
         () ->
             switch (request.getBodyCase()) {
               case REPORT -> report();
-              case SNAPSHOT -> here(request.getSnapshot(), this::snapshotHere);
+              case USAGE -> CompletableFuture.completedFuture(usage.ofMember());
+case SNAPSHOT -> here(request.getSnapshot(), this::snapshotHere);
               case DIGEST -> here(request.getDigest().getMember(), () -> digestHere(request));
               default -> unknownRequest();
             });
@@ -245,7 +246,7 @@ public final class Administration {
                 case REPORT -> report();
                 case PING ->
                     CompletableFuture.completedFuture(report(Optional.empty(), Optional.empty()));
-                case STATUS -> status();
+                case STATUS -> status(); case USAGE -> forwarded(request); case CLIENTS -> usage.ofCluster().thenApply(all -> response().setClients(all).build());
                 case ADD -> addMember(member(request.getAdd())).thenApply(added -> done(true));
                 case REMOVE -> removeMember(request.getRemove()).thenApply(removed -> done(true));
                 case TRANSFER -> transferLeadership(request.getTransfer()).thenApply(Session::done);

@@ -1,5 +1,7 @@
 package io.leasehold.store.clients;
 
+import io.leasehold.store.admission.Rights;
+import io.leasehold.store.admission.Resource;
 import io.leasehold.store.LeaseStore;
 import io.leasehold.store.codec.ClientCodec;
 import io.leasehold.store.codec.proto.ClientProtos.Events;
@@ -39,7 +41,7 @@ final class ClientHub implements LeaseStore.Watcher {
       Status.RESOURCE_EXHAUSTED.withDescription(ClientProtocol.NO_ROOM_FOR_STANDBY);
 
   final Outbound.Backlog backlog = new Outbound.Backlog();
-  final WatchIndex<Outbound> watches = new WatchIndex<>();
+  final WatchIndex<Outbound> watches = new WatchIndex<>(this::countWatches);
   final TopologyFeed topology;
 
   /** The number of batches committed for all clients. */
@@ -51,7 +53,13 @@ final class ClientHub implements LeaseStore.Watcher {
   /** The clients whose stream is a standby, oldest first. */
   private final Set<SessionRange> standbys = new LinkedHashSet<>();
 
-  private final AtomicInteger unrouted = new AtomicInteger();
+  /** The identity of each stream that has joined and not left. */
+private final Map<Outbound, String> identities = new HashMap<>();
+
+/** The identity to which each client is charged, unless its stream is a standby. */
+private final Map<SessionRange, String> charged = new HashMap<>();
+
+private final AtomicInteger unrouted = new AtomicInteger();
   private final AtomicLong skippedIndex = new AtomicLong();
   private volatile int inUse;
   private long reportedGap;
@@ -69,28 +77,30 @@ final class ClientHub implements LeaseStore.Watcher {
   }
 
   /** Registers a client, or ends its stream and returns empty. */
-  Optional<Welcome.Builder> join(SessionRange client, Outbound out, boolean standby) {
+  Optional<Welcome.Builder> join(SessionRange client, Rights rights, Outbound out, boolean standby) {
     if (stopped != null) {
       out.close(stopped);
       return Optional.empty();
     }
     boolean known = clients.containsKey(client);
     boolean full = !known && clients.size() >= port.config().maxConnections();
-    if (standby && (full || (known && !standbys.contains(client)))) {
-      out.close(full ? NO_ROOM : Status.UNAVAILABLE.withDescription("the client uses this member"));
+    Optional<String> rejection = known ? Optional.empty() : port.accounts().checkClient(rights);
+boolean noRoom = full || rejection.isPresent();
+if (standby && (noRoom || (known && !standbys.contains(client)))) {
+      out.close(noRoom ? NO_ROOM : Status.UNAVAILABLE.withDescription("the client uses this member"));
       return Optional.empty();
     }
-    if (full && !standbys.isEmpty()) {
-      evict(standbys.iterator().next(), NO_ROOM);
-    } else if (full) {
+    if (rejection.isPresent()) {
+// Released clients back off only if the description contains NO_ROOM.
       out.reject(
           Status.RESOURCE_EXHAUSTED,
-          "member %s has its limit of %s clients; %s"
+          "member %s has no room: %s; %s"
               .formatted(
-                  port.store().nodeId(), port.config().maxConnections(), ClientProtocol.NO_ROOM));
+                  port.store().nodeId(), rejection.get(), ClientProtocol.NO_ROOM));
       return Optional.empty();
     }
-    topology.refresh(false);
+    if (full && !standbys.isEmpty()) { evict(standbys.iterator().next(), NO_ROOM); }
+topology.refresh(false); identities.put(out, rights.identity());
     Outbound older = clients.put(client, out);
     setStandby(client, out, standby);
     if (older != null) {
@@ -110,7 +120,8 @@ final class ClientHub implements LeaseStore.Watcher {
 
   /** Marks a registered stream as a standby, which drops its watches, or as active. */
   void setStandby(SessionRange client, Outbound out, boolean standby) {
-    if (!standby) {
+    charge(client, standby ? null : identities.get(out));
+if (!standby) {
       standbys.remove(client);
     } else if (stopped == null) {
       standbys.add(client);
@@ -131,9 +142,21 @@ final class ClientHub implements LeaseStore.Watcher {
     leave(client, out);
   }
 
-  void leave(SessionRange client, Outbound out) {
-    watches.removeAll(out);
-    if (clients.remove(client, out)) {
+  /** Moves a client's connection to an identity's account, or to none. */
+private void charge(SessionRange client, @Nullable String identity) {
+String previous = identity == null ? charged.remove(client) : charged.put(client, identity);
+if (previous != null) { port.accounts().addClient(previous, -1); }
+if (identity != null) { port.accounts().addClient(identity, 1); }
+}
+
+private void countWatches(Outbound out, int change) {
+port.accounts().add(Objects.requireNonNull(identities.get(out)), Resource.WATCHES, change);
+}
+
+void leave(SessionRange client, Outbound out) {
+watches.removeAll(out);
+identities.remove(out);
+if (clients.remove(client, out)) { charge(client, null);
       standbys.remove(client);
       inUse = clients.size() - standbys.size();
       if (drain != null) {

@@ -1,5 +1,7 @@
 package io.leasehold.store.clients;
 
+import io.leasehold.store.admission.Accounts;
+import io.leasehold.store.admission.Capacity;
 import io.leasehold.Subscription;
 import io.leasehold.store.ClientPortConfig;
 import io.leasehold.store.PeerRefusal;
@@ -55,7 +57,7 @@ public final class ClientPort implements AutoCloseable {
       StoreConfig store,
       StoreOptions options,
       InetSocketAddress address,
-      Backend backend,
+      Backend backend, Accounts accounts,
       ServerServiceDefinition admin,
       Optional<MemberTls> tls,
       Ticker ticker) {
@@ -67,7 +69,7 @@ public final class ClientPort implements AutoCloseable {
             store,
             config,
             options,
-            backend,
+            backend, accounts,
             threads,
             threads,
             threads.reader,
@@ -82,8 +84,9 @@ public final class ClientPort implements AutoCloseable {
                     .build(),
                 (call, headers) -> new ClientStream(port, hub, call, Caller.of(call, store)))
             .build();
-    this.server =
-        ConnectionFilter.forClients(store.nodeId(), tls, config.maxConnections(), refusals, ticker)
+    int clientsMax = new Capacity(config.maxConnections(), 0).ceiling();
+this.server =
+        ConnectionFilter.forClients(store.nodeId(), tls, clientsMax, refusals, ticker)
             .applyTo(NettyServerBuilder.forAddress(address))
             .channelType(NioServerSocketChannel.class)
             .bossEventLoopGroup(threads.loop)
@@ -113,7 +116,7 @@ public final class ClientPort implements AutoCloseable {
   public static ClientPort start(
       StoreConfig store,
       StoreOptions options,
-      Backend backend,
+      Backend backend, Accounts accounts,
       ServerServiceDefinition admin,
       Optional<MemberTls> tls,
       Ticker ticker) {
@@ -124,7 +127,7 @@ public final class ClientPort implements AutoCloseable {
             store,
             options,
             new InetSocketAddress(host, config.port()),
-            backend,
+            backend, accounts,
             admin,
             tls,
             ticker);

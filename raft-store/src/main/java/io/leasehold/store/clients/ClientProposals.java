@@ -1,5 +1,6 @@
 package io.leasehold.store.clients;
 
+import io.leasehold.store.admission.Resource;
 import io.leasehold.store.ProposeException;
 import io.leasehold.store.admin.AuditLog;
 import io.leasehold.store.codec.BatchCodec;
@@ -95,7 +96,7 @@ final class ClientProposals {
                 .thenCompose(closed -> recount())
                 .thenCompose(counted -> admit(batch, attempt, delay));
     return reply
-        .thenApply(applied -> REPLIES.encode(policy.explain(batch, applied, attempt > 0, rejected)))
+        .thenApply(REPLIES::encode)
         .thenApply(bytes -> Response.newBuilder().setReply(UnsafeByteOperations.unsafeWrap(bytes)));
   }
 
@@ -148,46 +149,58 @@ final class ClientProposals {
   private CompletableFuture<BatchReply> admit(Batch batch, int attempt, Duration delay) {
     Batch charged = inFlight.get(batch);
     if (charged != null) {
-      return onLoop(port.backend().propose(charged, delay));
+      return onLoop(port.backend().propose(charged, delay)).thenApply(reply -> policy.explain(batch, reply, true, Optional.empty(), rejected));
     }
-    StoreState store = port.backend().state();
-    boolean mayOpen = !quota.exceedsSessions(batch, store);
+    ClientQuota.Use demand = ClientQuota.Use.of(batch);
+Optional<String> sessionLimit = demand.sessions() == 0 ? Optional.empty() : sessionLimit(batch);
+boolean mayOpen = sessionLimit.isEmpty();
     // Reject only a first attempt here. A retry's session may already be open and counted against
     // the limit, in which case the retry must get the stored reply.
     if (!mayOpen && attempt == 0) {
-      reportSessionLimit();
+      sessionLimit.ifPresent(rejected);
       return CompletableFuture.completedFuture(
           new BatchReply(BatchReply.Status.REFUSED, quota.index(), List.of(), false, List.of(), 0));
     }
-    Batch restricted = policy.restrict(batch, quota.claimsLeft(batch, store), mayOpen);
+    int clientRoom = quota.claimsLeft(batch);
+long identityRoom = demand.claims() == 0 ? 0 : roomOfIdentity(batch);
+Optional<String> identityLimit = identityRoom < Math.min(clientRoom, demand.claims()) ? Optional.of(port.accounts().rejection(policy.rights(), Resource.LEASES)) : Optional.empty();
+Batch restricted = policy.restrict(batch, (int) Math.min(clientRoom, identityRoom), mayOpen);
     audit.revocations(restricted);
-    quota.proposed(restricted);
+    quota.proposed(restricted); ClientQuota.Use use = ClientQuota.Use.of(restricted);
     inFlight.put(batch, restricted);
     CompletableFuture<BatchReply> result =
         onLoop(port.backend().propose(restricted, delay))
             .whenComplete(
                 (reply, failure) -> {
-                  inFlight.remove(batch);
+                  inFlight.remove(batch); addPending(use, -1);
                   quota.completed(restricted, reply);
                   if (!mayOpen && reply != null && reply.status() == BatchReply.Status.REFUSED) {
-                    reportSessionLimit();
+                    sessionLimit.ifPresent(rejected);
                   }
                 });
-    if (batch.commands().contains(new Command.CloseSession())) {
+    addPending(use, 1); // after the proposal, which may throw
+if (batch.commands().contains(new Command.CloseSession())) {
       closes.put(batch, result);
       var unused = result.whenComplete((reply, failure) -> closes.remove(batch, result));
     }
-    return result;
-  }
+    return result.thenApply(reply -> policy.explain(batch, reply, attempt > 0, identityLimit, rejected));
+}
 
-  private void reportSessionLimit() {
-    rejected.accept(
-        "client %s has its limit of %s sessions, or the store has %s; use fewer timed leases, or raise the client port's maxSessionsPerClient"
-            .formatted(
-                policy.node(),
-                port.config().maxSessionsPerClient(),
-                ClientQuota.STORE_SESSIONS_MAX));
-  }
+/** Credits the batch's releases, so that an identity at its limit can exchange leases. */
+private long roomOfIdentity(Batch batch) {
+long room = port.accounts().room(policy.rights(), Resource.LEASES);
+return Math.max(0, room + ClientQuota.releases(batch));
+}
+
+private Optional<String> sessionLimit(Batch batch) {
+return quota.exceedsSessions(batch) ? Optional.of("client %s has its limit of %s sessions; use fewer timed leases, or raise the members' client-max-sessions".formatted(policy.node(), port.config().maxSessionsPerClient())) : port.accounts().check(policy.rights(), Resource.SESSIONS);
+}
+
+private void addPending(ClientQuota.Use use, int sign) {
+String identity = policy.rights().identity();
+port.accounts().addPending(identity, Resource.SESSIONS, sign * use.sessions());
+port.accounts().addPending(identity, Resource.LEASES, sign * use.claims());
+}
 
   /** Moves a result to the port's thread, or fails there after the timeout. */
   private <T> CompletableFuture<T> onLoop(CompletionStage<T> stage) {

@@ -24,10 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ClientQuota {
 
-  /** A fifth of the store's capacity is reserved for the members. */
-  static final int STORE_SESSIONS_MAX = Limits.DEFAULT.sessions() / 5 * 4;
-
-  static final int STORE_LEASES_MAX = Limits.DEFAULT.leases() / 5 * 4;
+  
 
   /** The number of acquires in a batch that moves a timed lease to another session. */
   private static final int ACQUIRES_PER_MOVE = 2;
@@ -57,7 +54,7 @@ final class ClientQuota {
     this.claimsMax = config.maxLeasesPerClient();
   }
 
-  private record Use(int sessions, int claims) {
+  record Use(int sessions, int claims) {
     static final Use NONE = new Use(0, 0);
 
     /** Returns the maximum number of sessions and claims that a batch can add. */
@@ -103,15 +100,10 @@ final class ClientQuota {
     return demand.sessions() <= room.sessions() && demand.claims() <= room.claims();
   }
 
-  boolean exceedsSessions(Batch batch, StoreState store) {
-    return Use.of(batch).sessions()
-        > (store.sessions() < STORE_SESSIONS_MAX ? room(batch).sessions() : 0);
-  }
+  boolean exceedsSessions(Batch batch) { return Use.of(batch).sessions() > room(batch).sessions(); }
 
   /** Returns how many of a batch's acquires may be proposed. */
-  int claimsLeft(Batch batch, StoreState store) {
-    return store.leases() < STORE_LEASES_MAX ? room(batch).claims() : 0;
-  }
+  int claimsLeft(Batch batch) { return room(batch).claims(); }
 
   private Use room(Batch batch) {
     if (settled == null) {
@@ -133,7 +125,7 @@ final class ClientQuota {
    * Returns the number of claims credited to a batch in advance: one per command that ends a claim,
    * or both acquires of a timed lease's move, which adds no claim overall.
    */
-  private static int releases(Batch batch) {
+  static int releases(Batch batch) {
     if (movesTimedLease(batch.commands())) {
       return ACQUIRES_PER_MOVE;
     }

@@ -1,5 +1,6 @@
 package io.leasehold.store.clients;
 
+import io.leasehold.store.admission.Rights;
 import io.leasehold.LeaseLimits;
 import io.leasehold.store.codec.proto.ClientProtos.Failure;
 import io.leasehold.store.codec.proto.ClientProtos.Hello;
@@ -46,7 +47,7 @@ final class ClientStream extends ServerCall.Listener<Request> {
     this.caller = caller;
     this.out =
         new Outbound(
-            call, caller, PermittedNames.of(caller, port.options()), port.timer(), hub.backlog);
+            call, caller, rights("").names(), port.timer(), hub.backlog);
     this.pendingProposals = new PendingRequests(port.pendingBytes());
     this.pendingReads = new PendingRequests(port.pendingBytes());
     this.helloTimeout =
@@ -71,7 +72,8 @@ final class ClientStream extends ServerCall.Listener<Request> {
       greet(request.getId(), request.getHello());
     } else {
       setRole(request.getStandby(), joined);
-      dispatch(request, joined);
+      if (!out.isClosed()) { // a stopping member evicts a stream that becomes a standby
+dispatch(request, joined); }
     }
     // In a new task, so that a client with many buffered requests takes turns with the others.
     port.loop().execute(() -> call.request(1));
@@ -111,7 +113,7 @@ final class ClientStream extends ServerCall.Listener<Request> {
               policy.sessions(),
               new ClientProposals(port, policy, caller::rejected),
               new ClientReads(port, policy, out));
-      hub.join(policy.sessions(), out, standby)
+      hub.join(policy.sessions(), policy.rights(), out, standby)
           .ifPresent(
               welcome ->
                   out.send(
@@ -129,13 +131,12 @@ final class ClientStream extends ServerCall.Listener<Request> {
         || !(hello.getMember().isEmpty() || hello.getMember().equals(self));
   }
 
-  private CommandPolicy policy(Hello hello) {
+  private Rights rights(String name) { return Rights.of(caller.identity(), name, port.options(), port.config().revokers()); }
+
+private CommandPolicy policy(Hello hello) {
     return new CommandPolicy(
         SessionRange.derive(hello.getSecret().toByteArray()),
-        caller.identity().orElse(ClientProtocol.PLAINTEXT_IDENTITY),
-        hello.getName(),
-        out.names,
-        caller.isIn(port.config().revokers()) || caller.isIn(port.options().clientAdmins()),
+        rights(hello.getName()), hello.getName(),
         port.config().maxLeasesPerClient());
   }
 

@@ -1,5 +1,7 @@
 package io.leasehold.store.clients;
 
+import io.leasehold.store.admission.Rights;
+import io.leasehold.store.admission.PermittedNames;
 import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.BatchReply;
 import io.leasehold.store.core.Command;
@@ -21,14 +23,12 @@ import java.util.function.Consumer;
  */
 record CommandPolicy(
     SessionRange sessions,
-    String identity,
-    String name,
-    PermittedNames names,
-    boolean mayRevoke,
-    int leasesMax) {
+    Rights rights, String name, int leasesMax) {
+
+PermittedNames names() { return rights.names(); }
 
   String node() {
-    return ClientProtocol.node(identity, name);
+    return ClientProtocol.node(rights.identity(), name);
   }
 
   /** Returns the reason for rejecting a batch that no correct client sends. */
@@ -76,16 +76,18 @@ record CommandPolicy(
    */
   private Command scoped(Command.Acquire acquire) {
     return acquire.reclaim()
-        ? acquire.withReclaim(true, ClientProtocol.node(identity, ""))
+        ? acquire.withReclaim(true, ClientProtocol.node(rights.identity(), ""))
         : acquire;
   }
 
   /**
    * Replaces each {@link Placeholders#DENIED_REPLY} with the actual reason for the denial, and
    * passes that reason to {@code rejected}.
+ *
+ * @param identityLimit the reason, if acquires exceeded a limit of the identity instead of the client
    */
   BatchReply explain(
-      Batch requested, BatchReply reply, boolean isRetry, Consumer<String> rejected) {
+      Batch requested, BatchReply reply, boolean isRetry, Optional<String> identityLimit, Consumer<String> rejected) {
     if (!reply.replies().contains(Placeholders.DENIED_REPLY)) {
       return reply;
     }
@@ -95,7 +97,7 @@ record CommandPolicy(
     for (int i = 0; i < replies.size(); i++) {
       if (replies.get(i).equals(Placeholders.DENIED_REPLY)) {
         String reason =
-            hasCommands ? reason(requested.commands().get(i), isRetry) : unknownReason();
+            hasCommands ? reason(requested.commands().get(i), isRetry, identityLimit) : unknownReason();
         replies.set(i, new Reply.Refused(reason));
         rejected.accept(reason);
       }
@@ -104,8 +106,8 @@ record CommandPolicy(
         reply.status(), reply.index(), reply.news(), reply.newsLost(), replies, reply.heldDigest());
   }
 
-  private String reason(Command command, boolean isRetry) {
-    return missingRight(command)
+  private String reason(Command command, boolean isRetry, Optional<String> identityLimit) {
+    return missingRight(command).or(() -> identityLimit.filter(any -> command instanceof Command.Acquire))
         .orElseGet(
             () -> isRetry || !(command instanceof Command.Acquire) ? unknownReason() : overLimit());
   }
@@ -115,17 +117,17 @@ record CommandPolicy(
    * no right: they affect only leases that the session already holds or waits for.
    */
   private Optional<String> missingRight(Command command) {
-    if (CommandKind.of(command).sender() == CommandKind.Sender.REVOKER && !mayRevoke) {
+    if (CommandKind.of(command).sender() == CommandKind.Sender.REVOKER && !rights.mayRevoke()) {
       return Optional.of(
           Placeholders.denial(
               node(),
               "revoke",
               "add its identity, or * without TLS, to the members' client-revokers or client-admins"));
     }
-    if (command instanceof Command.Revoke revoke && !names.contains(revoke.name())) {
+    if (command instanceof Command.Revoke revoke && !names().contains(revoke.name())) {
       return Optional.of(denial("revoke lease " + Quoted.text(revoke.name())));
     }
-    if (command instanceof Command.Acquire acquire && !names.contains(acquire.name())) {
+    if (command instanceof Command.Acquire acquire && !names().contains(acquire.name())) {
       return Optional.of(denial("acquire lease " + Quoted.text(acquire.name())));
     }
     return Optional.empty();
@@ -133,7 +135,7 @@ record CommandPolicy(
 
   /** Returns the message for an action outside the client's prefixes. */
   String denial(String action) {
-    return Placeholders.denial(node(), action, names.remedy());
+    return Placeholders.denial(node(), action, names().remedy());
   }
 
   /**
@@ -142,11 +144,11 @@ record CommandPolicy(
    */
   private String unknownReason() {
     return overLimit()
-        + "; or an earlier attempt lacked a right in client-prefixes or client-revokers";
+        + "; or an earlier attempt exceeded client-quotas, found the store nearly full, or lacked a right in client-prefixes or client-revokers";
   }
 
   private String overLimit() {
-    return "client %s holds or waits for its limit of %s leases, or the store is nearly full; release some, or raise the members' client-max-leases (maxLeasesPerClient)"
+    return "client %s holds or waits for its limit of %s leases; release some, or raise the members' client-max-leases (maxLeasesPerClient)"
         .formatted(node(), leasesMax);
   }
 }

@@ -1,5 +1,6 @@
 package io.leasehold.store.clients;
 
+import io.leasehold.store.admission.Accounts;
 import io.leasehold.store.ClientPortConfig;
 import io.leasehold.store.StoreConfig;
 import io.leasehold.store.StoreOptions;
@@ -19,7 +20,7 @@ record PortContext(
     StoreConfig store,
     ClientPortConfig config,
     StoreOptions options,
-    Backend backend,
+    Backend backend, Accounts accounts,
     Executor loop,
     Timer timer,
     Executor reader,

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.ObjIntConsumer;
 
 /**
  * Finds the watchers of a lease with one lookup for its name and one per distinct prefix length.
@@ -26,11 +27,15 @@ final class WatchIndex<C> {
   private final NavigableMap<Integer, Integer> prefixLengths = new TreeMap<>();
   private final Map<C, Set<Key>> byClient = new HashMap<>();
   private final Map<C, Integer> unindexed = new HashMap<>();
-  private int total;
+  private final ObjIntConsumer<C> counted;
+private int total;
 
   private record Key(String name, boolean prefix) {}
 
-  /** Returns false if the client has reached its limit. */
+  /** Reports each change in the number of a client's watches to {@code counted}. */
+WatchIndex(ObjIntConsumer<C> counted) { this.counted = counted; }
+
+/** Returns false if the client has reached its limit. */
   boolean add(C client, String name, boolean prefix) {
     Set<Key> own = byClient.computeIfAbsent(client, any -> new HashSet<>());
     Key key = new Key(name, prefix);
@@ -40,7 +45,8 @@ final class WatchIndex<C> {
     if (own.size() + unindexed.getOrDefault(client, 0) >= ClientProtocol.WATCHES_MAX) {
       return false;
     }
-    if (total >= TOTAL_MAX) {
+    counted.accept(client, 1);
+if (total >= TOTAL_MAX) {
       unindexed.merge(client, 1, Integer::sum);
       return true;
     }
@@ -58,13 +64,12 @@ final class WatchIndex<C> {
     Key key = new Key(name, prefix);
     if (own != null && own.remove(key)) {
       unlink(client, key);
-    } else {
-      unindexed.computeIfPresent(client, (any, count) -> count == 1 ? null : count - 1);
+    } else if (unindexed.containsKey(client)) { counted.accept(client, -1); unindexed.computeIfPresent(client, (any, count) -> count == 1 ? null : count - 1);
     }
   }
 
   void removeAll(C client) {
-    unindexed.remove(client);
+    Integer excess = unindexed.remove(client); if (excess != null) { counted.accept(client, -excess); }
     Set<Key> own = byClient.remove(client);
     if (own != null) {
       own.forEach(key -> unlink(client, key));
@@ -72,7 +77,7 @@ final class WatchIndex<C> {
   }
 
   private void unlink(C client, Key key) {
-    total--;
+    total--; counted.accept(client, -1);
     (key.prefix() ? byPrefix : byName)
         .computeIfPresent(
             key.name(),

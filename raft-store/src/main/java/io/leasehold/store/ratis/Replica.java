@@ -1,5 +1,8 @@
 package io.leasehold.store.ratis;
 
+import java.util.function.Consumer;
+import io.leasehold.store.admission.Accounts;
+import io.leasehold.store.admission.UsageReport;
 import io.leasehold.Subscription;
 import io.leasehold.store.LeaseStore;
 import io.leasehold.store.LeaseStore.Reading;
@@ -96,7 +99,7 @@ public final class Replica implements LeaseStore, AutoCloseable {
     var unused = parts.watchers.add(combiner);
     this.administration =
         new Administration(
-            config.cluster(), this, parts.memberCalls, parts.report::pollQuorum, parts.timer);
+            config.cluster(), this, parts.memberCalls, parts.clientUsage, parts.report::pollQuorum, parts.timer);
     // Build the server after every step that can fail, because it cannot be closed until it starts.
     this.server =
         parts.newServer(ticker, new AdminService(config.nodeId(), administration).forMembers());
@@ -108,7 +111,13 @@ public final class Replica implements LeaseStore, AutoCloseable {
     return backupSender;
   }
 
-  private void checkThreads() {
+  /** Returns the accounts that all ports share. */
+public Accounts accounts() { return parts.accounts; }
+
+/** Passes the usage to a listener every second, on the node's timer. */
+public void onUsage(Consumer<UsageReport> listener) { parts.usage.addListener(listener); }
+
+private void checkThreads() {
     if (!parts.report.isOver()) {
       parts.checkThreads();
       clients.ifPresent(ClientPort::checkThreads);
@@ -185,7 +194,7 @@ public final class Replica implements LeaseStore, AutoCloseable {
         new AdminService(node(), administration)
             .forClients(parts.config, parts.options, backupSender);
     return ClientPort.start(
-        parts.config, parts.options, parts.newClientBackend(this), admin, parts.tls, ticker);
+        parts.config, parts.options, parts.newClientBackend(this), parts.accounts, admin, parts.tls, ticker);
   }
 
   public Administration administration() {

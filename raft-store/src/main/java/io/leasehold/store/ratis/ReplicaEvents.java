@@ -1,5 +1,6 @@
 package io.leasehold.store.ratis;
 
+import io.leasehold.store.admission.Accounts;
 import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.EntryOutcome;
 import io.leasehold.store.folder.PeerIdentity;
@@ -29,7 +30,7 @@ final class ReplicaEvents implements LeaseStateMachine.Listener {
   private final ExpiryProposer expiry;
   private final ExpiryLog expiryLog;
   private final SnapshotSchedule snapshotSchedule;
-  private final WatchHub watchers;
+  private final WatchHub watchers; private final Accounts accounts;
   private final ReplicaReads reads;
   private final LeaderAnnouncer leader;
   private final Consumer<String> stop;
@@ -49,7 +50,7 @@ final class ReplicaEvents implements LeaseStateMachine.Listener {
       ExpiryProposer expiry,
       ExpiryLog expiryLog,
       SnapshotSchedule snapshotSchedule,
-      WatchHub watchers,
+      WatchHub watchers, Accounts accounts,
       ReplicaReads reads,
       LeaderAnnouncer leader,
       Consumer<String> stop) {
@@ -64,7 +65,7 @@ final class ReplicaEvents implements LeaseStateMachine.Listener {
     this.expiry = expiry;
     this.expiryLog = expiryLog;
     this.snapshotSchedule = snapshotSchedule;
-    this.watchers = watchers;
+    this.watchers = watchers; this.accounts = accounts;
     this.reads = reads;
     this.leader = leader;
     this.stop = stop;
@@ -78,7 +79,7 @@ final class ReplicaEvents implements LeaseStateMachine.Listener {
   }
 
   @Override
-  public void opened() {
+  public void opened() { UsageScan.start(node, stateMachine.reader(), accounts);
     expiry.tableOpened(
         (after, limit) -> {
           try (TableReader view = stateMachine.reader()) {
@@ -96,7 +97,8 @@ final class ReplicaEvents implements LeaseStateMachine.Listener {
   public void applied(long index, EntryOutcome outcome) {
     expiry.applied(outcome.changes());
     expiryLog.applied(index, outcome.events());
-    watchers.applied(index, outcome.events());
+    accounts.applied(outcome.events());
+watchers.applied(index, outcome.events());
     reads.applied(index);
     if (appenders.hasFollowers()) {
       switch (CommitUrgency.of(outcome, node)) {

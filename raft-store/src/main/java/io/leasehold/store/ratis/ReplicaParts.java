@@ -1,5 +1,7 @@
 package io.leasehold.store.ratis;
 
+import io.leasehold.store.admission.Accounts;
+import io.leasehold.store.admin.ClientUsage;
 import io.leasehold.Subscription;
 import io.leasehold.store.LeaseStore;
 import io.leasehold.store.Member;
@@ -105,7 +107,7 @@ final class ReplicaParts {
   private final LeaderWatch leaderWatch;
   final RefusalLog refusals;
   final Optional<MemberTls> tls;
-  final ReplicaReport report;
+  final ReplicaReport report; final Accounts accounts; final ClientUsage clientUsage; final UsageMonitor usage;
   private final Subscription ratisMeters;
   private final AddressBook addresses;
   private final LeaseStateMachine.Listener events;
@@ -192,7 +194,10 @@ final class ReplicaParts {
             config.nodeId(), directory.identity()::groupId, local, local::leader, roster, batches);
     this.operations = new Operations(config, local, roster, proposer, ticker, timer);
     this.memberCalls = new MemberCalls(channels, membership::clientAddress);
-    this.membershipChange =
+    this.accounts = new Accounts(options, config.clientPort(), stateMachine::appliedState);
+this.clientUsage = new ClientUsage(config.nodeId(), accounts, roster::members, memberCalls);
+this.usage = new UsageMonitor(config.nodeId(), accounts, clientUsage::ofCluster, ticker);
+this.membershipChange =
         new MembershipChange(
             membership,
             local,
@@ -281,8 +286,7 @@ final class ReplicaParts {
             tls,
             snapshotSchedule,
             snapshots,
-            new DiskMeasure(config.nodeId(), directory, ticker),
-            supervisor,
+            new DiskMeasure(config.nodeId(), directory, ticker), usage, supervisor,
             closing,
             closed);
     Watchdog watchdog = new Watchdog(config, local, roster, pauses, ticker);
@@ -301,7 +305,7 @@ final class ReplicaParts {
             expiry,
             expiryLog,
             snapshotSchedule,
-            watchers,
+            watchers, accounts,
             reads,
             leader,
             stop);
@@ -324,7 +328,7 @@ final class ReplicaParts {
                 reconnector::tick,
                 membership.polls()::tick,
                 () -> autoReplacement.ifPresent(AutoReplacement::tick),
-                snapshots::tick),
+                usage::tick, snapshots::tick),
             closed);
   }
 

@@ -45,7 +45,7 @@ record ReplicaReport(
     Optional<MemberTls> tls,
     SnapshotSchedule snapshotSchedule,
     SnapshotTaker snapshots,
-    DiskMeasure diskMeasure,
+    DiskMeasure diskMeasure, UsageMonitor usage,
     Supervisor supervisor,
     BooleanSupplier closing,
     BooleanSupplier closed) {
@@ -118,7 +118,7 @@ record ReplicaReport(
         .or(() -> Membership.warning(behind))
         .or(diskStalls::slowWarning)
         .or(stateMachine.stamp()::floorWarning)
-        .or(options::warning);
+        .or(usage::warning).or(options::warning);
   }
 
   /** Takes no lock that a stalled disk could hold. Omits details, because non-members may ask. */

@@ -141,7 +141,7 @@ final class ClientLimitsTest {
   void clientsLeaveRoomInTheStoreForMembers() {
     member.totals =
         Optional.of(
-            new StoreState(0, 0, 0, ClientQuota.STORE_SESSIONS_MAX, ClientQuota.STORE_LEASES_MAX));
+            new StoreState(0, 0, 0, 44_000, 4_400_000));
     assertThat(openAnother(client, 1)).isEqualTo(BatchReply.Status.REFUSED);
     assertRefused(client.call(acquire("a")).get(0), "nearly full");
   }
@@ -188,7 +188,7 @@ final class ClientLimitsTest {
 
   @Test
   void watchBeyondTheMembersLimitReceivesAllEventsUntilItEnds() {
-    WatchIndex<Integer> index = new WatchIndex<>();
+    WatchIndex<Integer> index = new WatchIndex<>((watcher, change) -> {});
     for (int i = 0; i < WatchIndex.TOTAL_MAX; i++) {
       index.add(i, "a", false);
     }

@@ -238,7 +238,7 @@ final class ClientQuotaTest {
             port.store(),
             port.config(),
             port.options(),
-            new DelayingBackend(),
+            new DelayingBackend(), port.accounts(),
             port.loop(),
             port.timer(),
             port.reader(),
@@ -252,10 +252,7 @@ final class ClientQuotaTest {
             new AtomicLong()),
         new CommandPolicy(
             SessionRange.derive(secret),
-            "client",
-            "a",
-            new PermittedNames(Optional.empty(), List.of("")),
-            false,
+            port.accounts().rights(Optional.empty()), "a",
             LEASES_MAX),
         rejection -> {});
   }

@@ -1,5 +1,6 @@
 package io.leasehold.store.clients;
 
+import io.leasehold.store.admission.Accounts;
 import io.leasehold.Subscription;
 import io.leasehold.store.ClientPortConfig;
 import io.leasehold.store.LeaseStore;
@@ -36,7 +37,7 @@ final class FakeMember implements Backend, LeaseStore.Reading {
   final VirtualTime time = new VirtualTime();
   final MapLeaseTable table = new MapLeaseTable();
   PortContext port;
-  final ClientHub hub;
+  final ClientHub hub; final Accounts accounts;
   final Map<String, String> addresses = new HashMap<>(Map.of("n1", "one:7"));
   Optional<String> leader = Optional.of("n1");
   Optional<StoreState> totals = Optional.empty();
@@ -44,16 +45,18 @@ final class FakeMember implements Backend, LeaseStore.Reading {
   int counts;
   int queries;
 
-  FakeMember(UnaryOperator<ClientPortConfig> settings) {
+  FakeMember(UnaryOperator<ClientPortConfig> settings) { this(settings, StoreOptions.DEFAULT); }
+
+FakeMember(UnaryOperator<ClientPortConfig> settings, StoreOptions options) {
+ClientPortConfig config = settings.apply(ClientPortConfig.of(7));
+accounts = new Accounts(options, Optional.of(config), this::state);
     StoreConfig store =
         StoreConfig.of("test", "n1", Member.parseAll("n1=one:1,n2=two:1"), Path.of("unused"));
     Executor loop = task -> time.schedule(Duration.ZERO, task);
     port =
         new PortContext(
             store,
-            settings.apply(ClientPortConfig.of(7)),
-            StoreOptions.DEFAULT,
-            this,
+            config, options, this, accounts,
             loop,
             time,
             loop,
@@ -69,8 +72,7 @@ final class FakeMember implements Backend, LeaseStore.Reading {
             port.store(),
             port.config(),
             options,
-            this,
-            port.loop(),
+            this, accounts, port.loop(),
             time,
             port.reader(),
             port.counter(),
@@ -93,7 +95,8 @@ final class FakeMember implements Backend, LeaseStore.Reading {
     Outcome outcome =
         new LeaseMachine(Limits.DEFAULT).apply(table, batch, new Entry(index, 1, index, 1, 0));
     table.write(outcome.changes(), 1, index);
-    hub.applied(index, outcome.events());
+    accounts.applied(outcome.events());
+hub.applied(index, outcome.events());
     return outcome.reply();
   }
 

@@ -1,5 +1,6 @@
 package io.leasehold.store.clients;
 
+import io.leasehold.store.admission.Accounts;
 import io.leasehold.store.ClientPortConfig;
 import io.leasehold.store.Member;
 import io.leasehold.store.StoreConfig;
@@ -38,7 +39,7 @@ public final class InMemoryPort {
             store,
             config,
             StoreOptions.DEFAULT,
-            backend,
+            backend, new Accounts(StoreOptions.DEFAULT, Optional.of(config), backend::state),
             loop,
             timer,
             loop,

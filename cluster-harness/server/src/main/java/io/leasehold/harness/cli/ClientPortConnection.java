@@ -1,5 +1,10 @@
 package io.leasehold.harness.cli;
 
+import io.leasehold.store.admission.Rights;
+import io.leasehold.store.codec.proto.AdminProtos.ClusterUsage;
+import io.leasehold.raft.AdminInternals;
+import java.security.SecureRandom;
+import io.leasehold.text.ProcessName;
 import static io.leasehold.harness.client.Responses.await;
 
 import io.leasehold.LeaseException;
@@ -33,7 +38,9 @@ import org.jspecify.annotations.Nullable;
 final class ClientPortConnection implements Connection {
   private static final int PAGE_SIZE = 1_000;
 
-  private final RemoteLeasesConfig config;
+  private static final int NAME_CHARS_MAX = 128;
+
+private final RemoteLeasesConfig config;
   private @Nullable ClusterAdmin admin;
   private @Nullable RemoteLeases leases;
 
@@ -50,12 +57,20 @@ final class ClientPortConnection implements Connection {
 
   private LeaseInspector inspector() {
     if (leases == null) {
-      leases = RemoteLeases.connect(config);
+      leases = RemoteLeases.connect(config.withName(toolName()));
     }
     return leases.inspector();
   }
 
-  private ClusterStatus clusterStatus() {
+  /** Returns a client name that gives access to the admins' reserve. */
+private String toolName() {
+String name = Rights.TOOL_PREFIX + config.name().orElseGet(() -> ProcessName.generate(new SecureRandom()));
+return name.substring(0, Math.min(name.length(), NAME_CHARS_MAX));
+}
+
+ClusterUsage clients() { return await(new AdminInternals(admin()).clients()); }
+
+private ClusterStatus clusterStatus() {
     return await(admin().status());
   }
 

@@ -44,7 +44,7 @@ public final class LeaseholdCommand implements Callable<Integer> {
           PartitionsCommand.class,
           RevokeCommand.class,
           RunCommand.class,
-          MembersCommand.class,
+          ClientsCommand.class, MembersCommand.class,
           TransferCommand.class,
           SnapshotCommand.class,
           RecoverCommand.class,

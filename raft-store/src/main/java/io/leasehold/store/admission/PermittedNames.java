@@ -1,8 +1,8 @@
-package io.leasehold.store.clients;
+package io.leasehold.store.admission;
 
 import io.leasehold.LeaseInspector;
 import io.leasehold.store.StoreOptions;
-import io.leasehold.store.guard.Caller;
+
 import io.leasehold.text.Quoted;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -15,7 +15,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /** The lease names that one client may use. Immutable. */
-final class PermittedNames {
+public final class PermittedNames {
 
   /**
    * The permitted prefixes. No prefix starts with another, so a name can match only the greatest
@@ -25,7 +25,7 @@ final class PermittedNames {
 
   private final Optional<String> identity;
 
-  PermittedNames(Optional<String> identity, Collection<String> granted) {
+  public PermittedNames(Optional<String> identity, Collection<String> granted) {
     this.identity = identity;
     for (String prefix : new TreeSet<>(granted)) {
       if (!contains(prefix)) {
@@ -34,21 +34,21 @@ final class PermittedNames {
     }
   }
 
-  static PermittedNames of(Caller caller, StoreOptions options) {
+  static PermittedNames of(Optional<String> identity, boolean isAdmin, StoreOptions options) {
     Map<String, Set<String>> rules = options.clientPrefixes();
     List<String> granted = new ArrayList<>(rules.getOrDefault("*", Set.of()));
-    caller.identity().map(rules::get).ifPresent(granted::addAll);
-    if (rules.isEmpty() || caller.isIn(options.clientAdmins())) {
+    identity.map(rules::get).ifPresent(granted::addAll);
+    if (rules.isEmpty() || isAdmin) {
       granted.add("");
     }
-    return new PermittedNames(caller.identity(), granted);
+    return new PermittedNames(identity, granted);
   }
 
-  boolean isEmpty() {
+  public boolean isEmpty() {
     return prefixes.isEmpty();
   }
 
-  boolean contains(String name) {
+  public boolean contains(String name) {
     String nearest = prefixes.floor(name);
     return nearest != null && name.startsWith(nearest);
   }
@@ -57,7 +57,7 @@ final class PermittedNames {
    * Returns the permitted parts of a prefix's range, as disjoint prefixes in the order of a
    * listing.
    */
-  List<String> within(String prefix) {
+  public List<String> within(String prefix) {
     return contains(prefix)
         ? List.of(prefix)
         : prefixes.stream()
@@ -67,7 +67,7 @@ final class PermittedNames {
   }
 
   /** Explains a denial, without revealing the prefixes of other identities. */
-  String remedy() {
+  public String remedy() {
     String change =
         identity
             .map(id -> "add %s=PREFIX to the members' client-prefixes".formatted(id))
