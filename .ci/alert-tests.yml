@@ -418,3 +418,66 @@ tests:
             exp_annotations:
               summary: "No worker of mail is running, or none can be scraped"
               remedy: *PartitionWorkersGone
+
+  - name: identities approach the limits, beside a single member that has room
+    interval: 1m
+    input_series:
+      - series: 'leasehold_clients_limit{cluster="shop", node="n1", resource="sessions"}'
+        values: 40000x20
+      - series: 'leasehold_clients_usage{cluster="shop", node="n1", resource="sessions"}'
+        values: 31999x9 32000x10
+      - series: 'leasehold_identity_usage{cluster="shop", node="n1", resource="sessions", identity="jobs"}'
+        values: 31920x20
+      - series: 'leasehold_identity_usage{cluster="shop", node="n1", resource="sessions", identity="web"}'
+        values: 79x9 80x10
+      - series: 'leasehold_identity_quota{cluster="shop", node="n1", resource="sessions", identity="web"}'
+        values: 100x20
+      - series: 'leasehold_clients_limit{cluster="shop", node="n1", resource="connections"}'
+        values: 2000x20
+      - series: 'leasehold_clients_usage{cluster="shop", node="n1", resource="connections"}'
+        values: 1400x20
+      - series: 'leasehold_identity_usage{cluster="shop", node="n1", resource="connections", identity="jobs"}'
+        values: 1400x20
+      - series: 'leasehold_clients_limit{cluster="shop", node="n2", resource="connections"}'
+        values: 2000x20
+      - series: 'leasehold_clients_usage{cluster="shop", node="n2", resource="connections"}'
+        values: 1400x20
+      - series: 'leasehold_identity_usage{cluster="shop", node="n2", resource="connections", identity="jobs"}'
+        values: 1400x20
+      - series: 'leasehold_clients_limit{cluster="shop", node="n3", resource="connections"}'
+        values: 2000x20
+      - series: 'leasehold_clients_usage{cluster="shop", node="n3", resource="connections"}'
+        values: 1200x9 1201x10
+      - series: 'leasehold_identity_usage{cluster="shop", node="n3", resource="connections", identity="jobs"}'
+        values: 1200x9 1201x10
+      - series: 'leasehold_clients_limit{cluster="single", node="n1", resource="connections"}'
+        values: 2000x20
+      - series: 'leasehold_clients_usage{cluster="single", node="n1", resource="connections"}'
+        values: 5x20
+      - series: 'leasehold_identity_usage{cluster="single", node="n1", resource="connections", identity="jobs"}'
+        values: 5x20
+    alert_rule_test:
+      - {alertname: LeaseholdClientLimitNear, eval_time: 9m, exp_alerts: []}
+      - alertname: LeaseholdClientLimitNear
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: shop, resource: sessions, identity: jobs}
+            exp_annotations:
+              summary: "Clients of shop are near their limit of sessions; jobs uses the most"
+              remedy: "Run leasehold clients. If the identity leaks, fix it, revoke its leases and cap it with client-quotas. If the connections are needed, raise client-max-connections."
+      - {alertname: LeaseholdIdentityQuotaNear, eval_time: 9m, exp_alerts: []}
+      - alertname: LeaseholdIdentityQuotaNear
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: shop, resource: sessions, identity: web}
+            exp_annotations:
+              summary: "web is near its quota of sessions in shop"
+              remedy: "Check the application for a leak, or raise its entry in client-quotas. At the quota, it keeps its leases but cannot add to its usage."
+      - {alertname: LeaseholdClientsWouldNotFit, eval_time: 9m, exp_alerts: []}
+      - alertname: LeaseholdClientsWouldNotFit
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: shop, identity: jobs}
+            exp_annotations:
+              summary: "The clients of shop would not fit after one member fails; jobs has the most connections"
+              remedy: "Clients without a connection lose their leases. Raise client-max-connections, add members, or close unused clients; leasehold clients shows their identities."

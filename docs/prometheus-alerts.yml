@@ -98,6 +98,42 @@ groups:
           summary: "A TLS certificate of {{ $labels.node }} in {{ $labels.cluster }} is about to expire or invalid"
           remedy: "Renew the file that the log of this member or client names; no restart is needed (security.md, Renewal and rotation). After the expiry, new connections fail and leases are lost."
 
+      - alert: LeaseholdClientLimitNear
+        expr: |
+          topk by (cluster, resource) (1, max by (cluster, resource, identity) (
+            max_over_time(leasehold_identity_usage{identity!="(other)"}[5m])
+            and on (cluster, node, resource) leasehold_clients_usage / leasehold_clients_limit >= 0.8))
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Clients of {{ $labels.cluster }} are near their limit of {{ $labels.resource }}; {{ $labels.identity }} uses the most"
+          remedy: "Run leasehold clients. If the identity leaks, fix it, revoke its leases and cap it with client-quotas. If the connections are needed, raise client-max-connections."
+
+      - alert: LeaseholdIdentityQuotaNear
+        expr: |
+          max by (cluster, resource, identity) (leasehold_identity_usage / leasehold_identity_quota >= 0.8)
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.identity }} is near its quota of {{ $labels.resource }} in {{ $labels.cluster }}"
+          remedy: "Check the application for a leak, or raise its entry in client-quotas. At the quota, it keeps its leases but cannot add to its usage."
+
+      - alert: LeaseholdClientsWouldNotFit
+        expr: |
+          topk by (cluster) (1, sum by (cluster, identity) (max_over_time(leasehold_identity_usage{resource="connections", identity!="(other)"}[10m])))
+          and on (cluster) sum by (cluster) (leasehold_clients_usage{resource="connections"})
+            > sum by (cluster) (leasehold_clients_limit{resource="connections"}) - max by (cluster) (leasehold_clients_limit{resource="connections"})
+          and on (cluster) count by (cluster) (leasehold_clients_limit{resource="connections"}) >= 3
+          and on (cluster) count by (cluster) (leasehold_clients_limit{resource="connections"} > 0) >= 2
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The clients of {{ $labels.cluster }} would not fit after one member fails; {{ $labels.identity }} has the most connections"
+          remedy: "Clients without a connection lose their leases. Raise client-max-connections, add members, or close unused clients; leasehold clients shows their identities."
+
       - alert: LeaseholdPartitionsUnowned
         expr: max by (cluster, group) (leasehold_partitions_unowned) > 0
         for: 2m

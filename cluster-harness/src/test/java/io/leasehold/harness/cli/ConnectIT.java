@@ -1,5 +1,7 @@
 package io.leasehold.harness.cli;
 
+import io.leasehold.raft.RemoteLeases;
+import io.leasehold.raft.RemoteLeasesConfig;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -74,7 +76,16 @@ final class ConnectIT {
         .containsExactlyInAnyOrder("LEADER", "FOLLOWER", "FOLLOWER");
   }
 
-  @Test
+  @Test void clientsNeedsARightAndCountsAReplicatedLeaseOnce() {
+Map<String, String> variables = new HashMap<>(cluster.environment("app"));
+variables.remove("LEASEHOLD_DIR");
+try (RemoteLeases app = RemoteLeases.connect(RemoteLeasesConfig.fromEnvironment(variables))) {
+assertThat(Responses.await(app.lease(LeaseSettings.of("counted", "a", Duration.ofMinutes(1))).acquire())).isTrue();
+await().atMost(Duration.ofSeconds(30)).untilAsserted(() -> assertThat(succeed("clients")).containsPattern("app +1 +\\d+ +1 +0"));
+assertThat(as("app", "clients").err()).contains("client-monitors");
+}}
+
+@Test
   void threeVotersTolerateOneFailure() {
     await()
         .atMost(Duration.ofSeconds(30))
