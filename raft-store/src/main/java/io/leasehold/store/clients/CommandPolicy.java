@@ -144,7 +144,7 @@ PermittedNames names() { return rights.names(); }
    */
   private String unknownReason() {
     return overLimit()
-        + "; or an earlier attempt exceeded client-quotas, found the store nearly full, or lacked a right in client-prefixes or client-revokers";
+        + "; or an earlier attempt lacked a right in client-prefixes or client-revokers, exceeded client-quotas, or found the store nearly full";
   }
 
   private String overLimit() {

@@ -36,7 +36,7 @@ for (int run = 0; run < 160; run++) {
 if (run == 127 || run == 128) { assertThat(member.accounts.report().warnings()).hasSize(run - 127); }
 for (int i = 0; i < 250; i++) {
 SessionId id = Requests.session("run" + run, i);
-long index = member.apply(Batch.of(id, 0, List.of(new Command.OpenSession("jobs/run" + run, Requests.TTL_NANOS)))).index();
+long index = member.apply(Batch.of(id, 1, List.of(new Command.OpenSession("jobs/run" + run, Requests.TTL_NANOS)))).index();
 member.apply(Batch.of(id, index + 1, List.of(acquire(run + "-" + i))));
 }}
 FakeClient next = member.connect(JOBS, "next");
