@@ -1,8 +1,9 @@
 package io.leasehold.raft;
 
-import java.util.concurrent.CompletionStage;
-import io.leasehold.store.codec.proto.AdminProtos.ClusterUsage;
 import io.leasehold.Internal;
+import io.leasehold.store.codec.proto.AdminProtos.ClusterUsage;
+import java.util.concurrent.CompletionStage;
+
 /**
  * The command line's requests that {@link ClusterAdmin} does not offer.
  *
@@ -12,6 +13,8 @@ import io.leasehold.Internal;
 @Internal
 public record AdminInternals(ClusterAdmin admin) {
 
-/** Returns the usage by identity. Needs the right of an admin or a monitor. */
-public CompletionStage<ClusterUsage> clients() { return ((EndpointAdmin) admin).clients(); }
+  /** Returns the usage by identity. Needs the right of an admin or a monitor. */
+  public CompletionStage<ClusterUsage> clients() {
+    return ((EndpointAdmin) admin).clients();
+  }
 }

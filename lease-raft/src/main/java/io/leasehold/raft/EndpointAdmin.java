@@ -1,6 +1,5 @@
 package io.leasehold.raft;
 
-import io.leasehold.store.codec.proto.AdminProtos.ClusterUsage;
 import static java.util.Objects.requireNonNull;
 
 import io.leasehold.InvalidLeaseArgumentException;
@@ -17,6 +16,7 @@ import io.leasehold.store.admin.FailureTolerance;
 import io.leasehold.store.codec.proto.AdminProtos.AdminRequest;
 import io.leasehold.store.codec.proto.AdminProtos.AdminResponse;
 import io.leasehold.store.codec.proto.AdminProtos.ClusterReport;
+import io.leasehold.store.codec.proto.AdminProtos.ClusterUsage;
 import io.leasehold.store.codec.proto.AdminProtos.MemberReport;
 import io.leasehold.store.codec.proto.ClientProtos.Failure;
 import java.nio.file.Path;
@@ -49,9 +49,13 @@ final class EndpointAdmin implements ClusterAdmin {
         response -> toStatus(response.getStatus()));
   }
 
-  CompletionStage<ClusterUsage> clients() { return call(AdminRequest.newBuilder().setClients(AdminRequest.Empty.getDefaultInstance()), AdminResponse::getClients); }
+  CompletionStage<ClusterUsage> clients() {
+    return call(
+        AdminRequest.newBuilder().setClients(AdminRequest.Empty.getDefaultInstance()),
+        AdminResponse::getClients);
+  }
 
-@Override
+  @Override
   public CompletionStage<Void> addMember(Member member) {
     return call(AdminRequest.newBuilder().setAdd(AdminCodec.toProto(member)), response -> true)
         .thenAccept(done -> {});

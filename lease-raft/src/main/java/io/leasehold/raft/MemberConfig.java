@@ -1,6 +1,5 @@
 package io.leasehold.raft;
 
-import io.leasehold.store.admission.Quotas;
 import static io.leasehold.raft.ClientLimits.require;
 
 import io.leasehold.raft.internal.session.ClientSettings;
@@ -10,6 +9,7 @@ import io.leasehold.store.StoreConfig;
 import io.leasehold.store.StoreOptions;
 import io.leasehold.store.TlsFiles;
 import io.leasehold.store.TlsIdentity;
+import io.leasehold.store.admission.Quotas;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -455,24 +455,29 @@ public final class MemberConfig {
   }
 
   /**
- * Returns the caps on client identities, by {@code ID.RESOURCE}; none by default.
- *
- * @since release 5
- */
-public Map<String, Integer> clientQuotas() { return options.clientQuotas().limits(); }
+   * Returns the caps on client identities, by {@code ID.RESOURCE}; none by default.
+   *
+   * @since release 5
+   */
+  public Map<String, Integer> clientQuotas() {
+    return options.clientQuotas().limits();
+  }
 
-/**
- * Returns a copy that caps the total usage of identities, as in {@code Map.of("billing.sessions", 5000)}. The resources are {@code sessions} and {@code leases} in the cluster, and {@code connections} and {@code watches} on this member. The identity {@code *} stands for each one without a rule of its own.
- *
- * @throws IllegalArgumentException if a key is malformed, or a limit is not positive
- * @since release 5
- */
-public MemberConfig withClientQuotas(Map<String, Integer> quotas) {
-require("clientQuotas", quotas);
-return with(options.withClientQuotas(new Quotas(quotas)));
-}
+  /**
+   * Returns a copy that caps the total usage of identities, as in {@code Map.of("billing.sessions",
+   * 5000)}. The resources are {@code sessions} and {@code leases} in the cluster, and {@code
+   * connections} and {@code watches} on this member. The identity {@code *} stands for each one
+   * without a rule of its own.
+   *
+   * @throws IllegalArgumentException if a key is malformed, or a limit is not positive
+   * @since release 5
+   */
+  public MemberConfig withClientQuotas(Map<String, Integer> quotas) {
+    require("clientQuotas", quotas);
+    return with(options.withClientQuotas(new Quotas(quotas)));
+  }
 
-/** Returns the limit on clients connected to this member. */
+  /** Returns the limit on clients connected to this member. */
   public int clientMaxConnections() {
     return clients.maxConnections();
   }

@@ -1,7 +1,5 @@
 package io.leasehold.raft;
 
-import io.leasehold.store.StoreInternals;
-import io.leasehold.raft.meters.IdentityMeters;
 import static java.util.Objects.requireNonNull;
 
 import io.leasehold.InvalidLeaseArgumentException;
@@ -23,6 +21,7 @@ import io.leasehold.raft.internal.session.ClientSettings;
 import io.leasehold.raft.internal.session.RandomSessionIds;
 import io.leasehold.raft.internal.transport.LocalTransport;
 import io.leasehold.raft.meters.ClientMetrics;
+import io.leasehold.raft.meters.IdentityMeters;
 import io.leasehold.raft.meters.NodeMeters;
 import io.leasehold.store.BackupContents;
 import io.leasehold.store.BackupReport;
@@ -31,6 +30,7 @@ import io.leasehold.store.Member;
 import io.leasehold.store.PeerRefusal;
 import io.leasehold.store.ProposeException;
 import io.leasehold.store.RecoveryReport;
+import io.leasehold.store.StoreInternals;
 import io.leasehold.store.StoreNode;
 import io.leasehold.store.StoreStartException;
 import io.leasehold.store.StoreStatus;
@@ -499,10 +499,11 @@ public final class RaftLeases implements LeaseProvider {
           NodeMeters.open(meters, config.cluster(), store, SystemClocks.ticker(), metersByLease);
       assembly.closeFirst(measured); // The meters read the store, so they must close first.
       StoreInternals internals = new StoreInternals(store);
-IdentityMeters identities = new IdentityMeters(meters, config.cluster(), store.node(), internals.accounts().report());
-assembly.closeFirst(identities);
-internals.onUsage(identities::update);
-return measured.holder();
+      IdentityMeters identities =
+          new IdentityMeters(meters, config.cluster(), store.node(), internals.accounts().report());
+      assembly.closeFirst(identities);
+      internals.onUsage(identities::update);
+      return measured.holder();
     }
   }
 }

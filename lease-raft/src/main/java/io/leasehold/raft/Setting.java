@@ -239,8 +239,13 @@ public enum Setting {
       "",
       "Lease names that each client identity may use, such as billing=billing/. Once set, unlisted identities get none, unless they are admins.",
       MemberConfig::withClientPrefixes),
-  CLIENT_QUOTAS(MEMBER, Syntax.QUOTAS, "", "Caps on the connections, sessions, leases or watches of a client identity, such as billing.sessions=5000.", MemberConfig::withClientQuotas),
-CLIENT_MAX_CONNECTIONS(
+  CLIENT_QUOTAS(
+      MEMBER,
+      Syntax.QUOTAS,
+      "",
+      "Caps on the connections, sessions, leases or watches of a client identity, such as billing.sessions=5000.",
+      MemberConfig::withClientQuotas),
+  CLIENT_MAX_CONNECTIONS(
       REPLICA,
       COUNT,
       "2000",

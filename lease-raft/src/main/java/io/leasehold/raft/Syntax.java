@@ -1,10 +1,10 @@
 package io.leasehold.raft;
 
-import io.leasehold.store.admission.Quotas;
 import io.leasehold.Internal;
 import io.leasehold.store.Member;
 import io.leasehold.store.TlsIdentity;
 import io.leasehold.store.TlsPassword;
+import io.leasehold.store.admission.Quotas;
 import io.leasehold.time.DurationText;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -33,8 +33,9 @@ public record Syntax<V>(String label, Class<?> type, Function<String, V> parser)
   public static final Syntax<Set<String>> IDS = new Syntax<>("ID", List.class, Syntax::names);
   public static final Syntax<Map<String, Set<String>>> PREFIXES =
       new Syntax<>("ID=PREFIX", List.class, PrefixRules::parse);
-  public static final Syntax<Map<String, Integer>> QUOTAS = new Syntax<>("ID.RESOURCE=N", List.class, text -> Quotas.parse(text).limits());
-public static final Syntax<Path> FILE = new Syntax<>("FILE", String.class, Path::of);
+  public static final Syntax<Map<String, Integer>> QUOTAS =
+      new Syntax<>("ID.RESOURCE=N", List.class, text -> Quotas.parse(text).limits());
+  public static final Syntax<Path> FILE = new Syntax<>("FILE", String.class, Path::of);
   public static final Syntax<Path> DIRECTORY = new Syntax<>("DIR", String.class, FILE.parser);
   public static final Syntax<Role> ROLE = new Syntax<>("ROLE", Role.class, Role::parse);
   public static final Syntax<Boolean> BOOLEAN =

@@ -1,6 +1,5 @@
 package io.leasehold.raft;
 
-import io.leasehold.store.admission.Quotas;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
@@ -9,6 +8,7 @@ import io.leasehold.store.StoreOptions;
 import io.leasehold.store.TlsFiles;
 import io.leasehold.store.TlsIdentity;
 import io.leasehold.store.TlsPassword;
+import io.leasehold.store.admission.Quotas;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -59,7 +59,8 @@ final class MemberConfigTest {
               MemberConfig::withClientPrefixes,
               MemberConfig::clientPrefixes,
               Map.of("p", Set.of("p/"))),
-          plain(MemberConfig::withClientQuotas, MemberConfig::clientQuotas, Map.of("p.leases", 5)), plain(MemberConfig::withClientMaxConnections, MemberConfig::clientMaxConnections, 18),
+          plain(MemberConfig::withClientQuotas, MemberConfig::clientQuotas, Map.of("p.leases", 5)),
+          plain(MemberConfig::withClientMaxConnections, MemberConfig::clientMaxConnections, 18),
           plain(MemberConfig::withClientMaxSessions, MemberConfig::clientMaxSessions, 19),
           plain(MemberConfig::withClientMaxLeases, MemberConfig::clientMaxLeases, 20),
           optional(MemberConfig::withAutoReplaceAfter, MemberConfig::autoReplaceAfter, seconds(21)),
@@ -107,7 +108,8 @@ final class MemberConfigTest {
                 .withClientAdmins(Set.of("a"))
                 .withClientMonitors(Set.of("m"))
                 .withClientPrefixes(Map.of("p", Set.of("p/")))
-                .withClientQuotas(Map.of("p.leases", 5)).withAutoReplaceAfter(seconds(21)))
+                .withClientQuotas(Map.of("p.leases", 5))
+                .withAutoReplaceAfter(seconds(21)))
         .isEqualTo(all);
   }
 
@@ -132,7 +134,8 @@ final class MemberConfigTest {
             new StoreOptions(
                 Set.of("ops", "backup"),
                 Set.of(),
-                Map.of(), Quotas.NONE,
+                Map.of(),
+                Quotas.NONE,
                 Optional.of(seconds(60)),
                 false,
                 1L << 52,

@@ -1,18 +1,18 @@
 package io.leasehold.raft;
 
-import io.leasehold.store.admission.Accounts;
-import io.leasehold.store.StoreOptions;
-import io.leasehold.raft.meters.IdentityMeters;
-import io.leasehold.store.core.StoreState;
 import static java.util.stream.Collectors.toSet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.LeaseSettings;
 import io.leasehold.memory.InMemoryCluster;
 import io.leasehold.partition.Partitions;
+import io.leasehold.raft.meters.IdentityMeters;
 import io.leasehold.raft.meters.NodeMeter;
 import io.leasehold.raft.meters.NodeMeters;
+import io.leasehold.store.StoreOptions;
+import io.leasehold.store.admission.Accounts;
 import io.leasehold.store.core.Limits;
+import io.leasehold.store.core.StoreState;
 import io.leasehold.time.VirtualTime;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -153,10 +153,11 @@ final class MetersDocumentTest {
     new ClientFixture(
         Limits.DEFAULT, store -> NodeMeters.open(registry, "shop", store, () -> 0, false).holder());
 
-    Accounts accounts = new Accounts(StoreOptions.DEFAULT, Optional.empty(), () -> StoreState.INITIAL);
-var unused = new IdentityMeters(registry, "shop", "n1", accounts.report());
+    Accounts accounts =
+        new Accounts(StoreOptions.DEFAULT, Optional.empty(), () -> StoreState.INITIAL);
+    var unused = new IdentityMeters(registry, "shop", "n1", accounts.report());
 
-Set<Row> exported = registry.getMeters().stream().map(Row::of).collect(toSet());
+    Set<Row> exported = registry.getMeters().stream().map(Row::of).collect(toSet());
     assertThat(exported).containsExactlyInAnyOrderElementsOf(documented());
     assertThat(registry.getMeters())
         .allSatisfy(

@@ -1,11 +1,11 @@
 package io.leasehold.store;
 
-import java.util.function.Consumer;
-import io.leasehold.store.admission.Accounts;
-import io.leasehold.store.admission.UsageReport;
 import io.leasehold.Internal;
 import io.leasehold.store.admin.AuditLog;
 import io.leasehold.store.admin.BackupSender;
+import io.leasehold.store.admission.Accounts;
+import io.leasehold.store.admission.UsageReport;
+import java.util.function.Consumer;
 
 /** The parts of a store that the server's HTTP port shares with the client port. */
 @Internal
@@ -22,12 +22,16 @@ public record StoreInternals(StoreNode store) {
   }
 
   /** Returns the member's rights, limits and usage by identity. */
-public Accounts accounts() { return store.replica().accounts(); }
+  public Accounts accounts() {
+    return store.replica().accounts();
+  }
 
-/** Passes the usage to a listener every second. The listener must not block or throw. */
-public void onUsage(Consumer<UsageReport> listener) { store.replica().onUsage(listener); }
+  /** Passes the usage to a listener every second. The listener must not block or throw. */
+  public void onUsage(Consumer<UsageReport> listener) {
+    store.replica().onUsage(listener);
+  }
 
-/** Returns a view of the store whose administrative requests are logged for a caller. */
+  /** Returns a view of the store whose administrative requests are logged for a caller. */
   public StoreNode onBehalfOf(AuditLog caller) {
     return store.onBehalfOf(caller);
   }

@@ -1,10 +1,10 @@
 package io.leasehold.store;
 
-import io.leasehold.store.admission.Quotas;
 import static java.util.Objects.requireNonNull;
 
 import io.leasehold.Internal;
 import io.leasehold.LeaseLimits;
+import io.leasehold.store.admission.Quotas;
 import io.leasehold.text.Quoted;
 import io.leasehold.time.DurationText;
 import java.time.Duration;
@@ -38,7 +38,8 @@ public record StoreOptions(
     Set<String> clientAdmins,
     Set<String> clientMonitors,
     Map<String, Set<String>> clientPrefixes,
-    Quotas clientQuotas, Optional<Duration> autoReplaceAfter,
+    Quotas clientQuotas,
+    Optional<Duration> autoReplaceAfter,
     boolean bootstrap,
     long fencingTokenFloor,
     boolean ephemeralPort,
@@ -49,7 +50,15 @@ public record StoreOptions(
 
   public static final StoreOptions DEFAULT =
       new StoreOptions(
-          Set.of(), Set.of(), Map.of(), Quotas.NONE, Optional.empty(), true, 0, false, Optional.empty());
+          Set.of(),
+          Set.of(),
+          Map.of(),
+          Quotas.NONE,
+          Optional.empty(),
+          true,
+          0,
+          false,
+          Optional.empty());
 
   /**
    * Validates the settings.
@@ -119,9 +128,11 @@ public record StoreOptions(
     return with(copy -> copy.clientPrefixes = prefixes);
   }
 
-  public StoreOptions withClientQuotas(Quotas quotas) { return with(copy -> copy.clientQuotas = quotas); }
+  public StoreOptions withClientQuotas(Quotas quotas) {
+    return with(copy -> copy.clientQuotas = quotas);
+  }
 
-public StoreOptions withAutoReplaceAfter(Duration delay) {
+  public StoreOptions withAutoReplaceAfter(Duration delay) {
     return with(copy -> copy.autoReplaceAfter = Optional.of(delay));
   }
 
@@ -147,7 +158,8 @@ public StoreOptions withAutoReplaceAfter(Duration delay) {
     return new StoreOptions(
         copy.clientAdmins,
         copy.clientMonitors,
-        copy.clientPrefixes, copy.clientQuotas,
+        copy.clientPrefixes,
+        copy.clientQuotas,
         copy.autoReplaceAfter,
         copy.bootstrap,
         copy.fencingTokenFloor,
@@ -158,7 +170,8 @@ public StoreOptions withAutoReplaceAfter(Duration delay) {
   private final class MutableCopy {
     Set<String> clientAdmins = clientAdmins();
     Set<String> clientMonitors = clientMonitors();
-    Map<String, Set<String>> clientPrefixes = clientPrefixes(); Quotas clientQuotas = clientQuotas();
+    Map<String, Set<String>> clientPrefixes = clientPrefixes();
+    Quotas clientQuotas = clientQuotas();
     Optional<Duration> autoReplaceAfter = autoReplaceAfter();
     boolean bootstrap = bootstrap();
     long fencingTokenFloor = fencingTokenFloor();

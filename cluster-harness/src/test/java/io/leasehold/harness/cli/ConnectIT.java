@@ -1,7 +1,5 @@
 package io.leasehold.harness.cli;
 
-import io.leasehold.raft.RemoteLeases;
-import io.leasehold.raft.RemoteLeasesConfig;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -14,6 +12,8 @@ import io.leasehold.harness.wire.TransferAnswer;
 import io.leasehold.harness.wire.Wire;
 import io.leasehold.partition.GroupStatus;
 import io.leasehold.partition.Partitions;
+import io.leasehold.raft.RemoteLeases;
+import io.leasehold.raft.RemoteLeasesConfig;
 import io.leasehold.store.Member;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -76,16 +76,24 @@ final class ConnectIT {
         .containsExactlyInAnyOrder("LEADER", "FOLLOWER", "FOLLOWER");
   }
 
-  @Test void clientsNeedsARightAndCountsAReplicatedLeaseOnce() {
-Map<String, String> variables = new HashMap<>(cluster.environment("app"));
-variables.remove("LEASEHOLD_DIR");
-try (RemoteLeases app = RemoteLeases.connect(RemoteLeasesConfig.fromEnvironment(variables))) {
-assertThat(Responses.await(app.lease(LeaseSettings.of("counted", "a", Duration.ofMinutes(1))).acquire())).isTrue();
-await().atMost(Duration.ofSeconds(30)).untilAsserted(() -> assertThat(succeed("clients")).containsPattern("app +1 +\\d+ +1 +0"));
-assertThat(as("app", "clients").err()).contains("client-monitors");
-}}
+  @Test
+  void clientsNeedsARightAndCountsAReplicatedLeaseOnce() {
+    Map<String, String> variables = new HashMap<>(cluster.environment("app"));
+    variables.remove("LEASEHOLD_DIR");
+    try (RemoteLeases app = RemoteLeases.connect(RemoteLeasesConfig.fromEnvironment(variables))) {
+      assertThat(
+              Responses.await(
+                  app.lease(LeaseSettings.of("counted", "a", Duration.ofMinutes(1))).acquire()))
+          .isTrue();
+      await()
+          .atMost(Duration.ofSeconds(30))
+          .untilAsserted(
+              () -> assertThat(succeed("clients")).containsPattern("app +1 +\\d+ +1 +0"));
+      assertThat(as("app", "clients").err()).contains("client-monitors");
+    }
+  }
 
-@Test
+  @Test
   void threeVotersTolerateOneFailure() {
     await()
         .atMost(Duration.ofSeconds(30))

@@ -70,7 +70,7 @@ public final class AdminService {
           return new Exchange(call, isAdmin ? requests : monitorRequests) {
             @Override
             CompletableFuture<AdminResponse> execute(AdminRequest request) {
-              if (!isAdmin && !request.hasStatus() && !request.hasClients() ) {
+              if (!isAdmin && !request.hasStatus() && !request.hasClients()) {
                 return CompletableFuture.completedFuture(deny(caller, noRight(store, caller)));
               }
               if (!request.getCluster().equals(store.cluster())) {

@@ -39,7 +39,8 @@ public final class Administration {
 
   private final String cluster;
   private final LeaseStore replica;
-  private final Peers peers; private final ClientUsage usage;
+  private final Peers peers;
+  private final ClientUsage usage;
   private final Supplier<CompletableFuture<Optional<QuorumView>>> poll;
 
   private final QuorumCheck quorum;
@@ -61,12 +62,14 @@ public final class Administration {
   public Administration(
       String cluster,
       LeaseStore replica,
-      Peers peers, ClientUsage usage,
+      Peers peers,
+      ClientUsage usage,
       Supplier<CompletableFuture<Optional<QuorumView>>> poll,
       Timer timer) {
     this.cluster = cluster;
     this.replica = replica;
-    this.peers = peers; this.usage = usage;
+    this.peers = peers;
+    this.usage = usage;
     this.poll = poll;
 
     this.quorum = new QuorumCheck(replica, timer);
@@ -103,7 +106,7 @@ public final class Administration {
             switch (request.getBodyCase()) {
               case REPORT -> report();
               case USAGE -> CompletableFuture.completedFuture(usage.ofMember());
-case SNAPSHOT -> here(request.getSnapshot(), this::snapshotHere);
+              case SNAPSHOT -> here(request.getSnapshot(), this::snapshotHere);
               case DIGEST -> here(request.getDigest().getMember(), () -> digestHere(request));
               default -> unknownRequest();
             });
@@ -246,7 +249,10 @@ case SNAPSHOT -> here(request.getSnapshot(), this::snapshotHere);
                 case REPORT -> report();
                 case PING ->
                     CompletableFuture.completedFuture(report(Optional.empty(), Optional.empty()));
-                case STATUS -> status(); case USAGE -> forwarded(request); case CLIENTS -> usage.ofCluster().thenApply(all -> response().setClients(all).build());
+                case STATUS -> status();
+                case USAGE -> forwarded(request);
+                case CLIENTS ->
+                    usage.ofCluster().thenApply(all -> response().setClients(all).build());
                 case ADD -> addMember(member(request.getAdd())).thenApply(added -> done(true));
                 case REMOVE -> removeMember(request.getRemove()).thenApply(removed -> done(true));
                 case TRANSFER -> transferLeadership(request.getTransfer()).thenApply(Session::done);

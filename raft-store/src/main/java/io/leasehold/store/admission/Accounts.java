@@ -1,164 +1,235 @@
 package io.leasehold.store.admission;
 
-import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.Optional;
-import java.util.OptionalInt;
-import java.util.function.Supplier;
-import java.util.function.Consumer;
-import io.leasehold.store.StoreOptions;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.leasehold.store.ClientPortConfig;
-import io.leasehold.store.core.StoreState;
+import io.leasehold.store.StoreOptions;
 import io.leasehold.store.core.Event;
 import io.leasehold.store.core.Limits;
-import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.leasehold.store.core.StoreState;
 import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
- * One member's usage by identity, and the decision whether an identity may add to it. All ports share it. Thread-safe, without I/O or a clock.
+ * One member's usage by identity, and the decision whether an identity may add to it. All ports
+ * share it. Thread-safe, without I/O or a clock.
  *
- * <p>Sessions and leases follow the log's events, so a renewal costs nothing here. Ports must not ask before a renewal or a release.
+ * <p>Sessions and leases follow the log's events, so a renewal costs nothing here. Ports must not
+ * ask before a renewal or a release.
  */
 public final class Accounts {
 
-/** The clients' share of the store. The rest holds the reserves and the members' own usage. */
-public static final int STORE_SESSIONS_MAX = Limits.DEFAULT.sessions() / 5 * 4;
+  /** The clients' share of the store. The rest holds the reserves and the members' own usage. */
+  public static final int STORE_SESSIONS_MAX = Limits.DEFAULT.sessions() / 5 * 4;
 
-public static final int STORE_LEASES_MAX = Limits.DEFAULT.leases() / 5 * 4;
+  public static final int STORE_LEASES_MAX = Limits.DEFAULT.leases() / 5 * 4;
 
-private final StoreOptions options;
-private final Set<String> revokers;
-private final int clientsMax;
-private final Supplier<StoreState> store;
-private final Object lock = new Object();
+  private final StoreOptions options;
+  private final Set<String> revokers;
+  private final int clientsMax;
+  private final Supplier<StoreState> store;
+  private final Object lock = new Object();
 
-@GuardedBy("lock") private Tally stored = new Tally();
+  @GuardedBy("lock")
+  private Tally stored = new Tally();
 
-@GuardedBy("lock") private final Tally local = new Tally();
+  @GuardedBy("lock")
+  private final Tally local = new Tally();
 
-@GuardedBy("lock") private final Tally pending = new Tally();
+  @GuardedBy("lock")
+  private final Tally pending = new Tally();
 
-/** The connections that count towards client-max-connections. */
-@GuardedBy("lock") private final Tally clients = new Tally();
+  /** The connections that count towards client-max-connections. */
+  @GuardedBy("lock")
+  private final Tally clients = new Tally();
 
-/** Until a recount ends, the identity that filled the store would qualify for the reserve. */
-@GuardedBy("lock") private int recounts;
+  /** Until a recount ends, the identity that filled the store would qualify for the reserve. */
+  @GuardedBy("lock")
+  private int recounts;
 
-/**
- * Creates empty accounts.
- *
- * @param store returns the table's totals without blocking
- */
-public Accounts(StoreOptions options, Optional<ClientPortConfig> clientPort, Supplier<StoreState> store) {
-this.options = options;
-this.revokers = clientPort.map(ClientPortConfig::revokers).orElse(Set.of());
-this.clientsMax = clientPort.map(ClientPortConfig::maxConnections).orElse(0);
-this.store = store;
-}
+  /**
+   * Creates empty accounts.
+   *
+   * @param store returns the table's totals without blocking
+   */
+  public Accounts(
+      StoreOptions options, Optional<ClientPortConfig> clientPort, Supplier<StoreState> store) {
+    this.options = options;
+    this.revokers = clientPort.map(ClientPortConfig::revokers).orElse(Set.of());
+    this.clientsMax = clientPort.map(ClientPortConfig::maxConnections).orElse(0);
+    this.store = store;
+  }
 
-/** Returns the rights of an identity, or of unauthenticated callers. */
-public Rights rights(Optional<String> identity) { return Rights.of(identity, "", options, revokers); }
+  /** Returns the rights of an identity, or of unauthenticated callers. */
+  public Rights rights(Optional<String> identity) {
+    return Rights.of(identity, "", options, revokers);
+  }
 
-/** Returns the rejection if the caller may not add one more. Reserves nothing. */
-public Optional<String> check(Rights caller, Resource resource) {
-synchronized (lock) { return room(caller, resource) > 0 ? Optional.empty() : Optional.of(rejection(caller, resource)); }
-}
+  /** Returns the rejection if the caller may not add one more. Reserves nothing. */
+  public Optional<String> check(Rights caller, Resource resource) {
+    synchronized (lock) {
+      return room(caller, resource) > 0
+          ? Optional.empty()
+          : Optional.of(rejection(caller, resource));
+    }
+  }
 
-/** Like {@link #check}, for a connection that also counts towards client-max-connections. */
-public Optional<String> checkClient(Rights caller) {
-Resource resource = Resource.CONNECTIONS;
-synchronized (lock) {
-int own = clients.get(caller.identity(), resource);
-return new Capacity(clientsMax, clients.total(resource)).room(caller, own) > 0 ? check(caller, resource)
- : Optional.of("the limit of %s clients (client-max-connections) is reached, and identity %s has %s".formatted(clientsMax, caller.identity(), own));
-}
-}
+  /** Like {@link #check}, for a connection that also counts towards client-max-connections. */
+  public Optional<String> checkClient(Rights caller) {
+    Resource resource = Resource.CONNECTIONS;
+    synchronized (lock) {
+      int own = clients.get(caller.identity(), resource);
+      return new Capacity(clientsMax, clients.total(resource)).room(caller, own) > 0
+          ? check(caller, resource)
+          : Optional.of(
+              "the limit of %s clients (client-max-connections) is reached, and identity %s has %s"
+                  .formatted(clientsMax, caller.identity(), own));
+    }
+  }
 
-/** Returns how much the caller may add; negative if its identity is over a limit. */
-public int room(Rights caller, Resource resource) {
-synchronized (lock) { return Math.min(roomInQuota(caller, resource), roomInStore(caller, resource)); }
-}
+  /** Returns how much the caller may add; negative if its identity is over a limit. */
+  public int room(Rights caller, Resource resource) {
+    synchronized (lock) {
+      return Math.min(roomInQuota(caller, resource), roomInStore(caller, resource));
+    }
+  }
 
-/** Describes the limit that determines {@link #room}. Reveals no other identity. */
-public String rejection(Rights caller, Resource resource) {
-String identity = caller.identity();
-synchronized (lock) {
-if (roomInQuota(caller, resource) <= roomInStore(caller, resource)) {
-return "identity %s has its quota of %s %s; use fewer, or raise %s.%s in the members' client-quotas".formatted(identity, options.clientQuotas().of(identity, resource).orElse(0), resource.label(), identity, resource.label());
-}
-return "the store is nearly full: clients may use %s %s, and identity %s has %s; find the largest user with leasehold clients, %s".formatted(inStore(resource).orElseThrow().limit(), resource.label(), identity, own(identity, resource), resource.remedy());
-}
-}
+  /** Describes the limit that determines {@link #room}. Reveals no other identity. */
+  public String rejection(Rights caller, Resource resource) {
+    String identity = caller.identity();
+    synchronized (lock) {
+      if (roomInQuota(caller, resource) <= roomInStore(caller, resource)) {
+        return "identity %s has its quota of %s %s; use fewer, or raise %s.%s in the members' client-quotas"
+            .formatted(
+                identity,
+                options.clientQuotas().of(identity, resource).orElse(0),
+                resource.label(),
+                identity,
+                resource.label());
+      }
+      return "the store is nearly full: clients may use %s %s, and identity %s has %s; find the largest user with leasehold clients, %s"
+          .formatted(
+              inStore(resource).orElseThrow().limit(),
+              resource.label(),
+              identity,
+              own(identity, resource),
+              resource.remedy());
+    }
+  }
 
-@GuardedBy("lock")
-private int roomInQuota(Rights caller, Resource resource) {
-OptionalInt quota = options.clientQuotas().of(caller.identity(), resource);
-boolean exempt = caller.reserve() == Rights.Reserve.TOOL && resource != Resource.LEASES;
-return quota.isEmpty() || exempt ? Integer.MAX_VALUE : quota.getAsInt() - own(caller.identity(), resource);
-}
+  @GuardedBy("lock")
+  private int roomInQuota(Rights caller, Resource resource) {
+    OptionalInt quota = options.clientQuotas().of(caller.identity(), resource);
+    boolean exempt = caller.reserve() == Rights.Reserve.TOOL && resource != Resource.LEASES;
+    return quota.isEmpty() || exempt
+        ? Integer.MAX_VALUE
+        : quota.getAsInt() - own(caller.identity(), resource);
+  }
 
-@GuardedBy("lock")
-private int roomInStore(Rights caller, Resource resource) {
-Optional<Capacity> shared = inStore(resource);
-if (shared.isEmpty()) { return Integer.MAX_VALUE; }
-int limit = shared.get().limit();
-return new Capacity(limit, shared.get().used() + pending.total(resource)).room(caller, recounts > 0 ? limit : own(caller.identity(), resource));
-}
+  @GuardedBy("lock")
+  private int roomInStore(Rights caller, Resource resource) {
+    Optional<Capacity> shared = inStore(resource);
+    if (shared.isEmpty()) {
+      return Integer.MAX_VALUE;
+    }
+    int limit = shared.get().limit();
+    return new Capacity(limit, shared.get().used() + pending.total(resource))
+        .room(caller, recounts > 0 ? limit : own(caller.identity(), resource));
+  }
 
-private Optional<Capacity> inStore(Resource resource) {
-return switch (resource) {
-case SESSIONS -> Optional.of(new Capacity(STORE_SESSIONS_MAX, store.get().sessions()));
-case LEASES -> Optional.of(new Capacity(STORE_LEASES_MAX, store.get().leases()));
-case CONNECTIONS, WATCHES -> Optional.empty();
-};
-}
+  private Optional<Capacity> inStore(Resource resource) {
+    return switch (resource) {
+      case SESSIONS -> Optional.of(new Capacity(STORE_SESSIONS_MAX, store.get().sessions()));
+      case LEASES -> Optional.of(new Capacity(STORE_LEASES_MAX, store.get().leases()));
+      case CONNECTIONS, WATCHES -> Optional.empty();
+    };
+  }
 
-@GuardedBy("lock")
-private int own(String identity, Resource resource) {
-return stored.get(identity, resource) + local.get(identity, resource) + clients.get(identity, resource) + pending.get(identity, resource);
-}
+  @GuardedBy("lock")
+  private int own(String identity, Resource resource) {
+    return stored.get(identity, resource)
+        + local.get(identity, resource)
+        + clients.get(identity, resource)
+        + pending.get(identity, resource);
+  }
 
-/** Counts usage that the log does not attribute to the identity, up or down. */
-public void add(String identity, Resource resource, int change) { synchronized (lock) { local.add(identity, resource, change); } }
+  /** Counts usage that the log does not attribute to the identity, up or down. */
+  public void add(String identity, Resource resource, int change) {
+    synchronized (lock) {
+      local.add(identity, resource, change);
+    }
+  }
 
-/** Counts connections that {@link #checkClient} limits, up or down. */
-public void addClient(String identity, int change) { synchronized (lock) { clients.add(identity, Resource.CONNECTIONS, change); } }
+  /** Counts connections that {@link #checkClient} limits, up or down. */
+  public void addClient(String identity, int change) {
+    synchronized (lock) {
+      clients.add(identity, Resource.CONNECTIONS, change);
+    }
+  }
 
-/** Counts proposals in flight, up or down, so that a burst cannot overrun the reserves. */
-public void addPending(String identity, Resource resource, int change) {
-if (change != 0) { synchronized (lock) { pending.add(identity, resource, change); } }
-}
+  /** Counts proposals in flight, up or down, so that a burst cannot overrun the reserves. */
+  public void addPending(String identity, Resource resource, int change) {
+    if (change != 0) {
+      synchronized (lock) {
+        pending.add(identity, resource, change);
+      }
+    }
+  }
 
-/** Counts the events of a log entry. */
-public void applied(List<Event> events) {
-if (!events.isEmpty()) { synchronized (lock) { for (Event event : events) { stored.apply(event); } } }
-}
+  /** Counts the events of a log entry. */
+  public void applied(List<Event> events) {
+    if (!events.isEmpty()) {
+      synchronized (lock) {
+        for (Event event : events) {
+          stored.apply(event);
+        }
+      }
+    }
+  }
 
-/**
- * Discards the counts from the log. Call it between two entries.
- *
- * @return must be called once, on any thread, with the table's counts as of this call; they are ignored if a newer recount has started
- */
-public Consumer<Tally> recount() {
-Tally fresh = new Tally();
-synchronized (lock) { stored = fresh; recounts++; }
-return counted -> { synchronized (lock) { fresh.addAll(counted); recounts--; } };
-}
+  /**
+   * Discards the counts from the log. Call it between two entries.
+   *
+   * @return must be called once, on any thread, with the table's counts as of this call; they are
+   *     ignored if a newer recount has started
+   */
+  public Consumer<Tally> recount() {
+    Tally fresh = new Tally();
+    synchronized (lock) {
+      stored = fresh;
+      recounts++;
+    }
+    return counted -> {
+      synchronized (lock) {
+        fresh.addAll(counted);
+        recounts--;
+      }
+    };
+  }
 
-/** Returns the current usage, in time proportional to the number of identities. */
-public UsageReport report() {
-Tally all = new Tally();
-Tally here = new Tally();
-Map<Resource, Capacity> shared = new EnumMap<>(Resource.class);
-synchronized (lock) {
-all.addAll(stored);
-here.addAll(local);
-here.addAll(clients);
-if (clientsMax > 0) { shared.put(Resource.CONNECTIONS, new Capacity(clientsMax, clients.total(Resource.CONNECTIONS))); }
-}
-all.addAll(here);
-for (Resource resource : Resource.values()) { inStore(resource).ifPresent(capacity -> shared.put(resource, capacity)); }
-return new UsageReport(all, here, shared, options.clientQuotas());
-}
+  /** Returns the current usage, in time proportional to the number of identities. */
+  public UsageReport report() {
+    Tally all = new Tally();
+    Tally here = new Tally();
+    Map<Resource, Capacity> shared = new EnumMap<>(Resource.class);
+    synchronized (lock) {
+      all.addAll(stored);
+      here.addAll(local);
+      here.addAll(clients);
+      if (clientsMax > 0) {
+        shared.put(
+            Resource.CONNECTIONS, new Capacity(clientsMax, clients.total(Resource.CONNECTIONS)));
+      }
+    }
+    all.addAll(here);
+    for (Resource resource : Resource.values()) {
+      inStore(resource).ifPresent(capacity -> shared.put(resource, capacity));
+    }
+    return new UsageReport(all, here, shared, options.clientQuotas());
+  }
 }

@@ -2,7 +2,6 @@ package io.leasehold.store.admission;
 
 import io.leasehold.LeaseInspector;
 import io.leasehold.store.StoreOptions;
-
 import io.leasehold.text.Quoted;
 import java.util.ArrayList;
 import java.util.Collection;

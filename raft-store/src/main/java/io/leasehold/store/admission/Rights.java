@@ -1,49 +1,72 @@
 package io.leasehold.store.admission;
 
-import java.util.Set;
-import java.util.Optional;
 import io.leasehold.store.StoreOptions;
+import java.util.Optional;
+import java.util.Set;
+
 /** One caller's permissions, on any port. Immutable. */
-public record Rights(String identity, PermittedNames names, boolean isAdmin, boolean mayRevoke, boolean mayMonitor, Reserve reserve) {
+public record Rights(
+    String identity,
+    PermittedNames names,
+    boolean isAdmin,
+    boolean mayRevoke,
+    boolean mayMonitor,
+    Reserve reserve) {
 
-/** The identity under which unauthenticated callers are counted. */
-public static final String ANONYMOUS = "client";
+  /** The identity under which unauthenticated callers are counted. */
+  public static final String ANONYMOUS = "client";
 
-/**
- * Starts the client name of an operator's command. Without TLS, or with a shared certificate, only the name distinguishes it from a leaking application. It grants no access right.
- */
-public static final String TOOL_PREFIX = "leasehold-cli:";
+  /**
+   * Starts the client name of an operator's command. Without TLS, or with a shared certificate,
+   * only the name distinguishes it from a leaking application. It grants no access right.
+   */
+  public static final String TOOL_PREFIX = "leasehold-cli-";
 
-/** The part of a {@link Capacity}'s reserve that a caller may use. */
-public enum Reserve {
-/** None, because the caller may use no lease name. */
-NONE,
-/** The applications' reserve. */
-APPLICATION,
-/** Both reserves, unless the identity itself uses half of the limit. */
-ADMIN,
-/** Both reserves, whatever the identity's usage and quota. */
-TOOL
-}
+  /** The part of a {@link Capacity}'s reserve that a caller may use. */
+  public enum Reserve {
+    /** None, because the caller may use no lease name. */
+    NONE,
+    /** The applications' reserve. */
+    APPLICATION,
+    /** Both reserves, unless the identity itself uses half of the limit. */
+    ADMIN,
+    /** Both reserves, whatever the identity's usage and quota. */
+    TOOL
+  }
 
-/**
- * Derives a caller's rights from the settings.
- *
- * @param identity empty if the caller is not authenticated
- * @param name the name that the caller gave itself; may be empty
- */
-public static Rights of(Optional<String> identity, String name, StoreOptions options, Set<String> revokers) {
-boolean isAdmin = includes(options.clientAdmins(), identity);
-boolean mayRevoke = isAdmin || includes(revokers, identity);
-PermittedNames names = PermittedNames.of(identity, isAdmin, options);
-Reserve reserve = Reserve.APPLICATION;
-if (names.isEmpty()) { reserve = Reserve.NONE; }
-else if (name.startsWith(TOOL_PREFIX) && (mayRevoke || identity.isEmpty())) { reserve = Reserve.TOOL; }
-else if (lists(options.clientAdmins(), identity) || lists(revokers, identity)) { reserve = Reserve.ADMIN; }
-return new Rights(identity.orElse(ANONYMOUS), names, isAdmin, mayRevoke, isAdmin || includes(options.clientMonitors(), identity), reserve);
-}
+  /**
+   * Derives a caller's rights from the settings.
+   *
+   * @param identity empty if the caller is not authenticated
+   * @param name the name that the caller gave itself; may be empty
+   */
+  public static Rights of(
+      Optional<String> identity, String name, StoreOptions options, Set<String> revokers) {
+    boolean isAdmin = includes(options.clientAdmins(), identity);
+    boolean mayRevoke = isAdmin || includes(revokers, identity);
+    PermittedNames names = PermittedNames.of(identity, isAdmin, options);
+    Reserve reserve = Reserve.APPLICATION;
+    if (names.isEmpty()) {
+      reserve = Reserve.NONE;
+    } else if (name.startsWith(TOOL_PREFIX) && (mayRevoke || identity.isEmpty())) {
+      reserve = Reserve.TOOL;
+    } else if (lists(options.clientAdmins(), identity) || lists(revokers, identity)) {
+      reserve = Reserve.ADMIN;
+    }
+    return new Rights(
+        identity.orElse(ANONYMOUS),
+        names,
+        isAdmin,
+        mayRevoke,
+        isAdmin || includes(options.clientMonitors(), identity),
+        reserve);
+  }
 
-private static boolean includes(Set<String> identities, Optional<String> identity) { return identities.contains("*") || lists(identities, identity); }
+  private static boolean includes(Set<String> identities, Optional<String> identity) {
+    return identities.contains("*") || lists(identities, identity);
+  }
 
-private static boolean lists(Set<String> identities, Optional<String> identity) { return identity.filter(identities::contains).isPresent(); }
+  private static boolean lists(Set<String> identities, Optional<String> identity) {
+    return identity.filter(identities::contains).isPresent();
+  }
 }

@@ -1,8 +1,8 @@
 package io.leasehold.store.clients;
 
-import io.leasehold.store.admission.Rights;
-import io.leasehold.store.admission.Resource;
 import io.leasehold.store.LeaseStore;
+import io.leasehold.store.admission.Resource;
+import io.leasehold.store.admission.Rights;
 import io.leasehold.store.codec.ClientCodec;
 import io.leasehold.store.codec.proto.ClientProtos.Events;
 import io.leasehold.store.codec.proto.ClientProtos.Response;
@@ -54,12 +54,12 @@ final class ClientHub implements LeaseStore.Watcher {
   private final Set<SessionRange> standbys = new LinkedHashSet<>();
 
   /** The identity of each stream that has joined and not left. */
-private final Map<Outbound, String> identities = new HashMap<>();
+  private final Map<Outbound, String> identities = new HashMap<>();
 
-/** The identity to which each client is charged, unless its stream is a standby. */
-private final Map<SessionRange, String> charged = new HashMap<>();
+  /** The identity to which each client is charged, unless its stream is a standby. */
+  private final Map<SessionRange, String> charged = new HashMap<>();
 
-private final AtomicInteger unrouted = new AtomicInteger();
+  private final AtomicInteger unrouted = new AtomicInteger();
   private final AtomicLong skippedIndex = new AtomicLong();
   private volatile int inUse;
   private long reportedGap;
@@ -77,7 +77,8 @@ private final AtomicInteger unrouted = new AtomicInteger();
   }
 
   /** Registers a client, or ends its stream and returns empty. */
-  Optional<Welcome.Builder> join(SessionRange client, Rights rights, Outbound out, boolean standby) {
+  Optional<Welcome.Builder> join(
+      SessionRange client, Rights rights, Outbound out, boolean standby) {
     if (stopped != null) {
       out.close(stopped);
       return Optional.empty();
@@ -85,22 +86,25 @@ private final AtomicInteger unrouted = new AtomicInteger();
     boolean known = clients.containsKey(client);
     boolean full = !known && clients.size() >= port.config().maxConnections();
     Optional<String> rejection = known ? Optional.empty() : port.accounts().checkClient(rights);
-boolean noRoom = full || rejection.isPresent();
-if (standby && (noRoom || (known && !standbys.contains(client)))) {
-      out.close(noRoom ? NO_ROOM : Status.UNAVAILABLE.withDescription("the client uses this member"));
+    boolean noRoom = full || rejection.isPresent();
+    if (standby && (noRoom || (known && !standbys.contains(client)))) {
+      out.close(
+          noRoom ? NO_ROOM : Status.UNAVAILABLE.withDescription("the client uses this member"));
       return Optional.empty();
     }
     if (rejection.isPresent()) {
-// Released clients back off only if the description contains NO_ROOM.
+      // Released clients back off only if the description contains NO_ROOM.
       out.reject(
           Status.RESOURCE_EXHAUSTED,
           "member %s has no room: %s; %s"
-              .formatted(
-                  port.store().nodeId(), rejection.get(), ClientProtocol.NO_ROOM));
+              .formatted(port.store().nodeId(), rejection.get(), ClientProtocol.NO_ROOM));
       return Optional.empty();
     }
-    if (full && !standbys.isEmpty()) { evict(standbys.iterator().next(), NO_ROOM); }
-topology.refresh(false); identities.put(out, rights.identity());
+    if (full && !standbys.isEmpty()) {
+      evict(standbys.iterator().next(), NO_ROOM);
+    }
+    topology.refresh(false);
+    identities.put(out, rights.identity());
     Outbound older = clients.put(client, out);
     setStandby(client, out, standby);
     if (older != null) {
@@ -121,7 +125,7 @@ topology.refresh(false); identities.put(out, rights.identity());
   /** Marks a registered stream as a standby, which drops its watches, or as active. */
   void setStandby(SessionRange client, Outbound out, boolean standby) {
     charge(client, standby ? null : identities.get(out));
-if (!standby) {
+    if (!standby) {
       standbys.remove(client);
     } else if (stopped == null) {
       standbys.add(client);
@@ -143,20 +147,25 @@ if (!standby) {
   }
 
   /** Moves a client's connection to an identity's account, or to none. */
-private void charge(SessionRange client, @Nullable String identity) {
-String previous = identity == null ? charged.remove(client) : charged.put(client, identity);
-if (previous != null) { port.accounts().addClient(previous, -1); }
-if (identity != null) { port.accounts().addClient(identity, 1); }
-}
+  private void charge(SessionRange client, @Nullable String identity) {
+    String previous = identity == null ? charged.remove(client) : charged.put(client, identity);
+    if (previous != null) {
+      port.accounts().addClient(previous, -1);
+    }
+    if (identity != null) {
+      port.accounts().addClient(identity, 1);
+    }
+  }
 
-private void countWatches(Outbound out, int change) {
-port.accounts().add(Objects.requireNonNull(identities.get(out)), Resource.WATCHES, change);
-}
+  private void countWatches(Outbound out, int change) {
+    port.accounts().add(Objects.requireNonNull(identities.get(out)), Resource.WATCHES, change);
+  }
 
-void leave(SessionRange client, Outbound out) {
-watches.removeAll(out);
-identities.remove(out);
-if (clients.remove(client, out)) { charge(client, null);
+  void leave(SessionRange client, Outbound out) {
+    watches.removeAll(out);
+    identities.remove(out);
+    if (clients.remove(client, out)) {
+      charge(client, null);
       standbys.remove(client);
       inUse = clients.size() - standbys.size();
       if (drain != null) {

@@ -1,13 +1,13 @@
 package io.leasehold.store.clients;
 
-import io.leasehold.store.admission.Accounts;
-import io.leasehold.store.admission.Capacity;
 import io.leasehold.Subscription;
 import io.leasehold.store.ClientPortConfig;
 import io.leasehold.store.PeerRefusal;
 import io.leasehold.store.StoreConfig;
 import io.leasehold.store.StoreOptions;
 import io.leasehold.store.StoreStartException;
+import io.leasehold.store.admission.Accounts;
+import io.leasehold.store.admission.Capacity;
 import io.leasehold.store.guard.Caller;
 import io.leasehold.store.guard.ConnectionFilter;
 import io.leasehold.store.guard.MemberTls;
@@ -57,7 +57,8 @@ public final class ClientPort implements AutoCloseable {
       StoreConfig store,
       StoreOptions options,
       InetSocketAddress address,
-      Backend backend, Accounts accounts,
+      Backend backend,
+      Accounts accounts,
       ServerServiceDefinition admin,
       Optional<MemberTls> tls,
       Ticker ticker) {
@@ -69,7 +70,8 @@ public final class ClientPort implements AutoCloseable {
             store,
             config,
             options,
-            backend, accounts,
+            backend,
+            accounts,
             threads,
             threads,
             threads.reader,
@@ -85,7 +87,7 @@ public final class ClientPort implements AutoCloseable {
                 (call, headers) -> new ClientStream(port, hub, call, Caller.of(call, store)))
             .build();
     int clientsMax = new Capacity(config.maxConnections(), 0).ceiling();
-this.server =
+    this.server =
         ConnectionFilter.forClients(store.nodeId(), tls, clientsMax, refusals, ticker)
             .applyTo(NettyServerBuilder.forAddress(address))
             .channelType(NioServerSocketChannel.class)
@@ -116,7 +118,8 @@ this.server =
   public static ClientPort start(
       StoreConfig store,
       StoreOptions options,
-      Backend backend, Accounts accounts,
+      Backend backend,
+      Accounts accounts,
       ServerServiceDefinition admin,
       Optional<MemberTls> tls,
       Ticker ticker) {
@@ -127,7 +130,8 @@ this.server =
             store,
             options,
             new InetSocketAddress(host, config.port()),
-            backend, accounts,
+            backend,
+            accounts,
             admin,
             tls,
             ticker);

@@ -1,8 +1,8 @@
 package io.leasehold.store.clients;
 
-import io.leasehold.store.admission.Resource;
 import io.leasehold.store.ProposeException;
 import io.leasehold.store.admin.AuditLog;
+import io.leasehold.store.admission.Resource;
 import io.leasehold.store.codec.BatchCodec;
 import io.leasehold.store.codec.MalformedBatchException;
 import io.leasehold.store.codec.ReplyCodec;
@@ -13,7 +13,6 @@ import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.BatchReply;
 import io.leasehold.store.core.Command;
 import io.leasehold.store.core.Limits;
-import io.leasehold.store.core.StoreState;
 import io.leasehold.time.DurationText;
 import io.leasehold.time.Timer;
 import java.time.Duration;
@@ -149,11 +148,12 @@ final class ClientProposals {
   private CompletableFuture<BatchReply> admit(Batch batch, int attempt, Duration delay) {
     Batch charged = inFlight.get(batch);
     if (charged != null) {
-      return onLoop(port.backend().propose(charged, delay)).thenApply(reply -> policy.explain(batch, reply, true, Optional.empty(), rejected));
+      return onLoop(port.backend().propose(charged, delay))
+          .thenApply(reply -> policy.explain(batch, reply, true, Optional.empty(), rejected));
     }
     ClientQuota.Use demand = ClientQuota.Use.of(batch);
-Optional<String> sessionLimit = demand.sessions() == 0 ? Optional.empty() : sessionLimit(batch);
-boolean mayOpen = sessionLimit.isEmpty();
+    Optional<String> sessionLimit = demand.sessions() == 0 ? Optional.empty() : sessionLimit(batch);
+    boolean mayOpen = sessionLimit.isEmpty();
     // Reject only a first attempt here. A retry's session may already be open and counted against
     // the limit, in which case the retry must get the stored reply.
     if (!mayOpen && attempt == 0) {
@@ -162,45 +162,55 @@ boolean mayOpen = sessionLimit.isEmpty();
           new BatchReply(BatchReply.Status.REFUSED, quota.index(), List.of(), false, List.of(), 0));
     }
     int clientRoom = quota.claimsLeft(batch);
-long identityRoom = demand.claims() == 0 ? 0 : roomOfIdentity(batch);
-Optional<String> identityLimit = identityRoom < Math.min(clientRoom, demand.claims()) ? Optional.of(port.accounts().rejection(policy.rights(), Resource.LEASES)) : Optional.empty();
-Batch restricted = policy.restrict(batch, (int) Math.min(clientRoom, identityRoom), mayOpen);
+    long identityRoom = demand.claims() == 0 ? 0 : roomOfIdentity(batch);
+    Optional<String> identityLimit =
+        identityRoom < Math.min(clientRoom, demand.claims())
+            ? Optional.of(port.accounts().rejection(policy.rights(), Resource.LEASES))
+            : Optional.empty();
+    Batch restricted = policy.restrict(batch, (int) Math.min(clientRoom, identityRoom), mayOpen);
     audit.revocations(restricted);
-    quota.proposed(restricted); ClientQuota.Use use = ClientQuota.Use.of(restricted);
+    quota.proposed(restricted);
+    ClientQuota.Use use = ClientQuota.Use.of(restricted);
     inFlight.put(batch, restricted);
     CompletableFuture<BatchReply> result =
         onLoop(port.backend().propose(restricted, delay))
             .whenComplete(
                 (reply, failure) -> {
-                  inFlight.remove(batch); addPending(use, -1);
+                  inFlight.remove(batch);
+                  addPending(use, -1);
                   quota.completed(restricted, reply);
                   if (!mayOpen && reply != null && reply.status() == BatchReply.Status.REFUSED) {
                     sessionLimit.ifPresent(rejected);
                   }
                 });
     addPending(use, 1); // after the proposal, which may throw
-if (batch.commands().contains(new Command.CloseSession())) {
+    if (batch.commands().contains(new Command.CloseSession())) {
       closes.put(batch, result);
       var unused = result.whenComplete((reply, failure) -> closes.remove(batch, result));
     }
-    return result.thenApply(reply -> policy.explain(batch, reply, attempt > 0, identityLimit, rejected));
-}
+    return result.thenApply(
+        reply -> policy.explain(batch, reply, attempt > 0, identityLimit, rejected));
+  }
 
-/** Credits the batch's releases, so that an identity at its limit can exchange leases. */
-private long roomOfIdentity(Batch batch) {
-long room = port.accounts().room(policy.rights(), Resource.LEASES);
-return Math.max(0, room + ClientQuota.releases(batch));
-}
+  /** Credits the batch's releases, so that an identity at its limit can exchange leases. */
+  private long roomOfIdentity(Batch batch) {
+    long room = port.accounts().room(policy.rights(), Resource.LEASES);
+    return Math.max(0, room + ClientQuota.releases(batch));
+  }
 
-private Optional<String> sessionLimit(Batch batch) {
-return quota.exceedsSessions(batch) ? Optional.of("client %s has its limit of %s sessions; use fewer timed leases, or raise the members' client-max-sessions".formatted(policy.node(), port.config().maxSessionsPerClient())) : port.accounts().check(policy.rights(), Resource.SESSIONS);
-}
+  private Optional<String> sessionLimit(Batch batch) {
+    return quota.exceedsSessions(batch)
+        ? Optional.of(
+            "client %s has its limit of %s sessions; use fewer timed leases, or raise the members' client-max-sessions"
+                .formatted(policy.node(), port.config().maxSessionsPerClient()))
+        : port.accounts().check(policy.rights(), Resource.SESSIONS);
+  }
 
-private void addPending(ClientQuota.Use use, int sign) {
-String identity = policy.rights().identity();
-port.accounts().addPending(identity, Resource.SESSIONS, sign * use.sessions());
-port.accounts().addPending(identity, Resource.LEASES, sign * use.claims());
-}
+  private void addPending(ClientQuota.Use use, int sign) {
+    String identity = policy.rights().identity();
+    port.accounts().addPending(identity, Resource.SESSIONS, sign * use.sessions());
+    port.accounts().addPending(identity, Resource.LEASES, sign * use.claims());
+  }
 
   /** Moves a result to the port's thread, or fails there after the timeout. */
   private <T> CompletableFuture<T> onLoop(CompletionStage<T> stage) {

@@ -5,10 +5,8 @@ import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.BatchReply;
 import io.leasehold.store.core.Command;
 import io.leasehold.store.core.CommandKind;
-import io.leasehold.store.core.Limits;
 import io.leasehold.store.core.Reply;
 import io.leasehold.store.core.ReplyKind;
-import io.leasehold.store.core.StoreState;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -23,8 +21,6 @@ import org.jspecify.annotations.Nullable;
  * before it can acquire again. This advance credit is capped, which bounds the excess.
  */
 final class ClientQuota {
-
-  
 
   /** The number of acquires in a batch that moves a timed lease to another session. */
   private static final int ACQUIRES_PER_MOVE = 2;
@@ -100,10 +96,14 @@ final class ClientQuota {
     return demand.sessions() <= room.sessions() && demand.claims() <= room.claims();
   }
 
-  boolean exceedsSessions(Batch batch) { return Use.of(batch).sessions() > room(batch).sessions(); }
+  boolean exceedsSessions(Batch batch) {
+    return Use.of(batch).sessions() > room(batch).sessions();
+  }
 
   /** Returns how many of a batch's acquires may be proposed. */
-  int claimsLeft(Batch batch) { return room(batch).claims(); }
+  int claimsLeft(Batch batch) {
+    return room(batch).claims();
+  }
 
   private Use room(Batch batch) {
     if (settled == null) {

@@ -1,7 +1,7 @@
 package io.leasehold.store.clients;
 
-import io.leasehold.store.admission.Rights;
 import io.leasehold.LeaseLimits;
+import io.leasehold.store.admission.Rights;
 import io.leasehold.store.codec.proto.ClientProtos.Failure;
 import io.leasehold.store.codec.proto.ClientProtos.Hello;
 import io.leasehold.store.codec.proto.ClientProtos.Request;
@@ -45,9 +45,7 @@ final class ClientStream extends ServerCall.Listener<Request> {
     this.hub = hub;
     this.call = call;
     this.caller = caller;
-    this.out =
-        new Outbound(
-            call, caller, rights("").names(), port.timer(), hub.backlog);
+    this.out = new Outbound(call, caller, rights("").names(), port.timer(), hub.backlog);
     this.pendingProposals = new PendingRequests(port.pendingBytes());
     this.pendingReads = new PendingRequests(port.pendingBytes());
     this.helloTimeout =
@@ -73,7 +71,8 @@ final class ClientStream extends ServerCall.Listener<Request> {
     } else {
       setRole(request.getStandby(), joined);
       if (!out.isClosed()) { // a stopping member evicts a stream that becomes a standby
-dispatch(request, joined); }
+        dispatch(request, joined);
+      }
     }
     // In a new task, so that a client with many buffered requests takes turns with the others.
     port.loop().execute(() -> call.request(1));
@@ -131,12 +130,15 @@ dispatch(request, joined); }
         || !(hello.getMember().isEmpty() || hello.getMember().equals(self));
   }
 
-  private Rights rights(String name) { return Rights.of(caller.identity(), name, port.options(), port.config().revokers()); }
+  private Rights rights(String name) {
+    return Rights.of(caller.identity(), name, port.options(), port.config().revokers());
+  }
 
-private CommandPolicy policy(Hello hello) {
+  private CommandPolicy policy(Hello hello) {
     return new CommandPolicy(
         SessionRange.derive(hello.getSecret().toByteArray()),
-        rights(hello.getName()), hello.getName(),
+        rights(hello.getName()),
+        hello.getName(),
         port.config().maxLeasesPerClient());
   }
 

@@ -1,7 +1,7 @@
 package io.leasehold.store.clients;
 
-import io.leasehold.store.admission.Rights;
 import io.leasehold.store.admission.PermittedNames;
+import io.leasehold.store.admission.Rights;
 import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.BatchReply;
 import io.leasehold.store.core.Command;
@@ -21,11 +21,11 @@ import java.util.function.Consumer;
  * always refuses. The rest of the batch still renews the session, and a retry through a member that
  * would decide differently gets the stored reply.
  */
-record CommandPolicy(
-    SessionRange sessions,
-    Rights rights, String name, int leasesMax) {
+record CommandPolicy(SessionRange sessions, Rights rights, String name, int leasesMax) {
 
-PermittedNames names() { return rights.names(); }
+  PermittedNames names() {
+    return rights.names();
+  }
 
   String node() {
     return ClientProtocol.node(rights.identity(), name);
@@ -83,11 +83,16 @@ PermittedNames names() { return rights.names(); }
   /**
    * Replaces each {@link Placeholders#DENIED_REPLY} with the actual reason for the denial, and
    * passes that reason to {@code rejected}.
- *
- * @param identityLimit the reason, if acquires exceeded a limit of the identity instead of the client
+   *
+   * @param identityLimit the reason, if acquires exceeded a limit of the identity instead of the
+   *     client
    */
   BatchReply explain(
-      Batch requested, BatchReply reply, boolean isRetry, Optional<String> identityLimit, Consumer<String> rejected) {
+      Batch requested,
+      BatchReply reply,
+      boolean isRetry,
+      Optional<String> identityLimit,
+      Consumer<String> rejected) {
     if (!reply.replies().contains(Placeholders.DENIED_REPLY)) {
       return reply;
     }
@@ -97,7 +102,9 @@ PermittedNames names() { return rights.names(); }
     for (int i = 0; i < replies.size(); i++) {
       if (replies.get(i).equals(Placeholders.DENIED_REPLY)) {
         String reason =
-            hasCommands ? reason(requested.commands().get(i), isRetry, identityLimit) : unknownReason();
+            hasCommands
+                ? reason(requested.commands().get(i), isRetry, identityLimit)
+                : unknownReason();
         replies.set(i, new Reply.Refused(reason));
         rejected.accept(reason);
       }
@@ -107,7 +114,8 @@ PermittedNames names() { return rights.names(); }
   }
 
   private String reason(Command command, boolean isRetry, Optional<String> identityLimit) {
-    return missingRight(command).or(() -> identityLimit.filter(any -> command instanceof Command.Acquire))
+    return missingRight(command)
+        .or(() -> identityLimit.filter(any -> command instanceof Command.Acquire))
         .orElseGet(
             () -> isRetry || !(command instanceof Command.Acquire) ? unknownReason() : overLimit());
   }

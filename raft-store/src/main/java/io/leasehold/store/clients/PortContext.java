@@ -1,9 +1,9 @@
 package io.leasehold.store.clients;
 
-import io.leasehold.store.admission.Accounts;
 import io.leasehold.store.ClientPortConfig;
 import io.leasehold.store.StoreConfig;
 import io.leasehold.store.StoreOptions;
+import io.leasehold.store.admission.Accounts;
 import io.leasehold.time.Timer;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
@@ -20,7 +20,8 @@ record PortContext(
     StoreConfig store,
     ClientPortConfig config,
     StoreOptions options,
-    Backend backend, Accounts accounts,
+    Backend backend,
+    Accounts accounts,
     Executor loop,
     Timer timer,
     Executor reader,

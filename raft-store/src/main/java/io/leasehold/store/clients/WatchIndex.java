@@ -28,14 +28,16 @@ final class WatchIndex<C> {
   private final Map<C, Set<Key>> byClient = new HashMap<>();
   private final Map<C, Integer> unindexed = new HashMap<>();
   private final ObjIntConsumer<C> counted;
-private int total;
+  private int total;
 
   private record Key(String name, boolean prefix) {}
 
   /** Reports each change in the number of a client's watches to {@code counted}. */
-WatchIndex(ObjIntConsumer<C> counted) { this.counted = counted; }
+  WatchIndex(ObjIntConsumer<C> counted) {
+    this.counted = counted;
+  }
 
-/** Returns false if the client has reached its limit. */
+  /** Returns false if the client has reached its limit. */
   boolean add(C client, String name, boolean prefix) {
     Set<Key> own = byClient.computeIfAbsent(client, any -> new HashSet<>());
     Key key = new Key(name, prefix);
@@ -46,7 +48,7 @@ WatchIndex(ObjIntConsumer<C> counted) { this.counted = counted; }
       return false;
     }
     counted.accept(client, 1);
-if (total >= TOTAL_MAX) {
+    if (total >= TOTAL_MAX) {
       unindexed.merge(client, 1, Integer::sum);
       return true;
     }
@@ -64,12 +66,17 @@ if (total >= TOTAL_MAX) {
     Key key = new Key(name, prefix);
     if (own != null && own.remove(key)) {
       unlink(client, key);
-    } else if (unindexed.containsKey(client)) { counted.accept(client, -1); unindexed.computeIfPresent(client, (any, count) -> count == 1 ? null : count - 1);
+    } else if (unindexed.containsKey(client)) {
+      counted.accept(client, -1);
+      unindexed.computeIfPresent(client, (any, count) -> count == 1 ? null : count - 1);
     }
   }
 
   void removeAll(C client) {
-    Integer excess = unindexed.remove(client); if (excess != null) { counted.accept(client, -excess); }
+    Integer excess = unindexed.remove(client);
+    if (excess != null) {
+      counted.accept(client, -excess);
+    }
     Set<Key> own = byClient.remove(client);
     if (own != null) {
       own.forEach(key -> unlink(client, key));
@@ -77,7 +84,8 @@ if (total >= TOTAL_MAX) {
   }
 
   private void unlink(C client, Key key) {
-    total--; counted.accept(client, -1);
+    total--;
+    counted.accept(client, -1);
     (key.prefix() ? byPrefix : byName)
         .computeIfPresent(
             key.name(),

@@ -1,8 +1,5 @@
 package io.leasehold.store.ratis;
 
-import java.util.function.Consumer;
-import io.leasehold.store.admission.Accounts;
-import io.leasehold.store.admission.UsageReport;
 import io.leasehold.Subscription;
 import io.leasehold.store.LeaseStore;
 import io.leasehold.store.LeaseStore.Reading;
@@ -19,6 +16,8 @@ import io.leasehold.store.TableDigest;
 import io.leasehold.store.admin.AdminService;
 import io.leasehold.store.admin.Administration;
 import io.leasehold.store.admin.BackupSender;
+import io.leasehold.store.admission.Accounts;
+import io.leasehold.store.admission.UsageReport;
 import io.leasehold.store.clients.ClientPort;
 import io.leasehold.store.codec.BatchCodec;
 import io.leasehold.store.codec.CombinedCodec;
@@ -43,6 +42,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
@@ -99,7 +99,12 @@ public final class Replica implements LeaseStore, AutoCloseable {
     var unused = parts.watchers.add(combiner);
     this.administration =
         new Administration(
-            config.cluster(), this, parts.memberCalls, parts.clientUsage, parts.report::pollQuorum, parts.timer);
+            config.cluster(),
+            this,
+            parts.memberCalls,
+            parts.clientUsage,
+            parts.report::pollQuorum,
+            parts.timer);
     // Build the server after every step that can fail, because it cannot be closed until it starts.
     this.server =
         parts.newServer(ticker, new AdminService(config.nodeId(), administration).forMembers());
@@ -112,12 +117,16 @@ public final class Replica implements LeaseStore, AutoCloseable {
   }
 
   /** Returns the accounts that all ports share. */
-public Accounts accounts() { return parts.accounts; }
+  public Accounts accounts() {
+    return parts.accounts;
+  }
 
-/** Passes the usage to a listener every second, on the node's timer. */
-public void onUsage(Consumer<UsageReport> listener) { parts.usage.addListener(listener); }
+  /** Passes the usage to a listener every second, on the node's timer. */
+  public void onUsage(Consumer<UsageReport> listener) {
+    parts.usage.addListener(listener);
+  }
 
-private void checkThreads() {
+  private void checkThreads() {
     if (!parts.report.isOver()) {
       parts.checkThreads();
       clients.ifPresent(ClientPort::checkThreads);
@@ -194,7 +203,13 @@ private void checkThreads() {
         new AdminService(node(), administration)
             .forClients(parts.config, parts.options, backupSender);
     return ClientPort.start(
-        parts.config, parts.options, parts.newClientBackend(this), parts.accounts, admin, parts.tls, ticker);
+        parts.config,
+        parts.options,
+        parts.newClientBackend(this),
+        parts.accounts,
+        admin,
+        parts.tls,
+        ticker);
   }
 
   public Administration administration() {

@@ -30,7 +30,8 @@ final class ReplicaEvents implements LeaseStateMachine.Listener {
   private final ExpiryProposer expiry;
   private final ExpiryLog expiryLog;
   private final SnapshotSchedule snapshotSchedule;
-  private final WatchHub watchers; private final Accounts accounts;
+  private final WatchHub watchers;
+  private final Accounts accounts;
   private final ReplicaReads reads;
   private final LeaderAnnouncer leader;
   private final Consumer<String> stop;
@@ -50,7 +51,8 @@ final class ReplicaEvents implements LeaseStateMachine.Listener {
       ExpiryProposer expiry,
       ExpiryLog expiryLog,
       SnapshotSchedule snapshotSchedule,
-      WatchHub watchers, Accounts accounts,
+      WatchHub watchers,
+      Accounts accounts,
       ReplicaReads reads,
       LeaderAnnouncer leader,
       Consumer<String> stop) {
@@ -65,7 +67,8 @@ final class ReplicaEvents implements LeaseStateMachine.Listener {
     this.expiry = expiry;
     this.expiryLog = expiryLog;
     this.snapshotSchedule = snapshotSchedule;
-    this.watchers = watchers; this.accounts = accounts;
+    this.watchers = watchers;
+    this.accounts = accounts;
     this.reads = reads;
     this.leader = leader;
     this.stop = stop;
@@ -79,7 +82,8 @@ final class ReplicaEvents implements LeaseStateMachine.Listener {
   }
 
   @Override
-  public void opened() { UsageScan.start(node, stateMachine.reader(), accounts);
+  public void opened() {
+    UsageScan.start(node, stateMachine.reader(), accounts);
     expiry.tableOpened(
         (after, limit) -> {
           try (TableReader view = stateMachine.reader()) {
@@ -98,7 +102,7 @@ final class ReplicaEvents implements LeaseStateMachine.Listener {
     expiry.applied(outcome.changes());
     expiryLog.applied(index, outcome.events());
     accounts.applied(outcome.events());
-watchers.applied(index, outcome.events());
+    watchers.applied(index, outcome.events());
     reads.applied(index);
     if (appenders.hasFollowers()) {
       switch (CommitUrgency.of(outcome, node)) {

@@ -1,14 +1,14 @@
 package io.leasehold.store.ratis;
 
-import io.leasehold.store.admission.Accounts;
-import io.leasehold.store.admin.ClientUsage;
 import io.leasehold.Subscription;
 import io.leasehold.store.LeaseStore;
 import io.leasehold.store.Member;
 import io.leasehold.store.StoreConfig;
 import io.leasehold.store.StoreOptions;
+import io.leasehold.store.admin.ClientUsage;
 import io.leasehold.store.admin.MemberCalls;
 import io.leasehold.store.admin.ServingCheck;
+import io.leasehold.store.admission.Accounts;
 import io.leasehold.store.codec.BatchCodec;
 import io.leasehold.store.core.Command;
 import io.leasehold.store.core.ExpiryView;
@@ -107,7 +107,10 @@ final class ReplicaParts {
   private final LeaderWatch leaderWatch;
   final RefusalLog refusals;
   final Optional<MemberTls> tls;
-  final ReplicaReport report; final Accounts accounts; final ClientUsage clientUsage; final UsageMonitor usage;
+  final ReplicaReport report;
+  final Accounts accounts;
+  final ClientUsage clientUsage;
+  final UsageMonitor usage;
   private final Subscription ratisMeters;
   private final AddressBook addresses;
   private final LeaseStateMachine.Listener events;
@@ -195,9 +198,9 @@ final class ReplicaParts {
     this.operations = new Operations(config, local, roster, proposer, ticker, timer);
     this.memberCalls = new MemberCalls(channels, membership::clientAddress);
     this.accounts = new Accounts(options, config.clientPort(), stateMachine::appliedState);
-this.clientUsage = new ClientUsage(config.nodeId(), accounts, roster::members, memberCalls);
-this.usage = new UsageMonitor(config.nodeId(), accounts, clientUsage::ofCluster, ticker);
-this.membershipChange =
+    this.clientUsage = new ClientUsage(config.nodeId(), accounts, roster::members, memberCalls);
+    this.usage = new UsageMonitor(config.nodeId(), accounts, clientUsage::ofCluster, ticker);
+    this.membershipChange =
         new MembershipChange(
             membership,
             local,
@@ -286,7 +289,9 @@ this.membershipChange =
             tls,
             snapshotSchedule,
             snapshots,
-            new DiskMeasure(config.nodeId(), directory, ticker), usage, supervisor,
+            new DiskMeasure(config.nodeId(), directory, ticker),
+            usage,
+            supervisor,
             closing,
             closed);
     Watchdog watchdog = new Watchdog(config, local, roster, pauses, ticker);
@@ -305,7 +310,8 @@ this.membershipChange =
             expiry,
             expiryLog,
             snapshotSchedule,
-            watchers, accounts,
+            watchers,
+            accounts,
             reads,
             leader,
             stop);
@@ -328,7 +334,8 @@ this.membershipChange =
                 reconnector::tick,
                 membership.polls()::tick,
                 () -> autoReplacement.ifPresent(AutoReplacement::tick),
-                usage::tick, snapshots::tick),
+                usage::tick,
+                snapshots::tick),
             closed);
   }
 

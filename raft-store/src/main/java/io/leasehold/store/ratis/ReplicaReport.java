@@ -45,7 +45,8 @@ record ReplicaReport(
     Optional<MemberTls> tls,
     SnapshotSchedule snapshotSchedule,
     SnapshotTaker snapshots,
-    DiskMeasure diskMeasure, UsageMonitor usage,
+    DiskMeasure diskMeasure,
+    UsageMonitor usage,
     Supervisor supervisor,
     BooleanSupplier closing,
     BooleanSupplier closed) {
@@ -118,7 +119,8 @@ record ReplicaReport(
         .or(() -> Membership.warning(behind))
         .or(diskStalls::slowWarning)
         .or(stateMachine.stamp()::floorWarning)
-        .or(usage::warning).or(options::warning);
+        .or(usage::warning)
+        .or(options::warning);
   }
 
   /** Takes no lock that a stalled disk could hold. Omits details, because non-members may ask. */

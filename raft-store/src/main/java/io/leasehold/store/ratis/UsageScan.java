@@ -1,46 +1,51 @@
 package io.leasehold.store.ratis;
 
+import io.leasehold.concurrent.Threads;
+import io.leasehold.store.LeaseReading;
+import io.leasehold.store.admission.Accounts;
+import io.leasehold.store.admission.Resource;
+import io.leasehold.store.admission.Tally;
+import io.leasehold.store.rocks.TableException;
+import io.leasehold.store.rocks.TableReader;
 import java.util.List;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import io.leasehold.store.admission.Accounts;
-import io.leasehold.store.admission.Resource;
-import io.leasehold.store.admission.Tally;
-import io.leasehold.store.LeaseReading;
-import io.leasehold.concurrent.Threads;
-import io.leasehold.store.rocks.TableReader;
-import io.leasehold.store.rocks.TableException;
+
 /**
- * Counts the sessions and leases of each identity in a table that was just opened. The scan has its own thread and view, so the log is applied meanwhile.
+ * Counts the sessions and leases of each identity in a table that was just opened. The scan has its
+ * own thread and view, so the log is applied meanwhile.
  */
 final class UsageScan {
 
-private static final Logger LOG = LoggerFactory.getLogger(UsageScan.class);
+  private static final Logger LOG = LoggerFactory.getLogger(UsageScan.class);
 
-/** Bounds the memory of the scan, and how long closing the table waits for it. */
-private static final int PAGE_SIZE = 1_000;
+  /** Bounds the memory of the scan, and how long closing the table waits for it. */
+  private static final int PAGE_SIZE = 1_000;
 
-private UsageScan() {}
+  private UsageScan() {}
 
-/** Call it before the next entry is applied. Closes the view when done. */
-static void start(String node, TableReader view, Accounts accounts) {
-Consumer<Tally> result = accounts.recount();
-Threads.daemon("leasehold-" + node + "-usage", () -> scan(node, view, result)).start();
-}
+  /** Call it before the next entry is applied. Closes the view when done. */
+  static void start(String node, TableReader view, Accounts accounts) {
+    Consumer<Tally> result = accounts.recount();
+    Threads.daemon("leasehold-" + node + "-usage", () -> scan(node, view, result)).start();
+  }
 
-private static void scan(String node, TableReader view, Consumer<Tally> result) {
-Tally tally = new Tally();
-try (view) {
-view.sessions().forEach(session -> tally.addForNode(session.node(), Resource.SESSIONS, 1));
-List<LeaseReading> page = tally.identities().isEmpty() ? List.of() : view.page("", "", PAGE_SIZE);
-while (!page.isEmpty()) {
-page.forEach(row -> tally.addForNode(row.lease().holder().node(), Resource.LEASES, 1));
-page = view.page("", page.get(page.size() - 1).lease().name(), PAGE_SIZE);
-}
-} catch (TableException e) {
-// Expected when the node closes, or installs a snapshot, which starts another scan.
-LOG.info("node {} stopped counting the usage by identity: {}", node, e.getMessage());
-} finally { result.accept(tally); }
-}
+  private static void scan(String node, TableReader view, Consumer<Tally> result) {
+    Tally tally = new Tally();
+    try (view) {
+      view.sessions().forEach(session -> tally.addForNode(session.node(), Resource.SESSIONS, 1));
+      List<LeaseReading> page =
+          tally.identities().isEmpty() ? List.of() : view.page("", "", PAGE_SIZE);
+      while (!page.isEmpty()) {
+        page.forEach(row -> tally.addForNode(row.lease().holder().node(), Resource.LEASES, 1));
+        page = view.page("", page.get(page.size() - 1).lease().name(), PAGE_SIZE);
+      }
+    } catch (TableException e) {
+      // Expected when the node closes, or installs a snapshot, which starts another scan.
+      LOG.info("node {} stopped counting the usage by identity: {}", node, e.getMessage());
+    } finally {
+      result.accept(tally);
+    }
+  }
 }

@@ -139,9 +139,7 @@ final class ClientLimitsTest {
 
   @Test
   void clientsLeaveRoomInTheStoreForMembers() {
-    member.totals =
-        Optional.of(
-            new StoreState(0, 0, 0, 44_000, 4_400_000));
+    member.totals = Optional.of(new StoreState(0, 0, 0, 44_000, 4_400_000));
     assertThat(openAnother(client, 1)).isEqualTo(BatchReply.Status.REFUSED);
     assertRefused(client.call(acquire("a")).get(0), "nearly full");
   }

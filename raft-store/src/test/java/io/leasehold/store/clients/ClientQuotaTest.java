@@ -238,7 +238,8 @@ final class ClientQuotaTest {
             port.store(),
             port.config(),
             port.options(),
-            new DelayingBackend(), port.accounts(),
+            new DelayingBackend(),
+            port.accounts(),
             port.loop(),
             port.timer(),
             port.reader(),
@@ -251,9 +252,7 @@ final class ClientQuotaTest {
             },
             new AtomicLong()),
         new CommandPolicy(
-            SessionRange.derive(secret),
-            port.accounts().rights(Optional.empty()), "a",
-            LEASES_MAX),
+            SessionRange.derive(secret), port.accounts().rights(Optional.empty()), "a", LEASES_MAX),
         rejection -> {});
   }
 

@@ -1,6 +1,5 @@
 package io.leasehold.store.clients;
 
-import io.leasehold.store.admission.Accounts;
 import io.leasehold.Subscription;
 import io.leasehold.store.ClientPortConfig;
 import io.leasehold.store.LeaseStore;
@@ -8,6 +7,7 @@ import io.leasehold.store.Member;
 import io.leasehold.store.StoreConfig;
 import io.leasehold.store.StoreOptions;
 import io.leasehold.store.StoreStatus;
+import io.leasehold.store.admission.Accounts;
 import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.BatchReply;
 import io.leasehold.store.core.Entry;
@@ -37,7 +37,8 @@ final class FakeMember implements Backend, LeaseStore.Reading {
   final VirtualTime time = new VirtualTime();
   final MapLeaseTable table = new MapLeaseTable();
   PortContext port;
-  final ClientHub hub; final Accounts accounts;
+  final ClientHub hub;
+  final Accounts accounts;
   final Map<String, String> addresses = new HashMap<>(Map.of("n1", "one:7"));
   Optional<String> leader = Optional.of("n1");
   Optional<StoreState> totals = Optional.empty();
@@ -45,23 +46,19 @@ final class FakeMember implements Backend, LeaseStore.Reading {
   int counts;
   int queries;
 
-  FakeMember(UnaryOperator<ClientPortConfig> settings) { this(settings, StoreOptions.DEFAULT); }
+  FakeMember(UnaryOperator<ClientPortConfig> settings) {
+    this(settings, StoreOptions.DEFAULT);
+  }
 
-FakeMember(UnaryOperator<ClientPortConfig> settings, StoreOptions options) {
-ClientPortConfig config = settings.apply(ClientPortConfig.of(7));
-accounts = new Accounts(options, Optional.of(config), this::state);
+  FakeMember(UnaryOperator<ClientPortConfig> settings, StoreOptions options) {
+    ClientPortConfig config = settings.apply(ClientPortConfig.of(7));
+    accounts = new Accounts(options, Optional.of(config), this::state);
     StoreConfig store =
         StoreConfig.of("test", "n1", Member.parseAll("n1=one:1,n2=two:1"), Path.of("unused"));
     Executor loop = task -> time.schedule(Duration.ZERO, task);
     port =
         new PortContext(
-            store,
-            config, options, this, accounts,
-            loop,
-            time,
-            loop,
-            loop,
-            new AtomicLong());
+            store, config, options, this, accounts, loop, time, loop, loop, new AtomicLong());
     hub = new ClientHub(port);
   }
 
@@ -72,7 +69,9 @@ accounts = new Accounts(options, Optional.of(config), this::state);
             port.store(),
             port.config(),
             options,
-            this, accounts, port.loop(),
+            this,
+            accounts,
+            port.loop(),
             time,
             port.reader(),
             port.counter(),
@@ -96,7 +95,7 @@ accounts = new Accounts(options, Optional.of(config), this::state);
         new LeaseMachine(Limits.DEFAULT).apply(table, batch, new Entry(index, 1, index, 1, 0));
     table.write(outcome.changes(), 1, index);
     accounts.applied(outcome.events());
-hub.applied(index, outcome.events());
+    hub.applied(index, outcome.events());
     return outcome.reply();
   }
 

@@ -1,10 +1,10 @@
 package io.leasehold.store.clients;
 
-import io.leasehold.store.admission.Accounts;
 import io.leasehold.store.ClientPortConfig;
 import io.leasehold.store.Member;
 import io.leasehold.store.StoreConfig;
 import io.leasehold.store.StoreOptions;
+import io.leasehold.store.admission.Accounts;
 import io.leasehold.store.codec.proto.ClientProtos.Request;
 import io.leasehold.store.codec.proto.ClientProtos.Response;
 import io.leasehold.store.guard.Caller;
@@ -39,7 +39,8 @@ public final class InMemoryPort {
             store,
             config,
             StoreOptions.DEFAULT,
-            backend, new Accounts(StoreOptions.DEFAULT, Optional.of(config), backend::state),
+            backend,
+            new Accounts(StoreOptions.DEFAULT, Optional.of(config), backend::state),
             loop,
             timer,
             loop,

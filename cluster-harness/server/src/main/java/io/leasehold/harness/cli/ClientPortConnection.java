@@ -1,10 +1,5 @@
 package io.leasehold.harness.cli;
 
-import io.leasehold.store.admission.Rights;
-import io.leasehold.store.codec.proto.AdminProtos.ClusterUsage;
-import io.leasehold.raft.AdminInternals;
-import java.security.SecureRandom;
-import io.leasehold.text.ProcessName;
 import static io.leasehold.harness.client.Responses.await;
 
 import io.leasehold.LeaseException;
@@ -17,14 +12,19 @@ import io.leasehold.harness.wire.MemberReport;
 import io.leasehold.harness.wire.RevokeAnswer;
 import io.leasehold.harness.wire.SnapshotAnswer;
 import io.leasehold.harness.wire.TransferAnswer;
+import io.leasehold.raft.AdminInternals;
 import io.leasehold.raft.ClusterAdmin;
 import io.leasehold.raft.ClusterStatus;
 import io.leasehold.raft.MemberStatus;
 import io.leasehold.raft.RemoteLeases;
 import io.leasehold.raft.RemoteLeasesConfig;
 import io.leasehold.store.Member;
+import io.leasehold.store.admission.Rights;
+import io.leasehold.store.codec.proto.AdminProtos.ClusterUsage;
+import io.leasehold.text.ProcessName;
 import io.leasehold.text.Quoted;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -40,7 +40,7 @@ final class ClientPortConnection implements Connection {
 
   private static final int NAME_CHARS_MAX = 128;
 
-private final RemoteLeasesConfig config;
+  private final RemoteLeasesConfig config;
   private @Nullable ClusterAdmin admin;
   private @Nullable RemoteLeases leases;
 
@@ -63,14 +63,18 @@ private final RemoteLeasesConfig config;
   }
 
   /** Returns a client name that gives access to the admins' reserve. */
-private String toolName() {
-String name = Rights.TOOL_PREFIX + config.name().orElseGet(() -> ProcessName.generate(new SecureRandom()));
-return name.substring(0, Math.min(name.length(), NAME_CHARS_MAX));
-}
+  private String toolName() {
+    String name =
+        Rights.TOOL_PREFIX
+            + config.name().orElseGet(() -> ProcessName.generate(new SecureRandom()));
+    return name.substring(0, Math.min(name.length(), NAME_CHARS_MAX));
+  }
 
-ClusterUsage clients() { return await(new AdminInternals(admin()).clients()); }
+  ClusterUsage clients() {
+    return await(new AdminInternals(admin()).clients());
+  }
 
-private ClusterStatus clusterStatus() {
+  private ClusterStatus clusterStatus() {
     return await(admin().status());
   }
 

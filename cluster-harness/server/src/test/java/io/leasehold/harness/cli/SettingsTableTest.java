@@ -81,7 +81,7 @@ final class SettingsTableTest {
       case "RULES" -> "dns:{id}.example" + n;
       case "ID" -> "ops, app" + n;
       case "ID.RESOURCE=N" -> "*.sessions=9, app.leases=" + n;
-case "ID=PREFIX" -> "ops=*, app=a%2Cb/, app=" + n;
+      case "ID=PREFIX" -> "ops=*, app=a%2Cb/, app=" + n;
       default -> "name" + n;
     };
   }

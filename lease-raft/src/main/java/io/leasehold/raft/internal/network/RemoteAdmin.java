@@ -70,9 +70,10 @@ public final class RemoteAdmin implements AdminEndpoint {
                 .response();
           }
           if (request.hasClients()) {
-// Any member will do, and a monitor may not send the ping of findMember.
-return search.run(addresses.get(), signed(request), any -> Fit.PREFERRED).response(); }
-AdminSearch.Result member = findMember(search, request.getRemove());
+            // Any member will do, and a monitor may not send the ping of findMember.
+            return search.run(addresses.get(), signed(request), any -> Fit.PREFERRED).response();
+          }
+          AdminSearch.Result member = findMember(search, request.getRemove());
           return AdminProtocol.call(member.channel(), signed(request), OPERATION_TIMEOUT)
               .exceptionally(failure -> unanswered(member.address(), request, failure))
               .join();
