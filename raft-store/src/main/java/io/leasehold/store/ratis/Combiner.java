@@ -49,6 +49,12 @@ public final class Combiner implements LeaseStore.Watcher {
   /** With fewer active clients than this, an entry never waits for their next batches. */
   private static final int LINGER_CLIENTS_MIN = 4;
 
+  /**
+   * An entry has one batch per session, so a second batch forces it out early. With this many
+   * entries unanswered, that batch is rejected instead: one caller could otherwise flood the log.
+   */
+  static final int FORCED_ENTRIES_MAX = 8;
+
   private static final Duration DELAY_MAX = Duration.ofSeconds(1);
 
   private final Log log;
@@ -141,10 +147,11 @@ public final class Combiner implements LeaseStore.Watcher {
       if (requests.isEmpty() || latestNanos - dueNanos < 0) {
         dueNanos = latestNanos;
       }
-      requests.put(request.session(), request);
-      commands += request.batch().commands().size();
-      active += request.batch().commands().isEmpty() ? 0 : 1;
-      bytes += request.bytes().size();
+      if (requests.put(request.session(), request) == null) {
+        commands += request.batch().commands().size();
+        active += request.batch().commands().isEmpty() ? 0 : 1;
+        bytes += request.bytes().size();
+      }
       attempt = Math.max(attempt, request.attempt());
     }
   }
@@ -165,10 +172,19 @@ public final class Combiner implements LeaseStore.Watcher {
     }
     Request request = new Request(batch, bytes, attempt, new CompletableFuture<>());
     Duration delay = maxDelay.compareTo(DELAY_MAX) > 0 ? DELAY_MAX : maxDelay;
-    Group full;
+    Group full = null;
     Group due;
     synchronized (lock) {
-      full = queued.hasRoomFor(request) ? null : take();
+      Request earlier = queued.requests.get(request.session());
+      if (earlier != null && earlier.batch().equals(batch)) {
+        // The earlier one has not been sent, so it serves as this attempt too.
+        request = new Request(batch, bytes, attempt, earlier.reply());
+      } else if (earlier != null && sent - settled >= FORCED_ENTRIES_MAX) {
+        return CompletableFuture.failedFuture(
+            new ProposeException("another batch of the session is queued: try again", true, null));
+      } else if (!queued.hasRoomFor(request)) {
+        full = take();
+      }
       queued.add(request, ticker.nanos() + (delay.isNegative() ? 0 : delay.toNanos()));
       due = takeIfDue();
     }

@@ -153,12 +153,27 @@ final class CombinerTest {
   }
 
   @Test
-  void retryDoesNotShareAnEntryWithItsOriginal() {
-    propose(1, DELAY);
-    propose(1, DELAY);
-    time.advance(DELAY);
+  void copiesOfABatchShareAReplyOnlyUntilItIsSent() {
+    CompletionStage<BatchReply> original = propose(1, DELAY);
+    CompletionStage<BatchReply> copy = propose(1, Duration.ZERO);
+    CompletionStage<BatchReply> late = propose(1, Duration.ZERO);
+    respond(0, 1);
 
+    assertThat(original).isCompletedWithValue(reply(1));
+    assertThat(copy).isCompletedWithValue(reply(1));
+    assertThat(late).isNotDone();
     assertThat(sizes()).containsExactly(1, 1);
+  }
+
+  @Test
+  void differentBatchesOfOneSessionTakeALimitedNumberOfEntries() {
+    for (int token = 0; token <= Combiner.FORCED_ENTRIES_MAX; token++) {
+      propose(1, DELAY, new Command.Release("b", token));
+    }
+
+    assertThat(failure(propose(1, DELAY, RELEASE)).certainlyNotApplied()).isTrue();
+    assertThat(propose(2, DELAY)).isNotDone();
+    assertThat(sizes()).hasSize(Combiner.FORCED_ENTRIES_MAX).containsOnly(1);
   }
 
   @Test
