@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 final class HoldsTest {
@@ -52,6 +53,17 @@ final class HoldsTest {
     assertThat(done(n2.release(PRINTER, first.id()))).isFalse();
     assertThat(done(n2.release(PRINTER, second.id()))).isTrue();
     assertThat(members.sessions()).isZero();
+  }
+
+  @Test
+  void identityReclaimsOnlyItsOwnLeases() {
+    LeaseSettings reclaim = LEASE.withReclaim(true);
+    Hold first = done(n1.acquire(LEASE, Duration.ZERO, Optional.of("billing"))).orElseThrow();
+
+    assertThat(done(n2.acquire(reclaim, Duration.ZERO, Optional.of("bill")))).isEmpty();
+    assertThat(renew(first)).isPresent();
+    assertThat(done(n2.acquire(reclaim, Duration.ZERO, Optional.of("billing")))).isPresent();
+    assertThat(renew(first)).isEmpty();
   }
 
   @Test
@@ -181,6 +193,36 @@ final class HoldsTest {
 
     assertThat(done(renewal)).isPresent();
     assertThat(done(release)).isTrue();
+  }
+
+  @Test
+  void backlogOfClosesDelaysAcquiresButNotRenewals() {
+    Hold hold = acquire();
+    var waiters = Stream.generate(() -> n1.acquire(LEASE, WAIT)).limit(900).toList();
+    store.holdProposals();
+    waiters.forEach(each -> each.cancel(false));
+    var newcomer = n1.acquire(LEASE, Duration.ZERO);
+    assertThat(store.arrived()).hasSize(32);
+
+    var renewal = n1.renew(PRINTER, hold.id());
+    store.arrived().get(32).applyAndRespond();
+    store.arrived().get(33).applyAndRespond();
+    assertThat(done(renewal)).isPresent();
+
+    store.resumeProposals();
+    members.advance(1);
+    assertThat(done(newcomer)).isEmpty();
+    assertThat(members.sessions()).isOne();
+  }
+
+  @Test
+  void stoppingMemberWithdrawsAllWaitersAtOnce() {
+    acquire();
+    var waiters = Stream.generate(() -> n1.acquire(LEASE, WAIT)).limit(100).toList();
+    store.holdProposals();
+
+    assertThat(n1.stop("test")).isNotDone();
+    assertThat(store.arrived()).hasSameSizeAs(waiters);
   }
 
   @Test

@@ -4,6 +4,7 @@ import io.leasehold.LeaseIndeterminateException;
 import io.leasehold.LeaseSettings;
 import io.leasehold.LeaseUnavailableException;
 import io.leasehold.raft.internal.runtime.ClientRuntime;
+import io.leasehold.store.clients.ClientProtocol;
 import io.leasehold.store.core.BatchReply;
 import io.leasehold.store.core.Command;
 import io.leasehold.store.core.Event;
@@ -43,6 +44,7 @@ final class HoldAcquisition {
   private final ClientRuntime runtime;
   private final LeaseSettings lease;
   private final Duration maxWait;
+  private final Optional<String> identity;
   private final SessionId session;
   private final long startNanos;
   private final CompletableFuture<Optional<Hold>> result;
@@ -72,12 +74,14 @@ final class HoldAcquisition {
       HoldId id,
       LeaseSettings lease,
       Duration maxWait,
+      Optional<String> identity,
       CompletableFuture<Optional<Hold>> result) {
     this.context = context;
     this.runtime = context.runtime();
     this.id = id;
     this.lease = lease;
     this.maxWait = maxWait;
+    this.identity = identity;
     this.result = result;
     this.session = id.session(context.cluster(), lease.name());
     this.startNanos = runtime.nowNanos();
@@ -89,9 +93,9 @@ final class HoldAcquisition {
 
   void start() {
     runtime.continueWith(result, (hold, failure) -> cleanUp());
-    send(
-        List.of(new Command.OpenSession(context.store().node(), sessionTtl().toNanos())),
-        this::opened);
+    String member = context.store().node();
+    String node = identity.map(caller -> ClientProtocol.node(caller, member)).orElse(member);
+    send(List.of(new Command.OpenSession(node, sessionTtl().toNanos())), this::opened);
   }
 
   /** The local replica has applied an entry that may concern this session. */
@@ -130,7 +134,10 @@ final class HoldAcquisition {
             !maxWait.isZero(),
             lease.reclaim(),
             lease.value(),
-            "");
+            identity
+                .filter(any -> lease.reclaim())
+                .map(caller -> ClientProtocol.node(caller, ""))
+                .orElse(""));
     send(List.of(acquire), this::requested);
   }
 
@@ -155,7 +162,7 @@ final class HoldAcquisition {
       schedule(FORMAT_RETRY_DELAY, this::request);
     } else {
       reject(
-          "a value needs log format 2, which not every member is known to read; upgrade and start all members, or acquire without it");
+          "a value, or an identity's reclaim, needs log format 2, which not every member is known to read; upgrade and start all members, or acquire without it");
     }
   }
 

@@ -11,11 +11,8 @@ import io.leasehold.store.core.Command;
 import io.leasehold.store.core.SessionId;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -34,8 +31,7 @@ final class HoldBatches {
 
   private final LeaseStore store;
   private final ClientRuntime runtime;
-  private final Set<CompletableFuture<?>> closes =
-      Collections.newSetFromMap(new IdentityHashMap<>());
+  private final SessionCloses closes;
 
   /** Requests that arrived after the current barrier was sent, and so need the next one. */
   private final List<Request> waiting = new ArrayList<>();
@@ -45,6 +41,7 @@ final class HoldBatches {
   HoldBatches(LeaseStore store, ClientRuntime runtime) {
     this.store = store;
     this.runtime = runtime;
+    this.closes = new SessionCloses(runtime);
   }
 
   private record Request(BooleanSupplier wanted, LongConsumer next) {}
@@ -83,9 +80,16 @@ final class HoldBatches {
       List<Command> commands,
       BooleanSupplier wanted,
       Consumer<BatchReply> next) {
-    runtime.continueWith(
-        send(Batch.of(session, index + 1, commands), wanted),
-        (reply, never) -> requireNonNull(reply).ifPresent(next));
+    Runnable send =
+        () ->
+            runtime.continueWith(
+                send(Batch.of(session, index + 1, commands), wanted),
+                (reply, never) -> requireNonNull(reply).ifPresent(next));
+    if (index == 0) {
+      closes.open(wanted, send);
+    } else {
+      send.run();
+    }
   }
 
   /**
@@ -94,19 +98,17 @@ final class HoldBatches {
    *
    * @return completes with whether the store confirmed it in time
    */
-  @SuppressWarnings("CollectionUndefinedEquality") // The set compares by identity.
   CompletableFuture<Boolean> close(SessionId session, Duration retryFor) {
     long endNanos = runtime.nowNanos() + retryFor.toNanos();
     Batch batch = Batch.of(session, Long.MAX_VALUE, List.of(new Command.CloseSession()));
-    CompletableFuture<Boolean> closed =
-        send(batch, () -> runtime.nowNanos() - endNanos < 0).thenApply(Optional::isPresent);
-    closes.add(closed);
-    return closed.whenComplete((confirmed, never) -> closes.remove(closed));
+    return closes.close(
+        session,
+        () -> send(batch, () -> runtime.nowNanos() - endNanos < 0).thenApply(Optional::isPresent));
   }
 
-  /** Completes once the closes in flight have ended. */
-  CompletableFuture<Void> closesEnded() {
-    return CompletableFuture.allOf(closes.toArray(CompletableFuture<?>[]::new));
+  /** See {@link SessionCloses#flush}. */
+  CompletableFuture<Void> flushCloses() {
+    return closes.flush();
   }
 
   private CompletableFuture<Optional<BatchReply>> send(Batch batch, BooleanSupplier wanted) {

@@ -44,7 +44,8 @@ import org.slf4j.LoggerFactory;
 public final class Holds implements AutoCloseable {
 
   /**
-   * The store's session count at which acquires are rejected. The rest is left to other clients.
+   * The store's session count at which acquires without an identity are rejected. The rest is left
+   * to other clients.
    */
   public static final int SESSIONS_MAX = 20_000;
 
@@ -87,17 +88,28 @@ public final class Holds implements AutoCloseable {
    * @return empty if another holder has the lease after {@code maxWait}
    */
   public CompletableFuture<Optional<Hold>> acquire(LeaseSettings lease, Duration maxWait) {
+    return acquire(lease, maxWait, Optional.empty());
+  }
+
+  /**
+   * Like {@link #acquire(LeaseSettings, Duration)}, for a caller that may have an identity. The
+   * hold then counts towards that identity's limits, which the caller must check, and a reclaim
+   * takes only a lease of that identity.
+   */
+  public CompletableFuture<Optional<Hold>> acquire(
+      LeaseSettings lease, Duration maxWait, Optional<String> identity) {
     HoldId id = HoldId.generate(secrets, lease.ttl());
     return admit(
         result -> {
-          if (context.store().figures().sessions() >= SESSIONS_MAX) {
+          if (identity.isEmpty() && context.store().figures().sessions() >= SESSIONS_MAX) {
             result.completeExceptionally(
                 new LeaseUnavailableException(
                     "Caller renewal needs a session, and the store already has %s; release other holds, or let the node renew lease '%s'"
                         .formatted(SESSIONS_MAX, lease.name())));
             return;
           }
-          HoldAcquisition acquisition = new HoldAcquisition(context, id, lease, maxWait, result);
+          HoldAcquisition acquisition =
+              new HoldAcquisition(context, id, lease, maxWait, identity, result);
           acquisitions.put(acquisition.session(), acquisition);
           runtime.continueWith(
               result, (hold, failure) -> acquisitions.remove(acquisition.session()));
@@ -252,7 +264,7 @@ public final class Holds implements AutoCloseable {
           List.copyOf(calls)
               .forEach(
                   each -> each.completeExceptionally(new LeaseIndeterminateException(message)));
-          runtime.continueWith(batches.closesEnded(), (ended, never) -> stopped.complete(null));
+          runtime.continueWith(batches.flushCloses(), (ended, never) -> stopped.complete(null));
         });
     return stopped;
   }
