@@ -477,6 +477,27 @@ public final class MemberConfig {
     return with(options.withClientQuotas(new Quotas(quotas)));
   }
 
+  /**
+   * Returns how much work of one kind the client port or the HTTP port has in progress before
+   * further requests wait and are rejected; 4,096 by default. A command counts as one unit.
+   * Renewals and probes are exempt.
+   *
+   * @since release 5
+   */
+  public int workMax() {
+    return options.workMax();
+  }
+
+  /**
+   * Returns a copy with the given {@link #workMax()}.
+   *
+   * @throws IllegalArgumentException unless it is positive
+   * @since release 5
+   */
+  public MemberConfig withWorkMax(int units) {
+    return with(options.withWorkMax(units));
+  }
+
   /** Returns the limit on clients connected to this member. */
   public int clientMaxConnections() {
     return clients.maxConnections();

@@ -245,6 +245,12 @@ public enum Setting {
       "",
       "Caps on the connections, sessions, leases or watches of a client identity, such as billing.sessions=5000.",
       MemberConfig::withClientQuotas),
+  WORK_MAX(
+      MEMBER,
+      COUNT,
+      "4096",
+      "Units of work that remote and HTTP callers may have in progress, for each port and kind of request.",
+      MemberConfig::withWorkMax),
   CLIENT_MAX_CONNECTIONS(
       REPLICA,
       COUNT,

@@ -60,6 +60,7 @@ final class MemberConfigTest {
               MemberConfig::clientPrefixes,
               Map.of("p", Set.of("p/"))),
           plain(MemberConfig::withClientQuotas, MemberConfig::clientQuotas, Map.of("p.leases", 5)),
+          plain(MemberConfig::withWorkMax, MemberConfig::workMax, 22),
           plain(MemberConfig::withClientMaxConnections, MemberConfig::clientMaxConnections, 18),
           plain(MemberConfig::withClientMaxSessions, MemberConfig::clientMaxSessions, 19),
           plain(MemberConfig::withClientMaxLeases, MemberConfig::clientMaxLeases, 20),
@@ -109,6 +110,7 @@ final class MemberConfigTest {
                 .withClientMonitors(Set.of("m"))
                 .withClientPrefixes(Map.of("p", Set.of("p/")))
                 .withClientQuotas(Map.of("p.leases", 5))
+                .withWorkMax(22)
                 .withAutoReplaceAfter(seconds(21)))
         .isEqualTo(all);
   }
@@ -136,6 +138,7 @@ final class MemberConfigTest {
                 Set.of(),
                 Map.of(),
                 Quotas.NONE,
+                4_096,
                 Optional.of(seconds(60)),
                 false,
                 1L << 52,

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.leasehold.Internal;
 import io.leasehold.LeaseLimits;
 import io.leasehold.store.admission.Quotas;
+import io.leasehold.store.admission.WorkBudget;
 import io.leasehold.text.Quoted;
 import io.leasehold.time.DurationText;
 import java.time.Duration;
@@ -25,6 +26,7 @@ import java.util.function.Consumer;
  * @param clientPrefixes the name prefixes that each client identity may use; empty for no
  *     restriction
  * @param clientQuotas the caps on client identities
+ * @param workMax each port's budget for each kind of work
  * @param autoReplaceAfter how long a member must have an empty data directory before the leader
  *     replaces it; empty if the leader never does
  * @param bootstrap whether this node may take part in forming a new cluster
@@ -39,6 +41,7 @@ public record StoreOptions(
     Set<String> clientMonitors,
     Map<String, Set<String>> clientPrefixes,
     Quotas clientQuotas,
+    int workMax,
     Optional<Duration> autoReplaceAfter,
     boolean bootstrap,
     long fencingTokenFloor,
@@ -54,6 +57,7 @@ public record StoreOptions(
           Set.of(),
           Map.of(),
           Quotas.NONE,
+          WorkBudget.DEFAULT_UNITS,
           Optional.empty(),
           true,
           0,
@@ -75,6 +79,9 @@ public record StoreOptions(
     if (!clientPrefixes.isEmpty() && clientAdmins.contains("*")) {
       throw new IllegalArgumentException(
           "client-prefixes would have no effect, because client-admins is * and admins may use every name; list the admins' identities");
+    }
+    if (workMax < 1) {
+      throw new IllegalArgumentException("workMax must be at least 1: " + workMax);
     }
     if (fencingTokenFloor < 0 || fencingTokenFloor > FENCING_TOKEN_FLOOR_MAX) {
       throw new IllegalArgumentException(
@@ -132,6 +139,10 @@ public record StoreOptions(
     return with(copy -> copy.clientQuotas = quotas);
   }
 
+  public StoreOptions withWorkMax(int units) {
+    return with(copy -> copy.workMax = units);
+  }
+
   public StoreOptions withAutoReplaceAfter(Duration delay) {
     return with(copy -> copy.autoReplaceAfter = Optional.of(delay));
   }
@@ -160,6 +171,7 @@ public record StoreOptions(
         copy.clientMonitors,
         copy.clientPrefixes,
         copy.clientQuotas,
+        copy.workMax,
         copy.autoReplaceAfter,
         copy.bootstrap,
         copy.fencingTokenFloor,
@@ -172,6 +184,7 @@ public record StoreOptions(
     Set<String> clientMonitors = clientMonitors();
     Map<String, Set<String>> clientPrefixes = clientPrefixes();
     Quotas clientQuotas = clientQuotas();
+    int workMax = workMax();
     Optional<Duration> autoReplaceAfter = autoReplaceAfter();
     boolean bootstrap = bootstrap();
     long fencingTokenFloor = fencingTokenFloor();

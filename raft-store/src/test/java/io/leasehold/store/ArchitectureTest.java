@@ -141,6 +141,7 @@ final class ArchitectureTest {
                 "ratis",
                 "clients",
                 "admin",
+                "admission",
                 "members",
                 "guard",
                 "folder",

@@ -65,6 +65,15 @@ public final class Accounts {
     this.store = store;
   }
 
+  /** Returns the size of a port's {@link WorkBudget}. */
+  public int workMax() {
+    return options.workMax();
+  }
+
+  public long leasesInStore() {
+    return store.get().leases();
+  }
+
   /** Returns the rights of an identity, or of unauthenticated callers. */
   public Rights rights(Optional<String> identity) {
     return Rights.of(identity, "", options, revokers);

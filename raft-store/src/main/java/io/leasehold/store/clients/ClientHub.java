@@ -3,6 +3,7 @@ package io.leasehold.store.clients;
 import io.leasehold.store.LeaseStore;
 import io.leasehold.store.admission.Resource;
 import io.leasehold.store.admission.Rights;
+import io.leasehold.store.admission.WorkBudget;
 import io.leasehold.store.codec.ClientCodec;
 import io.leasehold.store.codec.proto.ClientProtos.Events;
 import io.leasehold.store.codec.proto.ClientProtos.Response;
@@ -43,6 +44,7 @@ final class ClientHub implements LeaseStore.Watcher {
   final Outbound.Backlog backlog = new Outbound.Backlog();
   final WatchIndex<Outbound> watches = new WatchIndex<>(this::countWatches);
   final TopologyFeed topology;
+  final WorkBudget budget;
 
   /** The number of batches committed for all clients. */
   long commits;
@@ -68,6 +70,7 @@ final class ClientHub implements LeaseStore.Watcher {
 
   ClientHub(PortContext port) {
     this.port = port;
+    this.budget = new WorkBudget(port.accounts().workMax(), port.timer());
     this.topology = new TopologyFeed(port, clients.values(), this::size, this::reportGap);
   }
 

@@ -40,6 +40,7 @@ final class ClientProposals {
 
   private final PortContext port;
   private final CommandPolicy policy;
+  private final ClientWork work;
   private final Consumer<String> rejected;
   private final ClientQuota quota;
   private final AuditLog audit;
@@ -58,9 +59,11 @@ final class ClientProposals {
 
   private CompletableFuture<Void> count = CompletableFuture.completedFuture(null);
 
-  ClientProposals(PortContext port, CommandPolicy policy, Consumer<String> rejected) {
+  ClientProposals(
+      PortContext port, CommandPolicy policy, ClientWork work, Consumer<String> rejected) {
     this.port = port;
     this.policy = policy;
+    this.work = work;
     this.rejected = rejected;
     this.quota = new ClientQuota(port.config());
     this.audit = AuditLog.ofClient(port.store().nodeId(), policy.node());
@@ -85,6 +88,10 @@ final class ClientProposals {
     if (fault.isPresent()) {
       return CompletableFuture.completedFuture(Failures.of(Failure.Code.DENIED, fault.get()));
     }
+    return work.propose(batch, () -> propose(request, batch));
+  }
+
+  private CompletableFuture<Response.Builder> propose(Propose request, Batch batch) {
     int attempt = Math.max(0, request.getAttempt());
     Duration delay =
         Duration.ofNanos(Math.max(0, Math.min(request.getMaxDelayNanos(), DELAY_NANOS_MAX)));

@@ -1,6 +1,7 @@
 package io.leasehold.store.clients;
 
 import io.leasehold.store.LeaseStore;
+import io.leasehold.store.admission.Work;
 import io.leasehold.store.codec.ClientCodec;
 import io.leasehold.store.codec.proto.ClientProtos.Failure;
 import io.leasehold.store.codec.proto.ClientProtos.Read;
@@ -17,25 +18,31 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * Serves one client's reads. Its queries run one at a time, and only while it consumes responses,
- * so clients share the reader thread fairly. Confined to the port's thread.
+ * Serves one client's reads. Its listings, and its other queries, run one at a time, and only while
+ * it consumes responses, so clients share the reader thread fairly. Confined to the port's thread.
  */
 final class ClientReads {
 
   /** The size limit of a read's result, which leaves room for the response id. */
   private static final int BYTES_MAX = ClientProtocol.RESPONSE_BYTES_MAX - 16;
 
+  private static final int LOOKUP_ROWS_MAX = 16;
+
   private final PortContext port;
   private final CommandPolicy policy;
+  private final ClientWork work;
   private final Outbound out;
-  private final Queue<Query> queries = new ArrayDeque<>();
-  private boolean running;
+  private final Queries listings = new Queries();
+
+  /** Exempt from the budget, because probes, lock recipes and some renewals depend on them. */
+  private final Queries lookups = new Queries();
 
   private record Query(Read read, LeaseStore.Reading table, Consumer<Response.Builder> respond) {}
 
-  ClientReads(PortContext port, CommandPolicy policy, Outbound out) {
+  ClientReads(PortContext port, CommandPolicy policy, ClientWork work, Outbound out) {
     this.port = port;
     this.policy = policy;
+    this.work = work;
     this.out = out;
   }
 
@@ -51,36 +58,65 @@ final class ClientReads {
                   } else if (read.getQueryCase() == Read.QueryCase.QUERY_NOT_SET) {
                     respond.accept(Response.newBuilder());
                   } else {
-                    queries.add(new Query(read, table, respond));
+                    (isListing(read) ? listings : lookups)
+                        .waiting.add(new Query(read, table, respond));
                     resume();
                   }
                 },
                 port.loop());
   }
 
-  /** Starts the next query if possible, or discards all of them once the stream has ended. */
+  /** Starts the next queries if possible, or discards all of them once the stream has ended. */
   void resume() {
-    while (out.isClosed() && !queries.isEmpty()) {
-      queries
-          .remove()
-          .respond()
-          .accept(Failures.of(Failure.Code.UNAVAILABLE, "the stream has ended"));
+    lookups.resume();
+    listings.resume();
+  }
+
+  private static boolean isListing(Read read) {
+    return read.hasAll() || read.getPage().getLimit() > LOOKUP_ROWS_MAX;
+  }
+
+  private final class Queries {
+    final Queue<Query> waiting = new ArrayDeque<>();
+    private boolean running;
+
+    void resume() {
+      while (out.isClosed() && !waiting.isEmpty()) {
+        waiting
+            .remove()
+            .respond()
+            .accept(Failures.of(Failure.Code.UNAVAILABLE, "the stream has ended"));
+      }
+      if (running || waiting.isEmpty() || !out.isDrained()) {
+        return;
+      }
+      running = true;
+      Query next = waiting.remove();
+      var unused =
+          start(next)
+              .thenAccept(
+                  response -> {
+                    running = false;
+                    next.respond().accept(response);
+                    if (!waiting.isEmpty()) {
+                      port.loop().execute(this::resume);
+                    }
+                  });
     }
-    if (running || queries.isEmpty() || !out.isDrained()) {
-      return;
-    }
-    running = true;
-    Query next = queries.remove();
-    var unused =
-        CompletableFuture.supplyAsync(() -> run(next.read(), next.table()), port.reader())
-            .exceptionally(Failures::of)
-            .thenAcceptAsync(
-                response -> {
-                  running = false;
-                  next.respond().accept(response);
-                  resume();
-                },
-                port.loop());
+  }
+
+  private CompletableFuture<Response.Builder> start(Query query) {
+    Read read = query.read();
+    ClientWork.Task task =
+        () ->
+            CompletableFuture.supplyAsync(() -> run(read, query.table()), port.reader())
+                .handleAsync(
+                    (response, failure) -> failure == null ? response : Failures.of(failure),
+                    port.loop());
+    int limit = read.hasPage() ? read.getPage().getLimit() : ClientProtocol.ROWS_MAX;
+    return isListing(read)
+        ? work.admit(Work.listing(limit, port.accounts().leasesInStore()), task)
+        : task.get();
   }
 
   private Response.Builder run(Read read, LeaseStore.Reading table) {

@@ -106,12 +106,13 @@ final class ClientStream extends ServerCall.Listener<Request> {
       out.close(Status.UNAVAILABLE.withDescription("this is member " + port.store().nodeId()));
     } else {
       CommandPolicy policy = policy(hello);
+      ClientWork work = new ClientWork(hub.budget, policy.rights().identity());
       out.canMove = hello.getCanMove();
       joined =
           new Joined(
               policy.sessions(),
-              new ClientProposals(port, policy, caller::rejected),
-              new ClientReads(port, policy, out));
+              new ClientProposals(port, policy, work, caller::rejected),
+              new ClientReads(port, policy, work, out));
       hub.join(policy.sessions(), policy.rights(), out, standby)
           .ifPresent(
               welcome ->

@@ -15,11 +15,6 @@ final class Connection {
   /** Associates a call with its connection. */
   static final Attributes.Key<Connection> ATTRIBUTE = Attributes.Key.create("leasehold-connection");
 
-  /**
-   * A TLS record with a fatal {@code user_canceled} alert, which the JDK sends only as a warning.
-   */
-  private static final byte[] BUSY_ALERT = {21, 3, 3, 0, 2, 2, 90};
-
   private final Channel channel;
   private final @Nullable SocketAddress from;
   private final ConnectionLimits<Connection> limits;
@@ -59,7 +54,7 @@ final class Connection {
     refusals.busy();
     ChannelHandlerContext outermost = channel.pipeline().firstContext();
     if (outermost != null) {
-      var unused = outermost.writeAndFlush(Unpooled.wrappedBuffer(BUSY_ALERT));
+      var unused = outermost.writeAndFlush(Unpooled.wrappedBuffer(HandshakeAdmission.busyAlert()));
     }
     close();
   }

@@ -91,12 +91,12 @@ public final class ConnectionFilter {
    */
   public static ConnectionFilter forClients(
       String node, Optional<MemberTls> tls, int clientsMax, RefusalLog refusals, Ticker ticker) {
-    HandshakeThreads threads = HandshakeThreads.named("leasehold-" + node + "-clients-handshakes");
+
     return forClients(
         node,
         tls,
         clientsMax,
-        new HandshakeAdmission(threads, HandshakeThreads.COUNT, ticker),
+        HandshakeAdmission.onThreads("leasehold-" + node + "-clients-handshakes", ticker),
         refusals,
         ticker);
   }

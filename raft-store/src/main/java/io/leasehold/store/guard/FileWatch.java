@@ -16,7 +16,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Polls files for changes on its own thread, since the file system may stall. Thread-safe. */
-final class FileWatch implements AutoCloseable {
+public final class FileWatch implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(FileWatch.class);
 
@@ -41,7 +41,7 @@ final class FileWatch implements AutoCloseable {
    *
    * @param name the thread name
    */
-  FileWatch(String name, List<Path> files, Ticker ticker) {
+  public FileWatch(String name, List<Path> files, Ticker ticker) {
     this.name = name;
     this.files = List.copyOf(files);
     this.ticker = ticker;
@@ -53,7 +53,7 @@ final class FileWatch implements AutoCloseable {
    *
    * @param changed called once per change on the polling thread; may read the files
    */
-  void start(Runnable changed) {
+  public void start(Runnable changed) {
     start(changed, () -> {});
   }
 
@@ -115,7 +115,7 @@ final class FileWatch implements AutoCloseable {
   }
 
   /** Makes the next poll report a change. */
-  void repeat() {
+  public void repeat() {
     repeated.set(true);
   }
 

@@ -8,7 +8,13 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Runs or rejects a port's handshakes as its {@link HandshakeQueue} decides. Thread-safe. */
-final class HandshakeAdmission {
+public final class HandshakeAdmission {
+
+  /**
+   * The limit on bytes received during a handshake, which Netty would buffer without limit while a
+   * step waits for a thread. The JDK limits a message to 32 KB.
+   */
+  public static final int BYTES_MAX = 128 << 10;
 
   private final HandshakeThreads threads;
   private final Object lock = new Object();
@@ -24,14 +30,27 @@ final class HandshakeAdmission {
   private int scheduled;
 
   /** The two possible responses to a ClientHello. */
-  record Hello(Runnable accept, Runnable reject) {}
+  public record Hello(Runnable accept, Runnable reject) {}
 
   HandshakeAdmission(HandshakeThreads threads, int threadCount, Ticker ticker) {
     this.threads = threads;
     this.queue = new HandshakeQueue<>(threadCount, ticker);
   }
 
-  void offer(Hello hello, @Nullable SocketAddress from, boolean backsOff) {
+  /** Returns the admission of a port, with threads of its own. */
+  public static HandshakeAdmission onThreads(String name, Ticker ticker) {
+    return new HandshakeAdmission(HandshakeThreads.named(name), HandshakeThreads.COUNT, ticker);
+  }
+
+  /**
+   * Returns the rejection: a TLS record with a fatal {@code user_canceled} alert, which the JDK
+   * sends only as a warning.
+   */
+  public static byte[] busyAlert() {
+    return new byte[] {21, 3, 3, 0, 2, 2, 90};
+  }
+
+  public void offer(Hello hello, @Nullable SocketAddress from, boolean backsOff) {
     Optional<Hello> rejected;
     synchronized (lock) {
       rejected = queue.offer(hello, from, backsOff);
@@ -49,14 +68,14 @@ final class HandshakeAdmission {
     }
   }
 
-  void withdraw(Hello hello) {
+  public void withdraw(Hello hello) {
     synchronized (lock) {
       queue.remove(hello);
     }
   }
 
   /** Runs a later step of an accepted handshake. */
-  void proceed(Runnable step) {
+  public void proceed(Runnable step) {
     threads.proceed(step);
   }
 

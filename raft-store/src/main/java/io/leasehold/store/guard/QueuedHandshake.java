@@ -1,5 +1,7 @@
 package io.leasehold.store.guard;
 
+import static io.leasehold.store.guard.HandshakeAdmission.BYTES_MAX;
+
 import io.leasehold.store.PeerRefusal;
 import java.nio.charset.StandardCharsets;
 import javax.net.ssl.SSLException;
@@ -27,12 +29,6 @@ import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslHandshakeCompletionEv
  * connection's event loop.
  */
 final class QueuedHandshake extends ChannelInboundHandlerAdapter {
-
-  /**
-   * The limit on bytes received during the handshake, which Netty would buffer without limit while
-   * a step waits for a thread. The JDK limits a message to 32 KB.
-   */
-  static final int BYTES_MAX = 128 << 10;
 
   private static final byte[] BACKOFF =
       PreparedHandshake.BACKOFF_PROTOCOL.getBytes(StandardCharsets.US_ASCII);

@@ -253,6 +253,7 @@ final class ClientQuotaTest {
             new AtomicLong()),
         new CommandPolicy(
             SessionRange.derive(secret), port.accounts().rights(Optional.empty()), "a", LEASES_MAX),
+        new ClientWork(member.hub.budget, "a"),
         rejection -> {});
   }
 

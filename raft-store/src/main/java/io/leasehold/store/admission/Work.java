@@ -1,0 +1,58 @@
+package io.leasehold.store.admission;
+
+import io.leasehold.store.codec.CombinedCodec;
+import io.leasehold.store.core.Batch;
+import java.time.Duration;
+
+/**
+ * The estimated cost of a request; limits.md lists them. Renewals, releases and probes have none.
+ *
+ * @param units one for each command of a batch, and in proportion for other work
+ */
+public record Work(Kind kind, int units) {
+
+  /** An HTTP request that concerns one lease. */
+  public static final Work CALL = new Work(Kind.CALLS, 16);
+
+  public static final Work ADMINISTRATION = new Work(Kind.ADMINISTRATION, 256);
+
+  /** A request that reads or writes the whole table. */
+  public static final Work TABLE_SCAN = new Work(Kind.TABLE_SCANS, 4_096);
+
+  public static final Work SCRAPE = new Work(Kind.SCRAPES, 4_096);
+
+  private static final int ENTRY_UNITS = 128;
+  private static final int ROWS_PER_UNIT = 4;
+
+  /** Each kind has a budget of its own, so that slow requests cannot crowd out quick ones. */
+  public enum Kind {
+    /** A batch also renews its session, and the client omits its commands only once rejected. */
+    BATCHES("batches", 250),
+    ENTRIES("closes and reconciliations of sessions", 500),
+    CALLS("acquires and reads", 2_000),
+    LISTINGS("listings", 2_000),
+    SCRAPES("requests for metrics", 2_000),
+    ADMINISTRATION("administrative requests", 2_000),
+    TABLE_SCANS("digests and snapshots", 10_000);
+
+    final String plural;
+    final Duration waitMax;
+
+    Kind(String plural, long waitMillis) {
+      this.plural = plural;
+      this.waitMax = Duration.ofMillis(waitMillis);
+    }
+  }
+
+  public static Work of(Batch batch) {
+    return CombinedCodec.isCombinable(batch)
+        ? new Work(Kind.BATCHES, 1 + batch.commands().size())
+        : new Work(Kind.ENTRIES, ENTRY_UNITS + batch.commands().size());
+  }
+
+  /** Returns the cost of listing up to {@code limit} of a store's leases. */
+  public static Work listing(int limit, long leases) {
+    long rows = Math.max(0, Math.min(limit, leases));
+    return new Work(Kind.LISTINGS, CALL.units + (int) (rows / ROWS_PER_UNIT));
+  }
+}

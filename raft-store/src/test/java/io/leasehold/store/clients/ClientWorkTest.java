@@ -1,0 +1,85 @@
+package io.leasehold.store.clients;
+
+import static io.leasehold.store.clients.Requests.acquire;
+import static io.leasehold.store.clients.Requests.propose;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.leasehold.store.StoreOptions;
+import io.leasehold.store.admission.Work;
+import io.leasehold.store.admission.WorkBudget;
+import io.leasehold.store.codec.proto.ClientProtos.Failure;
+import io.leasehold.store.codec.proto.ClientProtos.Read;
+import io.leasehold.store.core.Command;
+import io.leasehold.store.core.Reply;
+import java.time.Duration;
+import java.util.Arrays;
+import org.junit.jupiter.api.Test;
+
+/** A port whose budget is spent still serves renewals, releases and probes. */
+final class ClientWorkTest {
+
+  private final FakeMember member =
+      new FakeMember(config -> config, StoreOptions.DEFAULT.withWorkMax(1));
+  private final FakeClient flood = member.connect("flood").open();
+  private final FakeClient holder = member.connect("holder").open();
+
+  @Test
+  void smallBatchesPassWhileLargeOnesAreRejected() {
+    Command[] large = new Command[ClientWork.EXEMPT_ACQUIRE_UNITS_MAX];
+    Arrays.setAll(large, i -> acquire("b" + i));
+    sendUnanswered(1, large);
+
+    long token = holder.hold("a");
+    assertThat(holder.call()).isEmpty();
+    assertThat(holder.call(new Command.Release("a", token)))
+        .containsOnly(new Reply.Released(token));
+    holder.send(propose(holder.batch(large)));
+    assertRejected(holder);
+
+    member.time.advance(ClientProposals.TIMEOUT);
+    assertThat(holder.call(large)).hasOnlyElementsOfType(Reply.Granted.class);
+  }
+
+  @Test
+  void floodOfRenewalsIsLimited() {
+    sendUnanswered(ClientWork.EXEMPT_UNITS_MAX + 2);
+
+    assertRejected(flood);
+    assertThat(holder.call()).isEmpty();
+  }
+
+  @Test
+  void floodOfClosesDelaysNoAcquire() {
+    sendUnanswered(2, new Command.CloseSession());
+
+    assertThat(holder.hold("a")).isPositive();
+    assertRejected(flood);
+  }
+
+  @Test
+  void listingsDelayNoReadOfOneLease() {
+    var unused =
+        member.hub.budget.admit(
+            Work.listing(1, 1), "other", new WorkBudget.Demand(), place -> {}, message -> {});
+    flood.send(Requests.read(Read.newBuilder().setPage(Read.Page.newBuilder().setLimit(100))));
+
+    assertThat(flood.ask(Requests.read(Read.newBuilder().setFind("a"))).hasLeases()).isTrue();
+    assertRejected(flood);
+  }
+
+  private void sendUnanswered(int times, Command... commands) {
+    member.partitioned = true;
+    for (int i = 0; i < times; i++) {
+      flood.send(propose(flood.batch(commands)));
+    }
+    member.partitioned = false;
+  }
+
+  private void assertRejected(FakeClient client) {
+    member.time.advance(Duration.ofSeconds(2));
+    Failure failure = client.last().getFailure();
+    assertThat(failure.getMessage()).contains("work-max (1)");
+    assertThat(failure.getCode()).isEqualTo(Failure.Code.LIMIT);
+    assertThat(failure.getNotApplied()).isTrue();
+  }
+}
