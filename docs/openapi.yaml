@@ -416,8 +416,8 @@ components:
       type: http
       scheme: bearer
       description: >-
-        The content of `--http-token-file`; a node on loopback may have none. Where the token is optional,
-        `--http-protect-reads` makes it required.
+        The content of `--http-token-file`, or a token in `--http-identities-file`; a node on loopback may have none. Where the token is optional,
+        `--http-protect-reads` or `--http-identities-file` makes it required.
 
   parameters:
     name:
@@ -484,7 +484,7 @@ components:
       description: |
         - 400: bad input, which `field` names.
         - 401: the token is missing or wrong.
-        - 403: a cross-origin request, or a foreign `Host` on loopback. With the field `name`, a node in the client role lacks a right.
+        - 403: a cross-origin request, or a foreign `Host` on loopback. With the field `name`, the caller's identity or a node in the client role lacks a right.
         - 404, 405: an unknown path, or a wrong method.
         - 413: the body exceeds 16 KB.
       content:
@@ -494,6 +494,10 @@ components:
       description: |
         - 500: an internal error, which the node has logged.
         - 503: with `unavailable`, the request had no effect. With `indeterminate`, it may have had one.
+      headers:
+        Retry-After:
+          description: With 503, the seconds to wait before sending the request to this node again.
+          schema: {type: integer}
       content:
         application/json:
           schema: {$ref: "#/components/schemas/Error"}

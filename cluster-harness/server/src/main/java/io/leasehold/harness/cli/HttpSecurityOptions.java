@@ -1,5 +1,6 @@
 package io.leasehold.harness.cli;
 
+import io.leasehold.harness.http.IdentityTokens;
 import io.leasehold.harness.node.HttpProtection;
 import io.leasehold.store.TlsFiles;
 import io.leasehold.store.TlsPassword;
@@ -21,6 +22,14 @@ final class HttpSecurityOptions {
           "File with the bearer token required for changes over HTTP. Pass it to other"
               + " commands as --token-file.")
   private @Nullable Path tokenFile;
+
+  @Option(
+      names = "--http-identities-file",
+      paramLabel = "FILE",
+      description =
+          "File with lines of IDENTITY=TOKEN, which give HTTP callers the rights and limits of"
+              + " remote clients. Reloaded when it changes. Implies --http-protect-reads.")
+  private @Nullable Path identitiesFile;
 
   @Option(
       names = "--http-protect-reads",
@@ -49,16 +58,28 @@ final class HttpSecurityOptions {
     return Optional.ofNullable(tokenFile).map(TokenFile::read);
   }
 
-  /** Checks the combination of options, and reads the HTTPS files. */
-  HttpProtection readProtection() {
-    if (protectReads && tokenFile == null) {
+  /** Checks the combination of options, and reads the HTTPS and identity files. */
+  HttpProtection readProtection(Optional<String> token) {
+    if (protectReads && tokenFile == null && identitiesFile == null) {
       throw new IllegalArgumentException(
           "--http-protect-reads needs a token; set --http-token-file");
     }
     if (key == null && (certificates != null || passwordFile != null)) {
       throw new IllegalArgumentException("HTTPS needs a private key; set --http-tls-key");
     }
-    return new HttpProtection(protectReads, Optional.ofNullable(key).map(this::readCertificate));
+    return new HttpProtection(
+        protectReads,
+        Optional.ofNullable(key).map(this::readCertificate),
+        Optional.ofNullable(identitiesFile).map(file -> readIdentities(file, token)));
+  }
+
+  private static IdentityTokens readIdentities(Path file, Optional<String> token) {
+    try {
+      return new IdentityTokens(file, TextFile::read, token);
+    } catch (IOException e) {
+      throw new CommandFailedException(
+          "the HTTP identities in " + file + " cannot be read: " + e.getMessage());
+    }
   }
 
   private HttpsCertificate readCertificate(Path keyFile) {

@@ -115,7 +115,11 @@ final class NodeCommand implements Callable<Integer> {
     Path dir = values.get(Setting.DIR, store -> Path.of(store).resolveSibling("")).orElseThrow();
     DirOption.requireNotOfUp(spec, dir);
     Optional<String> token = security.readToken();
-    HttpProtection protection = security.readProtection();
+    HttpProtection protection = security.readProtection(token);
+    if (protection.identities().isPresent() && choice.chosen() != Role.MEMBER) {
+      throw new IllegalArgumentException(
+          "--http-identities-file needs a member, because a client has only its own identity; use --http-token-file");
+    }
     PrintWriter out = spec.commandLine().getOut();
     if (check) {
       new NodeCheck(reader, http, out, this::warn).run(choice.chosen());

@@ -9,7 +9,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -35,9 +34,8 @@ final class AcquireRequest {
     this.meters = meters;
   }
 
-  /** Returns a stage that completes when the request no longer waits for the lease. */
-  CompletionStage<?> start(LeaseSettings settings, Duration wait, boolean releaseOnShutdown) {
-    Handle handle = handles.retain(settings);
+  void start(LeaseSettings settings, Duration wait, boolean releaseOnShutdown) {
+    Handle handle = handles.retain(settings, exchange);
     handle.protect(releaseOnShutdown);
     CompletableFuture<Boolean> attempt;
     try {
@@ -53,7 +51,6 @@ final class AcquireRequest {
           }
         });
     exchange.then(attempt, (granted, failure) -> completed(handle, settings, granted, failure));
-    return attempt;
   }
 
   /**

@@ -14,8 +14,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Limits a port's open connections, because the store fails if the process runs out of file
- * descriptors. Only idle connections are evicted, never a pending request or a stream. Confined to
- * the event loop.
+ * descriptors. Only idle connections are evicted, never a request in progress or a stream. Confined
+ * to the event loop.
  */
 final class Connections<C> {
 
@@ -34,6 +34,9 @@ final class Connections<C> {
 
   /** Connections without a pending request, longest idle first. */
   private final Set<C> idle = new LinkedHashSet<>();
+
+  /** The same for holders, which would need a handshake for their next renewal. */
+  private final Set<C> idleHolders = new LinkedHashSet<>();
 
   private boolean hasWarned;
 
@@ -59,6 +62,7 @@ final class Connections<C> {
   private static final class State {
     private final Timer.Cancellable headerTimeout;
     private int requests;
+    private boolean servesHolder;
 
     State(Timer.Cancellable headerTimeout) {
       this.headerTimeout = headerTimeout;
@@ -69,11 +73,13 @@ final class Connections<C> {
   void opened(C connection) {
     if (open.size() >= OPEN_MAX) {
       warn();
-      if (idle.isEmpty()) {
+      // New connections need some room, or they would evict each other before their first request.
+      Set<C> evictable = idle.size() > OPEN_MAX / 10 || idleHolders.isEmpty() ? idle : idleHolders;
+      if (evictable.isEmpty()) {
         abort.accept(connection);
         return;
       }
-      close(idle.iterator().next());
+      close(evictable.iterator().next());
     }
     open.put(connection, new State(timer.schedule(HEADER_TIMEOUT, () -> close(connection))));
     idle.add(connection);
@@ -91,6 +97,7 @@ final class Connections<C> {
     State state = open.get(connection);
     if (state != null) {
       state.requests++;
+      idleHolders.remove(connection);
       idle.remove(connection);
     }
   }
@@ -98,7 +105,25 @@ final class Connections<C> {
   void requestEnded(C connection) {
     State state = open.get(connection);
     if (state != null && --state.requests == 0) {
+      idle.remove(connection);
+      (state.servesHolder ? idleHolders : idle).add(connection);
+    }
+  }
+
+  /** A request that waits for admission has had no effect, so its connection counts as idle. */
+  void setQueued(C connection, boolean queued) {
+    if (queued && open.containsKey(connection)) {
       idle.add(connection);
+    } else {
+      idle.remove(connection);
+    }
+  }
+
+  /** Makes a connection among the last to be evicted, from the end of its current request on. */
+  void servesHolder(C connection) {
+    State state = open.get(connection);
+    if (state != null) {
+      state.servesHolder = true;
     }
   }
 
@@ -108,6 +133,7 @@ final class Connections<C> {
     if (state != null) {
       state.headerTimeout.cancel();
       idle.remove(connection);
+      idleHolders.remove(connection);
     }
   }
 

@@ -7,6 +7,8 @@ import io.leasehold.Subscription;
 import io.leasehold.concurrent.Futures;
 import io.leasehold.harness.wire.EventView;
 import io.leasehold.store.StoreStatus;
+import io.leasehold.store.admission.Resource;
+import io.leasehold.store.admission.Work;
 import io.leasehold.time.Timer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,12 +22,18 @@ import java.util.concurrent.Executor;
 final class EventFeed {
 
   private static final int SUBSCRIBERS_MAX = 32;
+
+  /** The size of a watch's first read. */
+  private static final int FIRST_ROWS = 500;
+
   private static final Duration LEADER_POLL_INTERVAL = Duration.ofMillis(100);
 
   private final LeaseInspector inspector;
   private final Optional<MemberControl> member;
   private final Executor loop;
   private final Timer timer;
+  private final HttpAdmission admission;
+  private final SharedPlaces places = new SharedPlaces(SUBSCRIBERS_MAX, "event streams");
   private final Map<Exchange, Subscriber> subscribers = new LinkedHashMap<>();
   private Optional<String> leader = Optional.empty();
   private boolean polling;
@@ -36,7 +44,13 @@ final class EventFeed {
    * @param member the source of leader events; empty on a remote client, which sends none
    * @param timer runs its tasks on the event loop
    */
-  EventFeed(LeaseInspector inspector, Optional<MemberControl> member, Executor loop, Timer timer) {
+  EventFeed(
+      LeaseInspector inspector,
+      Optional<MemberControl> member,
+      Executor loop,
+      Timer timer,
+      HttpAdmission admission) {
+    this.admission = admission;
     this.inspector = inspector;
     this.member = member;
     this.loop = loop;
@@ -46,8 +60,16 @@ final class EventFeed {
   /** Opens a stream, which ends when the client disconnects or the feed closes. */
   void open(Exchange exchange) {
     String prefix = LeaseRoutes.checkedPrefix(exchange.query("prefix"));
+    var unused = exchange.caller().requireWithin(prefix);
+    admission.run(
+        exchange, Work.listing(FIRST_ROWS, admission.leases()), () -> open(exchange, prefix));
+  }
+
+  private void open(Exchange exchange, String prefix) {
     if (member.isPresent()) {
       subscribe(exchange, prefix);
+      // Counts the stream against the budget for about as long as the watch's first read takes.
+      exchange.then(inspector.listPrefix(prefix, "", 1), (page, failure) -> {});
       return;
     }
     // A watch does not report a missing permission, so test the permission with a read. Other
@@ -64,10 +86,15 @@ final class EventFeed {
   }
 
   private void subscribe(Exchange exchange, String prefix) {
-    if (subscribers.size() >= SUBSCRIBERS_MAX) {
-      throw Refusal.unavailable(
-          "this node serves at most " + SUBSCRIBERS_MAX + " event streams at a time");
+    HttpCaller caller = exchange.caller();
+    Subscription watch = admission.usage().take(exchange, Resource.WATCHES);
+    try {
+      exchange.whenGone(places.take(exchange)::close);
+    } catch (Refusal e) {
+      watch.close();
+      throw e;
     }
+    exchange.whenGone(watch::close);
     var response = exchange.response();
     response
         .setChunked(true)
@@ -77,8 +104,8 @@ final class EventFeed {
     // The first frame also flushes the response's headers.
     member.ifPresentOrElse(local -> offerLeader(stream, local), stream::offerHeartbeat);
     Subscription changes =
-        inspector.watchPrefix(prefix, event -> stream.offer(EventView.of(event)));
-    subscribers.put(exchange, new Subscriber(stream, changes, prefix));
+        inspector.watchPrefix(prefix, event -> offer(stream, caller, EventView.of(event)));
+    subscribers.put(exchange, new Subscriber(stream, changes, prefix, caller));
     exchange.whenGone(() -> forget(exchange));
   }
 
@@ -117,8 +144,13 @@ final class EventFeed {
     }
   }
 
-  /** Writes to idle streams, which reveals dead connections. */
+  /**
+   * Writes to idle streams, which reveals dead connections. Ends those whose token was withdrawn.
+   */
   void sendHeartbeats() {
+    List.copyOf(subscribers.keySet()).stream()
+        .filter(exchange -> !exchange.caller().stillKnown().getAsBoolean())
+        .forEach(Exchange::abort);
     subscribers.values().forEach(subscriber -> subscriber.stream.offerHeartbeat());
   }
 
@@ -140,8 +172,14 @@ final class EventFeed {
   private void publish(EventView event) {
     for (Subscriber subscriber : subscribers.values()) {
       if (event.name() == null || event.name().startsWith(subscriber.prefix)) {
-        subscriber.stream.offer(event);
+        offer(subscriber.stream, subscriber.caller, event);
       }
+    }
+  }
+
+  private static void offer(EventStream stream, HttpCaller caller, EventView event) {
+    if (event.name() == null || caller.mayUse(event.name())) {
+      stream.offer(event);
     }
   }
 
@@ -152,5 +190,6 @@ final class EventFeed {
     }
   }
 
-  private record Subscriber(EventStream stream, Subscription changes, String prefix) {}
+  private record Subscriber(
+      EventStream stream, Subscription changes, String prefix, HttpCaller caller) {}
 }

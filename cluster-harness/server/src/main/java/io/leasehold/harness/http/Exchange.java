@@ -1,6 +1,9 @@
 package io.leasehold.harness.http;
 
+import io.leasehold.Subscription;
 import io.leasehold.harness.wire.Wire;
+import io.leasehold.store.admission.WorkBudget;
+import io.netty.channel.Channel;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
@@ -9,12 +12,13 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** One request and its response. Confined to the event loop. */
@@ -23,21 +27,24 @@ public final class Exchange {
   private static final String JSON = "application/json; charset=utf-8";
 
   private final HttpServerRequest request;
-  private final Executor loop;
+  private final HttpPort port;
   private final List<String> path;
   private final Map<String, String> query;
   private final byte[] body;
   private final List<Runnable> disconnectHandlers = new ArrayList<>();
   private boolean disconnected;
+  private int steps;
+  private final List<Runnable> doneHandlers = new ArrayList<>();
+  private @Nullable HttpCaller caller;
 
   Exchange(
       HttpServerRequest request,
-      Executor loop,
+      HttpPort port,
       List<String> path,
       Map<String, String> query,
       byte[] body) {
     this.request = request;
-    this.loop = loop;
+    this.port = port;
     this.path = path;
     this.query = query;
     this.body = body;
@@ -83,9 +90,36 @@ public final class Exchange {
     return String.valueOf(request.remoteAddress());
   }
 
+  String remoteHost() {
+    return request.remoteAddress() == null ? "" : request.remoteAddress().hostAddress();
+  }
+
+  /** Sets the caller, before the request is routed. */
+  void identify(Function<HttpServerRequest, HttpCaller> callers) {
+    caller = callers.apply(request);
+  }
+
+  HttpCaller caller() {
+    return Objects.requireNonNull(caller, "the caller has not been identified");
+  }
+
+  /** Returns the caller's identity, if any, and its address. */
+  String describeCaller() {
+    return caller().identity().map(identity -> identity + " at ").orElse("") + remoteAddress();
+  }
+
+  Channel connection() {
+    return HttpPort.channelOf(request.connection());
+  }
+
+  /** Notes that a holder depends on this connection. Call it before responding. */
+  void servesHolder() {
+    port.connections().servesHolder(connection());
+  }
+
   /** Closes the connection, and discards unsent data. */
   void abort() {
-    HttpPort.abort(HttpPort.channelOf(request.connection()));
+    HttpPort.abort(connection());
   }
 
   boolean isDisconnected() {
@@ -104,8 +138,21 @@ public final class Exchange {
   /** Passes a stage's outcome to a handler on the event loop. */
   public <T> void then(
       CompletionStage<T> stage, BiConsumer<@Nullable T, @Nullable Throwable> next) {
+    steps++;
     var unused =
-        stage.whenComplete((value, failure) -> loop.execute(() -> run(next, value, failure)));
+        stage.whenComplete(
+            (value, failure) -> port.execute(() -> step(() -> next.accept(value, failure))));
+  }
+
+  /** Runs a task once no handler of {@link #run} or {@link #then} is running or pending. */
+  void whenDone(Runnable task) {
+    doneHandlers.add(task);
+  }
+
+  /** Runs a handler, and responds with its exception. */
+  void run(Runnable handler) {
+    steps++;
+    step(handler);
   }
 
   /** Passes a stage's value to a handler on the event loop, or responds with its failure. */
@@ -132,17 +179,30 @@ public final class Exchange {
 
   /** Responds with text. For a HEAD request, sends only the headers. */
   public void answer(int status, String contentType, String text) {
+    send(status, contentType, Buffer.buffer(text));
+  }
+
+  void answerJson(Buffer encoded) {
+    send(200, JSON, encoded);
+  }
+
+  private void send(int status, String contentType, Buffer bytes) {
     if (disconnected || response().ended()) {
       return;
     }
-    Buffer bytes = Buffer.buffer(text);
+    if (status == 503) {
+      response().putHeader("Retry-After", Long.toString(WorkBudget.RETRY_AFTER.toSeconds()));
+    }
+    Buffer content = method().equals(HttpMethod.HEAD) ? Buffer.buffer() : bytes;
+    Subscription unsent = port.unsent().add(connection(), content.length());
     var unused =
         response()
             .setStatusCode(status)
             .putHeader("Content-Type", contentType)
             .putHeader("Content-Length", Integer.toString(bytes.length()))
             .putHeader("Cache-Control", "no-store")
-            .end(method().equals(HttpMethod.HEAD) ? Buffer.buffer() : bytes);
+            .end(content)
+            .onComplete(sent -> unsent.close());
   }
 
   /**
@@ -169,6 +229,12 @@ public final class Exchange {
     answer(refusal.status(), refusal.view());
   }
 
+  /** Counts and logs a request beyond a limit, and returns its error. */
+  Refusal overLimit(String message) {
+    port.rejected().record(describeCaller() + ": " + message);
+    return Refusal.unavailable(message);
+  }
+
   /** Sets the {@code Allow} header. */
   public void allow(Set<String> methods) {
     response().putHeader("Allow", String.join(", ", new TreeSet<>(methods)));
@@ -179,14 +245,16 @@ public final class Exchange {
     return request.response();
   }
 
-  private <T> void run(
-      BiConsumer<@Nullable T, @Nullable Throwable> next,
-      @Nullable T value,
-      @Nullable Throwable failure) {
+  private void step(Runnable handler) {
     try {
-      next.accept(value, failure);
+      handler.run();
     } catch (RuntimeException e) {
       refuse(e);
+    } finally {
+      if (--steps == 0) {
+        doneHandlers.forEach(Runnable::run);
+        doneHandlers.clear();
+      }
     }
   }
 

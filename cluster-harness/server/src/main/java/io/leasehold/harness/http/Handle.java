@@ -3,6 +3,7 @@ package io.leasehold.harness.http;
 import io.leasehold.Lease;
 import io.leasehold.Subscription;
 import io.leasehold.raft.internal.lease.ExternalHolder;
+import java.util.Optional;
 
 /** This node's state for one lease name and owner. Confined to the event loop. */
 final class Handle {
@@ -12,6 +13,9 @@ final class Handle {
 
   /** The subscription to the lease's losses, which is closed when this handle is dropped. */
   final Subscription losses;
+
+  /** The lease's place in its identity's usage, which is closed likewise. */
+  final Subscription counted;
 
   /** The number of pending acquires and releases. */
   int requests;
@@ -25,11 +29,19 @@ final class Handle {
   /** Whether the previous sweep found the lease not held. */
   boolean wasUnheld;
 
+  private final Optional<String> identity;
   private boolean expiresOnShutdown;
 
-  Handle(Lease lease, Subscription losses) {
+  Handle(Lease lease, Subscription losses, Subscription counted, Optional<String> identity) {
     this.lease = lease;
     this.losses = losses;
+    this.counted = counted;
+    this.identity = identity;
+  }
+
+  /** Two identities never share a grant, even if they choose the same owner. */
+  boolean isOpenTo(HttpCaller caller) {
+    return caller.identity().isEmpty() || caller.identity().equals(identity);
   }
 
   /**

@@ -5,6 +5,8 @@ import io.leasehold.LeaseLost;
 import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
 import io.leasehold.Subscription;
+import io.leasehold.store.admission.Resource;
+import io.leasehold.text.Quoted;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 final class Handles {
 
   private final LeaseProvider leases;
+  private final HttpUsage usage;
   private final Executor loop;
   private final Consumer<LeaseLost> onLost;
   private final Map<Key, Handle> handles = new HashMap<>();
@@ -28,20 +31,27 @@ final class Handles {
    *
    * @param onLost notified of each loss, on the event loop
    */
-  Handles(LeaseProvider leases, Executor loop, Consumer<LeaseLost> onLost) {
+  Handles(LeaseProvider leases, HttpUsage usage, Executor loop, Consumer<LeaseLost> onLost) {
     this.leases = leases;
+    this.usage = usage;
     this.loop = loop;
     this.onLost = onLost;
   }
 
   /** Returns the handle for an acquire, creating it if needed. Pair with {@link #release}. */
-  Handle retain(LeaseSettings settings) {
+  Handle retain(LeaseSettings settings, Exchange exchange) {
+    HttpCaller caller = exchange.caller();
+    // All handles share the node's session, so the store cannot tell their identities apart.
+    if (settings.reclaim() && caller.identity().isPresent()) {
+      throw caller.denial("reclaim with renewal by the node", "send \"renewal\":\"caller\"");
+    }
     Key key = new Key(settings.name(), settings.owner());
-    Handle handle = handles.get(key);
+    Handle handle = find(key.name(), key.owner(), caller);
     if (handle == null) {
       Lease lease = open(settings);
+      Subscription counted = usage.take(exchange, Resource.LEASES);
       Subscription losses = lease.onLost(lost -> loop.execute(() -> lost(key, lost)));
-      handle = new Handle(lease, losses);
+      handle = new Handle(lease, losses, counted, caller.identity());
       handles.put(key, handle);
     } else if (!handle.lease.settings().equals(settings)) {
       handle.lease = open(settings);
@@ -61,8 +71,14 @@ final class Handles {
     dropIfIdle(handle);
   }
 
-  @Nullable Handle find(String name, String owner) {
-    return handles.get(new Key(name, owner));
+  @Nullable Handle find(String name, String owner, HttpCaller caller) {
+    Handle handle = handles.get(new Key(name, owner));
+    if (handle != null && !handle.isOpenTo(caller)) {
+      throw caller.denial(
+          "use the grant that owner %s has under another identity".formatted(Quoted.text(owner)),
+          "use another owner, or the token that acquired the lease");
+    }
+    return handle;
   }
 
   int size() {
@@ -110,7 +126,9 @@ final class Handles {
     if (handle.isIdle()) {
       LeaseSettings settings = handle.lease.settings();
       handle.losses.close();
-      handles.remove(new Key(settings.name(), settings.owner()), handle);
+      if (handles.remove(new Key(settings.name(), settings.owner()), handle)) {
+        handle.counted.close();
+      }
     }
   }
 

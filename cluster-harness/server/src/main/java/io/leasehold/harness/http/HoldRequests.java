@@ -2,22 +2,31 @@ package io.leasehold.harness.http;
 
 import io.leasehold.LeaseInspector;
 import io.leasehold.LeaseSettings;
+import io.leasehold.LeaseStatus;
+import io.leasehold.harness.wire.AcquireAnswer;
 import io.leasehold.harness.wire.HoldAnswer;
 import io.leasehold.harness.wire.ReleaseAnswer;
 import io.leasehold.harness.wire.RenewAnswer;
 import io.leasehold.raft.internal.hold.Hold;
 import io.leasehold.raft.internal.hold.Holds;
 import java.time.Duration;
+import java.util.LinkedHashSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
 /** Serves the requests for leases that the caller renews. Confined to the event loop. */
 final class HoldRequests {
 
+  private static final int CONTENDED_MAX = 4_096;
+
   private final Holds holds;
   private final LeaseInspector inspector;
   private final HttpMeters meters;
+
+  /** The leases for which an acquire has recently been denied, oldest first. */
+  private final Set<String> contended = new LinkedHashSet<>();
 
   HoldRequests(Holds holds, LeaseInspector inspector, HttpMeters meters) {
     this.holds = holds;
@@ -25,24 +34,63 @@ final class HoldRequests {
     this.meters = meters;
   }
 
-  /** Returns a stage that completes when the request no longer waits for the lease. */
-  CompletionStage<?> acquire(Exchange exchange, LeaseSettings settings, Duration wait) {
-    CompletableFuture<Optional<Hold>> attempt = holds.acquire(settings, wait);
+  /**
+   * Denies a poll for a held lease with one read if it can. An attempt would open and close a
+   * session, and the close takes a log entry of its own.
+   */
+  void acquire(Exchange exchange, LeaseSettings settings, Duration wait) {
+    if (!wait.isZero() || settings.reclaim() || !contended.contains(settings.name())) {
+      attempt(exchange, settings, wait);
+      return;
+    }
+    exchange.then(
+        inspector.find(settings.name()),
+        (found, failure) -> {
+          if (found == null || exchange.isDisconnected()) {
+            failed(exchange, failure);
+          } else if (found.isPresent() && isUnavailable(found.get())) {
+            meters.acquireEnded("refused");
+            exchange.answer(new AcquireAnswer(false, null, LeaseRoutes.holderOf(found.get())));
+          } else {
+            contended.remove(settings.name());
+            attempt(exchange, settings, wait);
+          }
+        });
+  }
+
+  /** A revoked lease keeps its remaining time, even if its session has closed and so freed it. */
+  private static boolean isUnavailable(LeaseStatus lease) {
+    return !lease.remaining().isZero() && !lease.revoked();
+  }
+
+  private void attempt(Exchange exchange, LeaseSettings settings, Duration wait) {
+    CompletableFuture<Optional<Hold>> attempt =
+        holds.acquire(settings, wait, exchange.caller().identity());
     exchange.whenGone(() -> attempt.cancel(false));
     exchange.then(
         attempt,
         (hold, failure) -> {
           if (hold == null) {
-            meters.acquireEnded(exchange.isDisconnected() ? "cancelled" : "failed");
-            exchange.refuse(Refusal.missing(failure));
+            failed(exchange, failure);
           } else if (hold.isPresent()) {
             granted(exchange, settings, hold.get());
           } else {
             meters.acquireEnded("refused");
+            if (contended.add(settings.name()) && contended.size() > CONTENDED_MAX) {
+              contended.remove(contended.iterator().next());
+            }
             AcquireRequest.deny(exchange, inspector);
           }
         });
-    return attempt;
+  }
+
+  private void failed(Exchange exchange, @Nullable Throwable failure) {
+    if (exchange.isDisconnected()) {
+      meters.acquireEnded("cancelled");
+    } else {
+      meters.acquireEnded("failed");
+      exchange.refuse(Refusal.missing(failure));
+    }
   }
 
   private void granted(Exchange exchange, LeaseSettings settings, Hold hold) {
@@ -52,6 +100,7 @@ final class HoldRequests {
       return;
     }
     meters.acquireEnded("granted");
+    exchange.servesHolder();
     exchange.answer(
         new HoldAnswer(
             true,
@@ -73,6 +122,7 @@ final class HoldRequests {
             exchange.refuse(Refusal.missing(failure));
           } else if (hold.isPresent()) {
             meters.renewalEnded("alive");
+            exchange.servesHolder();
             exchange.answer(
                 new RenewAnswer(true, hold.get().fencingToken(), hold.get().validity().toMillis()));
           } else {

@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,18 +32,21 @@ public final class HttpAccess {
   private final Optional<String> token;
   private final boolean protectsReads;
   private final Optional<HttpsCertificate> certificate;
+  private final Optional<IdentityTokens> identities;
 
   private HttpAccess(
       HostPort at,
       boolean loopback,
       Optional<String> token,
       boolean protectsReads,
-      Optional<HttpsCertificate> certificate) {
+      Optional<HttpsCertificate> certificate,
+      Optional<IdentityTokens> identities) {
     this.at = at;
     this.loopback = loopback;
     this.token = token;
     this.protectsReads = protectsReads;
     this.certificate = certificate;
+    this.identities = identities;
   }
 
   /**
@@ -60,7 +64,20 @@ public final class HttpAccess {
               + " --http, or set --http-token-file",
           null);
     }
-    return new HttpAccess(at, loopback, token, false, Optional.empty());
+    return new HttpAccess(at, loopback, token, false, Optional.empty(), Optional.empty());
+  }
+
+  /**
+   * Returns rules that also accept the tokens of identities. Reads are protected, because a caller
+   * could otherwise read beyond its prefixes by omitting its token.
+   *
+   * @param identities started and closed by the caller
+   * @hidden
+   * @since release 5
+   */
+  public static HttpAccess of(HostPort at, Optional<String> token, IdentityTokens identities) {
+    return new HttpAccess(
+        at, isLoopback(at.host()), token, true, Optional.empty(), Optional.of(identities));
   }
 
   /**
@@ -70,10 +87,10 @@ public final class HttpAccess {
    * @since release 4
    */
   public HttpAccess withProtectedReads() {
-    if (token.isEmpty()) {
+    if (token.isEmpty() && identities.isEmpty()) {
       throw new IllegalStateException("reads cannot be protected without a token; configure one");
     }
-    return new HttpAccess(at, loopback, token, true, certificate);
+    return new HttpAccess(at, loopback, token, true, certificate, identities);
   }
 
   /**
@@ -84,7 +101,7 @@ public final class HttpAccess {
    * @since release 4
    */
   public HttpAccess withHttps(HttpsCertificate served) {
-    return new HttpAccess(at, loopback, token, protectsReads, Optional.of(served));
+    return new HttpAccess(at, loopback, token, protectsReads, Optional.of(served), identities);
   }
 
   /**
@@ -113,6 +130,14 @@ public final class HttpAccess {
     return certificate;
   }
 
+  /** Returns the problems of the reloaded files. */
+  Stream<String> fileWarnings() {
+    return Stream.of(
+            certificate.flatMap(HttpsCertificate::warning),
+            identities.flatMap(IdentityTokens::warning))
+        .flatMap(Optional::stream);
+  }
+
   private static boolean isLoopback(String host) {
     try {
       return InetAddress.getByName(host).isLoopbackAddress();
@@ -136,15 +161,32 @@ public final class HttpAccess {
     if (isCrossSite(request.getHeader("Sec-Fetch-Site"), request.getHeader("Sec-Fetch-Mode"))) {
       throw Refusal.invalid(403, "Sec-Fetch-Site", CROSS_ORIGIN);
     }
-    if (token.isPresent()
+    var unused = authenticate(request);
+  }
+
+  /**
+   * Throws a {@link Refusal} if the request needs a token, and has no valid one.
+   *
+   * @return the caller's identity; empty if the request is permitted without one
+   */
+  Optional<String> authenticate(HttpServerRequest request) {
+    Optional<String> identity = identityOf(request);
+    if ((token.isPresent() || identities.isPresent())
         && needsToken(request)
-        && !isToken(token.get(), request.getHeader("Authorization"))) {
+        && identity.isEmpty()
+        && bearerToken(request).filter(this::isSharedToken).isEmpty()) {
       request.response().putHeader("WWW-Authenticate", "Bearer");
       throw Refusal.invalid(
           401,
           "Authorization",
           "missing or wrong bearer token; send the header 'Authorization: Bearer TOKEN', or pass --token-file");
     }
+    return identity;
+  }
+
+  /** Returns the identity that the request's token has now. */
+  Optional<String> identityOf(HttpServerRequest request) {
+    return identities.flatMap(known -> bearerToken(request).flatMap(known::identityOf));
   }
 
   private boolean needsToken(HttpServerRequest request) {
@@ -174,12 +216,16 @@ public final class HttpAccess {
         || host.matches("127(\\.[0-9]{1,3}){3}");
   }
 
+  private static Optional<String> bearerToken(HttpServerRequest request) {
+    return Optional.ofNullable(request.getHeader("Authorization"))
+        .filter(header -> header.regionMatches(true, 0, BEARER, 0, BEARER.length()))
+        .map(header -> header.substring(BEARER.length()));
+  }
+
   /** Compares in constant time. */
-  private static boolean isToken(String token, @Nullable String given) {
-    return given != null
-        && given.regionMatches(true, 0, BEARER, 0, BEARER.length())
+  private boolean isSharedToken(String given) {
+    return token.isPresent()
         && MessageDigest.isEqual(
-            token.getBytes(StandardCharsets.UTF_8),
-            given.substring(BEARER.length()).getBytes(StandardCharsets.UTF_8));
+            token.get().getBytes(StandardCharsets.UTF_8), given.getBytes(StandardCharsets.UTF_8));
   }
 }

@@ -38,8 +38,11 @@ final class HttpMeters {
   }
 
   /** Registers meters that read state confined to the event loop, where the registry is scraped. */
-  void bind(Handles handles, EventFeed feed, MalformedRequests malformed) {
-    FunctionCounter.builder("leasehold.http.unreadable", malformed, MalformedRequests::count)
+  void bind(Handles handles, EventFeed feed, HttpPort port) {
+    FunctionCounter.builder("leasehold.http.rejected", port.rejected(), CountedWarning::count)
+        .description("Requests and TLS handshakes rejected because of a limit")
+        .register(registry);
+    FunctionCounter.builder("leasehold.http.unreadable", port.malformed(), CountedWarning::count)
         .description("Connections closed because of a malformed request")
         .register(registry);
     Gauge.builder("leasehold.http.held", handles, Handles::held)

@@ -29,6 +29,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -74,7 +75,11 @@ public final class HttpPort implements Executor, AutoCloseable {
   private final Context context = vertx.getOrCreateContext();
   private final HttpServer server = vertx.createHttpServer(OPTIONS);
   private final Connections<Channel> connections = new Connections<>(this::later, HttpPort::abort);
-  private final MalformedRequests malformed = new MalformedRequests(this::later);
+  private final CountedWarning malformed =
+      new CountedWarning(this::later, "malformed HTTP request from {}; check that client");
+  private final CountedWarning rejected =
+      new CountedWarning(this::later, "rejected an HTTP request from {}");
+  private final UnsentResponses<Channel> unsent = new UnsentResponses<>(this::abortUnread);
   private final AtomicBoolean closed = new AtomicBoolean();
   private volatile Optional<TlsLayer> tls = Optional.empty();
 
@@ -90,7 +95,7 @@ public final class HttpPort implements Executor, AutoCloseable {
 
   /** Serves HTTPS instead of HTTP. Call it before {@link #listen}. */
   void useTls(Supplier<SSLContext> contexts) {
-    tls = Optional.of(new TlsLayer(contexts, malformed));
+    tls = Optional.of(new TlsLayer(contexts, malformed, rejected));
   }
 
   /**
@@ -164,8 +169,32 @@ public final class HttpPort implements Executor, AutoCloseable {
     return server.actualPort();
   }
 
-  MalformedRequests malformed() {
+  CountedWarning malformed() {
     return malformed;
+  }
+
+  CountedWarning rejected() {
+    return rejected;
+  }
+
+  Connections<Channel> connections() {
+    return connections;
+  }
+
+  UnsentResponses<Channel> unsent() {
+    return unsent;
+  }
+
+  private void abortUnread(Channel connection) {
+    rejected.record(
+        "%s: unread responses exceed %s MiB, and this caller's is the oldest; read each response"
+            .formatted(connection.remoteAddress(), UnsentResponses.BYTES_MAX >> 20));
+    abort(connection);
+  }
+
+  /** Runs a long computation on the port's only other thread. */
+  void compute(Runnable task) {
+    var unused = context.executeBlocking(Executors.callable(task), false);
   }
 
   /** Runs a task on the event loop, or drops it if this port is closed. */
@@ -268,7 +297,6 @@ public final class HttpPort implements Executor, AutoCloseable {
     }
     await(server.shutdown(1, TimeUnit.SECONDS).toCompletionStage().toCompletableFuture());
     await(vertx.close().toCompletionStage().toCompletableFuture());
-    tls.ifPresent(TlsLayer::close);
   }
 
   private static void await(CompletableFuture<Void> step) {

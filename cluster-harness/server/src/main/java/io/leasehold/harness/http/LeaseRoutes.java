@@ -11,6 +11,7 @@ import io.leasehold.harness.wire.LeaseRow;
 import io.leasehold.harness.wire.ReleaseAnswer;
 import io.leasehold.harness.wire.RevokeAnswer;
 import io.leasehold.store.admin.AuditLog;
+import io.leasehold.store.admission.Work;
 import io.leasehold.store.core.Command;
 import io.leasehold.text.Quoted;
 import java.time.Duration;
@@ -20,7 +21,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** The routes under {@code /leases}. Confined to the event loop. */
+/** The routes of a single lease. Confined to the event loop. */
 final class LeaseRoutes {
 
   /** Below the connection limit, so that waiting acquires cannot block renewals and probes. */
@@ -28,7 +29,6 @@ final class LeaseRoutes {
 
   private static final Duration WAIT_MAX = Duration.ofHours(24);
   private static final int HOLDER_TIMEOUT_MILLIS = 1_500;
-  private static final String DEFAULT_PAGE_SIZE = "1000";
 
   private final String node;
   private final Handles handles;
@@ -36,7 +36,8 @@ final class LeaseRoutes {
   private final HttpMeters meters;
   private final AuditLog audit;
   private final Optional<HoldRequests> holds;
-  private int acquires;
+  private final HttpAdmission admission;
+  private final SharedPlaces acquires = new SharedPlaces(ACQUIRES_MAX, "acquires");
 
   LeaseRoutes(
       String node,
@@ -44,7 +45,9 @@ final class LeaseRoutes {
       Optional<HoldRequests> holds,
       LeaseInspector inspector,
       HttpMeters meters,
-      AuditLog audit) {
+      AuditLog audit,
+      HttpAdmission admission) {
+    this.admission = admission;
     this.holds = holds;
     this.node = node;
     this.handles = handles;
@@ -79,17 +82,20 @@ final class LeaseRoutes {
           "releaseOnShutdown",
           "a lease that the caller renews belongs to no node; omit releaseOnShutdown");
     }
-    if (acquires >= ACQUIRES_MAX) {
-      throw Refusal.unavailable(
-          "this node serves at most " + ACQUIRES_MAX + " acquires at a time over HTTP");
-    }
-    CompletionStage<?> attempt =
-        callerRenews
-            ? holds("renewal").acquire(exchange, settings, wait)
-            : new AcquireRequest(exchange, handles, inspector, meters)
+    exchange.caller().requireName("acquire", settings.name());
+    admission.acquire(
+        exchange,
+        wait,
+        () -> callerRenews ? admission.usage().reserveHold(exchange, settings.reclaim()) : () -> {},
+        () -> {
+          exchange.whenDone(acquires.take(exchange)::close);
+          if (callerRenews) {
+            holds("renewal").acquire(exchange, settings, wait);
+          } else {
+            new AcquireRequest(exchange, handles, inspector, meters)
                 .start(settings, wait, releaseOnShutdown);
-    acquires++;
-    exchange.then(attempt, (result, failure) -> acquires--);
+          }
+        });
   }
 
   private static boolean callerRenews(String renewal) {
@@ -128,7 +134,7 @@ final class LeaseRoutes {
   }
 
   private void releaseForOwner(Exchange exchange, String name, String owner) {
-    Handle handle = handles.find(name, owner);
+    Handle handle = handles.find(name, owner, exchange.caller());
     if (handle == null) {
       exchange.answer(new ReleaseAnswer(false));
       return;
@@ -154,31 +160,26 @@ final class LeaseRoutes {
   void find(Exchange exchange) {
     Map<String, String> query = exchange.query("owner");
     String name = checkedName(exchange);
+    exchange.caller().requireName("read", name);
     String owner = query.get("owner");
     if (owner != null) {
       findForOwner(exchange, name, checkedOwner(owner));
       return;
     }
-    exchange.onSuccess(
-        inspector.find(name),
-        found -> exchange.answer(found.map(LeaseRow::of).orElseGet(() -> LeaseRow.free(name))));
-  }
-
-  void list(Exchange exchange) {
-    Map<String, String> query = exchange.query("prefix", "after", "limit");
-    exchange.onSuccess(
-        query.isEmpty()
-            ? inspector.list()
-            : inspector.listPrefix(
-                checkedPrefix(query),
-                query.getOrDefault("after", ""),
-                checkedLimit(query.getOrDefault("limit", DEFAULT_PAGE_SIZE))),
-        leases -> exchange.answer(leases.stream().map(LeaseRow::of).toList()));
+    admission.run(
+        exchange,
+        Work.CALL,
+        () ->
+            exchange.onSuccess(
+                inspector.find(name),
+                found ->
+                    exchange.answer(found.map(LeaseRow::of).orElseGet(() -> LeaseRow.free(name)))));
   }
 
   void revoke(Exchange exchange) {
     Map<String, String> query = exchange.query("reason", "token", "unsafe");
     String name = checkedName(exchange);
+    exchange.caller().requireRevoker(name);
     String reason = checkedReason(query.getOrDefault("reason", "revoked by an operator"));
     boolean unsafe = checkedFlag("unsafe", query.getOrDefault("unsafe", "false"));
     String token = query.get("token");
@@ -199,7 +200,7 @@ final class LeaseRoutes {
 
   /** Responds without I/O if the owner holds the lease on this node; otherwise reads the store. */
   private void findForOwner(Exchange exchange, String name, String owner) {
-    Handle handle = handles.find(name, owner);
+    Handle handle = handles.find(name, owner, exchange.caller());
     if (handle != null && handle.lease.checkAlive()) {
       var token = handle.lease.fencingToken();
       long remaining = handle.lease.remaining().toMillis();
@@ -207,11 +208,16 @@ final class LeaseRoutes {
         // A client now knows the token, so an acquire whose caller has disconnected must not
         // release the lease.
         handle.reportedToken = token.getAsLong();
+        exchange.servesHolder();
         HolderView self = new HolderView(owner, node);
         exchange.answer(new HandleView(name, true, token.getAsLong(), remaining, self, null));
         return;
       }
     }
+    admission.run(exchange, Work.CALL, () -> findHolder(exchange, name));
+  }
+
+  private void findHolder(Exchange exchange, String name) {
     exchange.then(
         inspector
             .find(name)
@@ -228,7 +234,7 @@ final class LeaseRoutes {
   private void revoke(Exchange exchange, String name, long token, String reason, boolean unsafe) {
     CompletionStage<Boolean> revoked =
         audit
-            .forHttpClient(exchange.remoteAddress())
+            .forHttpClient(exchange.describeCaller())
             .revocation(
                 new Command.Revoke(name, token, reason, unsafe),
                 () ->
@@ -285,15 +291,6 @@ final class LeaseRoutes {
       throw Refusal.invalid(field, field + " must be true or false");
     }
     return text.equals("true");
-  }
-
-  private static int checkedLimit(String text) {
-    int limit = text.matches("[0-9]{1,9}") ? Integer.parseInt(text) : 0;
-    if (limit < 1 || limit > LeaseInspector.PAGE_SIZE_MAX) {
-      throw Refusal.invalid(
-          "limit", "limit must be 1 to " + LeaseInspector.PAGE_SIZE_MAX + ": " + Quoted.text(text));
-    }
-    return limit;
   }
 
   private static long checkedToken(String text) {

@@ -7,30 +7,38 @@ import io.leasehold.harness.wire.ToleranceView;
 import io.leasehold.harness.wire.TransferAnswer;
 import io.leasehold.store.Member;
 import io.leasehold.store.admin.BackupSender;
+import io.leasehold.store.admission.Work;
 
 /** The routes that need a replica. Confined to the event loop. */
 final class MemberRoutes {
 
   private final MemberControl member;
   private final BackupSender backups;
+  private final HttpAdmission admission;
 
-  MemberRoutes(MemberControl member) {
+  MemberRoutes(MemberControl member, HttpAdmission admission) {
+    this.admission = admission;
     this.member = member;
     this.backups = member.backupSender();
   }
 
   private MemberControl forCaller(Exchange exchange) {
-    return member.onBehalfOf(member.auditLog().forHttpClient(exchange.remoteAddress()));
+    return member.onBehalfOf(member.auditLog().forHttpClient(exchange.describeCaller()));
   }
 
   void status(Exchange exchange) {
     switch (exchange.query("tolerance").getOrDefault("tolerance", "false")) {
       case "false" -> exchange.answer(StatusView.of(member.status()));
       case "true" ->
-          exchange.onSuccess(
-              member.failureTolerance(),
-              tolerance ->
-                  exchange.answer(ToleranceView.of(StatusView.of(member.status()), tolerance)));
+          admission.run(
+              exchange,
+              Work.ADMINISTRATION,
+              () ->
+                  exchange.onSuccess(
+                      member.failureTolerance(),
+                      tolerance ->
+                          exchange.answer(
+                              ToleranceView.of(StatusView.of(member.status()), tolerance))));
       default -> throw Refusal.invalid("tolerance", "tolerance must be true or false");
     }
   }

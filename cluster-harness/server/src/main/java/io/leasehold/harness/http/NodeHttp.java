@@ -7,7 +7,7 @@ import io.leasehold.raft.ClientHealth;
 import io.leasehold.raft.MemberHolds;
 import io.leasehold.raft.NodeHealth;
 import io.leasehold.store.admin.AuditLog;
-import io.leasehold.store.guard.HttpsCertificate;
+import io.leasehold.store.admission.Accounts;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.vertx.core.http.HttpServerRequest;
 import java.time.Duration;
@@ -22,6 +22,8 @@ public final class NodeHttp implements AutoCloseable {
   private static final Duration SWEEP_PERIOD = Duration.ofSeconds(30);
 
   private final HttpPort port = new HttpPort();
+  private final PortLimits limits;
+  private final HttpUsage usage;
   private final EventFeed events;
   private final Handles handles;
   private final Routes routes;
@@ -33,24 +35,30 @@ public final class NodeHttp implements AutoCloseable {
       Supplier<CompletionStage<HealthView>> healthCheck,
       PrometheusMeterRegistry registry) {
     HttpMeters meters = new HttpMeters(registry);
-    this.events = new EventFeed(leases.inspector(), member, port, port::later);
+    this.limits = PortLimits.of(leases);
+    this.usage = new HttpUsage(limits.accounts());
+    HttpAdmission admission = new HttpAdmission(port, usage, limits);
+    this.events = new EventFeed(leases.inspector(), member, port, port::later, admission);
     this.handles =
         new Handles(
             leases,
+            usage,
             port,
             lost -> {
               meters.lost(lost.reason());
               events.lost(lost, node);
             });
-    meters.bind(handles, events, port.malformed());
+    meters.bind(handles, events, port);
     AuditLog audit = member.map(MemberControl::auditLog).orElseGet(() -> AuditLog.ofProcess(node));
     Optional<HoldRequests> holds =
         MemberHolds.of(leases).map(each -> new HoldRequests(each, leases.inspector(), meters));
     this.routes =
         new Routes(
-            new LeaseRoutes(node, handles, holds, leases.inspector(), meters, audit),
+            admission,
+            new LeaseRoutes(node, handles, holds, leases.inspector(), meters, audit, admission),
+            new Listings(leases.inspector(), admission, port::compute),
             new MonitoringRoutes(healthCheck, registry),
-            member.map(MemberRoutes::new),
+            member.map(control -> new MemberRoutes(control, admission)),
             events);
   }
 
@@ -71,7 +79,7 @@ public final class NodeHttp implements AutoCloseable {
       MemberControl member,
       PrometheusMeterRegistry registry) {
     Supplier<CompletionStage<HealthView>> check =
-        () -> member.health().thenApply(result -> withHttps(HealthView.of(result), access));
+        () -> member.health().thenApply(result -> withWarnings(HealthView.of(result), access));
     return new NodeHttp(node, leases, Optional.of(member), check, registry).listen(at, access);
   }
 
@@ -88,7 +96,7 @@ public final class NodeHttp implements AutoCloseable {
       Supplier<CompletionStage<ClientHealth>> health,
       PrometheusMeterRegistry registry) {
     Supplier<CompletionStage<HealthView>> check =
-        () -> health.get().thenApply(result -> withHttps(view(node, result), access));
+        () -> health.get().thenApply(result -> withWarnings(view(node, result), access));
     return new NodeHttp(node, leases, Optional.empty(), check, registry).listen(at, access);
   }
 
@@ -111,11 +119,11 @@ public final class NodeHttp implements AutoCloseable {
   }
 
   /**
-   * Adds the HTTPS certificate's warning, if any, to the health. Probes do not verify certificates,
-   * so they would not otherwise reveal an expiry.
+   * Adds the warnings about the certificate and the tokens to the health. Probes do not verify
+   * certificates, so they would not otherwise reveal an expiry.
    */
-  private static HealthView withHttps(HealthView health, HttpAccess access) {
-    Optional<String> warning = access.certificate().flatMap(HttpsCertificate::warning);
+  private static HealthView withWarnings(HealthView health, HttpAccess access) {
+    Optional<String> warning = access.fileWarnings().reduce((first, next) -> first + "; " + next);
     if (warning.isEmpty() || !health.healthy()) {
       return health;
     }
@@ -133,14 +141,15 @@ public final class NodeHttp implements AutoCloseable {
 
   private NodeHttp listen(HostPort at, HttpAccess access) {
     access.certificate().ifPresent(certificate -> port.useTls(certificate::context));
-    port.listen(at, new Guarded(access, routes));
+    port.listen(at, new Guarded(access, limits.accounts(), usage, routes));
     port.every(HEARTBEAT_PERIOD, events::sendHeartbeats);
     port.every(SWEEP_PERIOD, handles::sweep);
     return this;
   }
 
   /** Applies access control to the routes. */
-  private record Guarded(HttpAccess access, Routes routes) implements HttpPort.Service {
+  private record Guarded(HttpAccess access, Accounts accounts, HttpUsage usage, Routes routes)
+      implements HttpPort.Service {
 
     @Override
     public void admit(HttpServerRequest request) {
@@ -149,7 +158,18 @@ public final class NodeHttp implements AutoCloseable {
 
     @Override
     public void serve(Exchange exchange) {
+      exchange.identify(this::caller);
+      // Even a connection beyond the identity's quota may renew and release.
+      var unused = usage.connect(exchange);
       routes.serve(exchange);
+    }
+
+    private HttpCaller caller(HttpServerRequest request) {
+      Optional<String> identity = access.authenticate(request);
+      return identity.isEmpty()
+          ? HttpCaller.UNRESTRICTED
+          : new HttpCaller(
+              accounts.rights(identity), () -> access.identityOf(request).equals(identity));
     }
   }
 

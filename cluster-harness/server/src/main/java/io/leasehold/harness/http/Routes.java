@@ -5,6 +5,7 @@ import static io.vertx.core.http.HttpMethod.GET;
 import static io.vertx.core.http.HttpMethod.HEAD;
 import static io.vertx.core.http.HttpMethod.POST;
 
+import io.leasehold.store.admission.Work;
 import io.vertx.core.http.HttpMethod;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -23,6 +24,7 @@ final class Routes {
 
   private final Map<List<String>, Map<HttpMethod, Endpoint>> table = new HashMap<>();
   private final Optional<MemberRoutes> member;
+  private final HttpAdmission admission;
 
   /**
    * Creates the routes of one node.
@@ -30,29 +32,40 @@ final class Routes {
    * @param member empty on a remote client
    */
   Routes(
+      HttpAdmission admission,
       LeaseRoutes leases,
+      Listings listings,
       MonitoringRoutes monitoring,
       Optional<MemberRoutes> member,
       EventFeed events) {
     this.member = member;
-    add("/leases", getOrHead(leases::list));
-    add("/leases/{}", Map.of(GET, leases::find, HEAD, leases::find, DELETE, leases::revoke));
+    this.admission = admission;
+    add("/leases", getOrHead(listings::serve));
+    add(
+        "/leases/{}",
+        Map.of(
+            GET,
+            leases::find,
+            HEAD,
+            leases::find,
+            DELETE,
+            admission.limit(Work.CALL, leases::revoke)));
     add("/leases/{}/acquire", Map.of(POST, leases::acquire));
     add("/leases/{}/renew", Map.of(POST, leases::renew));
     add("/leases/{}/release", Map.of(POST, leases::release));
-    add("/metrics", getOrHead(monitoring::metrics));
+    add("/metrics", getOrHead(admission.limit(Work.SCRAPE, monitoring::metrics)));
     add("/health", getOrHead(monitoring::health));
     add("/live", getOrHead(monitoring::live));
     add("/", getOrHead(onMember(MemberRoutes::status)));
     add("/status", getOrHead(onMember(MemberRoutes::status)));
-    add("/digest", getOrHead(onMember(MemberRoutes::digest)));
-    add("/transfer", Map.of(POST, onMember(MemberRoutes::transfer)));
-    add("/members", Map.of(POST, onMember(MemberRoutes::addMember)));
-    add("/members/{}", Map.of(DELETE, onMember(MemberRoutes::removeMember)));
-    add("/snapshot", Map.of(POST, onMember(MemberRoutes::snapshot)));
+    add("/digest", getOrHead(forAdmins(Work.TABLE_SCAN, MemberRoutes::digest)));
+    add("/transfer", Map.of(POST, forAdmins(Work.ADMINISTRATION, MemberRoutes::transfer)));
+    add("/members", Map.of(POST, forAdmins(Work.ADMINISTRATION, MemberRoutes::addMember)));
+    add("/members/{}", Map.of(DELETE, forAdmins(Work.ADMINISTRATION, MemberRoutes::removeMember)));
+    add("/snapshot", Map.of(POST, forAdmins(Work.TABLE_SCAN, MemberRoutes::snapshot)));
     // These routes reject HEAD, which would open a stream or write a backup that nobody reads.
     add("/events", Map.of(GET, events::open));
-    add("/backup", Map.of(GET, onMember(MemberRoutes::backup)));
+    add("/backup", Map.of(GET, forAdmins(onMember(MemberRoutes::backup))));
   }
 
   private void add(String path, Map<HttpMethod, Endpoint> endpoints) {
@@ -100,6 +113,17 @@ final class Routes {
 
   private Endpoint onMember(BiConsumer<MemberRoutes, Exchange> route) {
     return exchange -> route.accept(member.orElseThrow(Routes::noReplica), exchange);
+  }
+
+  private Endpoint forAdmins(Work work, BiConsumer<MemberRoutes, Exchange> route) {
+    return forAdmins(admission.limit(work, onMember(route)));
+  }
+
+  private static Endpoint forAdmins(Endpoint endpoint) {
+    return exchange -> {
+      exchange.caller().requireAdmin();
+      endpoint.serve(exchange);
+    };
   }
 
   private static Refusal noReplica() {

@@ -1,15 +1,12 @@
 package io.leasehold.harness.http;
 
+import io.leasehold.store.guard.HandshakeAdmission;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.DecoderException;
 import io.netty.handler.ssl.SslHandler;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
@@ -17,26 +14,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Adds TLS to a port's connections. One thread computes all handshakes, so a burst of them delays
- * no request on the event loop and takes at most one core. Vert.x's own TLS would queue handshakes
- * without a limit, and hide their connections from {@link Connections}. Thread-safe.
+ * Adds TLS to a port's connections, with the client port's {@link HandshakeAdmission}. Vert.x's own
+ * TLS would queue handshakes without a limit, and hide their connections from {@link Connections}.
+ * Thread-safe.
  */
-final class TlsLayer implements AutoCloseable {
+final class TlsLayer {
 
   private static final Logger LOG = LoggerFactory.getLogger(TlsLayer.class);
 
   private final Supplier<SSLContext> contexts;
-  private final MalformedRequests malformed;
-  private final ThreadPoolExecutor handshakes =
-      new ThreadPoolExecutor(
-          1,
-          1,
-          0,
-          TimeUnit.SECONDS,
-          new LinkedBlockingQueue<>(),
-          new DefaultThreadFactory("leasehold-https-handshakes", true));
+  private final CountedWarning malformed;
+  private final CountedWarning rejected;
+  private final HandshakeAdmission handshakes =
+      HandshakeAdmission.onThreads("leasehold-https-handshakes", System::nanoTime);
 
-  TlsLayer(Supplier<SSLContext> contexts, MalformedRequests malformed) {
+  TlsLayer(Supplier<SSLContext> contexts, CountedWarning malformed, CountedWarning rejected) {
+    this.rejected = rejected;
     this.contexts = contexts;
     this.malformed = malformed;
   }
@@ -46,26 +39,65 @@ final class TlsLayer implements AutoCloseable {
     SSLEngine engine = contexts.get().createSSLEngine();
     engine.setUseClientMode(false);
     engine.setEnabledProtocols(new String[] {"TLSv1.3", "TLSv1.2"});
-    // A connection has one task at a time, so the connection limit also bounds the queue.
-    AtomicReference<Runnable> queued = new AtomicReference<>(() -> {});
-    connection.closeFuture().addListener(closed -> handshakes.remove(queued.get()));
-    Executor tasks =
-        task -> {
-          queued.set(task);
-          handshakes.execute(task);
-        };
-    connection.pipeline().addFirst(new Handler(engine, tasks));
+    connection.pipeline().addFirst(new Handler(engine, new Steps(connection)));
   }
 
-  @Override
-  public void close() {
-    handshakes.shutdownNow();
+  /** Only the first task of the engine, which follows a complete ClientHello, can be rejected. */
+  private final class Steps implements Executor {
+
+    private final Channel connection;
+    private boolean offered;
+
+    Steps(Channel connection) {
+      this.connection = connection;
+    }
+
+    @Override
+    public void execute(Runnable step) {
+      if (offered) {
+        handshakes.proceed(
+            () -> {
+              if (connection.isActive()) {
+                step.run();
+              }
+            });
+        return;
+      }
+      offered = true;
+      var hello =
+          new HandshakeAdmission.Hello(step, () -> connection.eventLoop().execute(this::reject));
+      handshakes.offer(hello, connection.remoteAddress(), true);
+      connection.closeFuture().addListener(closed -> handshakes.withdraw(hello));
+    }
+
+    private void reject() {
+      rejected.record(
+          connection.remoteAddress()
+              + ": too many TLS handshakes are waiting; keep connections open, or give this node more processors");
+      ChannelHandlerContext first = connection.pipeline().firstContext();
+      if (first != null) {
+        var unusedWrite =
+            first.writeAndFlush(Unpooled.wrappedBuffer(HandshakeAdmission.busyAlert()));
+        var unusedClose = first.close();
+      }
+    }
   }
 
   private final class Handler extends SslHandler {
 
     Handler(SSLEngine engine, Executor tasks) {
       super(engine, tasks);
+    }
+
+    /** Input accumulates only while a step waits for its thread, which includes a renegotiation. */
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object bytes) throws Exception {
+      super.channelRead(context, bytes);
+      if (actualReadableBytes() > HandshakeAdmission.BYTES_MAX) {
+        malformed.record(
+            context.channel().remoteAddress() + " (too much input during its TLS handshake)");
+        var unused = context.close();
+      }
     }
 
     /** Logs no message of the failure: for a plaintext request, it may quote the token. */

@@ -6,7 +6,6 @@ import io.leasehold.harness.http.HttpAccess;
 import io.leasehold.raft.MemberConfig;
 import io.leasehold.raft.RemoteLeasesConfig;
 import io.leasehold.raft.SettingValues;
-import io.leasehold.store.guard.HttpsCertificate;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.Optional;
 import java.util.function.Function;
@@ -72,7 +71,7 @@ public final class NodeSettings {
     return protection.access(http, httpToken);
   }
 
-  Optional<HttpsCertificate> certificate() {
-    return protection.certificate();
+  HttpProtection protection() {
+    return protection;
   }
 }

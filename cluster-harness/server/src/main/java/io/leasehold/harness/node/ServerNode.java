@@ -6,7 +6,6 @@ import io.leasehold.harness.http.HttpPort;
 import io.leasehold.harness.http.HttpStartException;
 import io.leasehold.harness.http.NodeHttp;
 import io.leasehold.store.StoreStartException;
-import io.leasehold.store.guard.HttpsCertificate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,7 +41,7 @@ final class ServerNode implements AutoCloseable {
     try {
       backend = settings.startBackend(meters.registry());
       NodeHttp http = backend.startHttp(settings.http(), access, meters.registry());
-      settings.certificate().ifPresent(HttpsCertificate::start);
+      settings.protection().startReloading();
       return new ServerNode(backend, settings, http, meters);
     } catch (RuntimeException e) {
       if (backend != null) {
@@ -72,7 +71,7 @@ final class ServerNode implements AutoCloseable {
     http.endStreams();
     backend.close();
     http.close();
-    settings.certificate().ifPresent(HttpsCertificate::close);
+    settings.protection().stopReloading();
     meters.close();
   }
 }

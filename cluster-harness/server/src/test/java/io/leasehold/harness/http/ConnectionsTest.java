@@ -28,6 +28,35 @@ final class ConnectionsTest {
   }
 
   @Test
+  void holdersAreEvictedOnlyOnceFewOthersAreIdle() {
+    open(0, Connections.OPEN_MAX);
+    sendRequest(0);
+    connections.servesHolder(0);
+    connections.requestEnded(0);
+    open(10_000, Connections.OPEN_MAX);
+    assertThat(aborted).doesNotContain(0);
+
+    for (int each = 5; each < Connections.OPEN_MAX; each++) {
+      sendRequest(10_000 + each);
+    }
+    open(20_000, 1);
+    assertThat(aborted).endsWith(0);
+  }
+
+  @Test
+  void requestThatWaitsForAdmissionMakesRoom() {
+    open(0, Connections.OPEN_MAX);
+    for (int each = 0; each < Connections.OPEN_MAX; each++) {
+      sendRequest(each);
+      connections.setQueued(each, true);
+    }
+    connections.setQueued(0, false);
+
+    open(10_000, 1);
+    assertThat(aborted).containsExactly(1);
+  }
+
+  @Test
   void newConnectionIsClosedIfNoneIsIdle() {
     open(0, Connections.OPEN_MAX);
     for (int each = 0; each < Connections.OPEN_MAX; each++) {

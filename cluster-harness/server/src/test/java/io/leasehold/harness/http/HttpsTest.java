@@ -8,11 +8,13 @@ import io.leasehold.harness.HostPort;
 import io.leasehold.harness.client.NodeClient;
 import io.leasehold.harness.wire.ReleaseAnswer;
 import io.leasehold.store.TlsFiles;
+import io.leasehold.store.guard.HandshakeAdmission;
 import io.leasehold.store.guard.HttpsCertificate;
 import io.leasehold.testing.RecordedLog;
 import io.vertx.core.http.HttpServerRequest;
 import java.io.IOException;
 import java.net.Socket;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.Principal;
@@ -113,7 +115,7 @@ final class HttpsTest {
 
   @Test
   void plaintextRequestsCauseOneWarning() throws IOException {
-    try (RecordedLog malformed = RecordedLog.of(MalformedRequests.class);
+    try (RecordedLog malformed = RecordedLog.of(CountedWarning.class);
         RecordedLog vertx = RecordedLog.of("io.vertx")) {
       for (int i = 0; i < 3; i++) {
         assertThat(NodeClient.of(at).isHealthy()).isFalse();
@@ -158,6 +160,41 @@ final class HttpsTest {
 
         assertThat(established.release("a", "me")).succeedsWithin(TIMEOUT);
       } finally {
+        keys.resumed.complete(null);
+      }
+    }
+  }
+
+  @Test
+  void waitingHandshakesAndTheirInputAreLimited() throws Exception {
+    SlowKeys keys = new SlowKeys();
+    SSLContext slow = SSLContext.getInstance("TLS");
+    slow.init(new KeyManager[] {keys}, new TrustManager[0], null);
+    SSLEngine client = trust.createSSLEngine();
+    client.setUseClientMode(true);
+    ByteBuffer hello = ByteBuffer.allocate(1 << 16);
+    client.wrap(ByteBuffer.allocate(0), hello);
+    List<Socket> callers = new ArrayList<>();
+    try (HttpPort port = new HttpPort();
+        RecordedLog errors = RecordedLog.of(CountedWarning.class)) {
+      port.useTls(() -> slow);
+      port.listen(HttpNodes.ANY_PORT, new AlwaysOk());
+      try {
+        for (int i = 0; i < 600; i++) { // more than four threads and their queue take
+          callers.add(new Socket(at.host(), port.port()));
+          callers.get(i).getOutputStream().write(hello.array(), 0, hello.position());
+          CompletableFuture.runAsync(() -> {}, port).join(); // keeps the port in step
+        }
+        Socket last = callers.get(599);
+        last.setSoTimeout((int) TIMEOUT.toMillis());
+        assertThat(last.getInputStream().readAllBytes()).isEqualTo(HandshakeAdmission.busyAlert());
+
+        callers.get(10).getOutputStream().write(new byte[HandshakeAdmission.BYTES_MAX + 1]);
+        await().until(() -> !errors.warningsWith("too much input").isEmpty());
+      } finally {
+        for (Socket caller : callers) {
+          caller.close();
+        }
         keys.resumed.complete(null);
       }
     }

@@ -5,29 +5,31 @@ import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Counts malformed requests, and logs at most one a minute. Confined to the event loop. */
-final class MalformedRequests {
+/** Counts one kind of failed request, and logs at most one a minute. Confined to the event loop. */
+final class CountedWarning {
 
-  private static final Logger LOG = LoggerFactory.getLogger(MalformedRequests.class);
+  private static final Logger LOG = LoggerFactory.getLogger(CountedWarning.class);
   private static final Duration WARNING_INTERVAL = Duration.ofMinutes(1);
 
   private final Timer timer;
+  private final String format;
   private long count;
   private boolean isSuppressed;
 
-  MalformedRequests(Timer timer) {
+  /**
+   * @param format the warning, with {@code {}} for the details
+   */
+  CountedWarning(Timer timer, String format) {
+    this.format = format + ". Further ones are counted but not logged for one minute";
     this.timer = timer;
   }
 
-  void record(String from) {
+  void record(String details) {
     count++;
     if (!isSuppressed) {
       isSuppressed = true;
       var unused = timer.schedule(WARNING_INTERVAL, () -> isSuppressed = false);
-      LOG.warn(
-          "malformed HTTP request from {}; check that client. Further ones are counted"
-              + " but not logged for one minute",
-          from);
+      LOG.warn(format, details);
     }
   }
 

@@ -1,0 +1,100 @@
+package io.leasehold.harness.http;
+
+import io.leasehold.Subscription;
+import io.leasehold.store.admission.Work;
+import io.leasehold.store.admission.WorkBudget;
+import io.netty.channel.Channel;
+import io.netty.util.AttributeKey;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/**
+ * Puts requests behind the port's {@link WorkBudget}. A request counts until the stages that it has
+ * started are complete, even if its caller has gone. Confined to the event loop.
+ */
+final class HttpAdmission {
+
+  /** After this long, an acquire that may wait is assumed to be in the lease's queue. */
+  private static final Duration ENQUEUE_TIME = Duration.ofMillis(250);
+
+  private static final AttributeKey<WorkBudget.Demand> DEMAND =
+      AttributeKey.valueOf(HttpAdmission.class, "demand");
+
+  private final HttpPort port;
+  private final HttpUsage usage;
+  private final WorkBudget budget;
+  private final LongSupplier leases;
+
+  HttpAdmission(HttpPort port, HttpUsage usage, PortLimits limits) {
+    this.port = port;
+    this.usage = usage;
+    this.budget = new WorkBudget(limits.accounts().workMax(), port::later);
+    this.leases = limits.leases();
+  }
+
+  HttpUsage usage() {
+    return usage;
+  }
+
+  long leases() {
+    return leases.getAsLong();
+  }
+
+  Endpoint limit(Work work, Endpoint endpoint) {
+    return exchange -> run(exchange, work, () -> endpoint.serve(exchange));
+  }
+
+  /**
+   * Like {@link #run}, but does not count the time that an acquire waits for its lease.
+   *
+   * @param reserve takes whatever else the acquire needs until the store has seen it
+   */
+  void acquire(Exchange exchange, Duration wait, Supplier<Subscription> reserve, Runnable acquire) {
+    admit(
+        exchange,
+        Work.CALL,
+        place -> {
+          CompletableFuture<Void> seen = new CompletableFuture<>();
+          var unusedReservation = seen.thenRun(reserve.get()::close);
+          exchange.whenDone(() -> seen.complete(null));
+          if (!wait.isZero()) {
+            var unusedPlace = seen.thenRun(place::close);
+            exchange.whenDone(port.later(ENQUEUE_TIME, () -> seen.complete(null))::cancel);
+          }
+          acquire.run();
+        });
+  }
+
+  void run(Exchange exchange, Work work, Runnable request) {
+    admit(exchange, work, place -> request.run());
+  }
+
+  private void admit(Exchange exchange, Work work, Consumer<Subscription> start) {
+    Optional<String> rejection = usage.connect(exchange);
+    if (rejection.isPresent()) {
+      exchange.response().putHeader("Connection", "close");
+      throw exchange.overLimit(rejection.get());
+    }
+    Channel connection = exchange.connection();
+    if (connection.attr(DEMAND).get() == null) {
+      connection.attr(DEMAND).set(new WorkBudget.Demand());
+    }
+    port.connections().setQueued(connection, true);
+    Subscription waiting =
+        budget.admit(
+            work,
+            exchange.caller().identity().orElseGet(exchange::remoteHost),
+            connection.attr(DEMAND).get(),
+            place -> {
+              port.connections().setQueued(connection, false);
+              exchange.whenDone(place::close);
+              exchange.run(() -> start.accept(place));
+            },
+            message -> exchange.refuse(exchange.overLimit(message)));
+    exchange.whenGone(waiting::close);
+  }
+}

@@ -1,0 +1,30 @@
+package io.leasehold.harness.http;
+
+import io.leasehold.LeaseInspector;
+import io.leasehold.LeaseProvider;
+import io.leasehold.raft.MemberInternals;
+import io.leasehold.raft.RaftLeases;
+import io.leasehold.store.StoreOptions;
+import io.leasehold.store.admission.Accounts;
+import io.leasehold.store.core.StoreState;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+
+/**
+ * The inputs of an HTTP port's admission.
+ *
+ * @param leases the most leases that a listing can return
+ */
+record PortLimits(Accounts accounts, LongSupplier leases) {
+
+  /** Returns a member's limits, or the defaults for another provider. */
+  static PortLimits of(LeaseProvider provider) {
+    if (provider instanceof RaftLeases member) {
+      Accounts accounts = new MemberInternals(member).store().accounts();
+      return new PortLimits(accounts, accounts::leasesInStore);
+    }
+    return new PortLimits(
+        new Accounts(StoreOptions.DEFAULT, Optional.empty(), () -> StoreState.INITIAL),
+        () -> LeaseInspector.PAGE_SIZE_MAX);
+  }
+}
