@@ -98,7 +98,7 @@ public final class OpenApi {
     List<String> described = keys(pointer + "/headers");
     assertThat(headers.map().keySet())
         .filteredOn(name -> name.matches("(?i)leasehold-.*"))
-        .hasSameSizeAs(described);
+        .hasSameSizeAs(described.stream().filter(name -> name.startsWith("Leasehold-")).toList());
     for (String name : described) {
       assertValid(pointer + "/headers/" + name + "/schema", headers.firstValue(name).orElseThrow());
     }
