@@ -216,7 +216,7 @@ final class TwoApplicationsIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"billing", "monitor"})
-  void everyAdminRequestIsDeniedExceptAMonitorsStatus(String identity) throws IOException {
+  void everyAdminRequestIsDeniedExceptAMonitorsReads(String identity) throws IOException {
     ManagedChannel channel = RawClient.channel(port, tls(identity));
     try {
       for (AdminRequest.BodyCase kind : AdminRequest.BodyCase.values()) {
@@ -229,6 +229,8 @@ final class TwoApplicationsIT {
 
         if (identity.equals("monitor") && kind == AdminRequest.BodyCase.STATUS) {
           assertThat(response.getStatus().getMembersList()).hasSize(1);
+        } else if (identity.equals("monitor") && kind == AdminRequest.BodyCase.CLIENTS) {
+          assertThat(response.hasClients()).isTrue();
         } else {
           assertThat(response.getFailure().getMessage())
               .as("%s", kind)
