@@ -201,12 +201,9 @@ final class StoreFailoverIT {
   void proposalWithoutAQuorumFailsAsNotApplied() {
     try (StoreCluster cluster = StoreCluster.start(root)) {
       cluster.leader();
-      cluster.stop("n1");
-      cluster.stop("n2");
-      StoreNode left = cluster.node("n3");
-      await("the remaining node has no leader")
-          .atMost(LIMIT)
-          .until(() -> left.status().leader().isEmpty());
+      cluster.stopAll();
+      // A survivor might still lead, and append, after it has stopped reporting itself as leader.
+      StoreNode left = cluster.start("n3");
 
       assertThatThrownBy(() -> get(left.propose(new Client(1).batch(), 0), LIMIT))
           .cause()
