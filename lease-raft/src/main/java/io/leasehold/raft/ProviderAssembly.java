@@ -1,11 +1,11 @@
 package io.leasehold.raft;
 
-import io.leasehold.concurrent.Threads;
 import io.leasehold.raft.internal.runtime.CallbackExecutor;
 import io.leasehold.raft.internal.runtime.ClientRuntime;
 import io.leasehold.raft.internal.runtime.FallbackExecutor;
 import io.leasehold.raft.internal.runtime.ShutdownHook;
 import io.leasehold.raft.internal.runtime.SystemClocks;
+import io.leasehold.raft.internal.runtime.WorkerThreads;
 import io.leasehold.raft.internal.session.ClientSettings;
 import io.leasehold.raft.internal.transport.Transport;
 import io.leasehold.raft.meters.ClientMetrics;
@@ -14,8 +14,6 @@ import io.leasehold.time.Timer;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -61,19 +59,22 @@ final class ProviderAssembly {
    * @param onFatalError receives an {@link Error} from the strand
    */
   ClientRuntime startRuntime(
-      Timer timer, @Nullable Executor callbacks, Consumer<Throwable> onFatalError) {
-    ClientRuntime.Pools pools = startPools(timer, callbacks);
-    // Separate from the callback threads, which may all be blocked waiting for the strand.
-    ExecutorService overflow =
-        Executors.newCachedThreadPool(Threads.daemons("lease-strand-" + name));
-    closeLast(overflow::shutdown);
+      Timer timer,
+      WorkerThreads threads,
+      @Nullable Executor callbacks,
+      Consumer<Throwable> onFatalError) {
+    ClientRuntime.Pools pools = startPools(timer, threads, callbacks);
+    // Separate from the callbacks' queue, whose tasks may all be blocked waiting for the strand.
+    WorkerThreads.Share overflow = threads.open("lease-strand-" + name);
+    closeLast(overflow);
     return new ClientRuntime(SystemClocks.ticker(), timer, pools, overflow, onFatalError);
   }
 
-  private ClientRuntime.Pools startPools(Timer timer, @Nullable Executor application) {
-    CallbackExecutor ownCallbacks = new CallbackExecutor(name, timer);
-    CallbackExecutor ownLosses = CallbackExecutor.forLosses(name, timer);
-    CallbackExecutor reads = CallbackExecutor.forReads(name, timer);
+  private ClientRuntime.Pools startPools(
+      Timer timer, WorkerThreads threads, @Nullable Executor application) {
+    CallbackExecutor ownCallbacks = new CallbackExecutor(name, timer, threads);
+    CallbackExecutor ownLosses = CallbackExecutor.forLosses(name, timer, threads);
+    CallbackExecutor reads = CallbackExecutor.forReads(name, timer, threads);
     Executor callbacks = ownCallbacks;
     Executor losses = ownLosses;
     if (application != null) {

@@ -17,6 +17,7 @@ import io.leasehold.raft.internal.lease.WarmUp;
 import io.leasehold.raft.internal.runtime.ClientRuntime;
 import io.leasehold.raft.internal.runtime.JvmExitBlocker;
 import io.leasehold.raft.internal.runtime.SystemClocks;
+import io.leasehold.raft.internal.runtime.WorkerThreads;
 import io.leasehold.raft.internal.session.ClientSettings;
 import io.leasehold.raft.internal.session.RandomSessionIds;
 import io.leasehold.raft.internal.transport.LocalTransport;
@@ -471,7 +472,8 @@ public final class RaftLeases implements LeaseProvider {
       ClientMetrics metrics = measure(store, assembly);
       ExecutorTimer timer = new ExecutorTimer("lease-timer-" + store.node(), store::abort);
       assembly.closeLast(timer);
-      ClientRuntime runtime = assembly.startRuntime(timer, callbacks, store::abort);
+      ClientRuntime runtime =
+          assembly.startRuntime(timer, new WorkerThreads(), callbacks, store::abort);
       assembly.closeLast(JvmExitBlocker.start(store.node()));
       SecureRandom random = new SecureRandom();
       Holds holds = new Holds(config.cluster(), store, runtime, config.clientSettings(), random);

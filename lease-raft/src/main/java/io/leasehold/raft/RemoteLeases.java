@@ -16,6 +16,7 @@ import io.leasehold.raft.internal.remote.RemoteTransport;
 import io.leasehold.raft.internal.runtime.ClientRuntime;
 import io.leasehold.raft.internal.runtime.SharedTimer;
 import io.leasehold.raft.internal.runtime.SystemClocks;
+import io.leasehold.raft.internal.runtime.WorkerThreads;
 import io.leasehold.raft.meters.ClientMetrics;
 import io.leasehold.raft.meters.RemoteMeters;
 import io.leasehold.store.StoreFigures;
@@ -213,7 +214,8 @@ public final class RemoteLeases implements LeaseProvider {
       SharedTimer.Share timer = SystemClocks.sharedTimer(onFatalError);
       assembly.closeLast(timer);
       assembly.closeFirst(network.watchTls(timer));
-      ClientRuntime runtime = assembly.startRuntime(timer, callbacks, onFatalError);
+      ClientRuntime runtime =
+          assembly.startRuntime(timer, WorkerThreads.OF_REMOTE_CLIENTS, callbacks, onFatalError);
       RemoteTransport transport =
           new RemoteTransport(network, runtime, config.remoteSettings(name), random);
       abort.set(transport::abort);

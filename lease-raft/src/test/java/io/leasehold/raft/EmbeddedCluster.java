@@ -6,6 +6,7 @@ import io.leasehold.LeaseProvider;
 import io.leasehold.contract.ContractCluster;
 import io.leasehold.raft.internal.runtime.CallbackExecutor;
 import io.leasehold.raft.internal.runtime.ClientRuntime;
+import io.leasehold.raft.internal.runtime.WorkerThreads;
 import io.leasehold.raft.internal.session.RandomSessionIds;
 import io.leasehold.raft.meters.ClientMetrics;
 import io.leasehold.store.FreeMembers;
@@ -67,7 +68,7 @@ final class EmbeddedCluster implements ContractCluster {
     StoreNode store = StoreNode.start(config(name).store());
     PartitionableStore link = new PartitionableStore(store);
     ExecutorTimer timer = new ExecutorTimer("lease-timer-" + name);
-    CallbackExecutor callbacks = new CallbackExecutor(name, timer);
+    CallbackExecutor callbacks = new CallbackExecutor(name, timer, new WorkerThreads());
     RaftLeases leases =
         new RaftLeases(
             link,

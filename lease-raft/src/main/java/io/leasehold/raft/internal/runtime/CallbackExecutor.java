@@ -5,11 +5,9 @@ import io.leasehold.time.Timer;
 import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.SynchronousQueue;
-import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -17,8 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A pool for tasks that may block. Daemon threads are added on demand and end when idle.
- * Thread-safe.
+ * A pool for tasks that may block. It takes {@link WorkerThreads} on demand. Thread-safe.
  *
  * <p>Tasks queue when {@value #THREADS} threads are busy, so that a burst shares threads. A fixed
  * limit would deadlock once every thread waits for a queued task. The limit therefore rises as far
@@ -37,7 +34,6 @@ public final class CallbackExecutor implements Executor, AutoCloseable {
    */
   private static final int STARTS_PER_TICK = 16;
 
-  private static final Duration IDLE = Duration.ofSeconds(10);
   private static final Duration CLOSE_LIMIT = Duration.ofSeconds(1);
 
   private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
@@ -52,43 +48,33 @@ public final class CallbackExecutor implements Executor, AutoCloseable {
   private final int usualLimit;
   private final int startsPerTick;
   private final AtomicInteger limit;
-  private final ThreadPoolExecutor pool;
+  private final WorkerThreads.Share pool;
+  private final CountDownLatch terminated = new CountDownLatch(1);
   private volatile boolean closed;
 
   /** Creates the default executor for a node's observers and completions. */
-  public CallbackExecutor(String node, Timer timer) {
-    this("lease-callbacks-" + node, timer, STARTS_PER_TICK);
-  }
-
-  private CallbackExecutor(String name, Timer timer, int startsPerTick) {
-    this(name, timer, Threads.numberedDaemons(name), THREADS, startsPerTick);
+  public CallbackExecutor(String node, Timer timer, WorkerThreads threads) {
+    this("lease-callbacks-" + node, timer, threads, THREADS, STARTS_PER_TICK);
   }
 
   CallbackExecutor(
-      String name, Timer timer, ThreadFactory threads, int usualLimit, int startsPerTick) {
+      String name, Timer timer, WorkerThreads threads, int usualLimit, int startsPerTick) {
     this.name = name;
     this.timer = timer;
     this.usualLimit = usualLimit;
     this.startsPerTick = startsPerTick;
     this.limit = new AtomicInteger(usualLimit);
-    this.pool =
-        new ThreadPoolExecutor(
-            0,
-            Integer.MAX_VALUE,
-            IDLE.toMillis(),
-            TimeUnit.MILLISECONDS,
-            new SynchronousQueue<>(),
-            threads);
+    this.pool = threads.open(name);
   }
 
   /** Returns a pool for loss handlers, which grows about as fast as threads can be started. */
-  public static CallbackExecutor forLosses(String node, Timer timer) {
-    return new CallbackExecutor("lease-losses-" + node, timer, THREADS);
+  public static CallbackExecutor forLosses(String node, Timer timer, WorkerThreads threads) {
+    return new CallbackExecutor("lease-losses-" + node, timer, threads, THREADS, THREADS);
   }
 
   /** Returns a pool for reads of the table, which may block on the disk. */
-  public static CallbackExecutor forReads(String node, Timer timer) {
-    return new CallbackExecutor("lease-reads-" + node, timer, 0);
+  public static CallbackExecutor forReads(String node, Timer timer, WorkerThreads threads) {
+    return new CallbackExecutor("lease-reads-" + node, timer, threads, THREADS, 0);
   }
 
   @Override
@@ -116,7 +102,7 @@ public final class CallbackExecutor implements Executor, AutoCloseable {
         waking.set(false);
       }
     }
-    if (!begun && pool.isShutdown()) {
+    if (!begun && pool.isClosed()) {
       // The pool closed concurrently. Drain the queue here, because other submitters may rely on
       // the worker that never started.
       drain();
@@ -196,7 +182,11 @@ public final class CallbackExecutor implements Executor, AutoCloseable {
         run(task);
       }
     } finally {
-      workerEnded();
+      try {
+        workerEnded();
+      } finally {
+        isMine.remove();
+      }
     }
   }
 
@@ -212,8 +202,9 @@ public final class CallbackExecutor implements Executor, AutoCloseable {
   }
 
   private void shutDown() {
-    pool.shutdown();
+    pool.close();
     drain();
+    terminated.countDown();
   }
 
   private void drain() {
@@ -257,7 +248,7 @@ public final class CallbackExecutor implements Executor, AutoCloseable {
 
   private boolean awaitTermination(Duration timeout) {
     try {
-      return pool.awaitTermination(timeout.toMillis(), TimeUnit.MILLISECONDS);
+      return terminated.await(timeout.toMillis(), TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return false;

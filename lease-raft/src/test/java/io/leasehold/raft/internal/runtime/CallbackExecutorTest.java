@@ -90,7 +90,7 @@ final class CallbackExecutorTest {
   void blockedCallbackDoesNotDelayOthers() {
     CompletableFuture<Void> gate = new CompletableFuture<>();
     List<CompletableFuture<Void>> others = new ArrayList<>();
-    try (CallbackExecutor callbacks = new CallbackExecutor("n1", time)) {
+    try (CallbackExecutor callbacks = new CallbackExecutor("n1", time, new WorkerThreads())) {
       for (int i = 0; i < 100; i++) {
         CompletableFuture<Void> other = new CompletableFuture<>();
         others.add(other);
@@ -124,6 +124,27 @@ final class CallbackExecutorTest {
   }
 
   @Test
+  void executorsReuseEachOthersThreadsUntilTheLastOneCloses() {
+    WorkerThreads threads = new WorkerThreads();
+    CallbackExecutor first = new CallbackExecutor("a", time, threads);
+    CallbackExecutor second = CallbackExecutor.forLosses("b", time, threads);
+    Thread thread = threadOf(first);
+    assertThat(thread.getName()).isEqualTo("lease-callbacks-a-1");
+    first.close();
+    awaitSoon().until(() -> thread.getState() == Thread.State.TIMED_WAITING);
+
+    assertThat(threadOf(second)).isSameAs(thread);
+    assertThat(thread.getName()).isEqualTo("lease-losses-b-1");
+
+    second.close();
+    awaitSoon().atMost(Duration.ofSeconds(5)).until(() -> !thread.isAlive());
+  }
+
+  private static Thread threadOf(CallbackExecutor executor) {
+    return CompletableFuture.supplyAsync(Thread::currentThread, executor).join();
+  }
+
+  @Test
   void fullPoolIsLoggedAndGrowsUntilItsCallbacksCanFinish() {
     RecordedLog log = RecordedLog.of(CallbackExecutor.class);
     Queue<Runnable> ticks = new ConcurrentLinkedQueue<>();
@@ -133,7 +154,8 @@ final class CallbackExecutorTest {
           return () -> {};
         };
     CompletableFuture<Void> last = new CompletableFuture<>();
-    try (CallbackExecutor callbacks = new CallbackExecutor("full", timer, Thread::new, 2, 1)) {
+    try (CallbackExecutor callbacks =
+        new CallbackExecutor("full", timer, new WorkerThreads(), 2, 1)) {
       for (int i = 0; i < 10; i++) {
         callbacks.execute(last::join);
       }
@@ -214,6 +236,6 @@ final class CallbackExecutorTest {
   }
 
   private CallbackExecutor callbacks(int threadsMax, ThreadFactory threads) {
-    return new CallbackExecutor("test", time, threads, threadsMax, 1);
+    return new CallbackExecutor("test", time, new WorkerThreads(threads), threadsMax, 1);
   }
 }
