@@ -23,6 +23,7 @@ final class FleetRun implements AutoCloseable {
   enum Scenario {
     REST,
     KILL,
+    OUTAGE,
     FREEZE,
     RESTART,
     NEWCOMERS
@@ -43,6 +44,7 @@ final class FleetRun implements AutoCloseable {
 
   private static final String LOOPBACK = "127.0.0.1";
   private static final Duration FREEZE_TIME = FleetStore.TTL.plusSeconds(2);
+  private static final Duration OUTAGE_TIME = Duration.ofMinutes(1);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
   private final Plan plan;
@@ -51,10 +53,12 @@ final class FleetRun implements AutoCloseable {
   private final List<MemberProcess> members = new ArrayList<>();
   private final CpuAccounts cpu = new CpuAccounts();
   private final List<String> notes = new ArrayList<>();
+  private final List<Process> busy = new ArrayList<>();
   private @Nullable TcpBalancer balancer;
   private @Nullable MemberProcess killed;
   private long phaseStart = System.nanoTime();
   private long acceptedBefore;
+  private long attemptedBefore;
   private boolean clean = true;
 
   FleetRun(Plan plan, Build build, Path folder) {
@@ -69,15 +73,19 @@ final class FleetRun implements AutoCloseable {
     RestingCost empty =
         plan.scenarios.contains(Scenario.REST) ? RestingCost.measure(members) : null;
     System.out.println(
-        "| Phase | Took, s | Clients that lost a lease | Least validity left, s | All served after, s | Connections opened | Open at the end | CPU (JIT), s |");
-    System.out.println("| --- | --: | --: | --: | --: | --: | --- | --- |");
+        "| Phase | Took, s | Clients that lost a lease | Least validity left, s | All served after, s | Connections opened | Attempts a second | Open at the end | CPU (JIT), s |");
+    System.out.println("| --- | --: | --: | --: | --: | --: | --: | --- | --- |");
     var unused = cpu.take();
     phaseStart = System.nanoTime();
     acceptedBefore = accepted();
+    attemptedBefore = attempted();
     try (ChildProcess holders = startClients("holders", LOOPBACK)) {
       holders.ask("connect " + plan.clients + " " + plan.atOnce);
       cpu.add("holders", holders.pid());
       boolean served = endPhase("connect", holders);
+      for (int i = 0; i < plan.busyLoops; i++) {
+        busy.add(new ProcessBuilder("sh", "-c", "while kill -0 $PPID; do :; done").start());
+      }
       for (Scenario scenario : plan.scenarios) {
         if (!served || !settle(holders)) {
           notes.add("Skipped the remaining scenarios, because some clients were not served.");
@@ -87,6 +95,7 @@ final class FleetRun implements AutoCloseable {
             switch (scenario) {
               case REST -> rest(Objects.requireNonNull(empty));
               case KILL -> killLeader(holders);
+              case OUTAGE -> outage(holders);
               case FREEZE -> freezeLeader(holders);
               case RESTART -> restartEach(holders);
               case NEWCOMERS -> admitNewcomers(holders);
@@ -133,10 +142,7 @@ final class FleetRun implements AutoCloseable {
 
   /** Waits until the clients have stopped adding standby connections. */
   private boolean settle(ChildProcess holders) throws IOException {
-    if (killed != null) {
-      restart(killed);
-      killed = null;
-    }
+    restartKilled();
     long start = System.nanoTime();
     long grew = start;
     long most = 0;
@@ -173,6 +179,22 @@ final class FleetRun implements AutoCloseable {
     return "kill " + leader.id();
   }
 
+  /** Leaves the leader down for a minute, in which some clients may find no place. */
+  private String outage(ChildProcess holders) throws IOException {
+    String phase = killLeader(holders);
+    Patience.rest(OUTAGE_TIME.minus(FleetStore.TTL));
+    printRow(phase, holders, plan.clients - Integer.parseInt(holders.ask("served")));
+    restartKilled();
+    return "return";
+  }
+
+  private void restartKilled() throws IOException {
+    if (killed != null) {
+      restart(killed);
+      killed = null;
+    }
+  }
+
   private String freezeLeader(ChildProcess holders) {
     MemberProcess leader = leader();
     PauseGuard pause = PauseGuard.stop(leader.pid());
@@ -188,22 +210,14 @@ final class FleetRun implements AutoCloseable {
 
   /** Stops each member as soon as the previous one is ready, then waits for late losses. */
   private String restartEach(ChildProcess holders) throws IOException {
-    List<Process> busy = new ArrayList<>();
-    try {
-      for (int i = 0; i < plan.busyLoops; i++) {
-        busy.add(new ProcessBuilder("sh", "-c", "while kill -0 $PPID; do :; done").start());
-      }
-      for (MemberProcess member : members) {
-        cpu.remove(member.id());
-        member.shutDown();
-        markFault(holders);
-        restart(member);
-      }
-      Patience.rest(FleetStore.VALIDITY);
-      return "restart";
-    } finally {
-      busy.forEach(Process::destroyForcibly);
+    for (MemberProcess member : members) {
+      cpu.remove(member.id());
+      member.shutDown();
+      markFault(holders);
+      restart(member);
     }
+    Patience.rest(FleetStore.VALIDITY);
+    return "restart";
   }
 
   /**
@@ -267,25 +281,36 @@ final class FleetRun implements AutoCloseable {
   /** Waits for the holders, prints the phase's row, and returns whether all are served. */
   private boolean endPhase(String name, ChildProcess holders) throws IOException {
     int unserved = plan.clients - await(holders, "served", plan.clients);
+    printRow(name, holders, unserved);
+    return unserved == 0;
+  }
+
+  private void printRow(String name, ChildProcess holders, int unserved) throws IOException {
     FleetMonitor.Report report = FleetMonitor.Report.decode(holders.ask("report"));
     clean &= report.losers() == 0;
     long now = System.nanoTime();
     long accepted = accepted();
+    long attempted = attempted();
     String recovery = report.recoveryNanos() == 0 ? "" : seconds(report.recoveryNanos());
     System.out.printf(
         Locale.ROOT,
-        "| %s | %s | %,d | %s | %s | %,d | %s | %s |%n",
+        "| %s | %s | %,d | %s | %s | %,d | %,.0f | %s | %s |%n",
         name,
         seconds(now - phaseStart),
         report.losers(),
         seconds(report.leastValidityNanos()),
         unserved > 0 ? unserved + " not served" : recovery,
         accepted - acceptedBefore,
+        (attempted - attemptedBefore) * 1e9 / (now - phaseStart),
         TcpCounters.established(clientPorts()),
         cpu.take());
     phaseStart = now;
     acceptedBefore = accepted;
-    return unserved == 0;
+    attemptedBefore = attempted;
+  }
+
+  private long attempted() throws IOException {
+    return TcpCounters.attempted() - (balancer == null ? 0 : balancer.accepted());
   }
 
   private long accepted() throws IOException {
@@ -307,6 +332,7 @@ final class FleetRun implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
+    busy.forEach(Process::destroyForcibly);
     members.forEach(MemberProcess::close);
     if (balancer != null) {
       balancer.close();

@@ -88,7 +88,7 @@ public final class ManyClients implements Callable<Integer> {
   @Option(names = "--limit", description = "Seconds to wait for unserved clients in each phase.")
   int limitSeconds = 120;
 
-  @Option(names = "--busy", description = "Busy processes beside the rolling restart.")
+  @Option(names = "--busy", description = "Busy processes, from the time when all have connected.")
   int busyLoops;
 
   @Option(

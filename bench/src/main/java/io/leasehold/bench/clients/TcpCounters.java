@@ -15,12 +15,21 @@ final class TcpCounters {
 
   /** Counts the connections that all listeners have received so far. */
   static long accepted() throws IOException {
+    return counter("PassiveOpens");
+  }
+
+  /** Counts the connection attempts so far, including the refused ones. */
+  static long attempted() throws IOException {
+    return counter("ActiveOpens");
+  }
+
+  private static long counter(String name) throws IOException {
     List<List<String>> table =
         Files.readAllLines(Path.of("/proc/net/snmp")).stream()
             .filter(line -> line.startsWith("Tcp:"))
             .map(line -> List.of(line.split(" ")))
             .toList();
-    return Long.parseLong(table.get(1).get(table.get(0).indexOf("PassiveOpens")));
+    return Long.parseLong(table.get(1).get(table.get(0).indexOf(name)));
   }
 
   /** Counts the established connections of each local port. */
