@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.leasehold.Lease;
 import io.leasehold.LeaseSettings;
 import io.leasehold.raft.FakeMembers.Fault;
-import io.leasehold.raft.internal.remote.Network;
+import io.leasehold.raft.internal.remote.StreamFailure;
 import io.leasehold.time.VirtualTime;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -32,7 +32,8 @@ final class BusyMembersTest {
     members.setAll(Fault.BUSY);
     RemoteLeases client = members.connect("n1:1,n2:1,n3:1");
 
-    assertThatThrownBy(() -> held(client, "invoices")).hasMessageContaining(Network.BUSY);
+    assertThatThrownBy(() -> held(client, "invoices"))
+        .hasMessageContaining(StreamFailure.BUSY.reason());
     time.advance(Duration.ofMinutes(1));
     assertThat(members.streams).hasSizeBetween(5, 14);
 

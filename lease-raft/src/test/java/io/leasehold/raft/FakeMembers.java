@@ -8,10 +8,10 @@ import io.leasehold.raft.internal.network.RemoteAdmin;
 import io.leasehold.raft.internal.remote.Address;
 import io.leasehold.raft.internal.remote.Network;
 import io.leasehold.raft.internal.remote.RemoteTransport;
+import io.leasehold.raft.internal.remote.StreamFailure;
 import io.leasehold.raft.internal.runtime.ClientRuntime;
 import io.leasehold.raft.meters.ClientMetrics;
 import io.leasehold.store.LeaseStore;
-import io.leasehold.store.clients.ClientProtocol;
 import io.leasehold.store.codec.BatchCodec;
 import io.leasehold.store.codec.ClientCodec;
 import io.leasehold.store.codec.ReplyCodec;
@@ -60,6 +60,9 @@ final class FakeMembers implements Network {
 
   /** The IP addresses at which members respond, and which the other members report. */
   final Map<String, String> ips = new HashMap<>();
+
+  /** The members to which the host {@code balancer} leads, in turn. */
+  final List<String> balanced = new ArrayList<>();
 
   private final Map<String, Fault> faults = new HashMap<>();
   private final Random random = new Random(1);
@@ -188,6 +191,9 @@ final class FakeMembers implements Network {
   }
 
   private String memberAt(String host) {
+    if (host.equals("balancer")) {
+      return balanced.get(streams.size() % balanced.size());
+    }
     return IDS.stream().filter(id -> host.equals(ips.get(id))).findFirst().orElse(host);
   }
 
@@ -247,15 +253,13 @@ final class FakeMembers implements Network {
 
     void push(Response.Builder response) {
       if (fault() == Fault.DOWN) {
-        time.schedule(LATENCY, () -> listener.onClosed("Connection refused"));
+        time.schedule(LATENCY, () -> listener.onClosed(StreamFailure.other("Connection refused")));
       } else if (fault() == Fault.FULL) {
         time.schedule(
             LATENCY,
-            () ->
-                listener.onClosed(
-                    standby ? ClientProtocol.NO_ROOM_FOR_STANDBY : ClientProtocol.NO_ROOM));
+            () -> listener.onClosed(new StreamFailure(StreamFailure.Kind.FULL, "no room", member)));
       } else if (fault() == Fault.BUSY) {
-        time.schedule(LATENCY, () -> listener.onClosed(Network.BUSY));
+        time.schedule(LATENCY, () -> listener.onClosed(StreamFailure.BUSY));
       } else if (fault() != Fault.SILENT) {
         time.schedule(LATENCY, () -> listener.onResponse(response.build()));
       }

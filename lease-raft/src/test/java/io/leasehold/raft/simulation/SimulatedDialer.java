@@ -5,6 +5,7 @@ import io.leasehold.raft.internal.remote.Address;
 import io.leasehold.raft.internal.remote.Network;
 import io.leasehold.raft.internal.remote.RemoteSettings;
 import io.leasehold.raft.internal.remote.RemoteTransport;
+import io.leasehold.raft.internal.remote.StreamFailure;
 import io.leasehold.raft.internal.runtime.ClientRuntime;
 import io.leasehold.store.codec.proto.ClientProtos.Request;
 import io.leasehold.store.codec.proto.ClientProtos.Response;
@@ -153,7 +154,7 @@ final class SimulatedDialer implements Network {
       PortCpu cpu = routes.cpu(port);
       var handshake =
           new PortCpu.Handshake(
-              () -> send(hello), () -> responses.send(() -> listener.onClosed(Network.BUSY)));
+              () -> send(hello), () -> responses.send(() -> listener.onClosed(StreamFailure.BUSY)));
       cancelHandshake = () -> cpu.cancel(handshake);
       requests.send(
           () -> {
@@ -206,7 +207,7 @@ final class SimulatedDialer implements Network {
     private void reset() {
       if (!closedByMember) {
         closedByMember = true;
-        responses.send(() -> listener.onClosed("the connection was reset"));
+        responses.send(() -> listener.onClosed(StreamFailure.other("the connection was reset")));
       }
     }
   }

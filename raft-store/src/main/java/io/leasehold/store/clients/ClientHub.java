@@ -23,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 
@@ -37,9 +38,6 @@ final class ClientHub implements LeaseStore.Watcher {
    * notified that they may have missed some.
    */
   static final int UNROUTED_MAX = 50_000;
-
-  private static final Status NO_ROOM =
-      Status.RESOURCE_EXHAUSTED.withDescription(ClientProtocol.NO_ROOM_FOR_STANDBY);
 
   final Outbound.Backlog backlog = new Outbound.Backlog();
   final WatchIndex<Outbound> watches = new WatchIndex<>(this::countWatches);
@@ -90,21 +88,24 @@ final class ClientHub implements LeaseStore.Watcher {
     boolean full = !known && clients.size() >= port.config().maxConnections();
     Optional<String> rejection = known ? Optional.empty() : port.accounts().checkClient(rights);
     boolean noRoom = full || rejection.isPresent();
-    if (standby && (noRoom || (known && !standbys.contains(client)))) {
-      out.close(
-          noRoom ? NO_ROOM : Status.UNAVAILABLE.withDescription("the client uses this member"));
+    if (standby && noRoom) {
+      closeStandby(out);
+      return Optional.empty();
+    }
+    if (standby && known && !standbys.contains(client)) {
+      out.close(Status.UNAVAILABLE.withDescription("the client uses this member"));
       return Optional.empty();
     }
     if (rejection.isPresent()) {
       // Released clients back off only if the description contains NO_ROOM.
-      out.reject(
-          Status.RESOURCE_EXHAUSTED,
+      out.rejectAsFull(
+          port.store().nodeId(),
           "member %s has no room: %s; %s"
               .formatted(port.store().nodeId(), rejection.get(), ClientProtocol.NO_ROOM));
       return Optional.empty();
     }
     if (full && !standbys.isEmpty()) {
-      evict(standbys.iterator().next(), NO_ROOM);
+      evict(standbys.iterator().next(), this::closeStandby);
     }
     topology.refresh(false);
     identities.put(out, rights.identity());
@@ -125,6 +126,10 @@ final class ClientHub implements LeaseStore.Watcher {
             .setTopology(topology.latestFor(out)));
   }
 
+  private void closeStandby(Outbound out) {
+    out.closeAsFull(port.store().nodeId(), ClientProtocol.NO_ROOM_FOR_STANDBY);
+  }
+
   /** Marks a registered stream as a standby, which drops its watches, or as active. */
   void setStandby(SessionRange client, Outbound out, boolean standby) {
     charge(client, standby ? null : identities.get(out));
@@ -134,7 +139,8 @@ final class ClientHub implements LeaseStore.Watcher {
       standbys.add(client);
       watches.removeAll(out);
     } else {
-      evict(client, stopped);
+      Status status = stopped;
+      evict(client, each -> each.close(status));
     }
     inUse = clients.size() - standbys.size();
   }
@@ -143,9 +149,9 @@ final class ClientHub implements LeaseStore.Watcher {
    * Ends a client's stream and frees its connection slot immediately, since the client may never
    * read the final status.
    */
-  private void evict(SessionRange client, Status status) {
+  private void evict(SessionRange client, Consumer<Outbound> close) {
     Outbound out = Objects.requireNonNull(clients.get(client));
-    out.close(status);
+    close.accept(out);
     leave(client, out);
   }
 
@@ -289,7 +295,7 @@ final class ClientHub implements LeaseStore.Watcher {
         .execute(
             () -> {
               stopped = status;
-              List.copyOf(standbys).forEach(client -> evict(client, status));
+              List.copyOf(standbys).forEach(client -> evict(client, each -> each.close(status)));
               if (port.backend().status().members().stream()
                   .allMatch(member -> member.id().equals(port.store().nodeId()))) {
                 done.complete(null);

@@ -138,14 +138,32 @@ final class Outbound {
     }
   }
 
+  /** Ends the stream because the member has no room for this client. */
+  void rejectAsFull(String member, String why) {
+    if (!closed) {
+      caller.rejected(why);
+      closeAsFull(member, why);
+    }
+  }
+
+  void closeAsFull(String member, String why) {
+    Metadata trailers = new Metadata();
+    trailers.put(ClientProtocol.FULL_MEMBER, member);
+    close(Status.RESOURCE_EXHAUSTED.withDescription(why), trailers);
+  }
+
   /** Discards the unsent responses and ends the stream. */
   void close(Status status) {
+    close(status, new Metadata());
+  }
+
+  private void close(Status status, Metadata trailers) {
     if (!closed) {
       closed = true;
       queue.clear();
       account(0, bufferedBytes);
       disconnect = timer.schedule(CLOSE_TIMEOUT, caller::disconnect);
-      call.close(status, new Metadata());
+      call.close(status, trailers);
     }
   }
 

@@ -28,6 +28,8 @@ final class FakeClient extends ServerCall<Request, Response> implements Caller {
   final SessionId session;
   final ClientStream stream;
   Optional<Status.Code> closed = Optional.empty();
+  String description = "";
+  Metadata trailers = new Metadata();
   boolean reading = true;
   boolean disconnected;
 
@@ -122,6 +124,8 @@ final class FakeClient extends ServerCall<Request, Response> implements Caller {
   public void close(Status status, Metadata trailers) {
     assertThat(closed).isEmpty();
     closed = Optional.of(status.getCode());
+    description = String.valueOf(status.getDescription());
+    this.trailers = trailers;
   }
 
   @Override

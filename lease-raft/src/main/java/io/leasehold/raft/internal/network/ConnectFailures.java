@@ -1,14 +1,16 @@
 package io.leasehold.raft.internal.network;
 
 import io.leasehold.raft.internal.remote.Network;
+import io.leasehold.raft.internal.remote.StreamFailure;
 import io.leasehold.store.clients.ClientProtocol;
 import io.leasehold.store.guard.ClientTls;
 import io.leasehold.store.guard.ConnectCause;
 import java.time.Duration;
 import java.util.Optional;
+import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 
-/** Turns the status of a failed call into a cause and a remedy. */
+/** Turns the status of a failed call into a kind of failure, a cause and a remedy. */
 final class ConnectFailures {
 
   private static final String CHECK_PORT =
@@ -17,6 +19,17 @@ final class ConnectFailures {
       "give the client TLS files (withTls; --tls-key; leasehold.tls.key)";
 
   private ConnectFailures() {}
+
+  static StreamFailure classify(Status status, Metadata trailers, String reason) {
+    Optional<String> full = ClientProtocol.fullMember(status, trailers);
+    StreamFailure.Kind kind =
+        switch (ConnectCause.of(status)) {
+          case BUSY -> StreamFailure.Kind.BUSY;
+          case SILENT -> StreamFailure.Kind.TIMEOUT;
+          default -> full.isPresent() ? StreamFailure.Kind.FULL : StreamFailure.Kind.OTHER;
+        };
+    return new StreamFailure(kind, reason, full.orElse(""));
+  }
 
   /**
    * Explains a failure before the member's first response. The member's rejection of a certificate
@@ -59,8 +72,8 @@ final class ConnectFailures {
       case UNREACHABLE ->
           "the host cannot be reached (%s); check the address, the network and firewalls"
               .formatted(detail);
-      case BUSY -> Network.BUSY;
-      case SILENT -> Network.NO_RESPONSE;
+      case BUSY -> StreamFailure.BUSY.reason();
+      case SILENT -> StreamFailure.TIMEOUT.reason();
       case CLOSED -> closed(fromServer, tls);
       case HTTP ->
           (detail.startsWith("HTTP")

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.leasehold.Subscription;
 import io.leasehold.raft.internal.remote.Network;
+import io.leasehold.raft.internal.remote.StreamFailure;
 import io.leasehold.store.clients.ClientProtocol;
 import io.leasehold.store.codec.proto.ClientProtos.Request;
 import io.leasehold.store.codec.proto.ClientProtos.Response;
@@ -53,9 +54,9 @@ final class GrpcConnection extends ClientCall.Listener<Response> implements Netw
     try {
       step.run();
     } catch (IOException e) {
-      listener.onClosed(String.valueOf(e.getMessage()));
+      listener.onClosed(StreamFailure.other(String.valueOf(e.getMessage())));
     } catch (RuntimeException | LinkageError e) {
-      listener.onClosed("gRPC cannot start: " + e);
+      listener.onClosed(StreamFailure.other("gRPC cannot start: " + e));
     }
   }
 
@@ -99,13 +100,14 @@ final class GrpcConnection extends ClientCall.Listener<Response> implements Netw
 
   @Override
   public void onClose(Status status, Metadata trailers) {
-    listener.onClosed(
+    String reason =
         established
             ? ConnectFailures.detail(status)
             : ConnectFailures.explain(
                 status,
                 responded || !trailers.keys().isEmpty(),
                 tls,
-                Duration.ofNanos(ticker.nanos() - openedNanos)));
+                Duration.ofNanos(ticker.nanos() - openedNanos));
+    listener.onClosed(ConnectFailures.classify(status, trailers, reason));
   }
 }

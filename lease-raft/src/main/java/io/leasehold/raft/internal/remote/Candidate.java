@@ -54,7 +54,7 @@ final class Candidate implements MemberStream.Owner {
 
     void passed(Candidate candidate);
 
-    void failed(Candidate candidate, String reason);
+    void failed(Candidate candidate, StreamFailure failure);
   }
 
   Candidate(Dialer dialer, Address address, Hello.Builder hello, Observer observer) {
@@ -87,7 +87,7 @@ final class Candidate implements MemberStream.Owner {
     if (stream.isResponsive()) {
       timeout = dialer.runtime().after(TIMEOUT.dividedBy(2), this::check);
     } else {
-      stream.fail(Network.NO_RESPONSE);
+      stream.fail(StreamFailure.TIMEOUT);
     }
   }
 
@@ -141,8 +141,8 @@ final class Candidate implements MemberStream.Owner {
   }
 
   @Override
-  public void onFailure(MemberStream source, String reason) {
+  public void onFailure(MemberStream source, StreamFailure failure) {
     var unused = end();
-    observer.failed(this, reason);
+    observer.failed(this, failure);
   }
 }

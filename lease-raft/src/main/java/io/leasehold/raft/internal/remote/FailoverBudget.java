@@ -1,9 +1,10 @@
 package io.leasehold.raft.internal.remote;
 
+import io.leasehold.raft.internal.remote.FailoverPolicy.Situation;
+import io.leasehold.raft.internal.remote.FailoverPolicy.State;
+import io.leasehold.raft.internal.transport.Transport;
 import io.leasehold.time.Ticker;
 import java.time.Duration;
-import java.util.function.LongSupplier;
-import java.util.random.RandomGenerator;
 
 /**
  * Derives every failover delay as a fraction of the time left until the client's nearest deadline,
@@ -21,8 +22,7 @@ final class FailoverBudget {
   private static final long LEFT_NANOS_MIN = 120_000_000L;
 
   private final Ticker ticker;
-  private final RandomGenerator random;
-  private LongSupplier nanosLeft = () -> Long.MAX_VALUE;
+  private Transport.Deadline deadline = () -> Long.MAX_VALUE;
   private long lastLeftNanos = Long.MAX_VALUE;
   private long lastReadNanos;
   private boolean batchWaits;
@@ -32,15 +32,14 @@ final class FailoverBudget {
   private long waitStartNanos;
   private int moves;
 
-  FailoverBudget(Ticker ticker, RandomGenerator random) {
+  FailoverBudget(Ticker ticker) {
     this.ticker = ticker;
-    this.random = random;
     this.lastReadNanos = ticker.nanos();
     this.slowUntilNanos = lastReadNanos;
   }
 
-  void follow(LongSupplier sessionNanosLeft) {
-    nanosLeft = sessionNanosLeft;
+  void follow(Transport.Deadline ofSession) {
+    deadline = ofSession;
   }
 
   /**
@@ -80,7 +79,7 @@ final class FailoverBudget {
     long now = ticker.nanos();
     missed |= now - lastReadNanos >= lastLeftNanos;
     lastReadNanos = now;
-    lastLeftNanos = nanosLeft.getAsLong();
+    lastLeftNanos = deadline.nanosLeft();
     boolean nothingToSave = missed || lastLeftNanos == Long.MAX_VALUE;
     return lastLeftNanos <= 0 || (nothingToSave && now - waitStartNanos > 2 * HORIZON_NANOS);
   }
@@ -96,22 +95,22 @@ final class FailoverBudget {
 
   /** Whether the client holds or awaits a lease. */
   boolean hasDeadline() {
-    return nanosLeft.getAsLong() != Long.MAX_VALUE;
+    return deadline.nanosLeft() != Long.MAX_VALUE;
   }
 
   boolean isDeadlineNear() {
-    return !isSpent() && nanosLeft.getAsLong() < HORIZON_NANOS;
+    return !isSpent() && deadline.nanosLeft() < HORIZON_NANOS;
   }
 
   /** Whether the time until the nearest deadline allows at most one handshake and one commit. */
   boolean isAlmostSpent() {
-    return isSpent() || nanosLeft.getAsLong() < HORIZON_NANOS / 4;
+    return isSpent() || deadline.nanosLeft() < HORIZON_NANOS / 4;
   }
 
-  /** Shortens a pause to a third of the time until a deadline that can still be met. */
-  long limit(long pauseNanos) {
-    long left = nanosLeft.getAsLong();
-    return left <= 0 ? pauseNanos : Math.min(pauseNanos, left / 3);
+  Situation situation(State state, long spreadNanos, boolean responsive) {
+    long left = deadline.nanosLeft();
+    long claimNanos = deadline.hasClaims() && left > 0 ? left : Long.MAX_VALUE;
+    return new Situation(state, leftNanos(), leftNanos(1), claimNanos, spreadNanos, responsive);
   }
 
   private long leftNanos() {
@@ -120,7 +119,7 @@ final class FailoverBudget {
 
   private long leftNanos(int doublings) {
     long horizon = (callWaits ? HORIZON_NANOS / 2 : HORIZON_NANOS) << doublings;
-    long left = isSpent() ? 0 : nanosLeft.getAsLong();
+    long left = isSpent() ? 0 : deadline.nanosLeft();
     return left <= 0 ? horizon : Math.max(LEFT_NANOS_MIN, Math.min(horizon, left));
   }
 
@@ -129,7 +128,7 @@ final class FailoverBudget {
     return leftNanos(moves) / 2;
   }
 
-  /** Returns how long a connection attempt runs before further attempts start in parallel. */
+  /** Returns how long a request that is overdue waits before it is checked or sent again. */
   long stepNanos() {
     return leftNanos() / 3;
   }
@@ -142,21 +141,5 @@ final class FailoverBudget {
   /** Returns how long a batch may wait to share a log entry. */
   long combineNanos() {
     return leftNanos() / 48;
-  }
-
-  /**
-   * Returns a random pause before a client of a failed member reconnects. The first quarter of the
-   * range is reserved for the election and for the clients with the nearest deadlines, whose
-   * renewals end their pause early.
-   */
-  long spreadNanos(long memberSpreadNanos) {
-    long wanted = Math.max(retryPause().toNanos() / 2, memberSpreadNanos);
-    long limit = Math.min(leftNanos(1) / 2, wanted);
-    return random.nextLong(limit / 4, limit);
-  }
-
-  /** Returns a random duration between {@code nanos / 2} and {@code nanos}. */
-  long jitter(long nanos) {
-    return random.nextLong(nanos / 2, nanos);
   }
 }

@@ -156,6 +156,10 @@ final class MemberAddresses {
     return !advertised.isEmpty();
   }
 
+  int memberCount() {
+    return advertised.size();
+  }
+
   boolean isAdvertised(String member) {
     return advertised.containsKey(member);
   }

@@ -1,24 +1,30 @@
 package io.leasehold.raft.internal.remote;
 
+import io.leasehold.raft.internal.remote.FailoverPolicy.Event;
+import io.leasehold.raft.internal.remote.FailoverPolicy.Failures;
+import io.leasehold.raft.internal.remote.FailoverPolicy.State;
 import io.leasehold.raft.internal.runtime.ClientRuntime;
-import io.leasehold.store.clients.ClientProtocol;
 import io.leasehold.time.Timer;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Searches for a member to connect to. Tries the standby first, and then opens new connections in
- * rounds. Slow attempts continue in parallel with those of later rounds. Confined to the strand.
+ * rounds. Slow attempts continue in parallel with those of later rounds. {@link FailoverPolicy}
+ * chooses the pauses. Confined to the strand.
  */
 final class MemberSearch implements Candidate.Observer {
-  /** The pause after a busy member's rejection. It doubles up to four times. */
-  private static final long BUSY_NANOS = 1_000_000_000L;
-
   private static final int DOUBLED_MAX = 24;
+
+  /** The attempts of a round through a load balancer after it has picked a full member. */
+  private static final int FULL_TRIES = 3;
 
   /** The age at which an attempt may be repeated if no deadline is near. */
   private static final long REPEAT_NANOS = FailoverBudget.HORIZON_NANOS / 2;
@@ -36,27 +42,34 @@ final class MemberSearch implements Candidate.Observer {
   private final FailoverBudget budget;
   private final MemberAddresses addresses;
   private final Standby standby;
-  private final Policy policy;
+  private final RandomGenerator random;
+  private final Owner owner;
   private final List<Candidate> open = new ArrayList<>();
 
   private final Set<Address> rejected = new LinkedHashSet<>();
+
+  /** The members that have been full in this round. */
+  private final Set<String> full = new HashSet<>();
+
   private Set<Address> untried = new LinkedHashSet<>();
   private Timer.Cancellable next = () -> {};
   private long nextNanos;
   private Phase phase = Phase.IDLE;
-  private int backoffs;
-  private int busy;
-  private int timeouts;
+  private Failures history = Failures.NONE;
+  private int sharedTries;
 
   private enum Phase {
     IDLE,
+    /** Waits after a lost stream, until a request needs a new one. */
     SPREADING,
     WAITING,
+    /** Waits after full members, whatever the requests. */
+    BACKING_OFF,
     RESOLVING
   }
 
-  /** Decides where to connect, and how quickly. */
-  interface Policy {
+  /** Decides where to connect, and which stream to use. */
+  interface Owner {
 
     /** Returns the addresses to try, in order. */
     List<Address> addresses();
@@ -70,11 +83,10 @@ final class MemberSearch implements Candidate.Observer {
      */
     String avoided();
 
-    /** Whether the client is not served, and another member may serve it. */
-    boolean isUrgent();
+    State state();
 
-    /** Returns how long the attempts of a round run before the next round. */
-    long stepNanos();
+    /** Returns the stream that was selected last, which may have ended. */
+    @Nullable MemberStream latest();
 
     /** A member has sent its first response or a new topology. May select or fail the stream. */
     void responded(Candidate candidate);
@@ -82,78 +94,75 @@ final class MemberSearch implements Candidate.Observer {
     void passed(Candidate candidate);
   }
 
-  MemberSearch(Candidate.Dialer dialer, MemberAddresses addresses, Standby standby, Policy policy) {
+  MemberSearch(
+      Candidate.Dialer dialer,
+      MemberAddresses addresses,
+      Standby standby,
+      RandomGenerator random,
+      Owner owner) {
     this.dialer = dialer;
     this.runtime = dialer.runtime();
     this.budget = dialer.budget();
     this.addresses = addresses;
     this.standby = standby;
-    this.policy = policy;
+    this.random = random;
+    this.owner = owner;
+  }
+
+  void start() {
+    startWithin(0);
+  }
+
+  /** Starts a search after the stream was lost. */
+  void restart() {
+    boolean first = phase == Phase.IDLE && history.rejections() == 0;
+    if (first) {
+      enter(Phase.SPREADING, pauseNanos(Event.LOST), this::resolve);
+    } else {
+      startWithin(pauseNanos(Event.REJECTED));
+    }
+  }
+
+  /** Brings the next round forward, because a request is waiting for a stream. */
+  void hurry() {
+    if (phase != Phase.BACKING_OFF) {
+      startWithin(phase == Phase.SPREADING ? 0 : pauseNanos(Event.PENDING));
+    }
+  }
+
+  /** Starts the next round now, unless an attempt is in progress or members are overloaded. */
+  void proceed() {
+    if (open.isEmpty() && history.busy() == 0 && phase != Phase.BACKING_OFF) {
+      start();
+    }
   }
 
   /** Starts the next round after a pause, unless it is due earlier. */
-  void startWithin(long pauseNanos) {
+  private void startWithin(long pauseNanos) {
     boolean earlier = runtime.nowNanos() + pauseNanos - nextNanos < 0;
     if (phase == Phase.IDLE || (phase != Phase.RESOLVING && earlier)) {
       enter(Phase.WAITING, pauseNanos, this::resolve);
     }
   }
 
-  /**
-   * Starts a search after the stream was lost. The delay is random, so that the member's clients do
-   * not all reconnect at once.
-   */
-  void restart(long memberSpreadNanos) {
-    if (phase == Phase.IDLE && backoffs == 0) {
-      backoffs++; // Back off next time, in case the next member drops the stream too.
-      enter(Phase.SPREADING, budget.spreadNanos(memberSpreadNanos), this::resolve);
-    } else {
-      startWithin(backoffNanos());
-    }
+  private long pauseNanos(Event event) {
+    MemberStream latest = owner.latest();
+    return pauseNanos(event, latest == null ? 0 : latest.spreadNanos());
   }
 
-  /** Brings the next round forward, because a request is waiting for a stream. */
-  void hurry() {
-    startWithin(phase == Phase.SPREADING ? 0 : stepNanos());
-  }
-
-  /** Starts the next round now, unless an attempt is in progress. */
-  void proceed() {
-    if (open.isEmpty() && busy == 0) {
-      startWithin(0);
-    }
-  }
-
-  private boolean isUrgent() {
-    return policy.isUrgent() && budget.isDeadlineNear();
-  }
-
-  /**
-   * Returns the time until the next round, including the backoff from busy members. The nearest
-   * deadline limits that backoff, unless the client has never been connected and so has no lease to
-   * lose.
-   */
-  private long stepNanos() {
-    long busyNanos = busy == 0 ? 0 : BUSY_NANOS << Math.min(busy - 1, 4);
-    return Math.max(
-        policy.stepNanos(), addresses.knowsMembers() ? budget.limit(busyNanos) : busyNanos);
-  }
-
-  private long backoffNanos() {
-    long nanos = budget.retryPause().toNanos() << Math.min(backoffs++, 10);
-    return budget.jitter(Math.min(policy.stepNanos(), nanos));
+  /** Records an event, and returns the pause before the next round. */
+  private long pauseNanos(Event event, long spreadNanos) {
+    history = history.plus(event);
+    MemberStream latest = owner.latest();
+    boolean responsive = latest != null && latest.isResponsive();
+    return FailoverPolicy.next(
+            budget.situation(owner.state(), spreadNanos, responsive), event, history)
+        .draw(random);
   }
 
   /** Notes that the client is served again. */
   void reset() {
-    backoffs = 0;
-    busy = 0;
-    timeouts = 0;
-  }
-
-  /** Returns how many attempts have timed out since the client was last served. */
-  int timeouts() {
-    return timeouts;
+    history = Failures.NONE;
   }
 
   /** Ends the search. Its best remaining stream may become the standby. */
@@ -162,6 +171,8 @@ final class MemberSearch implements Candidate.Observer {
     next.cancel();
     untried.clear();
     rejected.clear();
+    full.clear();
+    sharedTries = 0;
     responsive().forEach(candidate -> standby.offer(take(candidate)));
     List.copyOf(open).forEach(candidate -> standby.offer(take(candidate)));
     standby.searchEnded();
@@ -185,13 +196,10 @@ final class MemberSearch implements Candidate.Observer {
   }
 
   private void resolve() {
-    MemberStream spare = standby.take(policy.target());
+    MemberStream spare = standby.take(owner.target());
     if (spare != null) {
       open.add(new Candidate(dialer, spare, this));
-      // Waits for the standby before opening new connections, and longer if its member has many
-      // clients, whose handshakes would add load.
-      long pauseNanos = Math.max(budget.retryPause().toNanos(), spare.spreadNanos());
-      enter(Phase.WAITING, Math.min(stepNanos(), pauseNanos), this::resolve);
+      enter(Phase.WAITING, pauseNanos(Event.PROBING, spare.spreadNanos()), this::resolve);
       return;
     }
     // The round does not wait for a slow name lookup, whose result a later round will use.
@@ -205,14 +213,17 @@ final class MemberSearch implements Candidate.Observer {
     }
     open.stream()
         .filter(candidate -> !candidate.stream.isResponsive())
-        .forEach(candidate -> failures.add(candidate.stream.address(), Network.NO_RESPONSE));
-    boolean urgent = isUrgent();
-    List<Address> all = policy.addresses();
+        .forEach(
+            candidate -> failures.add(candidate.stream.address(), StreamFailure.TIMEOUT.reason()));
+    boolean urgent = owner.state() == State.NEAR_DEADLINE;
+    List<Address> all = owner.addresses();
     // A load balancer may pick a failed member several times in a row, so each urgent round doubles
     // the number of parallel attempts through it.
     List<Address> shared = addresses.select(all, String::isEmpty).toList();
     int wanted =
-        urgent && busy == 0 && !shared.isEmpty() ? Math.min(DOUBLED_MAX, 2 * open.size()) : 0;
+        urgent && history.busy() + history.full() == 0 && !shared.isEmpty()
+            ? Math.min(DOUBLED_MAX, 2 * open.size())
+            : 0;
     while (open.size() < wanted) {
       connect(shared.get(open.size() % shared.size()));
     }
@@ -225,12 +236,13 @@ final class MemberSearch implements Candidate.Observer {
     untried = order;
     rejected.clear();
     var unused = connectNext(urgent && open.size() < DOUBLED_MAX);
-    enter(Phase.WAITING, open.isEmpty() ? backoffNanos() : stepNanos(), this::resolve);
+    enter(
+        Phase.WAITING, pauseNanos(open.isEmpty() ? Event.REJECTED : Event.PENDING), this::resolve);
   }
 
   private void connect(Address address) {
     var hello =
-        dialer.hello().toBuilder().setMember(policy.target()).setAvoidedMember(policy.avoided());
+        dialer.hello().toBuilder().setMember(owner.target()).setAvoidedMember(owner.avoided());
     open.add(new Candidate(dialer, address, hello, this));
   }
 
@@ -261,37 +273,56 @@ final class MemberSearch implements Candidate.Observer {
 
   @Override
   public void responded(Candidate candidate) {
-    policy.responded(candidate);
+    owner.responded(candidate);
   }
 
   @Override
   public void passed(Candidate candidate) {
-    policy.passed(candidate);
+    owner.passed(candidate);
   }
 
   @Override
-  public void failed(Candidate candidate, String reason) {
+  public void failed(Candidate candidate, StreamFailure failure) {
     open.remove(candidate);
-    failures.add(candidate.stream.address(), reason);
-    if (reason.equals(Network.NO_RESPONSE)) {
-      timeouts++; // the next round is already scheduled
-    } else if (reason.equals(Network.BUSY)) {
-      busy++;
-      if (!isUrgent()) {
-        enter(Phase.WAITING, budget.jitter(stepNanos()), this::resolve);
+    Address address = candidate.stream.address();
+    failures.add(address, failure.reason());
+    switch (failure.kind()) {
+      case TIMEOUT -> history = history.plus(Event.TIMED_OUT); // the next round is scheduled
+      case BUSY -> {
+        long pauseNanos = pauseNanos(Event.BUSY);
+        if (owner.state() != State.NEAR_DEADLINE) {
+          enter(Phase.WAITING, pauseNanos, this::resolve);
+        }
       }
-    } else {
-      rejected.add(candidate.stream.address());
-      // Another member may have room, so the round continues.
-      busy += reason.contains(ClientProtocol.NO_ROOM) && budget.isSpent() ? 1 : 0;
-      if (connectNext(false) || !open.isEmpty()) {
-        return;
+      case FULL, OTHER -> {
+        if (phase != Phase.BACKING_OFF) {
+          if (failure.kind() == StreamFailure.Kind.FULL) {
+            full.add(failure.member());
+          }
+          continueRound(address);
+        }
       }
-      if (busy > 0 && budget.isSpent()) {
-        enter(Phase.WAITING, budget.jitter(stepNanos()), this::resolve);
-      } else {
-        startWithin(backoffNanos());
-      }
+    }
+  }
+
+  /** Tries the round's next address, whose member may be running and have room. */
+  private void continueRound(Address failed) {
+    rejected.add(failed);
+    // Before the first backoff, a load balancer gets the chance to pick each remaining member.
+    boolean unseen = history.full() == 0 && full.size() < addresses.memberCount() - 1;
+    int triesMax = unseen ? DOUBLED_MAX : FULL_TRIES;
+    if (!full.isEmpty() && addresses.memberAt(failed).isEmpty() && ++sharedTries < triesMax) {
+      untried.add(failed);
+    }
+    if (connectNext(!full.isEmpty())) {
+      return;
+    }
+    if (!full.isEmpty()) {
+      full.clear();
+      sharedTries = 0;
+      enter(Phase.BACKING_OFF, pauseNanos(Event.FULL), this::resolve);
+    } else if (open.isEmpty()) {
+      startWithin(pauseNanos(Event.REJECTED));
     }
   }
 }

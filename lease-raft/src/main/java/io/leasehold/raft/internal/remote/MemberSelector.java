@@ -1,5 +1,6 @@
 package io.leasehold.raft.internal.remote;
 
+import io.leasehold.raft.internal.remote.FailoverPolicy.State;
 import io.leasehold.raft.internal.runtime.ClientRuntime;
 import io.leasehold.store.codec.proto.ClientProtos.Failure;
 import io.leasehold.store.codec.proto.ClientProtos.Read;
@@ -21,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * until another member has committed and applied a test batch, so a false alarm costs nothing.
  * Confined to the strand.
  */
-final class MemberSelector implements MemberSearch.Policy, MemberStream.Owner {
+final class MemberSelector implements MemberSearch.Owner, MemberStream.Owner {
 
   private static final Logger LOG = LoggerFactory.getLogger(MemberSelector.class);
 
@@ -87,7 +88,7 @@ final class MemberSelector implements MemberSearch.Policy, MemberStream.Owner {
     this.commits = new ResponseWait(runtime, budget, this::check);
     this.reads = new ResponseWait(runtime, budget, this::check);
     this.standby = new Standby(dialer, addresses, random);
-    this.search = new MemberSearch(dialer, addresses, standby, this);
+    this.search = new MemberSearch(dialer, addresses, standby, random, this);
   }
 
   void connect() {
@@ -245,14 +246,10 @@ final class MemberSelector implements MemberSearch.Policy, MemberStream.Owner {
       search.stop();
     }
     if (goal == Goal.CONNECT && latest != null) {
-      search.restart(latest.spreadNanos());
+      search.restart();
     } else if (goal != Goal.STAY && previous != Goal.CONNECT) {
-      search.startWithin(0);
+      search.start();
     }
-  }
-
-  private boolean isUnserved() {
-    return goal == Goal.FAIL_OVER || goal == Goal.CONNECT;
   }
 
   private Goal chooseGoal(@Nullable MemberStream current) {
@@ -281,7 +278,7 @@ final class MemberSelector implements MemberSearch.Policy, MemberStream.Owner {
               .toList();
     }
 
-    return goal == Goal.FAIL_OVER && !isUrgent()
+    return goal == Goal.FAIL_OVER && !state().opensConnections()
         ? List.of()
         : addresses.select(all, member -> member.isEmpty() || !member.equals(avoided())).toList();
   }
@@ -297,18 +294,33 @@ final class MemberSelector implements MemberSearch.Policy, MemberStream.Owner {
   }
 
   @Override
-  public boolean isUrgent() {
-    return latest != null && isUnserved() && !isMerelySlow() && !reachesMajority(latest);
+  public @Nullable MemberStream latest() {
+    return latest;
+  }
+
+  @Override
+  public State state() {
+    if (latest == null) {
+      return State.STARTING;
+    } else if (goal != Goal.FAIL_OVER && goal != Goal.CONNECT) {
+      return State.MOVING;
+    } else if (isMerelySlow(latest)) {
+      return State.SLOW;
+    } else if (reachesMajority(latest)) {
+      return State.AWAITING_QUORUM;
+    } else if (budget.isSpent()) {
+      return State.OUTAGE;
+    }
+    return budget.isDeadlineNear() ? State.NEAR_DEADLINE : State.FAILING_OVER;
   }
 
   /**
    * Whether the member still commits, and has so many clients that their handshakes would overload
    * the cluster.
    */
-  private boolean isMerelySlow() {
-    return latest != null
-        && latest.isResponsive()
-        && latest.spreadNanos() > 0
+  private boolean isMerelySlow(MemberStream current) {
+    return current.isResponsive()
+        && current.spreadNanos() > 0
         && !commits.isStalled()
         && !budget.isAlmostSpent();
   }
@@ -327,19 +339,6 @@ final class MemberSelector implements MemberSearch.Policy, MemberStream.Owner {
                 .distinct()
                 .count()
             > voters / 2;
-  }
-
-  @Override
-  public long stepNanos() {
-    if (latest == null || ((isUrgent() || (isUnserved() && isMerelySlow())) && !budget.isSpent())) {
-      return budget.stepNanos();
-    }
-    if (!isUnserved()) {
-      return FailoverBudget.HORIZON_NANOS / 6;
-    }
-    // Retry slowly in an outage, so that many clients' handshakes do not keep members overloaded.
-    int spreads = Math.min(8, (isResponsive() ? 2 : 0) + search.timeouts());
-    return Math.max(FailoverBudget.HORIZON_NANOS / 2, spreads * latest.spreadNanos());
   }
 
   @Override
@@ -400,7 +399,8 @@ final class MemberSelector implements MemberSearch.Policy, MemberStream.Owner {
   }
 
   @Override
-  public void onFailure(MemberStream stream, String reason) {
+  public void onFailure(MemberStream stream, StreamFailure failure) {
+    String reason = failure.reason();
     LOG.info("Client {} lost its connection to {}: {}", settings.name(), stream.address(), reason);
     search.failures.add(stream.address(), reason);
     connect();

@@ -46,7 +46,7 @@ final class MemberStream {
     void onMessage(MemberStream stream, Response message);
 
     /** The stream has failed. Called before its pending requests fail. */
-    void onFailure(MemberStream stream, String reason);
+    void onFailure(MemberStream stream, StreamFailure failure);
   }
 
   /** Passes a connection's messages to its latest stream. */
@@ -65,8 +65,8 @@ final class MemberStream {
     }
 
     @Override
-    public void onClosed(String reason) {
-      runtime.run(() -> stream.fail(reason));
+    public void onClosed(StreamFailure failure) {
+      runtime.run(() -> stream.fail(failure));
     }
   }
 
@@ -261,10 +261,14 @@ final class MemberStream {
 
   /** Closes the stream and notifies its owner. */
   void fail(String reason) {
+    fail(StreamFailure.other(reason));
+  }
+
+  void fail(StreamFailure failure) {
     if (!closed) {
       closed = true;
-      owner.onFailure(this, reason);
-      release(reason);
+      owner.onFailure(this, failure);
+      release(failure.reason());
     }
   }
 

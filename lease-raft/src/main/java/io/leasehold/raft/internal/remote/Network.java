@@ -10,13 +10,6 @@ public interface Network {
 
   String UNKNOWN_HOST = "the host name does not resolve; check its spelling and the name service";
 
-  String NO_RESPONSE =
-      "timed out without a response; check that the member and this client are not paused or overloaded, that no firewall drops the traffic, and that this is a member's client port";
-
-  /** The member is running, but rejected the connection before the TLS handshake. */
-  String BUSY =
-      "the member is busy with other clients' TLS handshakes; try again shortly, and if this persists, start fewer clients at once or give the members more CPU";
-
   /** Looks up the IP addresses of a host; fails if there are none. */
   CompletionStage<List<Address>> resolve(Address address);
 
@@ -37,11 +30,7 @@ public interface Network {
 
     void onResponse(Response response);
 
-    /**
-     * The stream has ended or could not be opened.
-     *
-     * @param reason the cause and the remedy
-     */
-    void onClosed(String reason);
+    /** The stream has ended or could not be opened. */
+    void onClosed(StreamFailure failure);
   }
 }

@@ -29,7 +29,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
@@ -90,7 +89,7 @@ public final class RemoteTransport implements Transport, AutoCloseable {
             .build();
     // No session has this id, so the batch commits without any effect.
     ByteString noOp = encode(Batch.of(newSessionId(), 2, List.of()));
-    budget = new FailoverBudget(runtime::nowNanos, random);
+    budget = new FailoverBudget(runtime::nowNanos);
     Candidate.Dialer dialer = new Candidate.Dialer(network, runtime, budget, hello, noOp);
     selector = new MemberSelector(dialer, settings, random, new SelectedStream());
     reads = new ReadQueue(runtime, selector, budget, subscriptions, settings.readTimeout());
@@ -130,8 +129,8 @@ public final class RemoteTransport implements Transport, AutoCloseable {
   }
 
   @Override
-  public CompletionStage<BatchReply> propose(Batch batch, int attempt, LongSupplier nanosLeft) {
-    budget.follow(nanosLeft);
+  public CompletionStage<BatchReply> propose(Batch batch, int attempt, Deadline deadline) {
+    budget.follow(deadline);
     return propose(batch, attempt);
   }
 

@@ -1,7 +1,11 @@
 package io.leasehold.raft.internal.remote;
 
+import static io.leasehold.raft.internal.remote.FailoverPolicy.QUICK_STANDBY_RETRIES;
+
+import io.leasehold.raft.internal.remote.FailoverPolicy.Event;
+import io.leasehold.raft.internal.remote.FailoverPolicy.Failures;
+import io.leasehold.raft.internal.remote.FailoverPolicy.State;
 import io.leasehold.raft.internal.runtime.ClientRuntime;
-import io.leasehold.store.clients.ClientProtocol;
 import io.leasehold.store.codec.proto.ClientProtos.Response;
 import io.leasehold.time.Timer;
 import java.time.Duration;
@@ -29,15 +33,6 @@ final class Standby implements MemberStream.Owner {
   private static final long SECOND_NANOS = 1_000_000_000L;
 
   /**
-   * The minimum delay before a standby is opened. By then, a short-lived client has exited and an
-   * election is over.
-   */
-  private static final long DELAY_NANOS = 2 * SECOND_NANOS;
-
-  private static final long SPREAD_NANOS_MAX = 30 * SECOND_NANOS;
-  private static final long RETRY_NANOS_MAX = 300 * SECOND_NANOS;
-
-  /**
    * The longest time between two pings. It is below the members' keepalive interval, so that
    * members need not send pings of their own.
    */
@@ -49,12 +44,6 @@ final class Standby implements MemberStream.Owner {
    */
   private static final long LINGER_NANOS = 60 * SECOND_NANOS;
 
-  /**
-   * The number of retries before the delay starts doubling, since a load balancer may pick the
-   * member in use.
-   */
-  private static final int QUICK_RETRIES = 4;
-
   private final Candidate.Dialer dialer;
   private final ClientRuntime runtime;
   private final FailoverBudget budget;
@@ -65,7 +54,7 @@ final class Standby implements MemberStream.Owner {
   private Timer.@Nullable Cancellable timer;
   private @Nullable Address full;
   private long neededNanos;
-  private int failures;
+  private Failures failures = Failures.NONE;
   private boolean searching;
 
   Standby(Candidate.Dialer dialer, MemberAddresses addresses, RandomGenerator random) {
@@ -83,7 +72,7 @@ final class Standby implements MemberStream.Owner {
    */
   void selected(MemberStream next) {
     selected = next;
-    failures = 0;
+    failures = Failures.NONE;
     full = null;
     if (stream != null && !isSuitable(stream)) {
       discard();
@@ -97,7 +86,7 @@ final class Standby implements MemberStream.Owner {
   void needed() {
     neededNanos = runtime.nowNanos();
     if (timer == null) {
-      checkAfter(delayNanos());
+      checkAfter(Event.PENDING);
     }
   }
 
@@ -189,7 +178,7 @@ final class Standby implements MemberStream.Owner {
       timer = runtime.after(Duration.ofSeconds(1), this::open);
       addresses.refresh(this::open, (name, reason) -> {});
     } else if (budget.hasDeadline()) {
-      checkAfter(delayNanos());
+      checkAfter(Event.PENDING);
     }
   }
 
@@ -200,9 +189,9 @@ final class Standby implements MemberStream.Owner {
     }
     if (spare.member().isEmpty()
         || !(budget.isSlow() || (spare.isResponsive() && spare.isReady()))) {
-      spare.fail(Network.NO_RESPONSE);
+      spare.fail(StreamFailure.TIMEOUT);
     } else {
-      failures = 0;
+      failures = Failures.NONE;
       full = null;
     }
   }
@@ -222,15 +211,16 @@ final class Standby implements MemberStream.Owner {
     MemberStream inUse = selected;
     if (inUse == null || !mayOpen()) {
       if (timer != null && stream == null) {
-        checkAfter(delayNanos());
+        checkAfter(Event.PENDING);
       }
       return;
     }
+    int failed = failures.total();
     List<Address> others =
         addresses
             .select(addresses.inOrder(null), member -> !member.equals(inUse.member()))
             // A report can be out of date too.
-            .filter(address -> failures >= QUICK_RETRIES || !addresses.isOutdated(address))
+            .filter(address -> failed >= QUICK_STANDBY_RETRIES || !addresses.isOutdated(address))
             .toList();
     if (others.isEmpty()) {
       checkAfter(CHECK_NANOS);
@@ -241,7 +231,8 @@ final class Standby implements MemberStream.Owner {
     }
     // Seeds come first. A load balancer is retried, since it may be the only reachable address.
     boolean first =
-        failures == 0 || (others.get(0).equals(inUse.address()) && failures % QUICK_RETRIES != 0);
+        failed == 0
+            || (others.get(0).equals(inUse.address()) && failed % QUICK_STANDBY_RETRIES != 0);
     stream =
         dialer.open(
             others.get(first ? 0 : random.nextInt(others.size())),
@@ -261,34 +252,29 @@ final class Standby implements MemberStream.Owner {
   }
 
   @Override
-  public void onFailure(MemberStream source, String reason) {
+  public void onFailure(MemberStream source, StreamFailure failure) {
     LOG.debug(
-        "Client {} has no standby at {}: {}", dialer.hello().getName(), source.address(), reason);
+        "Client {} has no standby at {}: {}",
+        dialer.hello().getName(),
+        source.address(),
+        failure.reason());
     stream = null;
-    boolean noRoom = reason.contains(ClientProtocol.NO_ROOM_FOR_STANDBY);
-    if (noRoom) {
-      // After the first full member, retry normally. After the second, back off sharply, so that
-      // thousands of clients do not keep reconnecting to members that have no room.
-      failures = full == null ? failures : Math.max(failures, QUICK_RETRIES + 4);
-      full = source.address();
-    }
-    int doublings = Math.min(10, Math.max(0, ++failures - QUICK_RETRIES));
-    long retryNanos = Math.max(SECOND_NANOS / 2, spreadNanos() / 8) << doublings;
-    boolean affectsMany = noRoom || !source.member().isEmpty() || reason.equals(Network.BUSY);
+    Event event =
+        switch (failure.kind()) {
+          case FULL -> Event.FULL;
+          case BUSY -> Event.BUSY;
+          case TIMEOUT, OTHER -> source.member().isEmpty() ? Event.REJECTED : Event.LOST;
+        };
+    full = event == Event.FULL ? source.address() : full;
+    checkAfter(event);
+  }
+
+  private void checkAfter(Event event) {
+    failures = failures.plus(event);
+    long spreadNanos = selected == null ? 0 : selected.spreadNanos();
     checkAfter(
-        budget.jitter(Math.min(RETRY_NANOS_MAX, retryNanos)) + (affectsMany ? delayNanos() : 0));
-  }
-
-  /**
-   * Returns the period over which clients spread the opening of their standbys. It grows with the
-   * member's number of clients, which may all need a standby at once.
-   */
-  private long spreadNanos() {
-    return selected == null ? 0 : Math.min(SPREAD_NANOS_MAX, 4 * selected.spreadNanos());
-  }
-
-  private long delayNanos() {
-    return DELAY_NANOS + random.nextLong(spreadNanos() / 8, spreadNanos() + SECOND_NANOS);
+        FailoverPolicy.next(budget.situation(State.SERVED, spreadNanos, true), event, failures)
+            .draw(random));
   }
 
   private void checkAfter(long nanos) {

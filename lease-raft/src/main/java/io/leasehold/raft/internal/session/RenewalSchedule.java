@@ -1,5 +1,7 @@
 package io.leasehold.raft.internal.session;
 
+import io.leasehold.raft.internal.transport.Transport;
+import io.leasehold.time.Ticker;
 import java.util.TreeMap;
 
 /**
@@ -16,6 +18,7 @@ public final class RenewalSchedule {
   private final TreeMap<Long, Integer> intervals = new TreeMap<>();
   private final TreeMap<Long, Integer> validities = new TreeMap<>();
   private long renewedNanos;
+  private int claims;
 
   /**
    * The nearest deadline, as computed when a lease was last added. A lease that is added after the
@@ -45,6 +48,25 @@ public final class RenewalSchedule {
   public void remove(long intervalNanos, long validityNanos) {
     intervals.computeIfPresent(intervalNanos, (interval, n) -> n == 1 ? null : n - 1);
     validities.computeIfPresent(validityNanos, (validity, n) -> n == 1 ? null : n - 1);
+  }
+
+  /** Counts the grants and queue positions among the added leases. */
+  public void addClaims(int change) {
+    claims += change;
+  }
+
+  Transport.Deadline deadline(Ticker ticker) {
+    return new Transport.Deadline() {
+      @Override
+      public long nanosLeft() {
+        return RenewalSchedule.this.nanosLeft(ticker.nanos());
+      }
+
+      @Override
+      public boolean hasClaims() {
+        return claims > 0;
+      }
+    };
   }
 
   void renewed(long sentNanos) {

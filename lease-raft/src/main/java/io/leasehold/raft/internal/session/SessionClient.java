@@ -50,6 +50,7 @@ public final class SessionClient implements BatchSender.Owner, Reconciliation.Se
   private final BatchSender sender;
   private final BatchLinger linger;
   private final Outbox outbox = new Outbox();
+  private final Transport.Deadline deadline;
 
   @SuppressWarnings("NullAway.Init") // set by start
   private SessionListener listener;
@@ -98,6 +99,7 @@ public final class SessionClient implements BatchSender.Owner, Reconciliation.Se
     this.settings = settings;
     this.meters = meters;
     this.schedule = new RenewalSchedule(settings.sessionTtl().dividedBy(3).toNanos());
+    this.deadline = schedule.deadline(runtime::nowNanos);
     this.linger = new BatchLinger(runtime::nowNanos);
     this.sender = new BatchSender(runtime, schedule, this, meters);
   }
@@ -322,14 +324,10 @@ public final class SessionClient implements BatchSender.Owner, Reconciliation.Se
 
   @Override
   public CompletionStage<BatchReply> propose(Batch batch, int attempt) {
-    CompletionStage<BatchReply> reply = transport.propose(batch, attempt, this::nanosLeft);
+    CompletionStage<BatchReply> reply = transport.propose(batch, attempt, deadline);
     return reconciliation.isLarge() && !isClosing()
         ? reply.thenCompose(reconciliation::awaitJournal)
         : reply;
-  }
-
-  private long nanosLeft() {
-    return schedule.nanosLeft(runtime.nowNanos());
   }
 
   @Override

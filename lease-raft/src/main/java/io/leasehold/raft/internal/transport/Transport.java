@@ -11,7 +11,6 @@ import io.leasehold.store.core.ClaimPage;
 import io.leasehold.store.core.SessionId;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import java.util.function.LongSupplier;
 
 /**
  * A client's connection to the store. Implementations are thread-safe, and may complete stages and
@@ -37,11 +36,22 @@ public interface Transport {
    * Like {@link #propose(Batch, int)}, for the client's main session, which is renewed
    * periodically.
    *
-   * @param nanosLeft the time until its nearest deadline, which limits how long the transport may
-   *     delay a batch or wait for a failed member; may be read on the strand at any later time
+   * @param deadline limits how long the transport may delay a batch or wait for a failed member
    */
-  default CompletionStage<BatchReply> propose(Batch batch, int attempt, LongSupplier nanosLeft) {
+  default CompletionStage<BatchReply> propose(Batch batch, int attempt, Deadline deadline) {
     return propose(batch, attempt);
+  }
+
+  /** A session's nearest deadline. May be read on the strand at any time. */
+  interface Deadline {
+
+    /** Returns {@link Long#MAX_VALUE} if no lease is held or requested. */
+    long nanosLeft();
+
+    /** Whether the session has a grant or a queue position to lose, and not only requests. */
+    default boolean hasClaims() {
+      return true;
+    }
   }
 
   /**

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.leasehold.raft.internal.remote.Address;
 import io.leasehold.raft.internal.remote.Network;
+import io.leasehold.raft.internal.remote.StreamFailure;
 import io.leasehold.store.PeerRefusal;
 import io.leasehold.store.TestCertificates;
 import io.leasehold.store.TlsFiles;
@@ -85,7 +86,7 @@ final class BusyPortIT {
     }
     await().until(() -> port.waiting() == 128);
 
-    assertThat(open()).succeedsWithin(TIMEOUT).isEqualTo(Network.BUSY);
+    assertThat(open()).succeedsWithin(TIMEOUT).isEqualTo(StreamFailure.BUSY);
     assertThat(call(established)).succeedsWithin(TIMEOUT).isEqualTo(ConnectCause.OTHER_SERVICE);
     CompletableFuture<ConnectCause> admin = call(channel());
     await().until(() -> port.waiting() == 129);
@@ -153,8 +154,8 @@ final class BusyPortIT {
   }
 
   /** Opens a stream, and returns the reason for its end. */
-  private CompletableFuture<String> open() {
-    CompletableFuture<String> closed = new CompletableFuture<>();
+  private CompletableFuture<StreamFailure> open() {
+    CompletableFuture<StreamFailure> closed = new CompletableFuture<>();
     Network.Connection connection =
         network.open(
             address,
@@ -164,7 +165,7 @@ final class BusyPortIT {
               public void onResponse(Response response) {}
 
               @Override
-              public void onClosed(String reason) {
+              public void onClosed(StreamFailure reason) {
                 closed.complete(reason);
               }
             });

@@ -1,0 +1,110 @@
+package io.leasehold.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.leasehold.Lease;
+import io.leasehold.LeaseSettings;
+import io.leasehold.raft.FakeMembers.Fault;
+import io.leasehold.time.VirtualTime;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** Clients of a large fleet whose member fails while others are full, in virtual time. */
+final class FullMembersTest {
+  private static final int CLIENTS = 20;
+  private static final Duration MINUTE = Duration.ofMinutes(1);
+
+  private final FakeMembers members = new FakeMembers();
+  private final VirtualTime time = members.time;
+
+  FullMembersTest() {
+    members.reconnectSpreadMillis = 16_384; // members with 1,024 to 2,047 clients
+  }
+
+  private List<Lease> holders(RemoteLeasesConfig config, Duration ttl) {
+    List<Lease> leases =
+        IntStream.range(0, CLIENTS)
+            .mapToObj(i -> members.connect(config).lease(LeaseSettings.of("lease-" + i, "a", ttl)))
+            .toList();
+    leases.forEach(lease -> assertThat(members.result(lease.acquire())).isTrue());
+    return leases;
+  }
+
+  private void failWithoutRoom() {
+    members.set("n1", Fault.FULL);
+    members.set("n3", Fault.FULL);
+    members.set("n2", Fault.DOWN);
+  }
+
+  private void acquireUntilGranted(Lease lease) {
+    var unused =
+        lease
+            .acquire()
+            .whenComplete(
+                (granted, failure) -> {
+                  if (failure != null || !granted) {
+                    time.schedule(Duration.ofSeconds(1), () -> acquireUntilGranted(lease));
+                  }
+                });
+  }
+
+  @Test
+  void clientsThatKeepAcquiringMakeFewAttemptsAndAreServedWhenTheMemberReturns() {
+    List<Lease> leases = holders(RemoteLeasesConfig.of("shop", "n2:1"), Duration.ofSeconds(10));
+    for (Lease lease : leases) {
+      var unused = lease.onLost(lost -> acquireUntilGranted(lease));
+    }
+    int before = members.streams.size();
+
+    failWithoutRoom();
+    time.advance(MINUTE);
+    assertThat(leases).noneMatch(Lease::checkAlive);
+    assertThat(members.streams.size() - before)
+        .as("two to five rounds of three attempts each")
+        .isBetween(CLIENTS * 2 * 3, CLIENTS * 5 * 3);
+
+    members.set("n2", Fault.NONE);
+    time.advance(Duration.ofSeconds(45));
+    assertThat(leases).allMatch(Lease::checkAlive);
+  }
+
+  @Test
+  void aLongLeaseSurvivesIfTheMemberReturnsWellBeforeItsDeadline() {
+    List<Lease> leases = holders(RemoteLeasesConfig.of("shop", "n2:1"), MINUTE);
+
+    failWithoutRoom();
+    time.advance(Duration.ofSeconds(30));
+    members.set("n2", Fault.NONE);
+    time.advance(MINUTE);
+
+    assertThat(leases).allMatch(Lease::checkAlive);
+  }
+
+  @Test
+  void oneFullMemberDoesNotDelayTheAttemptAtAnother() {
+    List<Lease> leases = holders(RemoteLeasesConfig.of("shop", "n2:1"), Duration.ofSeconds(10));
+
+    members.set("n1", Fault.FULL);
+    members.set("n2", Fault.DOWN);
+    time.advance(MINUTE);
+
+    assertThat(leases).allMatch(Lease::checkAlive);
+  }
+
+  @Test
+  void aLoadBalancerIsTriedAgainAfterItHasPickedAFullMember() {
+    members.balanced.add("n2");
+    List<Lease> leases =
+        holders(
+            RemoteLeasesConfig.of("shop", "balancer:1").withoutDiscovery(), Duration.ofSeconds(10));
+
+    members.balanced.addAll(List.of("n1", "n1", "n1", "n3"));
+    members.set("n1", Fault.FULL);
+    members.set("n2", Fault.DOWN);
+    time.advance(MINUTE);
+
+    assertThat(leases).allMatch(Lease::checkAlive);
+  }
+}
