@@ -312,6 +312,11 @@ final class FakeMembers implements Network {
       return !batch(propose).commands().isEmpty();
     }
 
+    /** Ends the stream as a full member ends a standby. */
+    void evict() {
+      listener.onClosed(new StreamFailure(StreamFailure.Kind.FULL, "no room", member));
+    }
+
     private void resume() {
       List<Request> again = List.copyOf(delayed);
       delayed.clear();

@@ -7,7 +7,9 @@ import io.leasehold.LeaseSettings;
 import io.leasehold.raft.FakeMembers.Fault;
 import io.leasehold.time.VirtualTime;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -15,6 +17,8 @@ import org.junit.jupiter.api.Test;
 final class FullMembersTest {
   private static final int CLIENTS = 20;
   private static final Duration MINUTE = Duration.ofMinutes(1);
+  private static final RemoteLeasesConfig BALANCED =
+      RemoteLeasesConfig.of("shop", "balancer:1").withoutDiscovery();
 
   private final FakeMembers members = new FakeMembers();
   private final VirtualTime time = members.time;
@@ -96,9 +100,7 @@ final class FullMembersTest {
   @Test
   void aLoadBalancerIsTriedAgainAfterItHasPickedAFullMember() {
     members.balanced.add("n2");
-    List<Lease> leases =
-        holders(
-            RemoteLeasesConfig.of("shop", "balancer:1").withoutDiscovery(), Duration.ofSeconds(10));
+    List<Lease> leases = holders(BALANCED, Duration.ofSeconds(10));
 
     members.balanced.addAll(List.of("n1", "n1", "n1", "n3"));
     members.set("n1", Fault.FULL);
@@ -106,5 +108,78 @@ final class FullMembersTest {
     time.advance(MINUTE);
 
     assertThat(leases).allMatch(Lease::checkAlive);
+  }
+
+  @Test
+  void aHolderBehindALoadBalancerReturnsToItsOwnMemberIfOnlyThatHasRoom() {
+    members.balanced.add("n2");
+    List<Lease> leases = holders(BALANCED, Duration.ofSeconds(10));
+    members.balanced.addAll(List.of("n1", "n3"));
+    members.set("n1", Fault.FULL);
+    members.set("n3", Fault.FULL);
+
+    members.set("n2", Fault.DOWN); // resets the connections
+    members.set("n2", Fault.NONE);
+    time.advance(MINUTE);
+
+    assertThat(leases).allMatch(Lease::checkAlive);
+  }
+
+  @Test
+  void aRefusalByTheOnlyMemberWithRoomIsRetriedPromptly() {
+    List<Lease> leases = holders(RemoteLeasesConfig.of("shop", "n2:1"), Duration.ofSeconds(10));
+    members.set("n1", Fault.FULL);
+    members.set("n2", Fault.DOWN);
+    members.set("n3", Fault.DOWN);
+    time.advance(Duration.ofSeconds(5));
+
+    members.set("n3", Fault.NONE);
+    time.advance(MINUTE);
+
+    assertThat(leases).allMatch(Lease::checkAlive);
+  }
+
+  @Test
+  void theEvictionOfAStandbyDuringAFailoverCausesNoBackoff() {
+    members.standbys = true;
+    List<Lease> leases = holders(RemoteLeasesConfig.of("shop", "n2:1"), Duration.ofSeconds(10));
+    time.advance(MINUTE);
+    var standbys = members.streams.stream().filter(each -> each.open && each.standby).toList();
+    assertThat(standbys).hasSize(CLIENTS);
+    members.set("n1", Fault.SILENT);
+    members.set("n3", Fault.SILENT);
+    members.set("n2", Fault.DOWN);
+    time.advance(Duration.ofSeconds(4));
+
+    standbys.forEach(FakeMembers.FakeStream::evict);
+    members.set("n1", Fault.NONE);
+    members.set("n3", Fault.NONE);
+    time.advance(MINUTE);
+
+    assertThat(leases).allMatch(Lease::checkAlive);
+  }
+
+  @Test
+  void aWaiterKeepsItsPositionWhileItsClientRequestsAShortLease() {
+    members.reconnectSpreadMillis = 0;
+    Duration ttl = Duration.ofSeconds(30);
+    List<Lease> holders = holders(RemoteLeasesConfig.of("shop", "n2:1"), Duration.ofMinutes(5));
+    List<RemoteLeases> clients = holders.stream().map(any -> members.connect("n2:1")).toList();
+    List<CompletionStage<Boolean>> waits = new ArrayList<>();
+    for (int i = 0; i < CLIENTS; i++) {
+      waits.add(clients.get(i).lease(LeaseSettings.of("lease-" + i, "b", ttl)).acquire(MINUTE));
+    }
+    time.advance(Duration.ofSeconds(1));
+    failWithoutRoom();
+    for (int i = 0; i < CLIENTS; i++) {
+      acquireUntilGranted(
+          clients.get(i).lease(LeaseSettings.of("short-" + i, "b", Duration.ofSeconds(3))));
+    }
+    time.advance(Duration.ofSeconds(18));
+
+    members.set("n1", Fault.NONE);
+    time.advance(Duration.ofSeconds(20));
+
+    assertThat(waits).noneMatch(wait -> wait.toCompletableFuture().isDone());
   }
 }

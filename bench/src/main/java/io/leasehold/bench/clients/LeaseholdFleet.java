@@ -26,6 +26,9 @@ final class LeaseholdFleet implements FleetStore {
 
   static final String NAME = "leasehold";
 
+  /** The system property that replaces a member's limit on connections. */
+  static final String MAX_CONNECTIONS = "bench.max-connections";
+
   @Override
   public String name() {
     return NAME;
@@ -38,9 +41,9 @@ final class LeaseholdFleet implements FleetStore {
     if (tls != null) {
       config = config.withTls(files(tls, id));
     }
-    return new Node(
-        RaftLeases.start(
-            config.withStore(config.store().withClientPort(ClientPortConfig.of(clientPort)))));
+    ClientPortConfig port = ClientPortConfig.of(clientPort);
+    port = port.withMaxConnections(Integer.getInteger(MAX_CONNECTIONS, port.maxConnections()));
+    return new Node(RaftLeases.start(config.withStore(config.store().withClientPort(port))));
   }
 
   @Override

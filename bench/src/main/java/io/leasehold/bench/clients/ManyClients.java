@@ -42,6 +42,9 @@ public final class ManyClients implements Callable<Integer> {
   @Option(names = "--at-once", description = "Holders that connect concurrently at the start.")
   int atOnce = 50;
 
+  @Option(names = "--max-connections", description = "Replaces the members' default limit.")
+  @Nullable Integer maxConnections;
+
   @Option(names = "--newcomers", description = "Clients that connect at once in that scenario.")
   int newcomers = 1_000;
 
@@ -109,6 +112,9 @@ public final class ManyClients implements Callable<Integer> {
 
   @Override
   public Integer call() {
+    if (maxConnections != null) {
+      jvmOptions.add("-D" + LeaseholdFleet.MAX_CONNECTIONS + "=" + maxConnections);
+    }
     Map<String, Build> selected = new LinkedHashMap<>();
     try {
       counts.forEach(count -> requirePositive("--clients", count));

@@ -314,7 +314,7 @@ final class AcquireOperation implements QueuedAcquire.Outcome {
             client, holder.name(), settings.ttl(), acquisitionId, callers, failures, this);
     queued = position;
     client.counters().enqueued();
-    client.session().schedule().addClaims(1);
+    client.session().schedule().addClaims(validityNanos(), 1);
     EarlyGrant early = earlyGrant;
     if (early != null && early.acquisitionId() == acquisitionId) {
       granted(early.token(), early.index());
@@ -520,7 +520,7 @@ final class AcquireOperation implements QueuedAcquire.Outcome {
       queued.end();
       queued = null;
       client.counters().dequeued();
-      client.session().schedule().addClaims(-1);
+      client.session().schedule().addClaims(validityNanos(), -1);
     }
   }
 

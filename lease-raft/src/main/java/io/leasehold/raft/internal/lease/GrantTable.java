@@ -48,7 +48,7 @@ final class GrantTable {
     grant.slot = grants.size() - 1;
     scheduleDeadlineCheck();
     schedule.add(grant.renewalIntervalNanos(), grant.validityNanos(), runtime.nowNanos());
-    schedule.addClaims(1);
+    schedule.addClaims(grant.validityNanos(), 1);
   }
 
   void remove(Grant grant) {
@@ -60,7 +60,7 @@ final class GrantTable {
         grants.set(last.slot, last);
       }
       grant.slot = -1;
-      schedule.addClaims(-1);
+      schedule.addClaims(grant.validityNanos(), -1);
       count(grant, false);
       if (grants.isEmpty()) {
         byValidity.remove(grant.validityNanos());

@@ -108,9 +108,13 @@ final class FailoverBudget {
   }
 
   Situation situation(State state, long spreadNanos, boolean responsive) {
-    long left = deadline.nanosLeft();
-    long claimNanos = deadline.hasClaims() && left > 0 ? left : Long.MAX_VALUE;
-    return new Situation(state, leftNanos(), leftNanos(1), claimNanos, spreadNanos, responsive);
+    return new Situation(
+        state, leftNanos(), leftNanos(1), deadline.claimNanosLeft(), spreadNanos, responsive);
+  }
+
+  /** Whether the client has a grant or a queue position that a renewal can still save. */
+  boolean hasClaims() {
+    return deadline.claimNanosLeft() != Long.MAX_VALUE;
   }
 
   private long leftNanos() {

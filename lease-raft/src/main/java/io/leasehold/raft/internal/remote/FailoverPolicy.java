@@ -140,9 +140,9 @@ final class FailoverPolicy {
     Pause backoff = Pause.jittered(doubled(retry, failures.rejections() - 1, step));
     return switch (event) {
       case PENDING, TIMED_OUT -> Pause.exactly(round);
-      case LOST -> failures.rejections() == 1 ? spread(now, retry) : backoff;
+      case LOST -> spread(now, retry);
       case PROBING -> Pause.exactly(min(round, max(retry, now.spreadNanos())));
-      case REJECTED -> backoff;
+      case REJECTED -> busy > 0 && now.state() == State.OUTAGE ? Pause.jittered(round) : backoff;
       case BUSY -> Pause.jittered(round);
       case FULL -> Pause.jittered(full(now, failures, step));
     };

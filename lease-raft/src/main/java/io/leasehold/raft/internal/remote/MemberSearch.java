@@ -7,7 +7,6 @@ import io.leasehold.raft.internal.runtime.ClientRuntime;
 import io.leasehold.time.Timer;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -22,9 +21,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class MemberSearch implements Candidate.Observer {
   private static final int DOUBLED_MAX = 24;
-
-  /** The attempts of a round through a load balancer after it has picked a full member. */
-  private static final int FULL_TRIES = 3;
 
   /** The age at which an attempt may be repeated if no deadline is near. */
   private static final long REPEAT_NANOS = FailoverBudget.HORIZON_NANOS / 2;
@@ -47,16 +43,12 @@ final class MemberSearch implements Candidate.Observer {
   private final List<Candidate> open = new ArrayList<>();
 
   private final Set<Address> rejected = new LinkedHashSet<>();
-
-  /** The members that have been full in this round. */
-  private final Set<String> full = new HashSet<>();
-
+  private final FullMembers full = new FullMembers();
   private Set<Address> untried = new LinkedHashSet<>();
   private Timer.Cancellable next = () -> {};
   private long nextNanos;
   private Phase phase = Phase.IDLE;
   private Failures history = Failures.NONE;
-  private int sharedTries;
 
   private enum Phase {
     IDLE,
@@ -172,7 +164,6 @@ final class MemberSearch implements Candidate.Observer {
     untried.clear();
     rejected.clear();
     full.clear();
-    sharedTries = 0;
     responsive().forEach(candidate -> standby.offer(take(candidate)));
     List.copyOf(open).forEach(candidate -> standby.offer(take(candidate)));
     standby.searchEnded();
@@ -211,17 +202,19 @@ final class MemberSearch implements Candidate.Observer {
     if (phase != Phase.RESOLVING) {
       return;
     }
-    open.stream()
-        .filter(candidate -> !candidate.stream.isResponsive())
-        .forEach(
-            candidate -> failures.add(candidate.stream.address(), StreamFailure.TIMEOUT.reason()));
+    for (Candidate candidate : open) {
+      if (!candidate.stream.isResponsive()) {
+        failures.add(candidate.stream.address(), StreamFailure.TIMEOUT.reason());
+        full.failed();
+      }
+    }
     boolean urgent = owner.state() == State.NEAR_DEADLINE;
     List<Address> all = owner.addresses();
     // A load balancer may pick a failed member several times in a row, so each urgent round doubles
     // the number of parallel attempts through it.
     List<Address> shared = addresses.select(all, String::isEmpty).toList();
     int wanted =
-        urgent && history.busy() + history.full() == 0 && !shared.isEmpty()
+        urgent && history.busy() == 0 && !shared.isEmpty()
             ? Math.min(DOUBLED_MAX, 2 * open.size())
             : 0;
     while (open.size() < wanted) {
@@ -273,6 +266,7 @@ final class MemberSearch implements Candidate.Observer {
 
   @Override
   public void responded(Candidate candidate) {
+    full.clear();
     owner.responded(candidate);
   }
 
@@ -294,13 +288,16 @@ final class MemberSearch implements Candidate.Observer {
           enter(Phase.WAITING, pauseNanos, this::resolve);
         }
       }
-      case FULL, OTHER -> {
-        if (phase != Phase.BACKING_OFF) {
-          if (failure.kind() == StreamFailure.Kind.FULL) {
-            full.add(failure.member());
-          }
-          continueRound(address);
+      case FULL -> {
+        // A member that has evicted the standby may still have room for an active stream.
+        if (candidate.stream.member().isEmpty()) {
+          full.add(failure.member().isEmpty() ? addresses.memberAt(address) : failure.member());
         }
+        continueRound(address);
+      }
+      case OTHER -> {
+        full.failed();
+        continueRound(address);
       }
     }
   }
@@ -308,18 +305,11 @@ final class MemberSearch implements Candidate.Observer {
   /** Tries the round's next address, whose member may be running and have room. */
   private void continueRound(Address failed) {
     rejected.add(failed);
-    // Before the first backoff, a load balancer gets the chance to pick each remaining member.
-    boolean unseen = history.full() == 0 && full.size() < addresses.memberCount() - 1;
-    int triesMax = unseen ? DOUBLED_MAX : FULL_TRIES;
-    if (!full.isEmpty() && addresses.memberAt(failed).isEmpty() && ++sharedTries < triesMax) {
-      untried.add(failed);
-    }
-    if (connectNext(!full.isEmpty())) {
+    if (phase == Phase.BACKING_OFF || connectNext(false)) {
       return;
     }
-    if (!full.isEmpty()) {
+    if (full.leaveNoPlace(addresses.memberCount(), budget.hasClaims())) {
       full.clear();
-      sharedTries = 0;
       enter(Phase.BACKING_OFF, pauseNanos(Event.FULL), this::resolve);
     } else if (open.isEmpty()) {
       startWithin(pauseNanos(Event.REJECTED));

@@ -17,8 +17,8 @@ public final class RenewalSchedule {
   private final long idleIntervalNanos;
   private final TreeMap<Long, Integer> intervals = new TreeMap<>();
   private final TreeMap<Long, Integer> validities = new TreeMap<>();
+  private final TreeMap<Long, Integer> claimValidities = new TreeMap<>();
   private long renewedNanos;
-  private int claims;
 
   /**
    * The nearest deadline, as computed when a lease was last added. A lease that is added after the
@@ -50,9 +50,10 @@ public final class RenewalSchedule {
     validities.computeIfPresent(validityNanos, (validity, n) -> n == 1 ? null : n - 1);
   }
 
-  /** Counts the grants and queue positions among the added leases. */
-  public void addClaims(int change) {
-    claims += change;
+  /** Notes that an added lease has become, or has ceased to be, a grant or a queue position. */
+  public void addClaims(long validityNanos, int change) {
+    claimValidities.merge(
+        validityNanos, change, (count, by) -> count + by == 0 ? null : count + by);
   }
 
   Transport.Deadline deadline(Ticker ticker) {
@@ -63,8 +64,10 @@ public final class RenewalSchedule {
       }
 
       @Override
-      public boolean hasClaims() {
-        return claims > 0;
+      public long claimNanosLeft() {
+        long elapsed = ticker.nanos() - renewedNanos;
+        Long validity = claimValidities.higherKey(elapsed);
+        return validity == null ? Long.MAX_VALUE : validity - elapsed;
       }
     };
   }

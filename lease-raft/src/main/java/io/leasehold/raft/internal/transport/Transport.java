@@ -48,9 +48,9 @@ public interface Transport {
     /** Returns {@link Long#MAX_VALUE} if no lease is held or requested. */
     long nanosLeft();
 
-    /** Whether the session has a grant or a queue position to lose, and not only requests. */
-    default boolean hasClaims() {
-      return true;
+    /** The same for the grants and queue positions that are still valid, without other requests. */
+    default long claimNanosLeft() {
+      return nanosLeft();
     }
   }
 

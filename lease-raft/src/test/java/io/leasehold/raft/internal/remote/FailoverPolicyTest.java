@@ -38,7 +38,6 @@ final class FailoverPolicyTest {
           FAILING_OVER    | LOST      | 1     | 4800   |       | 0      | 50     | 200
           FAILING_OVER    | LOST      | 1     | 4800   |       | 16000  | 1200   | 4800
           NEAR_DEADLINE   | LOST      | 1     | 2400   | 2400  | 16000  | 300    | 1200
-          FAILING_OVER    | LOST      | 2     | 4800   |       | 16000  | 400    | 800
           # The standby gets more time if handshakes would add much load.
           FAILING_OVER    | PROBING   | 1     | 4800   | 9000  | 0      | 400    | 400
           FAILING_OVER    | PROBING   | 1     | 4800   | 9000  | 16000  | 1600   | 1600
