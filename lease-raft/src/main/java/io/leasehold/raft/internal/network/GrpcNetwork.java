@@ -63,8 +63,6 @@ public final class GrpcNetwork implements Network {
   private final Optional<ClientTls> tls;
   private final boolean insecureNetwork;
 
-  private volatile boolean loaded;
-
   /**
    * @throws IllegalArgumentException if the TLS files cannot be used
    */
@@ -103,12 +101,13 @@ public final class GrpcNetwork implements Network {
   @Override
   public Connection open(Address address, Request hello, Listener listener) {
     GrpcConnection connection = new GrpcConnection(listener, tls, ticker);
-    // With gRPC loaded, a plaintext connection to an IP address starts without blocking.
-    Executor starter =
-        loaded && tls.isEmpty() && NetUtil.isValidIpV4Address(address.host())
-            ? Runnable::run
-            : BLOCKING;
-    starter.execute(() -> connection.attempt(() -> connect(address, hello, connection)));
+    Runnable start = () -> connection.attempt(() -> connect(address, hello, connection));
+    if (tls.isEmpty() && NetUtil.isValidIpV4Address(address.host())) {
+      // This does not block, but would take the CPU time of the caller, which renews leases.
+      connection.cancelOnClose(HANDSHAKES.begin(start));
+    } else {
+      BLOCKING.execute(start);
+    }
     return connection;
   }
 
@@ -117,7 +116,6 @@ public final class GrpcNetwork implements Network {
     NettyChannelBuilder builder = builder(address);
     if (tls.isEmpty()) {
       connection.start(builder.usePlaintext().build(), hello);
-      loaded = true;
       return;
     }
     // This reads files, so do it here instead of blocking a shared handshake thread.
