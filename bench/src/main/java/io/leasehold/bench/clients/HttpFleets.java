@@ -1,0 +1,305 @@
+package io.leasehold.bench.clients;
+
+import io.leasehold.bench.clients.HttpFleet.Tally;
+import io.leasehold.bench.clients.HttpLink.Outcome;
+import io.leasehold.bench.cluster.BenchLog;
+import io.leasehold.bench.process.ClassPaths;
+import io.leasehold.bench.process.Jvm;
+import io.leasehold.harness.HostPort;
+import io.leasehold.harness.Main;
+import io.leasehold.harness.process.FreePorts;
+import io.leasehold.harness.process.Patience;
+import io.leasehold.harness.process.WorkFolder;
+import io.leasehold.store.Member;
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import javax.management.JMException;
+import javax.management.ObjectName;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/**
+ * Measures whether HTTP holders keep their leases beside many pollers, and in an HTTPS failover.
+ */
+@Command(
+    name = "HttpFleets",
+    mixinStandardHelpOptions = true,
+    showDefaultValues = true,
+    sortOptions = false,
+    description =
+        "Exits with 1 if a holder loses or lacks its lease or a pod would be restarted, and with 2 if a run fails.",
+    exitCodeOnExecutionException = 2)
+public final class HttpFleets implements Callable<Integer> {
+
+  private static final int MEMBERS = 3;
+  private static final int ESTABLISHED = 30;
+  private static final Duration ARRIVAL = Duration.ofSeconds(20);
+  private static final Duration START_LIMIT = Duration.ofMinutes(1);
+
+  /** The command of docs/http.md. */
+  private static final String NEW_CERTIFICATE =
+      "openssl req -x509 -newkey rsa:2048 -nodes -days 30 -subj /CN=localhost"
+          + " -addext subjectAltName=DNS:localhost -keyout https.key -out https.crt";
+
+  enum Row {
+    POLLERS,
+    HTTPS
+  }
+
+  @Option(
+      names = "--rows",
+      split = ",",
+      description = "Any of pollers and https, each on new JVMs.")
+  List<Row> rows = List.of(Row.values());
+
+  @Option(names = "--pollers", description = "Callers that try a held lease once a second.")
+  int pollers = 1_500;
+
+  @Option(names = "--newcomers", description = "HTTPS holders that arrive within 20 s.")
+  int newcomers = 1_000;
+
+  @Option(names = "--connections", description = "Each holder's: ${COMPLETION-CANDIDATES}.")
+  HttpHolder.Connections connections = HttpHolder.Connections.STANDBY;
+
+  @Option(
+      names = "--seconds",
+      description = "Duration of the polling, and of the leader's absence.")
+  int seconds = 32;
+
+  @Option(names = "--limit", description = "Seconds that the kill waits for late newcomers.")
+  int limitSeconds = 60;
+
+  @Option(names = "--jar", description = "Runs the members from this cluster-harness.jar.")
+  @Nullable String jar;
+
+  @Option(names = "--jvm-option", description = "Option for the members; {} is the id. Repeatable.")
+  List<String> jvmOptions = new ArrayList<>();
+
+  private HttpFleets() {}
+
+  public static void main(String[] args) {
+    BenchLog.quiet();
+    System.exit(
+        new CommandLine(new HttpFleets()).setCaseInsensitiveEnumValuesAllowed(true).execute(args));
+  }
+
+  @Override
+  public Integer call() throws IOException, JMException {
+    if (jar != null && !ClassPaths.hasLeasehold(jar)) {
+      System.err.println("No Leasehold classes in '" + jar + "'; name a cluster-harness.jar");
+      return 2;
+    }
+    disableOptimizingCompiler();
+    System.out.println(
+        "| Phase | Took, s | Holding at the end | Losses | Least validity left, s | Connections opened"
+            + " | 200 / 503 / handshake rejected / timeout / broken | Failed `/live` | Failed `/health`"
+            + " | CPU (JIT), s |");
+    System.out.println("| --- | --: | --: | --: | --: | --: | --- | --- | --- | --- |");
+    List<Path> kept = new ArrayList<>();
+    for (Row row : rows) {
+      WorkFolder folder = WorkFolder.create("http-fleets");
+      Run run = new Run(folder.path());
+      try (run) {
+        run.measure(row);
+      } catch (IOException | IllegalStateException e) {
+        System.err.printf("%nThe run failed: %s%nData and logs: %s%n", e, folder.path());
+        return 2;
+      }
+      if (run.missed) {
+        kept.add(folder.path());
+      } else {
+        folder.close();
+      }
+    }
+    kept.forEach(folder -> System.out.printf("%nTarget missed. Data and logs: %s%n", folder));
+    return kept.isEmpty() ? 0 : 1;
+  }
+
+  /** In this JVM, C2 would take as much CPU time from the members as all callers together. */
+  private static void disableOptimizingCompiler() throws IOException, JMException {
+    try (WorkFolder folder = WorkFolder.create("directives")) {
+      Path file = folder.path().resolve("c1.json");
+      Files.writeString(file, "[{match: \"*.*\", c2: {Exclude: true}}]");
+      ManagementFactory.getPlatformMBeanServer()
+          .invoke(
+              new ObjectName("com.sun.management:type=DiagnosticCommand"),
+              "compilerDirectivesAdd",
+              new Object[] {new String[] {file.toString()}},
+              new String[] {String[].class.getName()});
+    }
+  }
+
+  /** One row on its own members. */
+  private final class Run implements AutoCloseable {
+
+    private final Path folder;
+    private final List<Integer> ports = FreePorts.find(2 * MEMBERS);
+    private final List<Process> members = new ArrayList<>();
+    private final CpuAccounts cpu = new CpuAccounts();
+    private long phaseStart;
+    private boolean missed;
+
+    Run(Path folder) {
+      this.folder = folder;
+    }
+
+    void measure(Row row) throws IOException {
+      Path certificate = row == Row.HTTPS ? createCertificate() : null;
+      for (int i = 0; i < MEMBERS; i++) {
+        members.add(launch(i, certificate));
+      }
+      try (HttpFleet fleet = new HttpFleet(ports.subList(0, MEMBERS), certificate)) {
+        establish(fleet);
+        if (row == Row.POLLERS) {
+          fleet.addPollers(pollers);
+          Patience.rest(Duration.ofSeconds(seconds));
+          report("pollers", fleet, ESTABLISHED);
+          return;
+        }
+        int all = ESTABLISHED + newcomers;
+        fleet.addHolders(newcomers, ARRIVAL, connections);
+        Patience.rest(ARRIVAL);
+        missed |=
+            !await(Duration.ofSeconds(limitSeconds), () -> fleet.count(HttpHolder::check) == all);
+        int leader = Patience.until("a leader", START_LIMIT, () -> leader(fleet));
+        report("https: arrival", fleet, all);
+        fleet.stopProbing(leader);
+        cpu.remove(id(leader));
+        members.get(leader).destroyForcibly();
+        Patience.rest(Duration.ofSeconds(seconds));
+        report("https: " + id(leader) + " killed", fleet, all);
+      }
+    }
+
+    /** Waits for the members, and for the first holders' first renewals. */
+    private void establish(HttpFleet fleet) throws IOException {
+      for (int i = 0; i < MEMBERS; i++) {
+        int member = i;
+        if (!await(
+            START_LIMIT, () -> fleet.request(member, "/health", "").outcome() == Outcome.OK)) {
+          throw new IllegalStateException(id(member) + " did not become ready");
+        }
+        cpu.add(id(i), members.get(i).pid());
+      }
+      cpu.add("callers", ProcessHandle.current().pid());
+      fleet.addHolders(ESTABLISHED, HttpHolder.TTL.dividedBy(3), connections);
+      Patience.rest(HttpHolder.TTL.multipliedBy(2).dividedBy(3));
+      if (!await(START_LIMIT, () -> fleet.count(HttpHolder::check) == ESTABLISHED)) {
+        throw new IllegalStateException("The first holders did not get their leases");
+      }
+      var unusedTally = fleet.endPhase();
+      var unusedCpu = cpu.take();
+      fleet.startProbes();
+      phaseStart = System.nanoTime();
+    }
+
+    private void report(String phase, HttpFleet fleet, int holders) throws IOException {
+      long holding = fleet.count(HttpHolder::check);
+      Tally tally = fleet.endPhase();
+      long now = System.nanoTime();
+      System.out.printf(
+          Locale.ROOT,
+          "| %s | %.0f | %d of %d | %d | %.1f | %d | %s | %d of %d%s | %d of %d%s | %s |%n",
+          phase,
+          (now - phaseStart) / 1e9,
+          holding,
+          holders,
+          tally.lost.size(),
+          tally.leastValidityNanos == Long.MAX_VALUE
+              ? 0
+              : Math.max(0, tally.leastValidityNanos) / 1e9,
+          tally.connections,
+          Arrays.stream(Outcome.values())
+              .map(outcome -> tally.outcomes.getOrDefault(outcome, 0).toString())
+              .collect(Collectors.joining(" / ")),
+          tally.live.failed,
+          tally.live.completed,
+          tally.live.reachedThreshold ? ", restart" : "",
+          tally.health.failed,
+          tally.health.completed,
+          tally.health.reachedThreshold ? ", unready" : "",
+          cpu.take());
+      phaseStart = now;
+      missed |= holding < holders || !tally.lost.isEmpty() || tally.live.reachedThreshold;
+    }
+
+    private Path createCertificate() throws IOException {
+      ProcessBuilder openssl = new ProcessBuilder(NEW_CERTIFICATE.split(" "));
+      if (start(openssl.directory(folder.toFile()), "openssl").onExit().join().exitValue() != 0) {
+        throw new IOException("openssl failed; see openssl.out");
+      }
+      return folder.resolve("https.crt");
+    }
+
+    /** Unlike the harness' LocalCluster, keeps the default election timeout. */
+    private Process launch(int member, @Nullable Path certificate) throws IOException {
+      String id = id(member);
+      List<Member> all =
+          IntStream.range(0, MEMBERS)
+              .mapToObj(i -> new Member(id(i), HostPort.LOOPBACK, ports.get(MEMBERS + i)))
+              .toList();
+      List<Object> arguments = new ArrayList<>(List.of("node", "--end-with-stdin"));
+      arguments.addAll(List.of("--cluster", "bench", "--id", id, "--members", Member.textOf(all)));
+      arguments.addAll(List.of("--dir", folder.resolve(id)));
+      arguments.addAll(List.of("--http", new HostPort(HostPort.LOOPBACK, ports.get(member))));
+      if (certificate != null) {
+        arguments.addAll(List.of("--http-tls-certificate", certificate));
+        arguments.addAll(List.of("--http-tls-key", folder.resolve("https.key")));
+      }
+      // CpuTime needs a fixed set of compiler threads.
+      List<String> options = new ArrayList<>(List.of("-XX:-UseDynamicNumberOfCompilerThreads"));
+      jvmOptions.forEach(option -> options.add(option.replace("{}", id)));
+      String classPath = jar == null ? ClassPaths.OWN : jar;
+      return start(Jvm.launcher(options, classPath, Main.class, arguments.toArray()), id);
+    }
+
+    private Process start(ProcessBuilder program, String name) throws IOException {
+      return program
+          .redirectErrorStream(true)
+          .redirectOutput(folder.resolve(name + ".out").toFile())
+          .start();
+    }
+
+    @Override
+    public void close() {
+      members.forEach(member -> member.destroyForcibly().onExit().join());
+    }
+  }
+
+  private static Optional<Integer> leader(HttpFleet fleet) {
+    return IntStream.range(0, MEMBERS)
+        .boxed()
+        .filter(i -> fleet.request(i, "/status", "").body().path("role").asText().equals("LEADER"))
+        .findFirst();
+  }
+
+  private static String id(int member) {
+    return "n" + (member + 1);
+  }
+
+  /** Returns false if the condition is not met in time. */
+  private static boolean await(Duration limit, BooleanSupplier condition) {
+    long start = System.nanoTime();
+    while (!condition.getAsBoolean()) {
+      if (System.nanoTime() - start > limit.toNanos()) {
+        return false;
+      }
+      Patience.rest(Duration.ofMillis(250));
+    }
+    return true;
+  }
+}
