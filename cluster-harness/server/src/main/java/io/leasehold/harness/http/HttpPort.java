@@ -15,6 +15,7 @@ import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.impl.HttpServerConnection;
+import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.net.SocketAddress;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -95,7 +96,7 @@ public final class HttpPort implements Executor, AutoCloseable {
 
   /** Serves HTTPS instead of HTTP. Call it before {@link #listen}. */
   void useTls(Supplier<SSLContext> contexts) {
-    tls = Optional.of(new TlsLayer(contexts, malformed, rejected));
+    tls = Optional.of(new TlsLayer(contexts, malformed, rejected, this::afterNextRead));
   }
 
   /**
@@ -211,6 +212,18 @@ public final class HttpPort implements Executor, AutoCloseable {
   public Timer.Cancellable later(Duration delay, Runnable task) {
     long timer = vertx.setTimer(delay.toMillis(), fired -> execute(task));
     return () -> vertx.cancelTimer(timer);
+  }
+
+  /** Runs a task once the event loop has read its sockets again, unless this port is closed. */
+  void afterNextRead(Runnable task) {
+    // Netty takes due tasks once per iteration, but runs further plain ones for up to a second.
+    execute(
+        () -> {
+          var unused =
+              ((ContextInternal) context)
+                  .nettyEventLoop()
+                  .schedule(() -> execute(task), 0, TimeUnit.NANOSECONDS);
+        });
   }
 
   /** Runs a task on the event loop periodically, until this port is closed. */

@@ -6,7 +6,11 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.DecoderException;
 import io.netty.handler.ssl.SslHandler;
+import java.time.Duration;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
@@ -22,13 +26,29 @@ final class TlsLayer {
 
   private static final Logger LOG = LoggerFactory.getLogger(TlsLayer.class);
 
+  /** Frees a handshake thread if the event loop has stopped. */
+  private static final Duration LOOP_WAIT_MAX = Duration.ofSeconds(1);
+
   private final Supplier<SSLContext> contexts;
   private final CountedWarning malformed;
   private final CountedWarning rejected;
+  private final Executor nextIteration;
   private final HandshakeAdmission handshakes =
       HandshakeAdmission.onThreads("leasehold-https-handshakes", System::nanoTime);
 
-  TlsLayer(Supplier<SSLContext> contexts, CountedWarning malformed, CountedWarning rejected) {
+  /** Opens in the event loop's iteration after the newest handshake's first step. */
+  private final AtomicReference<CountDownLatch> loopCaughtUp =
+      new AtomicReference<>(new CountDownLatch(0));
+
+  /**
+   * @param nextIteration runs a task after the event loop has next read its sockets
+   */
+  TlsLayer(
+      Supplier<SSLContext> contexts,
+      CountedWarning malformed,
+      CountedWarning rejected,
+      Executor nextIteration) {
+    this.nextIteration = nextIteration;
     this.rejected = rejected;
     this.contexts = contexts;
     this.malformed = malformed;
@@ -40,6 +60,23 @@ final class TlsLayer {
     engine.setUseClientMode(false);
     engine.setEnabledProtocols(new String[] {"TLSv1.3", "TLSv1.2"});
     connection.pipeline().addFirst(new Handler(engine, new Steps(connection)));
+  }
+
+  /**
+   * Begins a handshake, and then waits until the event loop has caught up with the previous one.
+   * Each handshake also costs the loop as much as several renewals. While the loop is busy, new
+   * connections must therefore wait in the queue, which has limits, and not in front of renewals.
+   */
+  private void runPaced(Runnable firstStep) {
+    firstStep.run();
+    CountDownLatch caughtUp = new CountDownLatch(1);
+    nextIteration.execute(caughtUp::countDown);
+    try {
+      var unused =
+          loopCaughtUp.getAndSet(caughtUp).await(LOOP_WAIT_MAX.toNanos(), TimeUnit.NANOSECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
   }
 
   /** Only the first task of the engine, which follows a complete ClientHello, can be rejected. */
@@ -65,7 +102,8 @@ final class TlsLayer {
       }
       offered = true;
       var hello =
-          new HandshakeAdmission.Hello(step, () -> connection.eventLoop().execute(this::reject));
+          new HandshakeAdmission.Hello(
+              () -> runPaced(step), () -> connection.eventLoop().execute(this::reject));
       handshakes.offer(hello, connection.remoteAddress(), true);
       connection.closeFuture().addListener(closed -> handshakes.withdraw(hello));
     }

@@ -25,7 +25,9 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
@@ -200,6 +202,40 @@ final class HttpsTest {
     }
   }
 
+  @Test
+  void handshakesWaitForABusyEventLoop() throws Exception {
+    SlowKeys keys = new SlowKeys();
+    SSLContext slow = SSLContext.getInstance("TLS");
+    slow.init(new KeyManager[] {keys}, new TrustManager[0], null);
+    SSLEngine client = trust.createSSLEngine();
+    client.setUseClientMode(true);
+    ByteBuffer hello = ByteBuffer.allocate(1 << 16);
+    client.wrap(ByteBuffer.allocate(0), hello);
+    List<Socket> callers = new ArrayList<>();
+    CompletableFuture<Void> idle = new CompletableFuture<>();
+    try (HttpPort port = new HttpPort()) {
+      port.useTls(() -> slow);
+      port.listen(HttpNodes.ANY_PORT, new AlwaysOk());
+      try {
+        for (int i = 0; i < 60; i++) {
+          callers.add(new Socket(at.host(), port.port()));
+          callers.get(i).getOutputStream().write(hello.array(), 0, hello.position());
+          CompletableFuture.runAsync(() -> {}, port::afterNextRead).join();
+        }
+        port.execute(idle::join);
+        keys.resumed.complete(null);
+
+        await().during(Duration.ofSeconds(1)).until(() -> keys.handshakes.size() < 30);
+      } finally {
+        keys.resumed.complete(null);
+        idle.complete(null);
+        for (Socket caller : callers) {
+          caller.close();
+        }
+      }
+    }
+  }
+
   private void assertKept(String cause) throws IOException {
     await(cause).until(() -> !log.warningsWith(cause).isEmpty());
     assertThat(servedName()).isEqualTo("CN=first");
@@ -248,11 +284,13 @@ final class HttpsTest {
 
   /** Blocks a handshake where it selects its key. */
   private static final class SlowKeys extends X509ExtendedKeyManager {
+    final Set<SSLEngine> handshakes = ConcurrentHashMap.newKeySet();
     final CompletableFuture<String> entered = new CompletableFuture<>();
     final CompletableFuture<String> resumed = new CompletableFuture<>();
 
     @Override
     public String chooseEngineServerAlias(String type, Principal[] issuers, SSLEngine engine) {
+      handshakes.add(engine);
       entered.complete(type);
       return resumed.join();
     }
