@@ -13,8 +13,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.ThreadLocalRandom;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -23,12 +21,6 @@ import picocli.CommandLine.ParameterException;
 final class RandomDrill {
 
   static final String NAME = "random";
-
-  @Option(
-      names = "--seed",
-      paramLabel = "N",
-      description = "The first seed (default: random). Multiples of 4 use TLS.")
-  private @Nullable Long seed;
 
   @Option(
       names = "--seeds",
@@ -49,22 +41,17 @@ final class RandomDrill {
   private int parallel = 1;
 
   @Option(
-      names = "--replay",
-      paramLabel = "SEQUENCE",
-      description = "Run this sequence instead of a seed. Repeatable.")
-  private List<String> replays = new ArrayList<>();
-
-  @Option(
       names = "--debug",
       description = "Log in detail, including Ratis, and keep all logs and data.")
   private boolean debug;
 
   /** Returns whether all sequences passed. */
-  boolean play(CommandLine command, Narrator narrator) {
+  boolean play(CommandLine command, Narrator narrator, long seed, List<String> replays) {
     requireRange(command, "--seeds", seeds, 10_000);
     requireRange(command, "--steps", steps, 1_000);
     requireRange(command, "--parallel", parallel, 64);
-    Map<String, Sequence> sequences = replays.isEmpty() ? generated() : replayed(command);
+    Map<String, Sequence> sequences =
+        replays.isEmpty() ? generated(seed) : replayed(command, replays);
     long start = System.nanoTime();
     WorkFolder folder = WorkFolder.create("drill");
     NodeLog.toFile(folder.path().resolve("all.log"), debug ? "DEBUG" : "INFO");
@@ -118,8 +105,7 @@ final class RandomDrill {
     return true;
   }
 
-  private Map<String, Sequence> generated() {
-    long first = seed == null ? ThreadLocalRandom.current().nextInt(1_000_000) : seed;
+  private Map<String, Sequence> generated(long first) {
     Map<String, Sequence> sequences = new LinkedHashMap<>();
     for (int i = 0; i < seeds; i++) {
       sequences.put("seed" + (first + i), Sequence.generate(first + i, steps));
@@ -127,7 +113,7 @@ final class RandomDrill {
     return sequences;
   }
 
-  private Map<String, Sequence> replayed(CommandLine command) {
+  private Map<String, Sequence> replayed(CommandLine command, List<String> replays) {
     for (String option : List.of("--seed", "--seeds", "--steps")) {
       if (command.getParseResult().hasMatchedOption(option)) {
         throw new ParameterException(command, "--replay fixes the steps; leave out " + option);

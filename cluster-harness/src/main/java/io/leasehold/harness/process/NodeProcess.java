@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
@@ -50,17 +51,23 @@ public final class NodeProcess implements AutoCloseable {
 
   /** As {@link #start(NodePlan)}, with further flags. */
   static NodeProcess start(NodePlan plan, List<String> flags) {
+    return start(plan, flags, Optional.empty());
+  }
+
+  /** As {@link #start(NodePlan)}, with further flags, and from another jar if one is given. */
+  public static NodeProcess start(NodePlan plan, List<String> flags, Optional<Path> jar) {
     Path folder = plan.folder().toAbsolutePath();
-    return start(plan, folder.resolveSibling(folder.getFileName() + ".err"), flags);
+    return start(plan, folder.resolveSibling(folder.getFileName() + ".err"), flags, jar);
   }
 
   /** As {@link #start(NodePlan)}, with stderr redirected to the given file. */
   static NodeProcess start(NodePlan plan, Path errors) {
-    return start(plan, errors, List.of());
+    return start(plan, errors, List.of(), Optional.empty());
   }
 
-  private static NodeProcess start(NodePlan plan, Path errors, List<String> flags) {
-    List<String> command = Program.command(plan.jvmOptions(), Main.class);
+  private static NodeProcess start(
+      NodePlan plan, Path errors, List<String> flags, Optional<Path> jar) {
+    List<String> command = Program.command(plan.jvmOptions(), Main.class, jar);
     command.addAll(plan.arguments());
     command.addAll(flags);
     command.add("--end-with-stdin");
@@ -207,6 +214,17 @@ public final class NodeProcess implements AutoCloseable {
     } catch (IOException e) {
       return "(cannot read " + errors + ")";
     }
+  }
+
+  /**
+   * Returns stderr or, if that is empty, the last line of stdout, where the JVM reports a full
+   * heap.
+   */
+  public String lastWords() {
+    String text = errorText();
+    return text.isEmpty() && !outputLines.isEmpty()
+        ? outputLines.get(outputLines.size() - 1)
+        : text;
   }
 
   /** Kills the process if it is still running. Idempotent. */

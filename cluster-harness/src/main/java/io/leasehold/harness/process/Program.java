@@ -29,7 +29,14 @@ public final class Program {
 
   /** The command up to, not including, the program's arguments. */
   public static List<String> command(List<String> jvmOptions, Class<?> program) {
-    List<Path> classes = classPath();
+    return command(jvmOptions, program, Optional.empty());
+  }
+
+  /** As {@link #command(List, Class)}, but loads the program from a jar if one is given. */
+  public static List<String> command(
+      List<String> jvmOptions, Class<?> program, Optional<Path> jar) {
+    List<Path> classes =
+        jar.map(file -> List.of(file.toAbsolutePath())).orElseGet(Program::classPath);
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     if (Runtime.version().feature() >= JAVA_WITH_WARNINGS) {
