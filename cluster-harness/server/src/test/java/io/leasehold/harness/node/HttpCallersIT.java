@@ -12,6 +12,7 @@ import io.leasehold.raft.MemberConfig;
 import io.leasehold.store.Member;
 import io.leasehold.testing.FreePorts;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
@@ -20,10 +21,13 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -47,9 +51,10 @@ final class HttpCallersIT {
             .withClientPort(FreePorts.next())
             .withClientAdmins(Set.of("ops"))
             .withClientPrefixes(Map.of("a", Set.of("a."), "b", Set.of("b."), "*", Set.of("c.")))
-            .withClientQuotas(Map.of("b.leases", 2, "b.watches", 1));
+            .withClientQuotas(Map.of("b.leases", 2, "b.watches", 1, "c.connections", 1));
     Optional<String> shared = Optional.of(token(SHARED));
-    IdentityTokens tokens = new IdentityTokens(save("a", "b", "ops"), Files::readString, shared);
+    IdentityTokens tokens =
+        new IdentityTokens(save("a", "b", "c", "ops"), Files::readString, shared);
     node =
         ServerNode.start(
             NodeSettings.member(config, new HostPort(HostPort.LOOPBACK, 0), shared)
@@ -127,6 +132,37 @@ final class HttpCallersIT {
 
     send("b", "POST /leases/b.2/release", "{'owner':'me'}");
     assertThat(acquire("b", "b.3", "caller").statusCode()).isEqualTo(200);
+  }
+
+  @Test
+  void connectionBeyondTheQuotaMayOnlyRenewAndRelease() {
+    String hold = holdOf(acquire("a", "c.1", "caller"));
+    try (Stream<String> occupied = events("c").body()) {
+      assertThat(occupied.iterator().next()).isEqualTo("event: leader");
+
+      HttpResponse<String> excess = acquire("c", "c.2", "caller");
+      assertThat(excess.statusCode()).isEqualTo(503);
+      assertThat(excess.body()).contains("c.connections", "client-quotas");
+      assertThat(send("c", "POST /leases/c.1/renew", hold).body()).contains("\"alive\":true");
+      assertThat(send("c", "POST /leases/c.1/release", hold).body()).contains("\"released\":true");
+    }
+    await().until(() -> acquire("c", "c.2", "caller").statusCode() == 200);
+  }
+
+  @Test
+  void withdrawnTokenLosesItsEventStreamAndOthersKeepTheirs() throws IOException {
+    Iterator<String> kept = events("a").body().iterator();
+    Stream<String> withdrawn = events("b").body();
+
+    save("a");
+
+    assertThat(CompletableFuture.runAsync(() -> withdrawn.forEach(line -> {})))
+        .failsWithin(Duration.ofSeconds(40))
+        .withThrowableOfType(ExecutionException.class)
+        .withCauseInstanceOf(UncheckedIOException.class);
+    acquire("a", "a.later", "node");
+    assertThat(Stream.generate(kept::next).limit(100).anyMatch(line -> line.contains("a.later")))
+        .isTrue();
   }
 
   @Test
