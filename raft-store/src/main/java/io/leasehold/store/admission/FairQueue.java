@@ -12,7 +12,7 @@ import java.util.Set;
  * demanding request, so that an occasional caller passes a flood, and its oldest, so that new
  * connections cannot starve established ones. Not thread-safe.
  */
-final class FairQueue<R extends FairQueue.Request> {
+public final class FairQueue<R extends FairQueue.Request> {
 
   private static final Comparator<Request> BY_DEMAND = Comparator.comparingLong(Request::demand);
 
@@ -21,7 +21,9 @@ final class FairQueue<R extends FairQueue.Request> {
 
   private int size;
 
-  interface Request {
+  public FairQueue() {}
+
+  public interface Request {
     String identity();
 
     /** How much its connection has recently asked for. */
@@ -33,11 +35,11 @@ final class FairQueue<R extends FairQueue.Request> {
     boolean oldestIsNext = true;
   }
 
-  int size() {
+  public int size() {
     return size;
   }
 
-  void add(R request) {
+  public void add(R request) {
     groups.computeIfAbsent(request.identity(), any -> new Group()).requests.add(request);
     size++;
   }
@@ -56,7 +58,7 @@ final class FairQueue<R extends FairQueue.Request> {
   }
 
   /** Removes the request whose turn it is. The queue must not be empty. */
-  R take() {
+  public R take() {
     Group group = groups.values().iterator().next();
     R next =
         group.oldestIsNext

@@ -22,6 +22,12 @@ final class Connections<C> {
   /** A quarter of the process' file descriptors, but at least 200 and at most 2,000. */
   static final int OPEN_MAX = (int) Math.max(200, Math.min(2_000, descriptorLimit() / 4));
 
+  /**
+   * The idle connections that are kept, so that new ones do not evict each other before their first
+   * request.
+   */
+  static final int NEW_MAX = OPEN_MAX / 10;
+
   /** The time that a new connection has to send the headers of its first request. */
   static final Duration HEADER_TIMEOUT = Duration.ofSeconds(10);
 
@@ -73,8 +79,7 @@ final class Connections<C> {
   void opened(C connection) {
     if (open.size() >= OPEN_MAX) {
       warn();
-      // New connections need some room, or they would evict each other before their first request.
-      Set<C> evictable = idle.size() > OPEN_MAX / 10 || idleHolders.isEmpty() ? idle : idleHolders;
+      Set<C> evictable = idle.size() > NEW_MAX || idleHolders.isEmpty() ? idle : idleHolders;
       if (evictable.isEmpty()) {
         abort.accept(connection);
         return;

@@ -2,10 +2,14 @@ package io.leasehold.harness.http;
 
 import io.leasehold.time.Timer;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Counts one kind of failed request, and logs at most one a minute. Confined to the event loop. */
+/**
+ * Counts one kind of failed request, and logs at most one a minute. Confined to the event loop,
+ * except for {@link #count}.
+ */
 final class CountedWarning {
 
   private static final Logger LOG = LoggerFactory.getLogger(CountedWarning.class);
@@ -13,7 +17,7 @@ final class CountedWarning {
 
   private final Timer timer;
   private final String format;
-  private long count;
+  private final AtomicLong count = new AtomicLong();
   private boolean isSuppressed;
 
   /**
@@ -25,7 +29,7 @@ final class CountedWarning {
   }
 
   void record(String details) {
-    count++;
+    count.incrementAndGet();
     if (!isSuppressed) {
       isSuppressed = true;
       var unused = timer.schedule(WARNING_INTERVAL, () -> isSuppressed = false);
@@ -34,6 +38,6 @@ final class CountedWarning {
   }
 
   long count() {
-    return count;
+    return count.get();
   }
 }

@@ -37,6 +37,7 @@ final class EventFeed {
   private final Map<Exchange, Subscriber> subscribers = new LinkedHashMap<>();
   private Optional<String> leader = Optional.empty();
   private boolean polling;
+  private volatile int size;
 
   /**
    * Creates a feed without subscribers.
@@ -106,6 +107,7 @@ final class EventFeed {
     Subscription changes =
         inspector.watchPrefix(prefix, event -> offer(stream, caller, EventView.of(event)));
     subscribers.put(exchange, new Subscriber(stream, changes, prefix, caller));
+    size = subscribers.size();
     exchange.whenGone(() -> forget(exchange));
   }
 
@@ -154,8 +156,9 @@ final class EventFeed {
     subscribers.values().forEach(subscriber -> subscriber.stream.offerHeartbeat());
   }
 
+  /** Thread-safe. */
   int size() {
-    return subscribers.size();
+    return size;
   }
 
   /** Ends all streams. */
@@ -185,6 +188,7 @@ final class EventFeed {
 
   private void forget(Exchange exchange) {
     Subscriber subscriber = subscribers.remove(exchange);
+    size = subscribers.size();
     if (subscriber != null) {
       subscriber.changes.close();
     }

@@ -91,6 +91,10 @@ public final class Exchange {
   }
 
   String remoteHost() {
+    return hostOf(request);
+  }
+
+  static String hostOf(HttpServerRequest request) {
     return request.remoteAddress() == null ? "" : request.remoteAddress().hostAddress();
   }
 

@@ -9,7 +9,7 @@ import java.util.Optional;
 final class Handle {
 
   /** The lease, with the settings of the latest acquire. */
-  Lease lease;
+  volatile Lease lease;
 
   /** The subscription to the lease's losses, which is closed when this handle is dropped. */
   final Subscription losses;

@@ -7,16 +7,17 @@ import io.leasehold.LeaseSettings;
 import io.leasehold.Subscription;
 import io.leasehold.store.admission.Resource;
 import io.leasehold.text.Quoted;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps one handle per lease name and owner while the lease is held or requested, so that memory
- * does not grow with the number of names ever used. Confined to the event loop.
+ * does not grow with the number of names ever used. Confined to the event loop, except for {@link
+ * #size} and {@link #held}.
  */
 final class Handles {
 
@@ -24,7 +25,7 @@ final class Handles {
   private final HttpUsage usage;
   private final Executor loop;
   private final Consumer<LeaseLost> onLost;
-  private final Map<Key, Handle> handles = new HashMap<>();
+  private final Map<Key, Handle> handles = new ConcurrentHashMap<>();
 
   /**
    * Creates an empty set of handles.

@@ -37,7 +37,7 @@ final class HttpMeters {
     losses(reason).increment();
   }
 
-  /** Registers meters that read state confined to the event loop, where the registry is scraped. */
+  /** Registers meters of the port's state, which a scrape reads outside the event loop. */
   void bind(Handles handles, EventFeed feed, HttpPort port) {
     FunctionCounter.builder("leasehold.http.rejected", port.rejected(), CountedWarning::count)
         .description("Requests and TLS handshakes rejected because of a limit")

@@ -6,6 +6,8 @@ import io.leasehold.harness.wire.Wire;
 import io.leasehold.time.Timer;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.FixedRecvByteBufAllocator;
+import io.netty.util.AttributeKey;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
@@ -53,6 +55,12 @@ public final class HttpPort implements Executor, AutoCloseable {
   private static final long DISCARDED_BYTES_MAX = 16L * 1024 * 1024;
   private static final int CLOSE_TIMEOUT_SECONDS = 3;
 
+  /** Limits the pipelined requests that one connection has parsed before the next gets its turn. */
+  private static final int READ_BYTES_MAX = 4 * 1024;
+
+  private static final AttributeKey<Turns.Demand> DEMAND =
+      AttributeKey.valueOf(HttpPort.class, "demand");
+
   private static final VertxOptions ONE_LOOP =
       new VertxOptions()
           .setEventLoopPoolSize(1)
@@ -81,6 +89,7 @@ public final class HttpPort implements Executor, AutoCloseable {
   private final CountedWarning rejected =
       new CountedWarning(this::later, "rejected an HTTP request from {}");
   private final UnsentResponses<Channel> unsent = new UnsentResponses<>(this::abortUnread);
+  private final Turns turns = new Turns(this::later, System::nanoTime);
   private final AtomicBoolean closed = new AtomicBoolean();
   private volatile Optional<TlsLayer> tls = Optional.empty();
 
@@ -92,6 +101,11 @@ public final class HttpPort implements Executor, AutoCloseable {
 
     /** Responds now or later. */
     void serve(Exchange exchange);
+
+    /** Returns the group in which a request waits while the event loop is busy. */
+    default String groupOf(HttpServerRequest request) {
+      return "";
+    }
   }
 
   /** Serves HTTPS instead of HTTP. Call it before {@link #listen}. */
@@ -232,6 +246,8 @@ public final class HttpPort implements Executor, AutoCloseable {
   }
 
   private void opened(Channel connection) {
+    connection.attr(DEMAND).set(new Turns.Demand());
+    connection.config().setRecvByteBufAllocator(new FixedRecvByteBufAllocator(READ_BYTES_MAX));
     tls.ifPresent(layer -> layer.secure(connection));
     connections.opened(connection);
     connection.closeFuture().addListener(end -> connections.closed(connection));
@@ -251,7 +267,8 @@ public final class HttpPort implements Executor, AutoCloseable {
   }
 
   private void receive(HttpServerRequest request, Service service) {
-    connections.headersReceived(channelOf(request.connection()));
+    Channel connection = channelOf(request.connection());
+    connections.headersReceived(connection);
     Exchange.Body body = new Exchange.Body(BODY_BYTES_MAX);
     request.handler(
         part -> {
@@ -260,12 +277,21 @@ public final class HttpPort implements Executor, AutoCloseable {
             var unused = request.connection().close();
           }
         });
-    request.endHandler(end -> serve(request, body, service));
+    request.endHandler(
+        end -> {
+          // From here on, a request is served even if its caller leaves: it may be a release.
+          if (!request.response().ended() && !request.response().closed()) {
+            turns.run(
+                () -> service.groupOf(request),
+                connection.attr(DEMAND).get(),
+                () -> serve(request, body, service));
+          }
+        });
     request.exceptionHandler(failure -> rejectMalformed(request));
   }
 
   private void serve(HttpServerRequest request, Exchange.Body body, Service service) {
-    if (request.response().ended() || request.response().closed()) {
+    if (request.response().ended()) {
       return;
     }
     connections.requestStarted(channelOf(request.connection()));

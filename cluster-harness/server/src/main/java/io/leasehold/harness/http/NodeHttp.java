@@ -57,7 +57,7 @@ public final class NodeHttp implements AutoCloseable {
             admission,
             new LeaseRoutes(node, handles, holds, leases.inspector(), meters, audit, admission),
             new Listings(leases.inspector(), admission, port::compute),
-            new MonitoringRoutes(healthCheck, registry),
+            new MonitoringRoutes(healthCheck, registry, port::compute),
             member.map(control -> new MemberRoutes(control, admission)),
             events);
   }
@@ -162,6 +162,17 @@ public final class NodeHttp implements AutoCloseable {
       // Even a connection beyond the identity's quota may renew and release.
       var unused = usage.connect(exchange);
       routes.serve(exchange);
+    }
+
+    /** Probes and renewals have groups of their own, for callers that cannot be told apart. */
+    @Override
+    public String groupOf(HttpServerRequest request) {
+      String path = String.valueOf(request.path());
+      String kind =
+          path.equals("/live") || path.equals("/health")
+              ? "probes"
+              : path.endsWith("/renew") || path.endsWith("/release") ? "renewals" : "others";
+      return kind + " of " + access.identityOf(request).orElseGet(() -> Exchange.hostOf(request));
     }
 
     private HttpCaller caller(HttpServerRequest request) {

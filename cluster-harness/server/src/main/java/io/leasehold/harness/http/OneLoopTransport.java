@@ -6,6 +6,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.ServerChannel;
+import io.netty.channel.ServerChannelRecvByteBufAllocator;
 import io.vertx.core.impl.transports.NioTransport;
 import io.vertx.core.transport.Transport;
 import java.util.concurrent.ThreadFactory;
@@ -18,6 +19,11 @@ import org.jspecify.annotations.Nullable;
  * Vertx} with one event loop.
  */
 final class OneLoopTransport implements Transport {
+
+  /**
+   * With fewer, a probe waits long behind a burst of callers. With more, renewals wait for them.
+   */
+  static final int ACCEPTS_PER_TURN = Math.min(64, Connections.NEW_MAX);
 
   private final Consumer<Channel> accepted;
 
@@ -67,6 +73,10 @@ final class OneLoopTransport implements Transport {
     public ChannelFactory<? extends ServerChannel> serverChannelFactory(boolean domainSocket) {
       return () -> {
         ServerChannel server = super.serverChannelFactory(domainSocket).newChannel();
+        server
+            .config()
+            .setRecvByteBufAllocator(
+                new ServerChannelRecvByteBufAllocator().maxMessagesPerRead(ACCEPTS_PER_TURN));
         server.pipeline().addLast(new Acceptor());
         return server;
       };

@@ -84,7 +84,8 @@ final class ConnectionLimitTest {
       }
     }
 
-    assertThat(peak - before).isLessThan(Connections.OPEN_MAX + 50);
+    assertThat(peak - before)
+        .isLessThan(Connections.OPEN_MAX + 3 * OneLoopTransport.ACCEPTS_PER_TURN);
   }
 
   @Test

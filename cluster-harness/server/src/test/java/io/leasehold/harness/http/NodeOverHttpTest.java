@@ -5,15 +5,20 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.leasehold.LeaseProvider;
 import io.leasehold.harness.HostPort;
+import io.leasehold.harness.client.NodeClient;
 import io.leasehold.memory.InMemoryLeases;
 import io.leasehold.raft.NodeHealth;
+import io.micrometer.core.instrument.Gauge;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -136,6 +141,43 @@ final class NodeOverHttpTest {
         .contains("leasehold_http_acquires_total{outcome=\"granted\"} 0.0")
         .contains("leasehold_http_losses_total{reason=\"taken-over\"} 0.0")
         .contains("leasehold_http_held 0.0");
+  }
+
+  @Test
+  void slowScrapeDelaysNoProbe() {
+    PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+    CompletableFuture<Void> scraping = new CompletableFuture<>();
+    CompletableFuture<Integer> value = new CompletableFuture<>();
+    HttpAccess access = HttpAccess.of(HttpNodes.ANY_PORT, Optional.empty());
+    try (NodeHttp node =
+        NodeHttp.start(
+            HttpNodes.ANY_PORT,
+            access,
+            "n1",
+            nodes.cluster.node("n1"),
+            nodes.control("n1"),
+            registry)) {
+      Gauge.builder(
+              "slow",
+              () -> {
+                scraping.complete(null);
+                return value.join();
+              })
+          .register(registry);
+      HostPort at = new HostPort(HostPort.LOOPBACK, node.port());
+      var scrape =
+          NodeClient.newHttp()
+              .sendAsync(
+                  HttpRequest.newBuilder(at.uri().resolve("/metrics")).build(),
+                  HttpResponse.BodyHandlers.ofString());
+      assertThat(scraping).succeedsWithin(Duration.ofSeconds(30));
+
+      boolean healthy = NodeClient.of(at).isHealthy();
+      value.complete(7);
+
+      assertThat(healthy).isTrue();
+      assertThat(scrape.join().body()).contains("slow 7.0");
+    }
   }
 
   @Test

@@ -1,0 +1,79 @@
+package io.leasehold.harness.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.leasehold.time.VirtualTime;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+final class TurnsTest {
+
+  private final VirtualTime time = new VirtualTime();
+  private final List<String> served = new ArrayList<>();
+  private long busyNanos;
+  private final Turns turns = new Turns(time, () -> busyNanos);
+
+  @Test
+  void requestsStartImmediatelyUntilTheSliceIsUsed() {
+    for (String name : List.of("a1", "a2", "a3", "a4", "a5")) {
+      request(name, Turns.SLICE.dividedBy(2));
+    }
+    assertThat(served).containsExactly("a1", "a2");
+
+    time.advance(Turns.YIELD);
+    assertThat(served).containsExactly("a1", "a2", "a3", "a4");
+
+    time.advance(Turns.YIELD);
+    request("a6", Duration.ZERO);
+    assertThat(served).endsWith("a5", "a6");
+  }
+
+  @Test
+  void sliceGrowsWithTheOtherWorkOfTheEventLoopUpToALimit() {
+    for (int i = 0; i < 100; i++) {
+      request("a" + i, Turns.SLICE);
+    }
+
+    busyNanos += 3 * Turns.SLICE.toNanos();
+    time.advance(Turns.YIELD);
+    assertThat(served).hasSize(1 + 3);
+
+    busyNanos += 5 * Turns.SLICE_MAX.toNanos();
+    time.advance(Turns.YIELD);
+    assertThat(served).hasSize(1 + 3 + (int) Turns.SLICE_MAX.dividedBy(Turns.SLICE));
+  }
+
+  @Test
+  void anotherGroupPassesAFlood() {
+    for (int i = 0; i < 100; i++) {
+      request("a" + i, Turns.SLICE);
+    }
+    request("b", Turns.SLICE);
+
+    time.advance(Turns.YIELD.multipliedBy(2));
+
+    assertThat(served).containsExactly("a0", "a1", "b");
+  }
+
+  @Test
+  void fullQueueServesItsOldestRequest() {
+    for (int i = 0; i <= Turns.WAITING_MAX + 1; i++) {
+      request("a" + i, Turns.SLICE);
+    }
+
+    assertThat(served).containsExactly("a0", "a1");
+  }
+
+  /** The name's first letter is the group. */
+  private void request(String name, Duration cost) {
+    turns.run(
+        () -> name.substring(0, 1),
+        new Turns.Demand(),
+        () -> {
+          served.add(name);
+          busyNanos += cost.toNanos();
+        });
+  }
+}
