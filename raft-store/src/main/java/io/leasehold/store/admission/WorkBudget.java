@@ -24,6 +24,9 @@ public final class WorkBudget {
   /** Lets the port's thread read its sockets between two requests that run on that thread. */
   static final Duration YIELD = Duration.ofMillis(1);
 
+  /** Small requests keep this share of a budget, however long the large ones take. */
+  private static final int SMALL_SHARE = 8;
+
   private final int unitsMax;
   private final Timer timer;
   private final Map<Work.Kind, Lane> lanes = new EnumMap<>(Work.Kind.class);
@@ -58,6 +61,10 @@ public final class WorkBudget {
     Lane lane = lanes.computeIfAbsent(work.kind(), Lane::new);
     if (lane.units < unitsMax && lane.queue.size() == 0) {
       demand.units.remove(work.kind());
+      lane.start(work, start);
+      return () -> {};
+    }
+    if (lane.passesLargeWork(work)) {
       lane.start(work, start);
       return () -> {};
     }
@@ -108,6 +115,7 @@ public final class WorkBudget {
     final FairQueue<Waiting> queue = new FairQueue<>();
     private final String rejection;
     long units;
+    private long smallUnits;
     private boolean resuming;
 
     Lane(Work.Kind kind) {
@@ -116,9 +124,18 @@ public final class WorkBudget {
               .formatted(kind.plural, unitsMax);
     }
 
+    boolean passesLargeWork(Work work) {
+      return units > smallUnits && isSmall(smallUnits + work.units());
+    }
+
+    private boolean isSmall(long amount) {
+      return amount <= unitsMax / SMALL_SHARE;
+    }
+
     void start(Work work, Consumer<Subscription> start) {
       Place place = new Place(work.units());
       units += work.units();
+      smallUnits += isSmall(work.units()) ? work.units() : 0;
       try {
         start.accept(place);
       } catch (RuntimeException | Error e) {
@@ -159,6 +176,7 @@ public final class WorkBudget {
       @Override
       public void close() {
         units -= held;
+        smallUnits -= isSmall(held) ? held : 0;
         held = 0;
         if (!resuming && queue.size() > 0) {
           var unused = timer.schedule(YIELD, Lane.this::resume);

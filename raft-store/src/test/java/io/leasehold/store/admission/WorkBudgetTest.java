@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 final class WorkBudgetTest {
 
   private final VirtualTime time = new VirtualTime();
-  private final WorkBudget budget = new WorkBudget(Work.CALL.units(), time);
+  private WorkBudget budget = new WorkBudget(Work.CALL.units(), time);
   private final Queue<Subscription> running = new ArrayDeque<>();
   private final List<String> started = new ArrayList<>();
   private final Map<String, String> rejected = new LinkedHashMap<>();
@@ -41,6 +41,23 @@ final class WorkBudgetTest {
     call("a3");
 
     assertThat(started).containsExactly("a1", "a3");
+  }
+
+  @Test
+  void smallListingsPassLargeOnesWithinAnEighthOfTheBudget() {
+    budget = new WorkBudget(WorkBudget.DEFAULT_UNITS, time);
+    Work page = Work.listing(1_000, 10_000);
+    for (String name : List.of("a1", "a2", "a3")) {
+      admit(Work.listing(10_000, 10_000), name, new Demand());
+    }
+    admit(page, "b1", new Demand());
+    admit(page, "b2", new Demand()).close();
+    assertThat(started).containsExactly("a1", "a2", "b1");
+
+    running.stream().skip(2).forEach(Subscription::close);
+    admit(page, "b3", new Demand());
+
+    assertThat(started).containsExactly("a1", "a2", "b1", "b3");
   }
 
   @Test
