@@ -46,6 +46,9 @@ public final class Administration {
   private final QuorumCheck quorum;
   private final PendingChanges changes = new PendingChanges();
 
+  /** Each run opens a connection to every member, and has each commit an entry. */
+  private final SharedCheck<AdminResponse> statuses = new SharedCheck<>(this::collectStatus);
+
   /** The other members. */
   public interface Peers {
 
@@ -145,6 +148,10 @@ public final class Administration {
   }
 
   private CompletionStage<AdminResponse> status() {
+    return statuses.run();
+  }
+
+  private CompletionStage<AdminResponse> collectStatus() {
     StoreStatus own = replica.status();
     List<CompletableFuture<ClusterReport.Entry>> entries =
         own.members().stream()

@@ -18,6 +18,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -29,6 +33,9 @@ final class ReplicaReads {
   private final Timer timer;
   private final AppliedReads waiting = new AppliedReads();
 
+  /** One at a time, because concurrent scans would take the processors from renewals. */
+  private final Executor digests;
+
   /**
    * @param table opens a view of the current table
    */
@@ -36,6 +43,14 @@ final class ReplicaReads {
     this.config = config;
     this.table = table;
     this.timer = timer;
+    this.digests =
+        new ThreadPoolExecutor(
+            0,
+            1,
+            0,
+            TimeUnit.SECONDS,
+            new LinkedBlockingQueue<>(),
+            task -> Threads.named("leasehold-" + config.nodeId() + "-digest", task));
   }
 
   /** See {@link io.leasehold.store.LeaseStore#readAt}. */
@@ -50,9 +65,7 @@ final class ReplicaReads {
   CompletableFuture<TableDigest> digestAt(long index) {
     return reached(index)
         .thenApply(done -> open())
-        .thenApplyAsync(
-            view -> readAndClose(view, TableReader::digest),
-            digest -> Threads.named("leasehold-" + config.nodeId() + "-digest", digest).start());
+        .thenApplyAsync(view -> readAndClose(view, TableReader::digest), digests);
   }
 
   /** Releases reads that wait for this index. Called on the apply thread. */
