@@ -11,6 +11,7 @@ import io.leasehold.store.codec.proto.ClientProtos.Welcome;
 import io.leasehold.store.codec.proto.EventProto;
 import io.leasehold.store.core.Event;
 import io.leasehold.store.core.ReplyKind;
+import io.leasehold.time.Ticker;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -59,6 +60,7 @@ final class ClientHub implements LeaseStore.Watcher {
   /** The identity to which each client is charged, unless its stream is a standby. */
   private final Map<SessionRange, String> charged = new HashMap<>();
 
+  private final FanOutBudget fanOut;
   private final AtomicInteger unrouted = new AtomicInteger();
   private final AtomicLong skippedIndex = new AtomicLong();
   private volatile int inUse;
@@ -66,8 +68,9 @@ final class ClientHub implements LeaseStore.Watcher {
   private @Nullable Drain drain;
   private @Nullable Status stopped;
 
-  ClientHub(PortContext port) {
+  ClientHub(PortContext port, Ticker ticker) {
     this.port = port;
+    this.fanOut = new FanOutBudget(ticker);
     this.budget = new WorkBudget(port.accounts().workMax(), port.timer());
     this.topology = new TopologyFeed(port, clients.values(), this::size, this::reportGap);
   }
@@ -214,11 +217,17 @@ final class ClientHub implements LeaseStore.Watcher {
   }
 
   private void route(long index, List<Event> events) {
-    unrouted.addAndGet(-events.size());
+    boolean isLast = unrouted.addAndGet(-events.size()) == 0;
+    if (!fanOut.begin() && !isLast) {
+      skip(index); // the last entry's task reports the gap
+      return;
+    }
     try {
       reportGap();
       if (index > reportedGap) {
-        select(events).forEach((out, selected) -> out.send(push(index, selected)));
+        Map<Outbound, Events.Builder> pushes = select(events);
+        pushes.forEach((out, selected) -> out.send(push(index, selected)));
+        fanOut.end(pushes.size());
       }
     } catch (RuntimeException | Error e) {
       skip(index);

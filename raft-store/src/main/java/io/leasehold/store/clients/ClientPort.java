@@ -77,7 +77,7 @@ public final class ClientPort implements AutoCloseable {
             threads.reader,
             threads.counter,
             new AtomicLong());
-    this.hub = new ClientHub(port);
+    this.hub = new ClientHub(port, ticker);
     ServerServiceDefinition service =
         ServerServiceDefinition.builder(ClientProtocol.SERVICE)
             .addMethod(

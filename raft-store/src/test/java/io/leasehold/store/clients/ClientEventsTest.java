@@ -17,6 +17,7 @@ import io.leasehold.store.core.Command;
 import io.leasehold.store.core.Event;
 import io.leasehold.store.core.Holder;
 import io.leasehold.store.core.SessionId;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -145,6 +146,45 @@ final class ClientEventsTest {
     assertThat(observer.last().getGapIndex()).isEqualTo(9);
     publish(10, 1);
     assertThat(observer.events()).containsExactly(LARGE);
+  }
+
+  @Test
+  void backlogForManyWatchersIsSkippedUntilTheirBudgetHasRecovered() {
+    watchWith(FanOutBudget.FREE_RECIPIENTS + 1);
+    member.sendTime = FanOutBudget.BURST;
+
+    publishBacklog(8, 9, 10);
+    assertThat(observer.received).extracting(Response::getGapIndex).containsExactly(0L, 9L, 0L);
+
+    member.sendTime = Duration.ZERO;
+    member.busyNanos += FanOutBudget.BURST.toNanos() * FanOutBudget.SHARE;
+    publishBacklog(11, 12, 13);
+    assertThat(observer.events()).hasSize(3);
+  }
+
+  @Test
+  void backlogForFewWatchersIsNeverSkipped() {
+    watchWith(FanOutBudget.FREE_RECIPIENTS);
+    member.sendTime = FanOutBudget.BURST;
+
+    publishBacklog(8, 9, 10);
+
+    assertThat(observer.events()).hasSize(3);
+  }
+
+  private void watchWith(int watchers) {
+    observer.send(watch("", true));
+    for (int i = 1; i < watchers; i++) {
+      member.connect("watcher" + i).send(watch("", true));
+    }
+  }
+
+  private void publishBacklog(long... indexes) {
+    observer.received.clear();
+    for (long index : indexes) {
+      member.hub.applied(index, List.of(LARGE));
+    }
+    member.time.runDue();
   }
 
   private void publish(long index, int events) {

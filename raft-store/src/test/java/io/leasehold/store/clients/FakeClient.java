@@ -113,6 +113,7 @@ final class FakeClient extends ServerCall<Request, Response> implements Caller {
   public void sendMessage(Response response) {
     assertThat(closed).isEmpty();
     received.add(response);
+    member.busyNanos += member.sendTime.toNanos();
   }
 
   @Override

@@ -35,6 +35,11 @@ import java.util.function.UnaryOperator;
 final class FakeMember implements Backend, LeaseStore.Reading {
 
   final VirtualTime time = new VirtualTime();
+
+  /** The time that sending a response takes, and the sum of it. */
+  Duration sendTime = Duration.ZERO;
+
+  long busyNanos;
   final MapLeaseTable table = new MapLeaseTable();
   PortContext port;
   final ClientHub hub;
@@ -59,7 +64,7 @@ final class FakeMember implements Backend, LeaseStore.Reading {
     port =
         new PortContext(
             store, config, options, this, accounts, loop, time, loop, loop, new AtomicLong());
-    hub = new ClientHub(port);
+    hub = new ClientHub(port, () -> time.nanos() + busyNanos);
   }
 
   /** Gives later connections these rights, as another member of the cluster might. */

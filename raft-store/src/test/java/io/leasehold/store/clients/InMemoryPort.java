@@ -46,7 +46,7 @@ public final class InMemoryPort {
             loop,
             loop,
             new AtomicLong());
-    hub = new ClientHub(port);
+    hub = new ClientHub(port, () -> 0);
     var unused = backend.watch(hub);
   }
 
