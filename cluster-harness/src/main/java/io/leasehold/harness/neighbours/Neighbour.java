@@ -23,7 +23,6 @@ final class Neighbour implements AutoCloseable {
       List.of(
           "-Xmx512m",
           "-XX:+UseSerialGC",
-          "-XX:TieredStopAtLevel=1",
           "-XX:+ExitOnOutOfMemoryError",
           "-Dio.netty.leakDetection.level=disabled",
           // One key share instead of two.
@@ -40,7 +39,11 @@ final class Neighbour implements AutoCloseable {
     if (Files.isExecutable(NICE)) {
       command.addAll(List.of(NICE.toString(), "-n", "3"));
     }
-    command.addAll(Program.command(JVM_OPTIONS, NeighbourMain.class));
+    List<String> options = new ArrayList<>(JVM_OPTIONS);
+    if (!secrets.tls()) { // only handshakes repay the optimizing compiler
+      options.add("-XX:TieredStopAtLevel=1");
+    }
+    command.addAll(Program.command(options, NeighbourMain.class));
     command.add(secrets.directory().toString());
     command.add(Boolean.toString(secrets.tls()));
     command.add(Long.toString(seed));

@@ -19,8 +19,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
-import java.util.concurrent.Executor;
-import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -60,10 +58,8 @@ public final class NeighbourMain {
             .localAddress(localAddress())
             // Closed connections would otherwise use up the local ports.
             .option(ChannelOption.SO_LINGER, 0);
-    Executor handshakes = Executors.newSingleThreadExecutor(Threads.daemons("handshakes"));
     var shared =
-        new Swarm.Shared(
-            loop, sockets, handshakes, new Random(Long.parseLong(args[2])), new AtomicLong());
+        new Swarm.Shared(loop, sockets, new Random(Long.parseLong(args[2])), new AtomicLong());
     var in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
     System.out.println("ready");
     for (String line = in.readLine(); line != null; line = in.readLine()) {

@@ -37,8 +37,8 @@ public final class Round {
    */
   public static List<Round> generate(long seed) {
     List<Round> rounds = new ArrayList<>();
-    rounds.add(parse("leader poll:crowd"));
-    rounds.add(parse("follower get-leases:crowd"));
+    rounds.add(parse("follower poll:crowd poll:crowd"));
+    rounds.add(parse("leader get-leases:crowd"));
     List<Call> calls = new ArrayList<>(Calls.ALL);
     Random random = new Random(Math.floorDiv(seed, HABITS.size()));
     Collections.shuffle(calls, random);

@@ -1,5 +1,6 @@
 package io.leasehold.harness.neighbours;
 
+import io.leasehold.concurrent.Threads;
 import io.leasehold.harness.HostPort;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
@@ -15,6 +16,8 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import javax.net.ssl.SSLContext;
@@ -26,6 +29,11 @@ final class Swarm {
 
   static final int RETRY_MILLIS = 1_000;
 
+  /** These connect before all others, so that no load is starved by the round's handshakes. */
+  private static final int FIRST_CALLERS = 4;
+
+  private static final int HEAD_START_MILLIS = 100;
+  private static final int TLS_HEAD_START_MILLIS = 1_500;
   private static final int LEAK_INTERVAL_MILLIS = 200;
 
   /** More than either port accepts. */
@@ -34,8 +42,7 @@ final class Swarm {
   private static final int UNREAD_BUFFER_BYTES = 4_096;
 
   /** What all loads of the process use. */
-  record Shared(
-      EventLoop loop, Bootstrap sockets, Executor handshakes, Random random, AtomicLong serials) {}
+  record Shared(EventLoop loop, Bootstrap sockets, Random random, AtomicLong serials) {}
 
   /**
    * What a load has done.
@@ -57,6 +64,8 @@ final class Swarm {
   final Secrets.Identity identity;
 
   private final Set<Channel> open = new HashSet<>();
+  private final ExecutorService handshakes =
+      Executors.newSingleThreadExecutor(Threads.daemons("handshakes"));
   private long connections;
   private long sent;
   private long served;
@@ -72,11 +81,10 @@ final class Swarm {
   }
 
   void start() {
-    // The delay keeps the other loads' first handshakes from waiting behind the crowd's.
-    long delay = load.habit() == Habit.CROWD ? 100 : 0;
+    long headStart = identity.tls().isPresent() ? TLS_HEAD_START_MILLIS : HEAD_START_MILLIS;
     for (int i = 0; i < load.habit().callers; i++) {
       int caller = i;
-      later(delay, () -> connect(caller));
+      later(caller < FIRST_CALLERS ? 0 : headStart, () -> connect(caller));
     }
   }
 
@@ -85,6 +93,7 @@ final class Swarm {
     for (Channel channel : List.copyOf(open)) {
       abort(channel);
     }
+    handshakes.shutdown();
     return new Counts(connections, sent, served, rejected, invalid);
   }
 
@@ -191,14 +200,12 @@ final class Swarm {
     engine.setSSLParameters(parameters);
     Executor whileOpen =
         step ->
-            shared
-                .handshakes()
-                .execute(
-                    () -> {
-                      if (channel.isOpen()) {
-                        step.run();
-                      }
-                    });
+            handshakes.execute(
+                () -> {
+                  if (channel.isOpen()) {
+                    step.run();
+                  }
+                });
     channel.pipeline().addLast(new SslHandler(engine, whileOpen));
   }
 }
