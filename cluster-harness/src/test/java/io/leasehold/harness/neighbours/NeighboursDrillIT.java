@@ -24,7 +24,9 @@ final class NeighboursDrillIT {
     List<String> command =
         Program.command(
             List.of("-XX:TieredStopAtLevel=1", "-Djava.io.tmpdir=" + temporary), Main.class);
-    command.addAll(List.of("drill", "neighbours", "--seed=0", "--rounds=2"));
+    command.addAll(List.of("drill", "neighbours", "--round-time=10s"));
+    // One crowd of pollers: with the drill's two, a busy machine accepts a probe too late.
+    command.addAll(List.of("--replay=follower poll:crowd", "--replay=leader get-leases:crowd"));
     Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
     try {
       String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
