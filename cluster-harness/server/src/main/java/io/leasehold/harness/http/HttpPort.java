@@ -89,7 +89,7 @@ public final class HttpPort implements Executor, AutoCloseable {
   private final CountedWarning rejected =
       new CountedWarning(this::later, "rejected an HTTP request from {}");
   private final UnsentResponses<Channel> unsent = new UnsentResponses<>(this::abortUnread);
-  private final Turns turns = new Turns(this::later, System::nanoTime);
+  private final Turns turns = new Turns(this::afterNextRead, System::nanoTime);
   private final AtomicBoolean closed = new AtomicBoolean();
   private volatile Optional<TlsLayer> tls = Optional.empty();
 

@@ -2,8 +2,8 @@ package io.leasehold.harness.http;
 
 import io.leasehold.store.admission.FairQueue;
 import io.leasehold.time.Ticker;
-import io.leasehold.time.Timer;
 import java.time.Duration;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /**
@@ -19,16 +19,19 @@ final class Turns {
   /** A slice is as long as the event loop's other work before it, up to this limit. */
   static final Duration SLICE_MAX = Duration.ofMillis(100);
 
-  /** A timer, unlike a task, lets the event loop read its sockets first. */
-  static final Duration YIELD = Duration.ofMillis(1);
+  /**
+   * A request causes more work later than it takes to start, so a slice also limits their number.
+   */
+  static final int SLICE_REQUESTS = 8;
 
   /** An open connection has at most one request here, but a closed one may have left its own. */
   static final int WAITING_MAX = 2 * Connections.OPEN_MAX;
 
-  private final Timer timer;
+  private final Executor nextIteration;
   private final Ticker ticker;
   private final FairQueue<Waiting> queue = new FairQueue<>();
   private long usedNanos;
+  private int started;
   private long pausedNanos;
   private boolean yielding;
 
@@ -41,10 +44,10 @@ final class Turns {
       implements FairQueue.Request {}
 
   /**
-   * @param timer runs its tasks on the event loop
+   * @param nextIteration runs a task after the event loop has next read its sockets
    */
-  Turns(Timer timer, Ticker ticker) {
-    this.timer = timer;
+  Turns(Executor nextIteration, Ticker ticker) {
+    this.nextIteration = nextIteration;
     this.ticker = ticker;
   }
 
@@ -63,7 +66,7 @@ final class Turns {
     }
     demand.requests = 0;
     timed(request);
-    if (usedNanos >= SLICE.toNanos()) {
+    if (isUsed(SLICE.toNanos())) {
       pause();
     }
   }
@@ -71,26 +74,32 @@ final class Turns {
   private void pause() {
     yielding = true;
     pausedNanos = ticker.nanos();
-    var unused = timer.schedule(YIELD, this::resume);
+    nextIteration.execute(this::resume);
   }
 
   private void resume() {
     long away = ticker.nanos() - pausedNanos;
     long slice = Math.max(SLICE.toNanos(), Math.min(away, SLICE_MAX.toNanos()));
     usedNanos = 0;
+    started = 0;
     try {
-      while (queue.size() > 0 && usedNanos < slice) {
+      while (queue.size() > 0 && !isUsed(slice)) {
         timed(queue.take().request());
       }
     } finally {
       yielding = false;
-      if (queue.size() > 0 || usedNanos >= SLICE.toNanos()) {
+      if (queue.size() > 0 || isUsed(SLICE.toNanos())) {
         pause();
       }
     }
   }
 
+  private boolean isUsed(long sliceNanos) {
+    return usedNanos >= sliceNanos || started >= SLICE_REQUESTS;
+  }
+
   private void timed(Runnable request) {
+    started++;
     long start = ticker.nanos();
     request.run();
     usedNanos += ticker.nanos() - start;

@@ -10,10 +10,12 @@ import org.junit.jupiter.api.Test;
 
 final class TurnsTest {
 
+  private static final Duration ITERATION = Duration.ofMillis(1);
+
   private final VirtualTime time = new VirtualTime();
   private final List<String> served = new ArrayList<>();
   private long busyNanos;
-  private final Turns turns = new Turns(time, () -> busyNanos);
+  private final Turns turns = new Turns(task -> time.schedule(ITERATION, task), () -> busyNanos);
 
   @Test
   void requestsStartImmediatelyUntilTheSliceIsUsed() {
@@ -22,27 +24,39 @@ final class TurnsTest {
     }
     assertThat(served).containsExactly("a1", "a2");
 
-    time.advance(Turns.YIELD);
+    time.advance(ITERATION);
     assertThat(served).containsExactly("a1", "a2", "a3", "a4");
 
-    time.advance(Turns.YIELD);
+    time.advance(ITERATION);
     request("a6", Duration.ZERO);
     assertThat(served).endsWith("a5", "a6");
   }
 
   @Test
   void sliceGrowsWithTheOtherWorkOfTheEventLoopUpToALimit() {
+    Duration cost = Turns.SLICE.multipliedBy(2);
     for (int i = 0; i < 100; i++) {
-      request("a" + i, Turns.SLICE);
+      request("a" + i, cost);
     }
 
-    busyNanos += 3 * Turns.SLICE.toNanos();
-    time.advance(Turns.YIELD);
+    busyNanos += 3 * cost.toNanos();
+    time.advance(ITERATION);
     assertThat(served).hasSize(1 + 3);
 
     busyNanos += 5 * Turns.SLICE_MAX.toNanos();
-    time.advance(Turns.YIELD);
-    assertThat(served).hasSize(1 + 3 + (int) Turns.SLICE_MAX.dividedBy(Turns.SLICE));
+    time.advance(ITERATION);
+    assertThat(served).hasSize(1 + 3 + (int) Turns.SLICE_MAX.dividedBy(cost));
+  }
+
+  @Test
+  void sliceEndsAfterAFewCheapRequests() {
+    for (int i = 0; i < 100; i++) {
+      request("a" + i, Duration.ZERO);
+    }
+    assertThat(served).hasSize(Turns.SLICE_REQUESTS);
+
+    time.advance(ITERATION);
+    assertThat(served).hasSize(2 * Turns.SLICE_REQUESTS);
   }
 
   @Test
@@ -52,7 +66,7 @@ final class TurnsTest {
     }
     request("b", Turns.SLICE);
 
-    time.advance(Turns.YIELD.multipliedBy(2));
+    time.advance(ITERATION.multipliedBy(2));
 
     assertThat(served).containsExactly("a0", "a1", "b");
   }
