@@ -36,6 +36,7 @@ final class AcquireRequest {
 
   void start(LeaseSettings settings, Duration wait, boolean releaseOnShutdown) {
     Handle handle = handles.retain(settings, exchange);
+    handle.lastAcquire = Math.max(handle.lastAcquire, exchange.arrival());
     handle.protect(releaseOnShutdown);
     CompletableFuture<Boolean> attempt;
     try {
@@ -68,6 +69,7 @@ final class AcquireRequest {
       @Nullable Boolean granted,
       @Nullable Throwable failure) {
     if (failure != null || granted == null) {
+      releaseIfAbandoned(handle); // another request may have left its grant to this one
       handles.release(handle);
       meters.acquireEnded(exchange.isDisconnected() ? "cancelled" : "failed");
       exchange.refuse(failure != null ? failure : new IllegalStateException("no response"));
@@ -101,12 +103,7 @@ final class AcquireRequest {
     OptionalLong token = handle.lease.fencingToken();
     if (exchange.isDisconnected()) {
       meters.acquireEnded("cancelled");
-      boolean isInUse =
-          handle.requests > 1 || token.isEmpty() || handle.reportedToken == token.getAsLong();
-      if (!isInUse) {
-        handles.retain(handle);
-        exchange.then(handle.lease.release(), (done, failure) -> handles.release(handle));
-      }
+      releaseIfAbandoned(handle);
     } else if (token.isEmpty()) {
       meters.acquireEnded("failed");
       exchange.refuse(
@@ -120,6 +117,14 @@ final class AcquireRequest {
               .filter(lease -> lease.fencingToken() == token.getAsLong())
               .map(lease -> lease.ttl().toMillis());
       exchange.answer(new AcquireAnswer(true, token.getAsLong(), null, ttlMillis.orElse(null)));
+    }
+  }
+
+  private void releaseIfAbandoned(Handle handle) {
+    OptionalLong token = handle.lease.fencingToken();
+    if (handle.requests == 1 && token.isPresent() && handle.reportedToken != token.getAsLong()) {
+      handles.retain(handle);
+      exchange.then(handle.lease.release(), (done, failure) -> handles.release(handle));
     }
   }
 

@@ -27,6 +27,7 @@ public final class Exchange {
   private static final String JSON = "application/json; charset=utf-8";
 
   private final HttpServerRequest request;
+  private final long arrival;
   private final HttpPort port;
   private final List<String> path;
   private final Map<String, String> query;
@@ -39,17 +40,24 @@ public final class Exchange {
 
   Exchange(
       HttpServerRequest request,
+      long arrival,
       HttpPort port,
       List<String> path,
       Map<String, String> query,
       byte[] body) {
     this.request = request;
+    this.arrival = arrival;
     this.port = port;
     this.path = path;
     this.query = query;
     this.body = body;
     this.disconnected = request.response().closed();
     request.response().closeHandler(closed -> onDisconnect());
+  }
+
+  /** Numbers the port's requests as they were read. They may start in another order. */
+  long arrival() {
+    return arrival;
   }
 
   public HttpMethod method() {

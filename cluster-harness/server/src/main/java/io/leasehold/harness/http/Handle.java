@@ -23,6 +23,9 @@ final class Handle {
   /** The fencing token that a client has received, or 0 if there is none. */
   long reportedToken;
 
+  /** The latest {@link Exchange#arrival} of the acquires that have started. */
+  long lastAcquire;
+
   /** The number of successful acquires. */
   long grants;
 

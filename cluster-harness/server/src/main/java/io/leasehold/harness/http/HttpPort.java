@@ -92,6 +92,7 @@ public final class HttpPort implements Executor, AutoCloseable {
   private final Turns turns = new Turns(this::afterNextRead, System::nanoTime);
   private final AtomicBoolean closed = new AtomicBoolean();
   private volatile Optional<TlsLayer> tls = Optional.empty();
+  private long arrivals;
 
   /** Handles requests on the event loop. A thrown {@link Refusal} becomes the response. */
   public interface Service {
@@ -281,27 +282,28 @@ public final class HttpPort implements Executor, AutoCloseable {
         end -> {
           // From here on, a request is served even if its caller leaves: it may be a release.
           if (!request.response().ended() && !request.response().closed()) {
+            long arrival = ++arrivals;
             turns.run(
                 () -> service.groupOf(request),
                 connection.attr(DEMAND).get(),
-                () -> serve(request, body, service));
+                () -> serve(request, arrival, body, service));
           }
         });
     request.exceptionHandler(failure -> rejectMalformed(request));
   }
 
-  private void serve(HttpServerRequest request, Exchange.Body body, Service service) {
+  private void serve(HttpServerRequest request, long arrival, Exchange.Body body, Service service) {
     if (request.response().ended()) {
       return;
     }
     connections.requestStarted(channelOf(request.connection()));
     request.response().endHandler(end -> connections.requestEnded(channelOf(request.connection())));
-    Exchange current = new Exchange(request, this, List.of(), Map.of(), new byte[0]);
+    Exchange current = new Exchange(request, arrival, this, List.of(), Map.of(), new byte[0]);
     try {
       service.admit(request);
       List<String> path = UrlText.path(request.path() == null ? "" : request.path());
       Map<String, String> query = UrlText.query(request.query());
-      Exchange exchange = new Exchange(request, this, path, query, body.bytes());
+      Exchange exchange = new Exchange(request, arrival, this, path, query, body.bytes());
       current = exchange;
       service.serve(exchange);
     } catch (RuntimeException e) {

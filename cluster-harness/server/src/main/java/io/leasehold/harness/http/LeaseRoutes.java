@@ -83,6 +83,10 @@ final class LeaseRoutes {
           "a lease that the caller renews belongs to no node; omit releaseOnShutdown");
     }
     exchange.caller().requireName("acquire", settings.name());
+    if (exchange.isDisconnected()) { // while the request waited for its turn
+      meters.acquireEnded("cancelled");
+      return;
+    }
     admission.acquire(
         exchange,
         wait,
@@ -138,6 +142,11 @@ final class LeaseRoutes {
     if (handle == null) {
       exchange.answer(new ReleaseAnswer(false));
       return;
+    }
+    if (handle.lastAcquire > exchange.arrival()) {
+      // The caller may have given up on this release, and be working under the later acquire.
+      throw Refusal.unavailable(
+          "a later acquire by this owner has overtaken the release; repeat the release if it is still wanted");
     }
     boolean held = handle.lease.checkAlive();
     long grantsBefore = handle.grants;
