@@ -126,6 +126,25 @@ final class FullMembersTest {
   }
 
   @Test
+  void unreachableAdvertisedAddressesAreNoSignOfAFailedMember() {
+    members.advertisedSuffix = ".internal";
+    members.balanced.add("n2");
+    List<Lease> leases =
+        holders(RemoteLeasesConfig.of("shop", "balancer:1"), Duration.ofSeconds(30));
+    members.balanced.clear();
+    members.balanced.addAll(List.of("n1", "n3"));
+    failWithoutRoom();
+    members.set("n2", Fault.NONE);
+    time.advance(Duration.ofSeconds(20));
+
+    members.balanced.clear();
+    members.balanced.add("n2");
+    time.advance(MINUTE);
+
+    assertThat(leases).allMatch(Lease::checkAlive);
+  }
+
+  @Test
   void aRefusalByTheOnlyMemberWithRoomIsRetriedPromptly() {
     List<Lease> leases = holders(RemoteLeasesConfig.of("shop", "n2:1"), Duration.ofSeconds(10));
     members.set("n1", Fault.FULL);

@@ -205,7 +205,7 @@ final class MemberSearch implements Candidate.Observer {
     for (Candidate candidate : open) {
       if (!candidate.stream.isResponsive()) {
         failures.add(candidate.stream.address(), StreamFailure.TIMEOUT.reason());
-        full.failed();
+        noteFailure(candidate.stream.address());
       }
     }
     boolean urgent = owner.state() == State.NEAR_DEADLINE;
@@ -284,7 +284,7 @@ final class MemberSearch implements Candidate.Observer {
       case TIMEOUT -> history = history.plus(Event.TIMED_OUT); // the next round is scheduled
       case BUSY -> {
         long pauseNanos = pauseNanos(Event.BUSY);
-        if (owner.state() != State.NEAR_DEADLINE) {
+        if (owner.state() != State.NEAR_DEADLINE || phase == Phase.BACKING_OFF) {
           enter(Phase.WAITING, pauseNanos, this::resolve);
         }
       }
@@ -296,9 +296,17 @@ final class MemberSearch implements Candidate.Observer {
         continueRound(address);
       }
       case OTHER -> {
-        full.failed();
+        noteFailure(address);
         continueRound(address);
       }
+    }
+  }
+
+  /** Only an address that has worked shows a failed member. Others may be unreachable from here. */
+  private void noteFailure(Address address) {
+    MemberStream latest = owner.latest();
+    if (latest != null && latest.address().equals(address)) {
+      full.failed();
     }
   }
 
