@@ -38,6 +38,8 @@ public final class WorkerThreads {
   }
 
   /**
+   * Adds a user.
+   *
    * @param name the prefix of a thread's name, from the time when it starts one of this user's
    *     tasks
    */
