@@ -160,6 +160,14 @@ public final class ChaosCommand implements ExtraCommand {
   private @Nullable String ttl;
 
   @Option(
+      names = "--think-time",
+      paramLabel = "DURATION",
+      description =
+          "Mean additional pause before each acquire, for a machine that the workload would"
+              + " saturate (default: none).")
+  private @Nullable String thinkTime;
+
+  @Option(
       names = "--report",
       paramLabel = "DIR",
       description =
@@ -238,6 +246,7 @@ public final class ChaosCommand implements ExtraCommand {
           tls,
           leases,
           checkedTtl(),
+          thinkTime == null ? Duration.ZERO : duration("--think-time", thinkTime),
           SNAPSHOT_LOG_BYTES,
           rerunCommand(),
           folder == null
@@ -309,6 +318,7 @@ public final class ChaosCommand implements ExtraCommand {
         + (network.equals("local") ? "" : " --network " + network)
         + (schedule == null ? "" : " --schedule " + schedule)
         + (addressCache.equals("30s") ? "" : " --address-cache " + addressCache)
+        + (thinkTime == null ? "" : " --think-time " + thinkTime)
         + (balancer ? " --balancer" : "")
         + (noDiscovery ? " --no-discovery" : "")
         + (tls ? " --tls" : "")

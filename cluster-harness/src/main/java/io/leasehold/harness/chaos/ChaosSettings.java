@@ -14,6 +14,7 @@ import java.util.Set;
  * @param discovery whether clients may use the addresses that members advertise
  * @param autoReplace whether the leader replaces wiped members
  * @param tls whether the Raft, client and HTTP ports use TLS
+ * @param thinkTime the mean of an additional pause before each acquire
  * @param command the command line that repeats the run, for the history
  * @param folder the output directory for the history, the report and the logs
  */
@@ -32,6 +33,7 @@ record ChaosSettings(
     boolean tls,
     int leases,
     Duration ttl,
+    Duration thinkTime,
     long snapshotLogBytes,
     String command,
     Path folder) {

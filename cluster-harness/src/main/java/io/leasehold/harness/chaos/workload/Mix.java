@@ -12,9 +12,12 @@ import java.util.Random;
 final class Mix {
 
   private final Random random;
+  private final Duration thinkTime;
 
-  Mix(long seed) {
+  /** {@code thinkTime} is the mean of an additional pause before each acquire. */
+  Mix(long seed, Duration thinkTime) {
     this.random = new Random(seed);
+    this.thinkTime = thinkTime;
   }
 
   /** The maximum wait of an acquire; two in five acquires wait. */
@@ -35,9 +38,13 @@ final class Mix {
   }
 
   Duration think() {
-    return random.nextInt(8) == 0
-        ? Duration.ofMillis(100 + random.nextInt(300))
-        : Duration.ofMillis(1 + random.nextInt(25));
+    return withThinkTime(
+        random.nextInt(8) == 0 ? 100 + random.nextInt(300) : 1 + random.nextInt(25));
+  }
+
+  private Duration withThinkTime(long millis) {
+    long range = 2 * thinkTime.toMillis();
+    return Duration.ofMillis(range == 0 ? millis : millis + random.nextLong(range));
   }
 
   /** After a loss, the client retries almost immediately. */
@@ -105,7 +112,7 @@ final class Mix {
 
   /** The pause between a recipe's acquires. Sometimes long, so that some acquires find no queue. */
   Duration thinkBetweenGrants() {
-    return Duration.ofMillis(random.nextInt(random.nextInt(4) == 0 ? 1_000 : 100));
+    return withThinkTime(random.nextInt(random.nextInt(4) == 0 ? 1_000 : 100));
   }
 
   Duration untilFailure() {

@@ -103,6 +103,9 @@ public final class WorkloadCommand implements Callable<Integer> {
   @Option(names = "--ttl-millis", required = true)
   private long ttlMillis;
 
+  @Option(names = "--think-millis")
+  private long thinkMillis;
+
   @Option(names = "--snapshot-log-bytes")
   private long snapshotLogBytes;
 
@@ -176,7 +179,7 @@ public final class WorkloadCommand implements Callable<Integer> {
 
   private Work startWork(LeaseProvider leases, Recorder recorder) throws IOException {
     List<WorkClient> clients = new ArrayList<>();
-    Mix mix = new Mix(seed);
+    Mix mix = mix(seed);
     Duration ttl = Duration.ofMillis(ttlMillis);
     RecordedLeases recorded = new RecordedLeases(id, run, leases, recorder);
     Sampler sampler = new Sampler(id, recorder);
@@ -200,17 +203,21 @@ public final class WorkloadCommand implements Callable<Integer> {
     LeaseSettings settings = LeaseSettings.of(SINGLETON, id, ttl);
     RecordedLease ofTask = recorded.lease(settings);
     sampler.add(ofTask.handle(), ofTask);
-    SteppingTask task = new SteppingTask(ofTask.handle(), ttl, recorder, new Mix(~seed));
+    SteppingTask task = new SteppingTask(ofTask.handle(), ttl, recorder, mix(~seed));
     SingletonWork singleton =
         new SingletonWork(recorded, settings, task, new SplittableRandom(seed), timer, mix);
     List<String> all = Stream.concat(names.stream(), Stream.of(SINGLETON)).toList();
     Operator operator = new Operator(id, run, all, leases.inspector(), recorder, timer, mix);
     SteadyWork steady = new SteadyWork(id, run, recorded, sampler, timer);
     new WorkTimer("sampler").repeat(SAMPLE_PAUSE, sampler::round);
-    RecipeWork recipes = new RecipeWork(id, run, leases, ttl, recorder, new Mix(-seed * 31));
+    RecipeWork recipes = new RecipeWork(id, run, leases, ttl, recorder, mix(-seed * 31));
     Work work = new Work(clients, httpHolders, singleton, recipes, steady, operator);
     var unused = timer.schedule(Duration.ZERO, work::start);
     return work;
+  }
+
+  private Mix mix(long ownSeed) {
+    return new Mix(ownSeed, Duration.ofMillis(thinkMillis));
   }
 
   private List<LeaseSettings> contenders(List<String> names, Duration ttl) {

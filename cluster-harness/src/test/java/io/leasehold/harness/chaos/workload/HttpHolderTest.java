@@ -78,7 +78,7 @@ final class HttpHolderTest {
       long origin = time.nanos();
       Recorder recorder = new Recorder(writer, () -> time.nanos() - origin, 1);
       Server server = new Server(defect);
-      Mix mix = new Mix(1);
+      Mix mix = new Mix(1, Duration.ZERO);
       for (String client : CLIENTS) {
         new HttpHolder(
                 "printer",
