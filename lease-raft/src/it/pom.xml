@@ -12,6 +12,7 @@
     <module>test-support</module>
     <module>plain</module>
     <module>client</module>
+    <module>async</module>
     <module>oldest</module>
     <module>conflicts</module>
     <module>modular</module>

@@ -24,6 +24,7 @@ final class GuideProgramsTest {
       import io.leasehold.lock.*;
       import java.time.Duration;
       import java.util.List;
+      import java.util.concurrent.*;
 
       public class Fragment {
         public static void main(String[] args) throws Exception {
@@ -36,7 +37,13 @@ final class GuideProgramsTest {
 
   @ParameterizedTest
   @ValueSource(
-      strings = {"Partitions", "Semaphores", "Read-write leases", "Several leases at once"})
+      strings = {
+        "Partitions",
+        "Semaphores",
+        "Read-write leases",
+        "Several leases at once",
+        "Asynchronous code"
+      })
   @Timeout(60)
   void firstExampleRunsAsPasted(String heading, @TempDir Path directory) throws Exception {
     String example = firstExample(heading);

@@ -51,7 +51,7 @@ final class Acquisition<T extends HeldLease> {
   private final LeaseSettings settings;
   private final String subject;
   private final Duration maxWait;
-  private final CompletableFuture<T> result = new CompletableFuture<>();
+  private final CompletableFuture<T> result = new Result<>();
   private volatile Timer.Cancellable deadline = () -> {};
 
   /** The leases that are held or awaited, newest first. Guarded by this, like the next fields. */
@@ -64,6 +64,9 @@ final class Acquisition<T extends HeldLease> {
   private final CompletableFuture<Void> decided = new CompletableFuture<>();
 
   private final List<Thread> sharedThreads = new CopyOnWriteArrayList<>();
+
+  /** Marks the future whose cancellation withdraws the call. Derived stages have another class. */
+  static final class Result<T> extends CompletableFuture<T> {}
 
   private Acquisition(Contender contender, String subject, Duration maxWait) {
     this.contender = contender;

@@ -19,7 +19,9 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One or more leases held for the duration of a try-with-resources block. Thread-safe.
@@ -101,7 +103,8 @@ public final class LeaseScope extends HeldLease {
 
   /**
    * Like {@link #acquireAll}, but does not block. The stage fails with the same exceptions.
-   * Cancelling its {@linkplain CompletionStage#toCompletableFuture() future} withdraws the request.
+   * Cancelling its {@linkplain CompletionStage#toCompletableFuture() future} withdraws the request,
+   * but does not release a grant that has already arrived; pass the stage to {@link #use} instead.
    *
    * @since release 3
    */
@@ -135,6 +138,28 @@ public final class LeaseScope extends HeldLease {
         "Lease " + Quoted.text(first) + others,
         maxWait,
         call -> takeInOrder(call, sorted.stream().map(call::lease).toList()));
+  }
+
+  /**
+   * Runs asynchronous work under a scope or permit, and releases it when the work's stage
+   * completes. This is the asynchronous form of try-with-resources.
+   *
+   * <p>If the result's {@linkplain CompletionStage#toCompletableFuture() future} is cancelled or
+   * times out before the grant, the request is withdrawn and the work does not start. Work that has
+   * started is not cancelled, and keeps the lease until its stage completes.
+   *
+   * @param acquisition the stage of {@link #acquireAllAsync}, {@link LeaseSemaphore} or {@link
+   *     ReadWriteLease}. A stage that is derived from one cannot be withdrawn, so its grant is
+   *     released on arrival
+   * @param work runs on the thread that completes the acquisition. Its stage must not complete
+   *     while the work is still running, as it would with {@code orTimeout}
+   * @return completes after the release. Fails with the first of the acquisition's, the work's and
+   *     {@link #close()}'s exceptions
+   * @since release 5
+   */
+  public static <H extends HeldLease, T extends @Nullable Object> CompletionStage<T> use(
+      CompletionStage<H> acquisition, Function<? super H, ? extends CompletionStage<T>> work) {
+    return Span.run(acquisition, work);
   }
 
   /**
