@@ -25,7 +25,7 @@ public final class FallbackExecutor implements Executor {
 
   /**
    * Tasks other than loss handlers move to the fallback only after the application's executor has
-   * started none of them for this long.
+   * started none of them for this long, or has passed them over for this long.
    */
   static final Duration STALL = Duration.ofSeconds(5);
 
@@ -46,6 +46,8 @@ public final class FallbackExecutor implements Executor {
   private final AtomicBoolean ticking = new AtomicBoolean();
   private final AtomicBoolean warned = new AtomicBoolean();
   private final AtomicLong ticks = new AtomicLong();
+  private final AtomicLong submissions = new AtomicLong();
+  private final AtomicLong newestStarted = new AtomicLong();
   private volatile long lastStartTick;
 
   private FallbackExecutor(Executor primary, Executor fallback, Timer timer, boolean forLosses) {
@@ -58,7 +60,7 @@ public final class FallbackExecutor implements Executor {
 
   /**
    * Returns an executor whose tasks stay queued on {@code primary} for as long as it keeps starting
-   * them.
+   * earlier ones.
    */
   public static FallbackExecutor forCallbacks(Executor primary, Executor fallback, Timer timer) {
     return new FallbackExecutor(primary, fallback, timer, false);
@@ -107,11 +109,14 @@ public final class FallbackExecutor implements Executor {
     long now = ticks.incrementAndGet();
     submitted.removeIf(Once::hasBegun);
     for (Once once = submitted.peek(); once != null; once = submitted.peek()) {
-      long since = forLosses ? once.submitTick : Math.max(once.submitTick, lastStartTick);
+      // A busy executor may have discarded a task silently, if it has started a later one.
+      boolean passedOver = once.number < newestStarted.get();
+      long since =
+          forLosses || passedOver ? once.submitTick : Math.max(once.submitTick, lastStartTick);
       if (now - since < TICKS_PER_WAIT) {
         return;
       }
-      warn("is blocked", null);
+      warn("is blocked or discards tasks", null);
       submitted.remove(once);
       try {
         fallback.execute(once);
@@ -145,6 +150,7 @@ public final class FallbackExecutor implements Executor {
   /** Runs a task once, although both executors may have accepted it. */
   private final class Once implements Runnable {
     final long submitTick = ticks.get();
+    final long number = submissions.incrementAndGet();
     private final Runnable task;
     private final AtomicBoolean begun = new AtomicBoolean();
 
@@ -158,6 +164,7 @@ public final class FallbackExecutor implements Executor {
 
     void runOnPrimary() {
       lastStartTick = ticks.get();
+      newestStarted.accumulateAndGet(number, Math::max);
       if (!hasBegun()) {
         warned.set(false);
         run();

@@ -99,6 +99,21 @@ final class FallbackExecutorTest {
   }
 
   @Test
+  void discardedTaskMovesToTheFallbackWhileTheExecutorStartsOthers() {
+    Executor callbacks = FallbackExecutor.forCallbacks(backlog::add, fallback, time);
+    callbacks.execute(() -> ran.add("discarded"));
+    backlog.clear();
+
+    for (int i = 0; i < 10; i++) {
+      callbacks.execute(() -> {});
+      backlog.remove(0).run();
+      time.advance(FallbackExecutor.STALL.dividedBy(10));
+    }
+
+    assertThat(ran).containsExactly("fallback", "discarded");
+  }
+
+  @Test
   void throwingTaskIsNotRunAgain() {
     FallbackExecutor.forCallbacks(Runnable::run, fallback, time)
         .execute(
