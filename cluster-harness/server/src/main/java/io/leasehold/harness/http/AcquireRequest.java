@@ -82,6 +82,7 @@ final class AcquireRequest {
             handles.release(handle);
           });
     } else {
+      releaseIfAbandoned(handle);
       handles.release(handle);
       meters.acquireEnded("refused");
       deny(exchange, inspector);
