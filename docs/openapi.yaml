@@ -20,9 +20,9 @@ paths:
       operationId: acquire
       summary: Acquire a lease
       description: >-
-        With `"renewal": "caller"`, each request is a separate holder, and the lease expires unless the caller renews it.
+        With `"renewal": "caller"`, each request or `requestId` is a separate holder, and the lease expires unless the caller renews it.
         Otherwise this node renews the lease until it is released, even after the caller has gone.
-        A caller that disconnects leaves the queue.
+        A caller that disconnects leaves the queue, unless it has sent a `requestId`.
       requestBody:
         required: true
         content:
@@ -513,7 +513,17 @@ components:
       properties:
         owner: {type: string, description: "At most 256 bytes of UTF-8; not blank, and without control characters."}
         ttl: {$ref: "#/components/schemas/Duration", description: "100 ms to 24 h."}
-        wait: {$ref: "#/components/schemas/Duration", description: "How long to queue, up to 24 h. The default is 0s."}
+        wait:
+          anyOf: [{$ref: "#/components/schemas/Duration"}, {type: "null"}]
+          description: "How long to queue, up to 24 h. The default is 0s. With `requestId`, at most a third of the TTL is used."
+        requestId:
+          type: [string, "null"]
+          minLength: 22
+          maxLength: 256
+          description: >-
+            With caller renewal, a random secret that is new for each acquisition. A repeat through any member returns the same
+            grant, or keeps the same place in the queue. A waiter loses its place one TTL after its last request, or by a repeat without `wait`.
+            Not with `reclaim`.
         value: {type: [string, "null"], description: "Shown to observers. At most 1,024 bytes of UTF-8."}
         renewal: {type: string, enum: [node, caller], default: node}
         reclaim:
@@ -540,7 +550,8 @@ components:
           type: integer
           format: int64
           description: "How long the hold is valid, counted from when the caller sent this request."
-        holder: {$ref: "#/components/schemas/Holder", description: "The other holder, if it is known."}
+        holder: {$ref: "#/components/schemas/Holder", description: "The other holder, if it is known. Omitted with `requestId`."}
+        queued: {type: boolean, description: "With `requestId`, if not acquired: whether a repeat within the TTL keeps the caller's place."}
     RenewRequest:
       type: object
       required: [holdId]

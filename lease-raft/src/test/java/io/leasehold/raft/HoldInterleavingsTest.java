@@ -20,8 +20,8 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Callers contend through three members, while batches and replies are delayed, reordered, lost and
- * duplicated, and members stop. The store must keep each grant for the full time that was
- * confirmed.
+ * duplicated, and members stop. Some acquires have a request id, and are repeated at any time. The
+ * store must keep each grant for the full time that was confirmed.
  */
 final class HoldInterleavingsTest {
 
@@ -29,13 +29,16 @@ final class HoldInterleavingsTest {
   void grantsLastAsLongAsConfirmedAndEndedHoldsStayEnded() {
     long first = Long.getLong("seed", 0);
     int renewals = 0;
+    int repeatedGrants = 0;
     for (long seed = first; seed < first + Integer.getInteger("seeds", 100); seed++) {
       Run run = new Run(seed);
       run.play();
       assertThat(run.violations).as("seed %s", seed).isEmpty();
       renewals += run.renewals;
+      repeatedGrants += run.repeatedGrants;
     }
     assertThat(renewals).isGreaterThan(1_000);
+    assertThat(repeatedGrants).isGreaterThan(100);
   }
 
   private static final class Caller {
@@ -67,9 +70,12 @@ final class HoldInterleavingsTest {
     final List<CompletableFuture<?>> requests = new ArrayList<>();
     final Set<String> violations = new LinkedHashSet<>();
     final Random random;
+    final boolean repeats;
     int renewals;
+    int repeatedGrants;
 
     Run(long seed) {
+      repeats = seed % 2 == 1;
       random = new Random(seed);
       for (int i = 0; i < 3; i++) {
         members.add(cluster.start("shop"));
@@ -99,6 +105,9 @@ final class HoldInterleavingsTest {
 
     void act(int at, int choice) {
       Holds member = members.get(at);
+      if (repeats && random.nextInt(8) == 0) {
+        repeat(member);
+      }
       if (choice < 5) {
         acquire(member);
       } else if (choice == 5) {
@@ -139,6 +148,38 @@ final class HoldInterleavingsTest {
                     caller.confirmed(sentNanos, hold);
                     callers.add(caller);
                   }));
+    }
+
+    /** Few ids, so that they are also repeated after their holds have ended. */
+    void repeat(Holds member) {
+      long sentNanos = cluster.time.nanos();
+      String id = "id" + random.nextInt(2);
+      List<Caller> hadEnded = callers.stream().filter(caller -> caller.ended).toList();
+      on(
+          member.acquire(
+              ClientFixture.settings(id),
+              Duration.ofSeconds(random.nextInt(3)),
+              Optional.empty(),
+              new Holds.Repeatable(id, () -> CompletableFuture.completedFuture(true))),
+          result ->
+              result.ifPresent(
+                  hold -> {
+                    Caller caller = callerOf(hold);
+                    check(caller.hold.id().equals(hold.id()), "a grant has two ids");
+                    check(!hadEnded.contains(caller), "a repeat returned an ended hold");
+                    caller.confirmed(sentNanos, hold);
+                  }));
+    }
+
+    Caller callerOf(Hold hold) {
+      for (Caller caller : callers) {
+        if (caller.hold.fencingToken() == hold.fencingToken()) {
+          repeatedGrants++;
+          return caller;
+        }
+      }
+      callers.add(new Caller(hold));
+      return callers.get(callers.size() - 1);
     }
 
     void renew(Holds member, Caller caller) {

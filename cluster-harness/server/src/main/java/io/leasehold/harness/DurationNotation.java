@@ -18,13 +18,27 @@ public final class DurationNotation {
    * @throws IllegalArgumentException with a message that completes the sentence "the ttl …"
    */
   public static Duration parse(String text) {
-    Duration duration = DurationText.parse(text);
-    if (duration.compareTo(MAX) > 0) {
-      throw new IllegalArgumentException("must be at most 366 days: " + Quoted.text(text));
-    }
+    Duration duration = parseUpToMax(text);
     if (duration.toNanosPart() % 1_000_000 != 0) {
       throw new IllegalArgumentException(
           "must be a whole number of milliseconds: " + Quoted.text(text));
+    }
+    return duration;
+  }
+
+  /**
+   * Like {@link #parse}, but rounds a fraction of a millisecond up.
+   *
+   * @since release 5
+   */
+  public static Duration parseRoundingUp(String text) {
+    return Duration.ofMillis(parseUpToMax(text).plusNanos(999_999).toMillis());
+  }
+
+  private static Duration parseUpToMax(String text) {
+    Duration duration = DurationText.parse(text);
+    if (duration.compareTo(MAX) > 0) {
+      throw new IllegalArgumentException("must be at most 366 days: " + Quoted.text(text));
     }
     return duration;
   }

@@ -1,37 +1,31 @@
 package io.leasehold.harness.process;
 
+import static io.leasehold.harness.process.PythonWorkers.LIMIT;
+import static io.leasehold.harness.process.PythonWorkers.TOKEN;
+import static io.leasehold.harness.process.PythonWorkers.TTL;
+import static io.leasehold.harness.process.PythonWorkers.respond;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpHandler;
-import com.sun.net.httpserver.HttpServer;
 import io.leasehold.Lease;
 import io.leasehold.LeaseSettings;
 import io.leasehold.harness.HostPort;
-import io.leasehold.harness.wire.Wire;
+import io.leasehold.harness.process.PythonWorkers.Write;
 import io.leasehold.raft.RemoteLeases;
 import io.leasehold.raft.RemoteLeasesConfig;
 import io.leasehold.servers.Programs;
 import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Predicate;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -43,17 +37,9 @@ import org.junit.jupiter.api.parallel.Isolated;
 final class PythonWorkerIT {
 
   private static final String LEASE = "reports";
-  private static final String TOKEN = "token-of-the-python-worker-test";
-  private static final Duration TTL = Duration.ofSeconds(10);
-  private static final Duration LIMIT = Duration.ofSeconds(30);
-
-  /** A write that the resource received. It rejects none, so overlapping work would show. */
-  private record Write(String owner, long token, long at) {}
 
   @TempDir Path directory;
-  private final List<Write> writes = new CopyOnWriteArrayList<>();
-  private final Map<String, Process> workers = new HashMap<>();
-  private HttpServer server;
+  @AutoClose private PythonWorkers workers;
 
   @BeforeAll
   static void requirePython() {
@@ -61,31 +47,8 @@ final class PythonWorkerIT {
   }
 
   @BeforeEach
-  void extractWorkerAndStartResource() throws IOException {
-    Matcher block =
-        Pattern.compile("(?s)## A worker in Python\n.*?```python\n(.*?)```")
-            .matcher(Files.readString(Path.of("../docs/http.md")));
-    assertThat(block.find()).isTrue();
-    Files.writeString(directory.resolve("worker.py"), block.group(1));
-    server = HttpServer.create(new InetSocketAddress(HostPort.LOOPBACK, 0), 0);
-    server.createContext(
-        "/resource",
-        exchange -> {
-          JsonNode body = Wire.tree(exchange.getRequestBody().readAllBytes());
-          write(body.required("owner").asText(), body.required("fencingToken").asLong());
-          respond(exchange, Map.of());
-        });
-    server.setExecutor(task -> new Thread(task).start());
-    server.start();
-  }
-
-  @AfterEach
-  void stop() throws IOException {
-    workers.values().forEach(worker -> worker.destroyForcibly().onExit().join());
-    server.stop(0);
-    for (String owner : workers.keySet()) {
-      System.out.println(owner + ":\n" + Files.readString(directory.resolve(owner + ".log")));
-    }
+  void startResource() throws IOException {
+    workers = new PythonWorkers(directory, LEASE);
   }
 
   @Test
@@ -95,15 +58,15 @@ final class PythonWorkerIT {
         RemoteLeases client = RemoteLeases.connect(startMembers(cluster))) {
       List<String> members =
           cluster.ids().stream().map(id -> "http://" + cluster.plan(id).http()).toList();
-      startWorker("first", members);
-      awaitWrite(write -> write.owner().equals("first"));
-      startWorker("second", members);
+      workers.start("first", members);
+      workers.awaitWrite(write -> write.owner().equals("first"));
+      workers.start("second", members);
       Lease java = client.lease(LeaseSettings.of(LEASE, "java", TTL));
       var javaWork =
           java.acquire(Duration.ofMinutes(5))
               .thenCompose(
                   granted -> {
-                    write("java", java.fencingToken().orElseThrow());
+                    workers.write("java", java.fencingToken().orElseThrow());
                     return java.release();
                   });
 
@@ -115,37 +78,36 @@ final class PythonWorkerIT {
       cluster.kill(cluster.leader());
       long memberKilled = System.nanoTime();
       // Work after a whole TTL proves a renewal by the surviving members.
-      awaitWrite(write -> write.at() - memberKilled > TTL.toNanos());
-      assertThat(turns()).extracting(Write::owner).containsExactly("first");
+      workers.awaitWrite(write -> write.at() - memberKilled > TTL.toNanos());
+      assertThat(workers.turns()).extracting(Write::owner).containsExactly("first");
 
-      workers.get("first").destroyForcibly().waitFor();
+      workers.kill("first");
       long holderKilled = System.nanoTime();
-      awaitWrite(write -> write.owner().equals("second"));
-      Duration replacement = Duration.ofNanos(turns().get(1).at() - holderKilled);
+      workers.awaitWrite(write -> write.owner().equals("second"));
+      Duration replacement = Duration.ofNanos(workers.turns().get(1).at() - holderKilled);
       System.out.println("The killed holder was replaced after " + replacement);
       assertThat(replacement).isLessThan(TTL.plusSeconds(1));
 
-      workers.get("second").destroy();
-      assertThat(workers.get("second").onExit()).succeedsWithin(LIMIT);
+      workers.terminate("second");
       assertThat(javaWork).succeedsWithin(LIMIT);
-      assertThat(turns())
+      assertThat(workers.turns())
           .extracting(Write::owner)
           .containsExactlyInAnyOrder("first", "second", "java");
-      assertThat(turns()).extracting(Write::token).isSorted().doesNotHaveDuplicates();
+      assertThat(workers.turns()).extracting(Write::token).isSorted().doesNotHaveDuplicates();
     }
   }
 
   @Test
   void workerStopsWritingAtItsDeadlineWhileARenewalHangs() throws Exception {
     AtomicInteger renewals = new AtomicInteger();
-    route(
+    workers.route(
         "acquire",
         exchange -> {
           // The worker must subtract this delay from the grant's validity period.
           Patience.rest(Duration.ofMillis(1_500));
           respond(exchange, grant(Duration.ofMillis(3_500)));
         });
-    route(
+    workers.route(
         "renew",
         exchange -> {
           if (renewals.incrementAndGet() == 2) {
@@ -155,18 +117,18 @@ final class PythonWorkerIT {
           }
         });
 
-    startWorker("first", List.of(serverUrl()));
+    workers.start("first", List.of(workers.serverUrl()));
 
     await().atMost(LIMIT).until(() -> renewals.get() > 3);
-    assertThat(writes).as("only the step between the first two renewals").hasSize(1);
+    assertThat(workers.writes()).as("only the step between the first two renewals").hasSize(1);
   }
 
   @Test
   void workerReleasesItsLeaseAfterALossAndOnSigterm() throws Exception {
     AtomicInteger releases = new AtomicInteger();
     Duration valid = Duration.ofHours(1);
-    route("acquire", exchange -> respond(exchange, grant(valid)));
-    route(
+    workers.route("acquire", exchange -> respond(exchange, grant(valid)));
+    workers.route(
         "renew",
         exchange ->
             respond(
@@ -174,17 +136,16 @@ final class PythonWorkerIT {
                 releases.get() == 0
                     ? Map.of("alive", false)
                     : Map.of("alive", true, "validMillis", valid.toMillis())));
-    route(
+    workers.route(
         "release",
         exchange -> respond(exchange, Map.of("released", releases.incrementAndGet() > 1)));
 
-    startWorker("first", List.of(serverUrl()));
+    workers.start("first", List.of(workers.serverUrl()));
     await().atMost(LIMIT).until(() -> releases.get() == 1);
     long lost = System.nanoTime();
-    awaitWrite(write -> write.at() - lost > 0);
-    workers.get("first").destroy();
+    workers.awaitWrite(write -> write.at() - lost > 0);
+    workers.terminate("first");
 
-    assertThat(workers.get("first").onExit()).succeedsWithin(LIMIT);
     assertThat(releases).hasValue(2);
   }
 
@@ -201,56 +162,9 @@ final class PythonWorkerIT {
     return RemoteLeasesConfig.of("local", String.join(",", seeds));
   }
 
-  private void startWorker(String owner, List<String> members) throws IOException {
-    ProcessBuilder builder =
-        new ProcessBuilder("python3", "worker.py", LEASE, owner, serverUrl() + "/resource")
-            .directory(directory.toFile())
-            .redirectErrorStream(true)
-            .redirectOutput(directory.resolve(owner + ".log").toFile());
-    builder.command().addAll(members);
-    builder.environment().putAll(Map.of("HTTP_TOKEN", TOKEN, "no_proxy", HostPort.LOOPBACK));
-    workers.put(owner, builder.start());
-  }
-
-  private void write(String owner, long token) {
-    writes.add(new Write(owner, token, System.nanoTime()));
-  }
-
-  private void awaitWrite(Predicate<Write> expected) {
-    await().atMost(LIMIT).until(() -> writes.stream().anyMatch(expected));
-  }
-
-  /** Returns each write whose owner or token differs from that of the previous one. */
-  private List<Write> turns() {
-    List<Write> turns = new ArrayList<>();
-    Write previous = new Write("", 0, 0);
-    for (Write write : writes) {
-      if (write.token() != previous.token() || !write.owner().equals(previous.owner())) {
-        turns.add(write);
-      }
-      previous = write;
-    }
-    return turns;
-  }
-
-  private String serverUrl() {
-    return "http://" + HostPort.LOOPBACK + ":" + server.getAddress().getPort();
-  }
-
-  private void route(String action, HttpHandler handler) {
-    server.createContext("/leases/" + LEASE + "/" + action, handler);
-  }
-
   private static Map<String, ?> grant(Duration valid) {
     return Map.of(
         "acquired", true, "fencingToken", 7, "holdId", "id", "validMillis", valid.toMillis());
-  }
-
-  private static void respond(HttpExchange exchange, Map<String, ?> body) throws IOException {
-    try (exchange) {
-      exchange.sendResponseHeaders(200, 0);
-      exchange.getResponseBody().write(Wire.text(body).getBytes(StandardCharsets.UTF_8));
-    }
   }
 
   /** Sends a byte every 100 ms until the connection closes, so that no read timeout fires. */

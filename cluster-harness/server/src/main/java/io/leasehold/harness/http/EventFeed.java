@@ -100,7 +100,8 @@ final class EventFeed {
     response
         .setChunked(true)
         .putHeader("Content-Type", "text/event-stream; charset=utf-8")
-        .putHeader("Cache-Control", "no-store");
+        .putHeader("Cache-Control", "no-store")
+        .putHeader("X-Accel-Buffering", "no"); // nginx would hold the events back
     EventStream stream = new EventStream(response, loop);
     // The first frame also flushes the response's headers.
     member.ifPresentOrElse(local -> offerLeader(stream, local), stream::offerHeartbeat);

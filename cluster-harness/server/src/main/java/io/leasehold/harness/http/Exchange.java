@@ -29,7 +29,7 @@ public final class Exchange {
   private final HttpServerRequest request;
   private final long arrival;
   private final HttpPort port;
-  private final List<String> path;
+  private List<String> path;
   private final Map<String, String> query;
   private final byte[] body;
   private final List<Runnable> disconnectHandlers = new ArrayList<>();
@@ -67,6 +67,11 @@ public final class Exchange {
   /** Returns the decoded path segments, of which there is at least one. */
   public List<String> path() {
     return path;
+  }
+
+  /** Replaces the path by an equivalent one, before the request is served. */
+  void routeAs(List<String> segments) {
+    path = segments;
   }
 
   /** Returns the lease name or member id in the path. */

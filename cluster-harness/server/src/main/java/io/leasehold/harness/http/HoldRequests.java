@@ -5,6 +5,7 @@ import io.leasehold.LeaseSettings;
 import io.leasehold.LeaseStatus;
 import io.leasehold.harness.wire.AcquireAnswer;
 import io.leasehold.harness.wire.HoldAnswer;
+import io.leasehold.harness.wire.QueuedAnswer;
 import io.leasehold.harness.wire.ReleaseAnswer;
 import io.leasehold.harness.wire.RenewAnswer;
 import io.leasehold.raft.internal.hold.Hold;
@@ -74,12 +75,35 @@ final class HoldRequests {
             failed(exchange, failure);
           } else if (hold.isPresent()) {
             granted(exchange, settings, hold.get());
+            if (exchange.isDisconnected()) {
+              var unused = holds.release(settings.name(), hold.get().id());
+            }
           } else {
             meters.acquireEnded("refused");
             if (contended.add(settings.name()) && contended.size() > CONTENDED_MAX) {
               contended.remove(contended.iterator().next());
             }
             AcquireRequest.deny(exchange, inspector);
+          }
+        });
+  }
+
+  /** A disconnect releases nothing, because a repeat may already have received the grant. */
+  void acquire(
+      Exchange exchange, LeaseSettings settings, Duration wait, Holds.Repeatable repeatable) {
+    CompletableFuture<Optional<Hold>> attempt =
+        holds.acquire(settings, wait, exchange.caller().identity(), repeatable);
+    exchange.whenGone(() -> attempt.cancel(false));
+    exchange.then(
+        attempt,
+        (hold, failure) -> {
+          if (hold == null) {
+            failed(exchange, failure);
+          } else if (hold.isPresent()) {
+            granted(exchange, settings, hold.get());
+          } else {
+            meters.acquireEnded("refused");
+            exchange.answer(new QueuedAnswer(false, !wait.isZero()));
           }
         });
   }
@@ -96,7 +120,6 @@ final class HoldRequests {
   private void granted(Exchange exchange, LeaseSettings settings, Hold hold) {
     if (exchange.isDisconnected()) {
       meters.acquireEnded("cancelled");
-      var unused = holds.release(settings.name(), hold.id());
       return;
     }
     meters.acquireEnded("granted");

@@ -8,6 +8,7 @@ import io.netty.util.AttributeKey;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -58,15 +59,35 @@ final class HttpAdmission {
         exchange,
         Work.CALL,
         place -> {
-          CompletableFuture<Void> seen = new CompletableFuture<>();
-          var unusedReservation = seen.thenRun(reserve.get()::close);
-          exchange.whenDone(() -> seen.complete(null));
+          Subscription reservation = reserve.get();
+          CompletableFuture<Void> seen = seenByStore(exchange, wait);
+          var unusedReservation = seen.thenRun(reservation::close);
           if (!wait.isZero()) {
             var unusedPlace = seen.thenRun(place::close);
-            exchange.whenDone(port.later(ENQUEUE_TIME, () -> seen.complete(null))::cancel);
           }
           acquire.run();
         });
+  }
+
+  /** Reserves a hold's session and lease for an admitted acquire. Thread-safe. */
+  CompletionStage<?> reserveHold(Exchange exchange, Duration wait) {
+    return CompletableFuture.runAsync(
+        () -> {
+          if (!exchange.isDisconnected()) { // Otherwise it may already be done.
+            Subscription reservation = usage.reserveHold(exchange, false);
+            var unused = seenByStore(exchange, wait).thenRun(reservation::close);
+          }
+        },
+        port);
+  }
+
+  private CompletableFuture<Void> seenByStore(Exchange exchange, Duration wait) {
+    CompletableFuture<Void> seen = new CompletableFuture<>();
+    exchange.whenDone(() -> seen.complete(null));
+    if (!wait.isZero()) {
+      exchange.whenDone(port.later(ENQUEUE_TIME, () -> seen.complete(null))::cancel);
+    }
+    return seen;
   }
 
   void run(Exchange exchange, Work work, Runnable request) {

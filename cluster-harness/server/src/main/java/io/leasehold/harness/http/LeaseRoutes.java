@@ -10,6 +10,7 @@ import io.leasehold.harness.wire.HolderView;
 import io.leasehold.harness.wire.LeaseRow;
 import io.leasehold.harness.wire.ReleaseAnswer;
 import io.leasehold.harness.wire.RevokeAnswer;
+import io.leasehold.raft.internal.hold.Holds;
 import io.leasehold.store.admin.AuditLog;
 import io.leasehold.store.admission.Work;
 import io.leasehold.store.core.Command;
@@ -29,6 +30,11 @@ final class LeaseRoutes {
 
   private static final Duration WAIT_MAX = Duration.ofHours(24);
   private static final int HOLDER_TIMEOUT_MILLIS = 1_500;
+
+  /** The length of 128 bits in Base64. */
+  private static final int REQUEST_ID_LENGTH_MIN = 22;
+
+  private static final int REQUEST_ID_LENGTH_MAX = 256;
 
   private final String node;
   private final Handles handles;
@@ -58,7 +64,15 @@ final class LeaseRoutes {
 
   void acquire(Exchange exchange) {
     RequestFields fields =
-        exchange.fields("owner", "ttl", "wait", "reclaim", "value", "renewal", "releaseOnShutdown");
+        exchange.fields(
+            "owner",
+            "ttl",
+            "wait",
+            "reclaim",
+            "value",
+            "renewal",
+            "releaseOnShutdown",
+            "requestId");
     LeaseSettings settings =
         LeaseSettings.of(exchange.name(), fields.text("owner"), fields.duration("ttl"))
             // One attempt, so that only the request's "wait" field can prolong an acquire.
@@ -82,6 +96,7 @@ final class LeaseRoutes {
           "releaseOnShutdown",
           "a lease that the caller renews belongs to no node; omit releaseOnShutdown");
     }
+    Optional<String> requestId = requestIdOf(fields, callerRenews);
     exchange.caller().requireName("acquire", settings.name());
     if (exchange.isDisconnected()) { // while the request waited for its turn
       meters.acquireEnded("cancelled");
@@ -90,16 +105,42 @@ final class LeaseRoutes {
     admission.acquire(
         exchange,
         wait,
-        () -> callerRenews ? admission.usage().reserveHold(exchange, settings.reclaim()) : () -> {},
+        () ->
+            callerRenews && requestId.isEmpty()
+                ? admission.usage().reserveHold(exchange, settings.reclaim())
+                : () -> {},
         () -> {
           exchange.whenDone(acquires.take(exchange)::close);
-          if (callerRenews) {
+          if (requestId.isPresent()) {
+            // A repeat must find its grant even if that has used up its identity's limit.
+            var repeatable =
+                new Holds.Repeatable(requestId.get(), () -> admission.reserveHold(exchange, wait));
+            holds("renewal").acquire(exchange, settings, wait, repeatable);
+          } else if (callerRenews) {
             holds("renewal").acquire(exchange, settings, wait);
           } else {
             new AcquireRequest(exchange, handles, inspector, meters)
                 .start(settings, wait, releaseOnShutdown);
           }
         });
+  }
+
+  private static Optional<String> requestIdOf(RequestFields fields, boolean callerRenews) {
+    if (!fields.has("requestId")) {
+      return Optional.empty();
+    }
+    String id = fields.text("requestId");
+    if (id.strip().length() < REQUEST_ID_LENGTH_MIN || id.length() > REQUEST_ID_LENGTH_MAX) {
+      throw Refusal.invalid(
+          "requestId",
+          "requestId is a secret and must have %s to %s characters, but has %s; use a random UUID"
+              .formatted(REQUEST_ID_LENGTH_MIN, REQUEST_ID_LENGTH_MAX, id.strip().length()));
+    }
+    if (!callerRenews) {
+      throw Refusal.invalid(
+          "requestId", "requestId needs renewal by the caller; set renewal to caller");
+    }
+    return Optional.of(id);
   }
 
   private static boolean callerRenews(String renewal) {

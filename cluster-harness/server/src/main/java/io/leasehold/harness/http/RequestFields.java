@@ -72,12 +72,12 @@ public final class RequestFields {
     return object.hasNonNull(field) ? text(field) : otherwise;
   }
 
-  /** Returns a required duration. */
+  /** Returns a required duration, rounded up to milliseconds, since callers may compute it. */
   public Duration duration(String field) {
     JsonNode value = object.path(field);
     String text = value.isNumber() ? value.asText() : text(field); // 0 needs no unit
     try {
-      return DurationNotation.parse(text);
+      return DurationNotation.parseRoundingUp(text);
     } catch (IllegalArgumentException e) {
       throw Refusal.invalid(field, field + " " + e.getMessage());
     }
@@ -85,13 +85,13 @@ public final class RequestFields {
 
   /** Returns an optional duration. */
   public Duration duration(String field, Duration otherwise) {
-    return object.has(field) ? duration(field) : otherwise;
+    return has(field) ? duration(field) : otherwise;
   }
 
   /** Returns an optional boolean. */
   public boolean flag(String field, boolean otherwise) {
     JsonNode value = object.get(field);
-    if (value == null) {
+    if (value == null || value.isNull()) {
       return otherwise;
     }
     if (!value.isBoolean()) {

@@ -85,6 +85,7 @@ final class Routes {
 
   void serve(Exchange exchange) {
     HttpMethod method = exchange.method();
+    exchange.routeAs(withWholeName(method, exchange.path()));
     Map<HttpMethod, Endpoint> endpoints = endpoints(exchange.path());
     if (endpoints.isEmpty()) {
       throw Refusal.invalid(404, "path", "unknown path; write / in a lease name as %2F");
@@ -97,6 +98,19 @@ final class Routes {
       throw Refusal.invalid(405, "method", "method must be one of " + methods + ": " + method);
     }
     endpoint.serve(exchange);
+  }
+
+  /** Joins the segments of a lease name, because some proxies decode {@code %2F}. */
+  private List<String> withWholeName(HttpMethod method, List<String> path) {
+    if (path.size() < 3 || !path.get(0).equals("leases") || path.contains("")) {
+      return path;
+    }
+    int last = path.size() - 1;
+    List<String> withAction =
+        List.of("leases", String.join("/", path.subList(1, last)), path.get(last));
+    return method.equals(POST) || !endpoints(withAction).isEmpty()
+        ? withAction
+        : List.of("leases", String.join("/", path.subList(1, path.size())));
   }
 
   private Map<HttpMethod, Endpoint> endpoints(List<String> path) {

@@ -71,6 +71,28 @@ final class LeasesOverHttpTest {
   }
 
   @Test
+  void nameMayHaveDecodedSlashes() {
+    assertThat(post("/leases/billing/run/acquire", "{\"owner\":\"a\",\"ttl\":\"3s\"}"))
+        .contains("\"acquired\":true");
+
+    assertThat(get("/leases/billing/run"))
+        .contains("\"name\":\"billing/run\"", "\"fencingToken\":1")
+        .isEqualTo(get("/leases/billing%2Frun"));
+    assertThat(get("/leases/billing/release")).startsWith("405");
+    assertThat(post("/leases/billing/run/release", "{\"owner\":\"a\"}"))
+        .isEqualTo("200 {\"released\":true}");
+  }
+
+  @Test
+  void computedDurationsAndNullsAreAccepted() {
+    String acquire = "{'owner':'a','ttl':'2.999999429s','wait':%s,'reclaim':null,'requestId':null}";
+    for (String wait : List.of("null", "'4.999999429s'")) {
+      assertThat(post("/leases/printer/acquire", acquire.formatted(wait).replace('\'', '"')))
+          .isEqualTo("200 {\"acquired\":true,\"fencingToken\":1,\"ttlMillis\":3000}");
+    }
+  }
+
+  @Test
   void listingIsPagedOnRequest() {
     for (String name : List.of("job1", "job2", "job3")) {
       NodeClient.await(n1.acquire(name, "a", TTL, NONE));

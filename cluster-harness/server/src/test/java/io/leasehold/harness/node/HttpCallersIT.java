@@ -135,6 +135,18 @@ final class HttpCallersIT {
   }
 
   @Test
+  void repeatFindsItsGrantAtTheQuotaAndOnlyForItsIdentity() {
+    String body =
+        "{'owner':'me','ttl':'10m','renewal':'caller','requestId':'%s'}".formatted("r".repeat(22));
+    acquire("b", "b.1", "node");
+    String hold = holdOf(send("b", "POST /leases/c.1/acquire", body));
+
+    assertThat(holdOf(send("b", "POST /leases/c.1/acquire", body))).isEqualTo(hold);
+    assertThat(send("b", "POST /leases/c.2/acquire", body).body()).contains("client-quotas");
+    assertThat(send("a", "POST /leases/c.1/acquire", body).body()).contains("\"acquired\":false");
+  }
+
+  @Test
   void connectionBeyondTheQuotaMayOnlyRenewAndRelease() {
     String hold = holdOf(acquire("a", "c.1", "caller"));
     try (Stream<String> occupied = events("c").body()) {

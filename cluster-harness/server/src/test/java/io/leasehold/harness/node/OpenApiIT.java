@@ -109,6 +109,14 @@ final class OpenApiIT {
     HoldAnswer hold = Wire.read(call(200, "POST /leases/a/acquire", acquire), HoldAnswer.class);
     String id = "{'holdId':'" + hold.holdId() + "'}";
     assertThat(call(200, "POST /leases/a/acquire", acquire)).contains("holder");
+    String repeatable =
+        "{'owner':'me','ttl':'%s','wait':'1ms','renewal':'caller','requestId':'0123456789abcdef012345'}";
+    assertThat(call(200, "POST /leases/a/acquire", repeatable.formatted("1m")))
+        .isEqualTo("{\"acquired\":false,\"queued\":true}");
+    assertThat(call(400, "POST /leases/a/acquire", repeatable.formatted("2m")))
+        .contains("requestId", "another ttl");
+    assertThat(call(200, "POST /leases/a/acquire", repeatable.formatted("1m").replace("1ms", "0s")))
+        .isEqualTo("{\"acquired\":false,\"queued\":false}");
     assertThat(call(200, "POST /leases/a/renew", id)).contains("validMillis");
     assertThat(call(200, "GET /leases?prefix=a&limit=1", "")).contains("value");
     call(200, "POST /leases/a/release", id);

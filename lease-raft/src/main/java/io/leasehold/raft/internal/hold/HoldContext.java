@@ -12,7 +12,8 @@ record HoldContext(
     LeaseStore store,
     ClientRuntime runtime,
     ClientSettings settings,
-    HoldBatches batches) {
+    HoldBatches batches,
+    SessionWatchers watchers) {
 
   /** Describes a timeout, with its likely remedy. */
   String unanswered(String action, String lease, Duration timeout) {

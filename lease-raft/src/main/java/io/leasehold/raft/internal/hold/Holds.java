@@ -1,5 +1,6 @@
 package io.leasehold.raft.internal.hold;
 
+import io.leasehold.InvalidLeaseArgumentException;
 import io.leasehold.LeaseException;
 import io.leasehold.LeaseIndeterminateException;
 import io.leasehold.LeaseSettings;
@@ -17,19 +18,20 @@ import io.leasehold.time.Timer;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.IdentityHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -56,9 +58,10 @@ public final class Holds implements AutoCloseable {
   private final ClientRuntime runtime;
   private final HoldBatches batches;
   private final Random secrets;
+  private final SessionWatchers watchers = new SessionWatchers();
 
-  /** Also read by the apply thread. The other mutable state is confined to the strand. */
-  private final Map<SessionId, HoldAcquisition> acquisitions = new ConcurrentHashMap<>();
+  /** The pending acquires. All mutable state is confined to the strand. */
+  private final Set<HoldRequest> acquisitions = new LinkedHashSet<>();
 
   /** The pending renewals and releases. */
   private final Set<CompletableFuture<?>> calls =
@@ -79,7 +82,7 @@ public final class Holds implements AutoCloseable {
     this.runtime = runtime;
     this.secrets = secrets;
     this.batches = new HoldBatches(store, runtime);
-    this.context = new HoldContext(cluster, store, runtime, settings, batches);
+    this.context = new HoldContext(cluster, store, runtime, settings, batches, watchers);
   }
 
   /**
@@ -100,20 +103,56 @@ public final class Holds implements AutoCloseable {
       LeaseSettings lease, Duration maxWait, Optional<String> identity) {
     HoldId id = HoldId.generate(secrets, lease.ttl());
     return admit(
-        result -> {
-          if (identity.isEmpty() && context.store().figures().sessions() >= SESSIONS_MAX) {
-            result.completeExceptionally(
-                new LeaseUnavailableException(
-                    "Caller renewal needs a session, and the store already has %s; release other holds, or let the node renew lease '%s'"
-                        .formatted(SESSIONS_MAX, lease.name())));
-            return;
-          }
-          HoldAcquisition acquisition =
-              new HoldAcquisition(context, id, lease, maxWait, identity, result);
-          acquisitions.put(acquisition.session(), acquisition);
-          runtime.continueWith(
-              result, (hold, failure) -> acquisitions.remove(acquisition.session()));
-          acquisition.start();
+        result -> start(new HoldAcquisition(context, id, lease, maxWait, identity, result)));
+  }
+
+  /**
+   * What makes an acquire repeatable.
+   *
+   * @param requestId the caller's secret
+   * @param admitSession called only if the request needs a new session; a failure of its stage
+   *     fails the request
+   */
+  public record Repeatable(String requestId, Supplier<CompletionStage<?>> admitSession) {
+
+    @Override
+    public String toString() {
+      return "Repeatable";
+    }
+  }
+
+  /**
+   * Requests a lease, or continues the grant or queue position of an earlier request with the same
+   * id, through any member. Either lasts for one TTL from the latest request, or from a hand-over
+   * during its wait, even if the future is cancelled.
+   *
+   * @param maxWait shortened to a third of the TTL, so that the caller can repeat the request in
+   *     time. Zero gives up a queue position
+   * @return empty if another holder has the lease
+   */
+  public CompletableFuture<Optional<Hold>> acquire(
+      LeaseSettings lease, Duration maxWait, Optional<String> identity, Repeatable repeatable) {
+    if (lease.reclaim()) {
+      throw new InvalidLeaseArgumentException(
+          "reclaim",
+          "cannot be combined with requestId, because a late duplicate would take the lease from its next holder; omit one of them");
+    }
+    Duration wait = Collections.min(List.of(maxWait, lease.ttl().dividedBy(3)));
+    return admit(
+        result ->
+            start(
+                new RepeatableAcquisition(
+                    context, repeatable, secrets, lease, wait, identity, result)));
+  }
+
+  private void start(HoldRequest request) {
+    acquisitions.add(request);
+    request.start();
+    runtime.continueWith(
+        request.result,
+        (hold, failure) -> {
+          acquisitions.remove(request);
+          request.cleanUp();
         });
   }
 
@@ -260,7 +299,7 @@ public final class Holds implements AutoCloseable {
           if (events != null) {
             events.close();
           }
-          acquisitions.values().forEach(each -> each.abort(message));
+          List.copyOf(acquisitions).forEach(each -> each.abort(message));
           List.copyOf(calls)
               .forEach(
                   each -> each.completeExceptionally(new LeaseIndeterminateException(message)));
@@ -287,16 +326,16 @@ public final class Holds implements AutoCloseable {
     @Override
     public void applied(long index, List<Event> applied) {
       for (Event event : applied) {
-        HoldAcquisition acquisition = acquisitions.get(event.holder().session());
-        if (acquisition != null) {
-          runtime.run(() -> acquisition.changedAt(index));
+        SessionId session = event.holder().session();
+        if (watchers.isWatched(session)) {
+          runtime.run(() -> watchers.changed(session, index));
         }
       }
     }
 
     @Override
     public void replaced(long index) {
-      runtime.run(() -> acquisitions.values().forEach(each -> each.changedAt(index)));
+      runtime.run(() -> watchers.allChanged(index));
     }
 
     @Override
