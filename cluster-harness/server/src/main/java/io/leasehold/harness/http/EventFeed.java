@@ -35,6 +35,10 @@ final class EventFeed {
   private final HttpAdmission admission;
   private final SharedPlaces places = new SharedPlaces(SUBSCRIBERS_MAX, "event streams");
   private final Map<Exchange, Subscriber> subscribers = new LinkedHashMap<>();
+
+  /** Limits the watches to one processor, because each new one encodes all leases of its prefix. */
+  private final Object encoding = new Object();
+
   private Optional<String> leader = Optional.empty();
   private boolean polling;
   private volatile int size;
@@ -43,6 +47,7 @@ final class EventFeed {
    * Creates a feed without subscribers.
    *
    * @param member the source of leader events; empty on a remote client, which sends none
+   * @param loop must let the event loop read its sockets between a stream's writes
    * @param timer runs its tasks on the event loop
    */
   EventFeed(
@@ -106,7 +111,13 @@ final class EventFeed {
     // The first frame also flushes the response's headers.
     member.ifPresentOrElse(local -> offerLeader(stream, local), stream::offerHeartbeat);
     Subscription changes =
-        inspector.watchPrefix(prefix, event -> offer(stream, caller, EventView.of(event)));
+        inspector.watchPrefix(
+            prefix,
+            event -> {
+              synchronized (encoding) {
+                offer(stream, caller, EventView.of(event));
+              }
+            });
     subscribers.put(exchange, new Subscriber(stream, changes, prefix, caller));
     size = subscribers.size();
     exchange.whenGone(() -> forget(exchange));

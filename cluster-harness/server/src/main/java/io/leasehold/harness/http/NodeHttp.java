@@ -38,7 +38,8 @@ public final class NodeHttp implements AutoCloseable {
     this.limits = PortLimits.of(leases);
     this.usage = new HttpUsage(limits.accounts());
     HttpAdmission admission = new HttpAdmission(port, usage, limits);
-    this.events = new EventFeed(leases.inspector(), member, port, port::later, admission);
+    this.events =
+        new EventFeed(leases.inspector(), member, port::afterNextRead, port::later, admission);
     this.handles =
         new Handles(
             leases,
