@@ -16,7 +16,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
 
 /** The subscribers of {@code /events}. Confined to the event loop. */
 final class EventFeed {
@@ -39,6 +41,8 @@ final class EventFeed {
   /** Limits the watches to one processor, because each new one encodes all leases of its prefix. */
   private final Object encoding = new Object();
 
+  private final AtomicReference<CompletableFuture<Void>> lastWrite =
+      new AtomicReference<>(CompletableFuture.completedFuture(null));
   private Optional<String> leader = Optional.empty();
   private boolean polling;
   private volatile int size;
@@ -47,7 +51,7 @@ final class EventFeed {
    * Creates a feed without subscribers.
    *
    * @param member the source of leader events; empty on a remote client, which sends none
-   * @param loop must let the event loop read its sockets between a stream's writes
+   * @param loop runs a task after the event loop has next read its sockets
    * @param timer runs its tasks on the event loop
    */
   EventFeed(
@@ -107,7 +111,7 @@ final class EventFeed {
         .putHeader("Content-Type", "text/event-stream; charset=utf-8")
         .putHeader("Cache-Control", "no-store")
         .putHeader("X-Accel-Buffering", "no"); // nginx would hold the events back
-    EventStream stream = new EventStream(response, loop);
+    EventStream stream = new EventStream(response, this::inTurn);
     // The first frame also flushes the response's headers.
     member.ifPresentOrElse(local -> offerLeader(stream, local), stream::offerHeartbeat);
     Subscription changes =
@@ -121,6 +125,21 @@ final class EventFeed {
     subscribers.put(exchange, new Subscriber(stream, changes, prefix, caller));
     size = subscribers.size();
     exchange.whenGone(() -> forget(exchange));
+  }
+
+  /** Runs one stream's write per iteration of the event loop. Thread-safe. */
+  private void inTurn(Runnable write) {
+    CompletableFuture<Void> written = new CompletableFuture<>();
+    var unused =
+        lastWrite
+            .getAndSet(written)
+            .thenRun(
+                () ->
+                    loop.execute(
+                        () -> {
+                          written.complete(null);
+                          write.run();
+                        }));
   }
 
   /** Publishes the loss of a lease held through this node. */
