@@ -100,9 +100,10 @@ class CancellationIT {
     fun debit(held: HeldLease) =
       Mono.delay(Duration.ofMillis(2)).doFirst(account::begin).map { account.end(held) }
 
-    Mono.fromCompletionStage { LeaseScope.use(account.acquire()) { held -> debit(held).toFuture() } }
+    Mono.fromCompletionStage {
+        LeaseScope.use(account.acquire()) { held -> debit(held).toFuture().thenApply { true } }
+      }
       .timeout(Duration.ofMillis(timeout))
-      .map { true }
       .onErrorReturn({ Exceptions.unwrap(it) is TimeoutException }, false)
       .block() == true
   }
