@@ -65,11 +65,13 @@ final class Span {
     }
     var unused =
         ended.whenComplete(
-            (value, failure) ->
-                completedFuture(held)
-                    .thenCompose(HeldLease::release)
-                    .whenComplete(
-                        (done, ofRelease) -> complete(result, value, first(failure, ofRelease))));
+            (value, failure) -> {
+              var unusedRelease =
+                  completedFuture(held)
+                      .thenCompose(HeldLease::release)
+                      .whenComplete(
+                          (done, ofRelease) -> complete(result, value, first(failure, ofRelease)));
+            });
   }
 
   /** Combines two failures as try-with-resources does. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.raft.internal.hold.Hold;
 import io.leasehold.raft.internal.hold.Holds;
+import io.leasehold.raft.internal.hold.RepeatableRequest;
 import io.leasehold.store.core.BatchReply;
 import io.leasehold.store.core.HeldLease;
 import java.time.Duration;
@@ -160,7 +161,7 @@ final class HoldInterleavingsTest {
               ClientFixture.settings(id),
               Duration.ofSeconds(random.nextInt(3)),
               Optional.empty(),
-              new Holds.Repeatable(id, () -> CompletableFuture.completedFuture(true))),
+              new RepeatableRequest(id, () -> CompletableFuture.completedFuture(true))),
           result ->
               result.ifPresent(
                   hold -> {

@@ -11,6 +11,7 @@ import io.leasehold.InvalidLeaseArgumentException;
 import io.leasehold.LeaseSettings;
 import io.leasehold.raft.internal.hold.Hold;
 import io.leasehold.raft.internal.hold.Holds;
+import io.leasehold.raft.internal.hold.RepeatableRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -172,7 +173,7 @@ final class RepeatedAcquireTest {
   @Test
   void onlyANewSessionNeedsAdmission() {
     RuntimeException full = new IllegalStateException();
-    var overLimit = new Holds.Repeatable(id("a").requestId(), () -> failedFuture(full));
+    var overLimit = new RepeatableRequest(id("a").requestId(), () -> failedFuture(full));
     LeaseSettings lease = ClientFixture.settings("a");
     assertThatThrownBy(() -> done(n1.acquire(lease, ZERO, Optional.empty(), overLimit)))
         .hasCause(full);
@@ -201,8 +202,8 @@ final class RepeatedAcquireTest {
         .toList();
   }
 
-  private static Holds.Repeatable id(String owner) {
-    return new Holds.Repeatable("secret of " + owner, () -> completedFuture(true));
+  private static RepeatableRequest id(String owner) {
+    return new RepeatableRequest("secret of " + owner, () -> completedFuture(true));
   }
 
   private static CompletableFuture<Optional<Hold>> ask(Holds member, String owner, Duration wait) {

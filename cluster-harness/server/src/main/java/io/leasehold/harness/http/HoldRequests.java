@@ -10,6 +10,7 @@ import io.leasehold.harness.wire.ReleaseAnswer;
 import io.leasehold.harness.wire.RenewAnswer;
 import io.leasehold.raft.internal.hold.Hold;
 import io.leasehold.raft.internal.hold.Holds;
+import io.leasehold.raft.internal.hold.RepeatableRequest;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.Optional;
@@ -90,7 +91,7 @@ final class HoldRequests {
 
   /** A disconnect releases nothing, because a repeat may already have received the grant. */
   void acquire(
-      Exchange exchange, LeaseSettings settings, Duration wait, Holds.Repeatable repeatable) {
+      Exchange exchange, LeaseSettings settings, Duration wait, RepeatableRequest repeatable) {
     CompletableFuture<Optional<Hold>> attempt =
         holds.acquire(settings, wait, exchange.caller().identity(), repeatable);
     exchange.whenGone(() -> attempt.cancel(false));

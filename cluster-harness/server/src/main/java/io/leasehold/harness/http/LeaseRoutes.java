@@ -10,7 +10,7 @@ import io.leasehold.harness.wire.HolderView;
 import io.leasehold.harness.wire.LeaseRow;
 import io.leasehold.harness.wire.ReleaseAnswer;
 import io.leasehold.harness.wire.RevokeAnswer;
-import io.leasehold.raft.internal.hold.Holds;
+import io.leasehold.raft.internal.hold.RepeatableRequest;
 import io.leasehold.store.admin.AuditLog;
 import io.leasehold.store.admission.Work;
 import io.leasehold.store.core.Command;
@@ -114,7 +114,7 @@ final class LeaseRoutes {
           if (requestId.isPresent()) {
             // A repeat must find its grant even if that has used up its identity's limit.
             var repeatable =
-                new Holds.Repeatable(requestId.get(), () -> admission.reserveHold(exchange, wait));
+                new RepeatableRequest(requestId.get(), () -> admission.reserveHold(exchange, wait));
             holds("renewal").acquire(exchange, settings, wait, repeatable);
           } else if (callerRenews) {
             holds("renewal").acquire(exchange, settings, wait);

@@ -22,6 +22,9 @@ import java.util.function.Consumer;
  */
 abstract sealed class HoldRequest permits HoldAcquisition, RepeatableAcquisition {
 
+  /** The store's session count at which acquires without an identity are rejected. */
+  static final int SESSIONS_MAX = 20_000;
+
   /**
    * Limits how long a session is kept if it neither holds nor awaits the lease, and how long its
    * close is retried.
@@ -99,11 +102,11 @@ abstract sealed class HoldRequest permits HoldAcquisition, RepeatableAcquisition
    * @param next receives the reply to the acquire
    */
   final void open(SessionId session, long acquisitionId, Consumer<BatchReply> next) {
-    if (identity.isEmpty() && context.store().figures().sessions() >= Holds.SESSIONS_MAX) {
+    if (identity.isEmpty() && context.store().figures().sessions() >= SESSIONS_MAX) {
       result.completeExceptionally(
           new LeaseUnavailableException(
               "Caller renewal needs a session, and the store already has %s; release other holds, or let the node renew lease '%s'"
-                  .formatted(Holds.SESSIONS_MAX, lease.name())));
+                  .formatted(SESSIONS_MAX, lease.name())));
       return;
     }
     String member = context.store().node();

@@ -24,14 +24,12 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -49,7 +47,7 @@ public final class Holds implements AutoCloseable {
    * The store's session count at which acquires without an identity are rejected. The rest is left
    * to other clients.
    */
-  public static final int SESSIONS_MAX = 20_000;
+  public static final int SESSIONS_MAX = HoldRequest.SESSIONS_MAX;
 
   private static final Logger LOG = LoggerFactory.getLogger(Holds.class);
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
@@ -107,21 +105,6 @@ public final class Holds implements AutoCloseable {
   }
 
   /**
-   * What makes an acquire repeatable.
-   *
-   * @param requestId the caller's secret
-   * @param admitSession called only if the request needs a new session; a failure of its stage
-   *     fails the request
-   */
-  public record Repeatable(String requestId, Supplier<CompletionStage<?>> admitSession) {
-
-    @Override
-    public String toString() {
-      return "Repeatable";
-    }
-  }
-
-  /**
    * Requests a lease, or continues the grant or queue position of an earlier request with the same
    * id, through any member. Either lasts for one TTL from the latest request, or from a hand-over
    * during its wait, even if the future is cancelled.
@@ -131,7 +114,10 @@ public final class Holds implements AutoCloseable {
    * @return empty if another holder has the lease
    */
   public CompletableFuture<Optional<Hold>> acquire(
-      LeaseSettings lease, Duration maxWait, Optional<String> identity, Repeatable repeatable) {
+      LeaseSettings lease,
+      Duration maxWait,
+      Optional<String> identity,
+      RepeatableRequest repeatable) {
     if (lease.reclaim()) {
       throw new InvalidLeaseArgumentException(
           "reclaim",

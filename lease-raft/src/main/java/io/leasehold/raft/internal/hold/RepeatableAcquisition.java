@@ -54,7 +54,7 @@ final class RepeatableAcquisition extends HoldRequest {
 
   RepeatableAcquisition(
       HoldContext context,
-      Holds.Repeatable repeatable,
+      RepeatableRequest repeatable,
       Random nonces,
       LeaseSettings lease,
       Duration maxWait,
