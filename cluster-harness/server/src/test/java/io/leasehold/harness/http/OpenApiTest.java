@@ -40,6 +40,8 @@ final class OpenApiTest {
       Map.of(
           "HoldAnswer",
           "AcquireResult",
+          "QueuedAnswer",
+          "AcquireResult",
           "HandleView",
           "OwnerView",
           "SnapshotAnswer",
