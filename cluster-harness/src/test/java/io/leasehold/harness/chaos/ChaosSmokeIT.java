@@ -40,7 +40,11 @@ class ChaosSmokeIT {
     // The default workload saturates two slow cores, and then misses the rules' time limits.
     int code =
         command.execute(
-            "--duration=40s", "--ttl=3s", "--leases=6", "--think-time=1500ms", "--report=" + folder);
+            "--duration=40s",
+            "--ttl=3s",
+            "--leases=6",
+            "--think-time=1500ms",
+            "--report=" + folder);
 
     System.out.println(out);
     assertThat(code).as("%s", out).isZero();
