@@ -17,8 +17,8 @@ import java.util.PriorityQueue;
  *
  * <p>The time of entry is not observable, but a node sends its calls in order. The waiter is
  * therefore in the queue once the store has responded to a call that the same node submitted later.
- * A waiter may be skipped during a fault, and is then not checked. HTTP requests have no such
- * order, so they are checked only for overtaking others.
+ * HTTP requests have no such order, so they are checked only for overtaking others. A waiter is not
+ * checked if it may have been skipped during a fault, or may have queued again after a revocation.
  */
 final class QueueOrder implements Check {
 
@@ -78,7 +78,8 @@ final class QueueOrder implements Check {
       History history, LeaseHistory lease, Call waiter, Call later, Findings findings) {
     long from = Math.min(waiter.invokedAt(), later.invokedAt());
     long to = Math.max(waiter.returnedAt(), later.returnedAt());
-    if (!history.faultFreeOf(waiter.handle().node()).between(from, to)) {
+    if (!history.faultFreeOf(waiter.handle().node()).between(from, to)
+        || mayHaveQueuedAgain(lease, waiter, later)) {
       return;
     }
     findings.checked(Rule.FIFO, 1);
@@ -90,6 +91,20 @@ final class QueueOrder implements Check {
           "token %s overtook an earlier waiter".formatted(later.token()),
           List.of(Evidence.of("waiter", waiter), Evidence.of("overtook it", later)));
     }
+  }
+
+  /** Whether a grant that no call returned, and so may have been the waiter's, was revoked. */
+  private static boolean mayHaveQueuedAgain(LeaseHistory lease, Call waiter, Call later) {
+    return later.token() < waiter.token()
+        && lease.calls().stream()
+            .filter(Call::mayHaveRevoked)
+            .filter(revoke -> revoke.invokedAt() > waiter.invokedAt())
+            .mapToLong(revoke -> revoke.invoke().token())
+            .filter(token -> token < later.token())
+            .anyMatch(
+                token ->
+                    lease.calls().stream()
+                        .noneMatch(call -> call.isGrant() && call.token() == token));
   }
 
   /** One node's calls that got a response from the store, in invocation order. */

@@ -34,6 +34,23 @@ class OrderRulesTest {
   }
 
   @Test
+  @DisplayName("FIFO only a waiter whose own grant may have been revoked may be overtaken")
+  void waiterWhoseGrantWasRevokedBeforeItArrivedMayBeOvertaken() {
+    assertThat(overtakenAfterRevocationOf(7)).doesNotContain(Rule.FIFO);
+    assertThat(overtakenAfterRevocationOf(5)).contains(Rule.FIFO);
+  }
+
+  private static Iterable<Rule> overtakenAfterRevocationOf(long token) {
+    return queued()
+        .revoked(new Handle("n3", 1, "operator", A.lease()), 95, 102, token, false)
+        .released(A, 90, 100)
+        .granted(C, 51, 105, 8, 500)
+        .released(C, 106, 110)
+        .granted(B, 30, 120, 9, 500)
+        .violatedRulesAt(200);
+  }
+
+  @Test
   @DisplayName("FIFO concurrent waiters may be served in either order")
   void concurrentWaitersMayBeServedInEitherOrder() {
     assertThat(
