@@ -9,6 +9,11 @@ import java.time.Duration;
  */
 public final class SnapshotSchedule {
 
+  /** Requested snapshots take at most a tenth of the time, unless they are slow. */
+  private static final int REST_FACTOR = 9;
+
+  private static final long REST_NANOS_MAX = Duration.ofSeconds(3).toNanos();
+
   private final long logBytesMax;
   private final long intervalNanos;
   private final Ticker ticker;
@@ -17,6 +22,7 @@ public final class SnapshotSchedule {
   private volatile long loggedBefore;
   private volatile long beganNanos;
   private volatile long newestNanos;
+  private volatile long restedNanos;
   private volatile Taken taken = new Taken(0, Duration.ZERO);
 
   /** The number and total duration of snapshots taken. */
@@ -28,6 +34,7 @@ public final class SnapshotSchedule {
     this.ticker = ticker;
     this.beganNanos = ticker.nanos();
     this.newestNanos = ticker.nanos();
+    this.restedNanos = ticker.nanos();
   }
 
   /** Counts applied log bytes. Called only on the apply thread. */
@@ -41,6 +48,11 @@ public final class SnapshotSchedule {
     return since >= logBytesMax || (since > 0 && ticker.nanos() - beganNanos >= intervalNanos);
   }
 
+  /** Returns how long a requested snapshot must wait; not positive if it may start. */
+  long restNanos() {
+    return restedNanos - ticker.nanos();
+  }
+
   /** Records the start of a snapshot; later entries count toward the next one. */
   void begun() {
     loggedBefore = logged;
@@ -51,6 +63,7 @@ public final class SnapshotSchedule {
   void taken() {
     long now = ticker.nanos();
     newestNanos = now;
+    restedNanos = now + Math.min(REST_FACTOR * (now - beganNanos), REST_NANOS_MAX);
     taken = new Taken(taken.count() + 1, taken.took().plusNanos(now - beganNanos));
   }
 

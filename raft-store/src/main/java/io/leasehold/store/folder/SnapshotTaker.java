@@ -44,6 +44,10 @@ public final class SnapshotTaker implements AutoCloseable {
   @GuardedBy("lock")
   private @Nullable CompletableFuture<Long> inProgress;
 
+  /** Completes when the waiting requests may start their snapshot. */
+  @GuardedBy("lock")
+  private CompletableFuture<Void> rested = CompletableFuture.completedFuture(null);
+
   @GuardedBy("lock")
   private @Nullable Thread thread;
 
@@ -102,6 +106,24 @@ public final class SnapshotTaker implements AutoCloseable {
   /** Returns why the latest snapshot failed or is overdue; empty again once one succeeds. */
   public Optional<String> lastFailure() {
     return lastFailure;
+  }
+
+  /**
+   * Like {@link #take}, after a rest since the last snapshot. Each one syncs several files and
+   * delays the apply thread, so a series of requests would delay renewals.
+   */
+  public CompletableFuture<Long> request() {
+    CompletableFuture<Void> turn;
+    synchronized (lock) {
+      long restNanos = schedule.restNanos();
+      if (rested.isDone() && restNanos > 0 && !closed) {
+        CompletableFuture<Void> next = new CompletableFuture<>();
+        var unused = timer.schedule(Duration.ofNanos(restNanos), () -> next.complete(null));
+        rested = next;
+      }
+      turn = rested;
+    }
+    return turn.thenCompose(now -> take());
   }
 
   /**
@@ -274,10 +296,13 @@ public final class SnapshotTaker implements AutoCloseable {
 
   /** Stops taking snapshots and abandons one in progress, without waiting. */
   public void stop() {
+    CompletableFuture<Void> waiting;
     synchronized (lock) {
       closed = true;
+      waiting = rested;
       lock.notifyAll();
     }
+    waiting.complete(null);
   }
 
   /** Stops and waits for a snapshot in progress, with a timeout because the disk may stall. */

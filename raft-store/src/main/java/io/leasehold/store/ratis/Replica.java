@@ -324,7 +324,7 @@ public final class Replica implements LeaseStore, AutoCloseable {
 
   @Override
   public CompletionStage<Long> snapshot() {
-    return serving(parts.snapshots::take);
+    return serving(parts.snapshots::request);
   }
 
   /** Makes a call unless this replica has stopped. */

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Snapshot failures that degrade health without stopping the member. */
+/** The pace of snapshots, and failures that degrade health without stopping the member. */
 final class SnapshotTakerTest implements SnapshotTaker.Log {
 
   private final VirtualTime time = new VirtualTime();
@@ -72,6 +72,39 @@ final class SnapshotTakerTest implements SnapshotTaker.Log {
     table.write(List.of(), 1, 2);
     assertThat(taker.take().join()).isEqualTo(2);
     assertThat(taker.lastFailure()).isEmpty();
+  }
+
+  @Test
+  void requestsShareOneSnapshotAfterARestInProportionToTheLast() {
+    takeFor(Duration.ofMillis(100));
+    table.write(List.of(), 1, 2);
+    List<CompletableFuture<Long>> requests = List.of(taker.request(), taker.request());
+
+    time.advance(Duration.ofMillis(899));
+    table.write(List.of(), 1, 3);
+    assertThat(requests).noneMatch(CompletableFuture::isDone);
+    time.advance(Duration.ofMillis(1));
+
+    assertThat(requests).extracting(CompletableFuture::join).containsExactly(3L, 3L);
+  }
+
+  @Test
+  void stopFailsAWaitingRequest() {
+    takeFor(Duration.ofSeconds(1));
+    CompletableFuture<Long> request = taker.request();
+
+    taker.stop();
+
+    assertThat(request).isCompletedExceptionally();
+  }
+
+  private void takeFor(Duration duration) {
+    table.write(List.of(), 1, 1);
+    flushed = 0;
+    CompletableFuture<Long> taken = taker.request();
+    time.advance(duration);
+    flushed = Long.MAX_VALUE;
+    assertThat(taken.join()).isEqualTo(1);
   }
 
   @Override
