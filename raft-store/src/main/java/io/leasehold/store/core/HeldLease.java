@@ -2,6 +2,7 @@ package io.leasehold.store.core;
 
 import static java.util.Objects.requireNonNull;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -81,7 +82,8 @@ public record HeldLease(
   /** Returns a holder's queue entry; there is at most one. */
   Optional<Waiter> placeOf(Holder waiting) {
     for (Waiter waiter : queue) {
-      if (waiter.holder().equals(waiting)) {
+      // The first test is much cheaper than a record's equals until that is optimized.
+      if (waiter.holder().session().equals(waiting.session()) && waiter.holder().equals(waiting)) {
         return Optional.of(waiter);
       }
     }
@@ -106,6 +108,15 @@ public record HeldLease(
   public HeldLease withQueue(List<Waiter> newQueue) {
     return new HeldLease(
         name, holder, token, ttlNanos, acquisitionId, revokedExpiryNanos, newQueue, value);
+  }
+
+  /** Returns a copy without one of its queue entries. */
+  HeldLease without(Waiter place) {
+    List<Waiter> rest = new ArrayList<>(queue);
+    rest.removeIf(
+        waiter ->
+            waiter.holder().session().equals(place.holder().session()) && waiter.equals(place));
+    return withQueue(rest);
   }
 
   HeldLease revokedUntil(long expiryNanos) {

@@ -97,10 +97,8 @@ final class LeaseRules {
   }
 
   private void dequeue(Waiter place, HeldLease lease) {
-    List<Waiter> queue = new ArrayList<>(lease.queue());
-    queue.remove(place);
     grants.withdraw(place, lease.name());
-    transaction.put(lease.withQueue(queue));
+    transaction.put(lease.without(place));
   }
 
   /** Ends the current grant if it is superseded, abandoned, expired or being reclaimed. */
@@ -242,9 +240,7 @@ final class LeaseRules {
         .filter(place -> !grants.isLiving(place))
         .ifPresent(
             place -> {
-              List<Waiter> queue = new ArrayList<>(lease.queue());
-              queue.remove(place);
-              transaction.put(lease.withQueue(queue));
+              transaction.put(lease.without(place));
               grants.skip(place, lease.name());
             });
   }

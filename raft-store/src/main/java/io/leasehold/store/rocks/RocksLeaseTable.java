@@ -50,6 +50,11 @@ public final class RocksLeaseTable implements LeaseView, AutoCloseable {
   /** The buffer is written and emptied at this size in typical rows, a few megabytes of heap. */
   private static final int BUFFER_WEIGHT_MAX = 8_192;
 
+  /**
+   * The most buffered leases that are searched for a session's claims, instead of being written.
+   */
+  private static final int SEARCHED_LEASES_MAX = 64;
+
   /** The flush interval. Replaying this many entries takes less than a second. */
   public static final int ENTRIES_PER_FLUSH = 1_024;
 
@@ -195,8 +200,13 @@ public final class RocksLeaseTable implements LeaseView, AutoCloseable {
   @Override
   public List<Claim> claims(SessionId id) {
     synchronized (lock) {
-      writeOut();
-      return rows.claims(id, floors.of(id), Long.MAX_VALUE, Integer.MAX_VALUE);
+      requireIntact();
+      // Writing every time would encode a long queue again for each waiter that closes.
+      if (buffer.leases.changedCount() > SEARCHED_LEASES_MAX) {
+        writeOut();
+      }
+      return buffer.withChanges(
+          id, rows.claims(id, floors.of(id), Long.MAX_VALUE, Integer.MAX_VALUE));
     }
   }
 

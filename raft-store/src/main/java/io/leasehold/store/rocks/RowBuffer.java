@@ -13,6 +13,7 @@ import io.leasehold.store.core.StoreState;
 import io.leasehold.store.core.Waiter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -175,6 +176,21 @@ final class RowBuffer {
       batch.put(KeyLayout.claim(claim), EMPTY);
       floors.added(claim.session());
     }
+  }
+
+  /** Brings a session's stored claims up to date with the buffered leases. */
+  List<Claim> withChanges(SessionId session, List<Claim> stored) {
+    Map<String, Optional<HeldLease>> changed = leases.changes();
+    List<Claim> current = new ArrayList<>(stored);
+    current.removeIf(claim -> changed.containsKey(claim.name()));
+    for (Optional<HeldLease> lease : changed.values()) {
+      for (Claim claim : claims(lease.orElse(null))) {
+        if (claim.session().equals(session)) {
+          current.add(claim);
+        }
+      }
+    }
+    return current;
   }
 
   /** Returns the holder's claim, followed by the waiters'. All are distinct. */

@@ -73,6 +73,17 @@ final class Slots<K, V> {
     return loaded(key).value;
   }
 
+  int changedCount() {
+    return changed.size();
+  }
+
+  /** Returns the rows that have not been written yet; a deleted one is empty. */
+  Map<K, Optional<V>> changes() {
+    Map<K, Optional<V>> rows = new HashMap<>();
+    changed.forEach(slot -> rows.put(slot.key, slot.value));
+    return rows;
+  }
+
   /** Changes a row, which is read first unless it has a slot. */
   void update(K key, Optional<V> value) {
     change(loaded(key), value);
