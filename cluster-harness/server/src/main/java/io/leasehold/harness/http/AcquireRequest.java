@@ -45,6 +45,7 @@ final class AcquireRequest {
       handles.release(handle);
       throw e;
     }
+    exchange.watchForDisconnect();
     exchange.whenGone(
         () -> {
           if (handle.reportedToken == 0) {

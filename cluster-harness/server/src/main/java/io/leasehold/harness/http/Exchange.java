@@ -152,6 +152,11 @@ public final class Exchange {
     }
   }
 
+  /** Notices a disconnect even if the client has pipelined further requests. */
+  void watchForDisconnect() {
+    whenDone(Departures.readAhead(connection())::close);
+  }
+
   /** Passes a stage's outcome to a handler on the event loop. */
   public <T> void then(
       CompletionStage<T> stage, BiConsumer<@Nullable T, @Nullable Throwable> next) {

@@ -68,6 +68,9 @@ final class HoldRequests {
   private void attempt(Exchange exchange, LeaseSettings settings, Duration wait) {
     CompletableFuture<Optional<Hold>> attempt =
         holds.acquire(settings, wait, exchange.caller().identity());
+    if (!wait.isZero()) {
+      exchange.watchForDisconnect();
+    }
     exchange.whenGone(() -> attempt.cancel(false));
     exchange.then(
         attempt,

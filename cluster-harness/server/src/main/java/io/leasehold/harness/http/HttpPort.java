@@ -249,6 +249,7 @@ public final class HttpPort implements Executor, AutoCloseable {
   private void opened(Channel connection) {
     connection.attr(DEMAND).set(new Turns.Demand());
     connection.config().setRecvByteBufAllocator(new FixedRecvByteBufAllocator(READ_BYTES_MAX));
+    Departures.keepAlive(connection);
     tls.ifPresent(layer -> layer.secure(connection));
     connections.opened(connection);
     connection.closeFuture().addListener(end -> connections.closed(connection));

@@ -59,7 +59,18 @@ final class TlsLayer {
     SSLEngine engine = contexts.get().createSSLEngine();
     engine.setUseClientMode(false);
     engine.setEnabledProtocols(new String[] {"TLSv1.3", "TLSv1.2"});
-    connection.pipeline().addFirst(new Handler(engine, new Steps(connection)));
+    Handler handler = new Handler(engine, new Steps(connection));
+    connection.pipeline().addFirst(handler);
+    // A caller may send close_notify, and then wait for this side to close the socket.
+    handler
+        .sslCloseFuture()
+        .addListener(closed -> connection.eventLoop().execute(() -> closeIfOpen(connection)));
+  }
+
+  private static void closeIfOpen(Channel connection) {
+    if (connection.isActive()) {
+      var unused = connection.close();
+    }
   }
 
   /**
