@@ -30,7 +30,7 @@ public final class LeaseholdLifecycleAutoConfiguration {
 
   @Bean(name = WorkStopper.NAME, autowireCandidate = false)
   @DependsOn(WorkStarter.NAME)
-  WorkStopper leaseholdWorkStopper(ConfigurableApplicationContext context) {
+  static WorkStopper leaseholdWorkStopper(ConfigurableApplicationContext context) {
     return new WorkStopper(context, context.getBean(WorkStarter.NAME, WorkStarter.class));
   }
 

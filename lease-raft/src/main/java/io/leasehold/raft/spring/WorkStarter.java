@@ -3,6 +3,8 @@ package io.leasehold.raft.spring;
 import org.springframework.beans.factory.FactoryBean;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.context.Lifecycle;
+import org.springframework.context.Phased;
 import org.springframework.context.SmartLifecycle;
 
 /**
@@ -21,31 +23,35 @@ final class WorkStarter implements SmartLifecycle, BeanPostProcessor {
   private final ConfigurableListableBeanFactory beans;
   private volatile State state = State.NEW;
 
+  /** True from the beginning, because a bean may start itself. {@link WorkStopper} clears it. */
+  volatile boolean workMayRun = true;
+
   WorkStarter(ConfigurableListableBeanFactory beans) {
     this.beans = beans;
   }
 
   @Override
   public Object postProcessAfterInitialization(Object bean, String name) {
-    if (state == State.NEW) {
-      if (sharesLastPhase(bean, name)) {
-        // Within a phase, Spring starts a bean's dependents after it, and stops them before it.
+    if (state == State.NEW && sharesLastPhase(bean, name)) {
+      // Within a phase, Spring starts a bean's dependents after it, and stops them before it.
+      beans.registerDependentBean(name, WorkStopper.NAME);
+      // Depending on a manually started bean would start its dependencies.
+      if (bean instanceof SmartLifecycle other && other.isAutoStartup()) {
         beans.registerDependentBean(name, NAME);
-        beans.registerDependentBean(name, WorkStopper.NAME);
       }
-    } else {
+    }
+    if (state != State.NEW) {
       WorkBean.of(name, bean).filter(work -> hasSingletonScope(name)).ifPresent(this::applyState);
     }
     return bean;
   }
 
-  /** Excludes manually started beans, because depending on one would start its dependencies. */
   private boolean sharesLastPhase(Object bean, String name) {
-    return bean instanceof SmartLifecycle other
-        && !(bean instanceof WorkStopper)
+    return bean instanceof Lifecycle
+        && bean instanceof Phased other
+        && !name.equals(WorkStopper.NAME)
         && hasSingletonScope(name)
         && !isFactoryProduct(bean, name)
-        && other.isAutoStartup()
         && other.getPhase() == getPhase();
   }
 
@@ -72,6 +78,7 @@ final class WorkStarter implements SmartLifecycle, BeanPostProcessor {
   @Override
   public void start() {
     state = State.RUNNING;
+    workMayRun = true;
     WorkBean.in(beans).forEach(this::applyState);
   }
 

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.config.DestructionAwareBeanPostProcessor;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -20,7 +21,10 @@ import org.springframework.core.Ordered;
  * running from its creation, so that a failed refresh also stops the beans that started themselves.
  */
 final class WorkStopper
-    implements SmartLifecycle, ApplicationListener<ContextClosedEvent>, Ordered {
+    implements SmartLifecycle,
+        ApplicationListener<ContextClosedEvent>,
+        DestructionAwareBeanPostProcessor,
+        Ordered {
 
   static final String NAME = "leaseholdWorkStopper";
 
@@ -30,7 +34,6 @@ final class WorkStopper
 
   private final ConfigurableApplicationContext context;
   private final WorkStarter starter;
-  private volatile boolean running = true;
 
   WorkStopper(ConfigurableApplicationContext context, WorkStarter starter) {
     this.context = context;
@@ -39,13 +42,19 @@ final class WorkStopper
 
   @Override
   public void start() {
-    running = true;
+    starter.workMayRun = true;
+  }
+
+  /** Starting this bean would also start those that it depends on only to stop before them. */
+  @Override
+  public boolean isAutoStartup() {
+    return false;
   }
 
   /** Blocks, because Spring would stop the rest of this phase during an asynchronous stop. */
   @Override
   public void stop() {
-    running = false;
+    starter.workMayRun = false;
     Map<String, CompletableFuture<Void>> stopping = new LinkedHashMap<>();
     for (WorkBean work : WorkBean.in(context.getBeanFactory())) {
       stopping.put(work.name(), work.stop().get().toCompletableFuture());
@@ -67,7 +76,28 @@ final class WorkStopper
 
   @Override
   public boolean isRunning() {
-    return running;
+    return starter.workMayRun;
+  }
+
+  /** Leaves out the beans that are created later, such as those of a request. */
+  @Override
+  public boolean requiresDestruction(Object bean) {
+    return !starter.isRunning() && isRunning();
+  }
+
+  /**
+   * A failed refresh can destroy the beans without an event or a lifecycle phase. Only the call
+   * stack tells that from the destruction of a single bean, which must not stop the work.
+   */
+  @Override
+  public void postProcessBeforeDestruction(Object bean, String name) {
+    if (isRunning()
+        && StackWalker.getInstance()
+            .walk(
+                calls ->
+                    calls.anyMatch(call -> call.getMethodName().equals("destroySingletons")))) {
+      stop();
+    }
   }
 
   /** Spring's schedulers reject tasks from this event on, which precedes the lifecycle phases. */
@@ -75,7 +105,7 @@ final class WorkStopper
   public void onApplicationEvent(ContextClosedEvent event) {
     if (context.equals(event.getApplicationContext())) {
       DestructionOrder.providersAfterExecutors(context.getBeanFactory());
-      if (running) {
+      if (isRunning()) {
         starter.stop();
         stop();
       }

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
 import org.springframework.boot.test.util.TestPropertyValues;
+import org.springframework.context.Lifecycle;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.annotation.Bean;
@@ -101,6 +102,65 @@ final class WorkLifecycleTest {
     assertThatThrownBy(this::refresh).hasRootCauseMessage("broken");
 
     assertThat(events).endsWith("stop task", "stop database");
+  }
+
+  @Test
+  void beanThatCannotBeCreatedStopsARunningTaskBeforeOtherBeansAreDestroyed() {
+    context.registerBean(Singleton.class, () -> singleton().startAsync(this::task));
+    context.registerBean(
+        "database", DisposableBean.class, () -> () -> events.add("destroy database"));
+    context.registerBean(
+        "broken",
+        Object.class,
+        () -> {
+          throw new IllegalStateException("broken");
+        });
+
+    assertThatThrownBy(this::refresh).hasRootCauseMessage("broken");
+
+    assertThat(events).containsExactly("start task", "stop task", "destroy database");
+  }
+
+  @Test
+  void destroyingOneBeanDoesNotStopTheWork() {
+    context.registerBean(Singleton.class, () -> singleton().startAsync(this::task));
+    context.registerBean("flow", DisposableBean.class, () -> () -> events.add("destroy flow"));
+    refresh();
+
+    assertThat(during(() -> context.removeBeanDefinition("flow"))).containsExactly("destroy flow");
+  }
+
+  @Test
+  void manuallyStartedBeanStopsAfterTheWorkAndStartsNoDependency() {
+    Resource listener = new Resource("listener", false);
+    context.registerBean("plain", Lifecycle.class, () -> new PlainLifecycle(new Resource("plain")));
+    context.registerBean(
+        "listener", Resource.class, () -> listener, it -> it.setDependsOn("plain"));
+    context.registerBean(Singleton.class, () -> singleton().buildAsync(this::task));
+
+    assertThat(during(this::refresh)).containsExactly("start task");
+    listener.start();
+
+    assertThat(during(context::stop)).containsExactly("stop task", "stop listener");
+    assertThat(during(context::restart)).containsExactly("start task");
+    assertThat(during(context::stop)).containsExactly("stop task");
+  }
+
+  private record PlainLifecycle(Lifecycle target) implements Lifecycle {
+    @Override
+    public void start() {
+      target.start();
+    }
+
+    @Override
+    public void stop() {
+      target.stop();
+    }
+
+    @Override
+    public boolean isRunning() {
+      return target.isRunning();
+    }
   }
 
   @Test
@@ -269,10 +329,21 @@ final class WorkLifecycleTest {
   /** Has the default phase, which is the last to start and the first to stop. */
   final class Resource implements SmartLifecycle {
     private final String name;
+    private final boolean automatic;
     private boolean running;
 
     Resource(String name) {
+      this(name, true);
+    }
+
+    Resource(String name, boolean automatic) {
       this.name = name;
+      this.automatic = automatic;
+    }
+
+    @Override
+    public boolean isAutoStartup() {
+      return automatic;
     }
 
     @Override
