@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 
 /**
  * Repeatedly acquires and renews one lease over HTTP, and then releases it or lets it expire. It
@@ -49,6 +50,7 @@ final class HttpHolder {
   private final Recorder recorder;
   private final Duration ttl;
   private int owner;
+  private int repeatedAcquires;
   private boolean stopped;
 
   /** The send time of the acquire that began the last complete acquire-renew-release cycle. */
@@ -83,6 +85,10 @@ final class HttpHolder {
     if (stopped) {
       return;
     }
+    if (context.mix().oneOf(3) == 0) {
+      acquireWithRequestId();
+      return;
+    }
     String name = HttpOwners.name(context.node(), owner);
     Handle handle = new Handle(context.node(), context.run(), name, lease);
     Duration wait = context.mix().waitOverHttp(ttl);
@@ -97,7 +103,7 @@ final class HttpHolder {
         wait,
         response -> {
           if (response.required("acquired").asBoolean()) {
-            Hold hold = new Hold(handle, sent, response);
+            Hold hold = new Hold(handle, sent, response, token -> {});
             recorder.write(Return.granted(recorder.now(), call, hold.token));
             hold.tick();
           } else {
@@ -106,6 +112,34 @@ final class HttpHolder {
           }
         },
         failure -> failed(call, failure));
+  }
+
+  /** Uses other owners, because a late duplicate may block the owner's next acquire. */
+  private void acquireWithRequestId() {
+    String name = HttpOwners.name(context.node(), OWNERS + repeatedAcquires++ % OWNERS);
+    Handle handle = new Handle(context.node(), context.run(), name, lease);
+    RepeatedAcquire acquire =
+        new RepeatedAcquire(
+            handle,
+            ttl,
+            recorder,
+            context.mix(),
+            (body, wait, onResponse, onFailure) ->
+                post("acquire", body, wait, onResponse, onFailure));
+    LongConsumer afterRelease =
+        token -> {
+          if (context.mix().oneOf(3) == 0 && !stopped) {
+            acquire.duplicate(Duration.ZERO, token);
+          }
+        };
+    acquire.start(
+        (sent, grant) -> {
+          if (grant == null) {
+            later(RETRY_PAUSE, this::start);
+          } else {
+            new Hold(handle, sent, grant, afterRelease).tick();
+          }
+        });
   }
 
   private static String millis(Duration duration) {
@@ -148,6 +182,7 @@ final class HttpHolder {
   private final class Hold {
     private final Handle handle;
     private final long token;
+    private final LongConsumer afterRelease;
     private final Map<String, String> id;
     private final long requestedAt;
     private final long receivedAt = recorder.now();
@@ -158,7 +193,8 @@ final class HttpHolder {
     private boolean renewed;
     private boolean ended;
 
-    Hold(Handle handle, long sent, JsonNode grant) {
+    Hold(Handle handle, long sent, JsonNode grant, LongConsumer afterRelease) {
+      this.afterRelease = afterRelease;
       this.handle = handle;
       this.token = grant.required("fencingToken").asLong();
       this.id = Map.of("holdId", grant.required("holdId").asText());
@@ -252,6 +288,7 @@ final class HttpHolder {
               lastCycleStart = requestedAt;
             }
             probeEndedHold();
+            afterRelease.accept(token);
             start();
           },
           failure -> failed(call, failure));

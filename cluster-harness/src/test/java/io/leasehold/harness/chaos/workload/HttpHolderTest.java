@@ -37,6 +37,7 @@ final class HttpHolderTest {
     OVERSTATES_RENEWAL,
     EXPIRES_EARLY,
     RENEWS_AFTER_RELEASE,
+    REVIVES_FOR_A_DUPLICATE,
     REJECTS_RENEWALS,
     UNAVAILABLE
   }
@@ -55,6 +56,7 @@ final class HttpHolderTest {
     "OVERSTATES_RENEWAL, S1",
     "EXPIRES_EARLY, S5",
     "RENEWS_AFTER_RELEASE, S3",
+    "REVIVES_FOR_A_DUPLICATE, S3",
     "REJECTS_RENEWALS, L2",
     "REJECTS_RENEWALS, L6",
     "UNAVAILABLE, L6"
@@ -103,6 +105,7 @@ final class HttpHolderTest {
 
     private final Defect defect;
     private long token;
+    private String grantedTo = "";
     private long expiry = time.nanos();
 
     Server(Defect defect) {
@@ -118,25 +121,35 @@ final class HttpHolderTest {
       long sent = time.nanos();
       CompletionStage<Map<String, Object>> response =
           switch (action) {
-            case "acquire" -> acquire(sent, DurationNotation.parse(body.get("wait")));
+            case "acquire" ->
+                acquire(
+                    sent,
+                    DurationNotation.parse(body.get("wait")),
+                    body.getOrDefault("requestId", ""));
             case "renew" -> delay().thenApply(arrived -> renew(sent, body.get("holdId")));
             default -> delay().thenApply(arrived -> release());
           };
       return response.thenApply(fields -> Wire.read(Wire.text(fields), JsonNode.class));
     }
 
-    private CompletionStage<Map<String, Object>> acquire(long sent, Duration wait) {
+    private CompletionStage<Map<String, Object>> acquire(long sent, Duration wait, String id) {
       return delay()
           .thenCompose(
               arrived -> {
-                if (!isHeld()) {
-                  token++;
+                boolean repeated =
+                    !id.isEmpty()
+                        && id.equals(grantedTo)
+                        && (isHeld() || defect == Defect.REVIVES_FOR_A_DUPLICATE);
+                if (repeated || !isHeld()) {
+                  token += repeated ? 0 : 1;
+                  grantedTo = id;
                   return CompletableFuture.completedFuture(
                       extend("acquired", sent, Defect.OVERSTATES_GRANT));
                 }
                 return time.nanos() - sent < wait.toNanos()
-                    ? acquire(sent, wait)
-                    : CompletableFuture.completedFuture(Map.of("acquired", false));
+                    ? acquire(sent, wait, id)
+                    : CompletableFuture.completedFuture(
+                        Map.of("acquired", false, "queued", wait.toMillis() > 0));
               });
     }
 
