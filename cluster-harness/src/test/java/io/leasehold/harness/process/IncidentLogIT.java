@@ -102,7 +102,7 @@ final class IncidentLogIT {
       assertLogged(
           lines,
           "node %s: %s leads".formatted(id, leader),
-          killed + " did not renew in time: lease 'job' of 'first' expired");
+          "'first' did not renew in time: lease 'job', acquired through " + killed);
     }
     awaitLogged(leader, killed + " does not respond", killed + " is responding again");
   }
@@ -121,7 +121,7 @@ final class IncidentLogIT {
     cluster.awaitServing(paused);
 
     for (String id : cluster.ids()) {
-      awaitLogged(id, paused + " did not renew in time: lease 'job' of 'first' expired");
+      awaitLogged(id, "'first' did not renew in time: lease 'job', acquired through " + paused);
       assertShort(since(id));
     }
   }

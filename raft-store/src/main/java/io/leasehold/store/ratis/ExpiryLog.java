@@ -97,8 +97,9 @@ final class ExpiryLog {
 
     String text(String holder) {
       String others = count == 1 ? "" : " and " + (count - 1) + " more";
-      return "%s did not renew in time: lease '%s' of '%s'%s expired and may be granted to others"
-          .formatted(holder, first.name(), first.holder().owner(), others);
+      // The node is not the subject: for an HTTP caller, it is the member that granted the lease.
+      return "'%s' did not renew in time: lease '%s'%s, acquired through %s, expired and may be granted to others"
+          .formatted(first.holder().owner(), first.name(), others, holder);
     }
   }
 }

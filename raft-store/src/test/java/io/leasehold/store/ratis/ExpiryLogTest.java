@@ -38,7 +38,7 @@ final class ExpiryLogTest {
     assertThat(logged.messages())
         .singleElement()
         .asString()
-        .contains("lease 'job' of 'first' expired");
+        .contains("'first' did not renew in time: lease 'job', acquired through");
   }
 
   @Test
