@@ -13,7 +13,20 @@ public final class TimedOwner {
 
   private static final int DIGITS = 16;
 
+  private static final String RESOLVER = "#resolver";
+
   private TimedOwner() {}
+
+  /** Marks the owner of a lease that decides whether a cluster survives, and so has a reserve. */
+  public static String ofResolver(String owner) {
+    return owner + RESOLVER;
+  }
+
+  /** Returns whether a stored owner has the mark of {@link #ofResolver}. */
+  public static boolean isResolver(String owner) {
+    return matches(owner)
+        && owner.startsWith(RESOLVER, owner.length() - DIGITS - 1 - RESOLVER.length());
+  }
 
   /** Returns the owner for the handle with this unique id. */
   public static String of(String owner, long id) {

@@ -5,7 +5,9 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.leasehold.Lease;
 import io.leasehold.LeaseIndeterminateException;
 import io.leasehold.LeaseUnavailableException;
+import io.leasehold.TimedLease;
 import io.leasehold.concurrent.Futures;
+import io.leasehold.holder.TimedOwner;
 import io.leasehold.time.DurationText;
 import java.time.Duration;
 import java.util.Optional;
@@ -34,6 +36,14 @@ final class PekkoLease extends org.apache.pekko.coordination.lease.javadsl.Lease
   private final SystemLeases system;
   private final ExtendedActorSystem actors;
   private final Optional<ResolverLease> resolver;
+
+  /**
+   * Takes the place of {@link #lease} for the resolver, if the store has timed leases. {@link
+   * #checkLease} is then false, so that each decision acquires the lease for a full {@code
+   * release-after}.
+   */
+  private final Optional<TimedLease> decisions;
+
   private final Lease lease;
   private final LossCallbacks losses;
   private volatile CompletionStage<Boolean> lastRelease = CompletableFuture.completedStage(true);
@@ -48,6 +58,10 @@ final class PekkoLease extends org.apache.pekko.coordination.lease.javadsl.Lease
     this.system = SystemLeases.of(system);
     this.actors = system;
     this.resolver = ResolverLease.named(pekko.leaseName(), system);
+    this.decisions =
+        resolver.isEmpty()
+            ? Optional.empty()
+            : this.system.timedLease(pekko.leaseName(), TimedOwner.ofResolver(pekko.ownerName()));
     this.lease =
         this.system.lease(
             resolver.isPresent()
@@ -96,16 +110,20 @@ final class PekkoLease extends org.apache.pekko.coordination.lease.javadsl.Lease
     system.use(this);
     CompletableFuture<Boolean> outcome = new CompletableFuture<>();
     CompletableFuture<Void> resultDelivered = new CompletableFuture<>();
+    boolean timed = decisions.isPresent() && !lease.checkAlive();
     // The timeout completes the acquire's own future, which withdraws the request.
     CompletableFuture<Boolean> acquired =
-        withTimeout(lease.acquire(settings.acquireWait()).toCompletableFuture());
+        withTimeout(
+            timed
+                ? resolver.orElseThrow().decide(decisions.get(), lease)
+                : lease.acquire(settings.acquireWait()).toCompletableFuture());
     CompletableFuture<Boolean> unusedAnswered =
         acquired.whenComplete(
             (granted, failure) -> {
               if (failure != null) {
                 outcome.completeExceptionally(toPekkoException("acquire", failure));
               } else {
-                outcome.complete(granted && holds.test(resultDelivered));
+                outcome.complete(granted && (timed || holds.test(resultDelivered)));
               }
               resultDelivered.complete(null);
             });

@@ -7,6 +7,8 @@ import io.leasehold.Lease;
 import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
 import io.leasehold.Subscription;
+import io.leasehold.TimedLease;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -51,6 +53,10 @@ final class SystemLeases implements Extension {
       // process waits for the TTL.
       return leases.lease(settings.withReclaim(false));
     }
+  }
+
+  Optional<TimedLease> timedLease(String name, String owner) {
+    return leases.timedLease(name, owner);
   }
 
   /** Registers a lease before it is acquired. */

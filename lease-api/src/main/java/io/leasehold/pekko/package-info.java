@@ -51,9 +51,9 @@
  * closes before that, the lease is left to expire. Do not close the provider from a separate
  * shutdown hook, which would race with Pekko's.
  *
- * <p><b>Split brain resolver.</b> Its lease is kept for at least {@code release-after} when the
- * system terminates. An embedded store cannot arbitrate without its own quorum: no side gets the
- * lease, and every side downs itself.
+ * <p><b>Split brain resolver.</b> Its lease is kept for {@code release-after} from a decision, even
+ * if the system terminates. An embedded store cannot arbitrate without its own quorum: no side gets
+ * the lease, and every side downs itself.
  */
 @NullMarked
 package io.leasehold.pekko;

@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.typesafe.config.Config;
+import io.leasehold.LeaseInspector;
 import io.leasehold.LeaseProvider;
+import io.leasehold.LeaseSettings;
 import io.leasehold.LeaseStatus;
+import io.leasehold.Subscription;
 import io.leasehold.memory.InMemoryCluster;
 import io.leasehold.time.VirtualTime;
 import java.time.Duration;
@@ -16,12 +19,15 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.BootstrapSetup;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.coordination.lease.javadsl.Lease;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Release and expiry of leases when an actor system terminates. */
 final class SystemLeasesTest {
@@ -113,28 +119,84 @@ final class SystemLeasesTest {
   }
 
   @Test
-  void splitBrainResolverLeaseIsKeptForItsReleaseDelayAfterACloseDespiteAShortTtl() {
-    String config =
-        """
-        leasehold.pekko { heartbeat-timeout = 3s, heartbeat-interval = 1s }
-        pekko.cluster.split-brain-resolver.lease-majority.lease-name = arbiter
-        """;
-    try (PekkoNode node = PekkoNode.start(cluster.node("n1"), config)) {
-      assertThat(join(node.lease("arbiter", A).acquire())).isTrue();
+  void splitBrainResolverLeaseLastsForItsReleaseDelayFromTheLastDecision() {
+    String config = "pekko.cluster.split-brain-resolver.lease-majority.lease-name = arbiter";
+    try (PekkoNode winner = PekkoNode.start(cluster.node("n1"), config);
+        PekkoNode loser = PekkoNode.start(cluster.node("n2"), config)) {
+      Lease lease = winner.lease("arbiter", A);
+      assertThat(join(lease.acquire())).isTrue();
+      time.advance(ofSeconds(30));
+      assertThat(join(loser.lease("arbiter", "b").acquire())).isFalse();
+
+      assertThat(lease.checkLease()).as("the resolver may skip the acquire").isFalse();
+      assertThat(join(lease.acquire())).isTrue();
+      time.advance(ofSeconds(30));
     }
     cluster.node("n1").close();
 
-    time.advance(ofSeconds(40));
+    time.advance(ofSeconds(9));
     assertThat(stored()).containsExactly("arbiter");
     time.advance(ofSeconds(1));
     assertThat(stored()).isEmpty();
   }
 
   @Test
-  void splitBrainResolverLeaseIsReleasedAfterItsReleaseDelayIfTheProviderStaysOpen() {
+  void splitBrainResolverLeaseLastsUntilTheOtherSideHasDecidedDespiteAnEarlyRelease() {
+    String config = "pekko.cluster.split-brain-resolver.lease-majority.release-after = 1s";
+    try (PekkoNode node = PekkoNode.start(cluster.node("n1"), config)) {
+      Lease lease = node.lease("shop-pekko-sbr", A);
+      assertThat(join(lease.acquire())).isTrue();
+      assertThat(join(lease.release())).isTrue();
+
+      time.advance(ofSeconds(21)); // stable-after and the minority's delay are 22 s
+      assertThat(stored()).containsExactly("shop-pekko-sbr");
+      time.advance(ofSeconds(1));
+      assertThat(stored()).isEmpty();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"3s", "120s"})
+  void withoutTimedLeasesTheResolverLeaseOutlastsACloseByItsReleaseDelay(String ttl) {
+    String config = "leasehold.pekko { heartbeat-interval = 1s, heartbeat-timeout = " + ttl + " }";
+    try (PekkoNode node = PekkoNode.start(new WithoutTimedLeases(cluster.node("n1")), config)) {
+      assertThat(join(node.lease("shop-pekko-sbr", A).acquire())).isTrue();
+    }
+    cluster.node("n1").close();
+
+    time.advance(ofSeconds(40));
+    assertThat(stored()).containsExactly("shop-pekko-sbr");
+    time.advance(ofSeconds(1));
+    assertThat(stored()).isEmpty();
+  }
+
+  private record WithoutTimedLeases(LeaseProvider leases) implements LeaseProvider {
+    @Override
+    public io.leasehold.Lease lease(LeaseSettings settings) {
+      return leases.lease(settings);
+    }
+
+    @Override
+    public LeaseInspector inspector() {
+      return leases.inspector();
+    }
+
+    @Override
+    public Subscription beforeClose(Supplier<? extends CompletionStage<?>> stop) {
+      return leases.beforeClose(stop);
+    }
+
+    @Override
+    public void close() {
+      leases.close();
+    }
+  }
+
+  @Test
+  void withoutTimedLeasesTheResolverLeaseIsReleasedLaterIfTheProviderStaysOpen() {
     PekkoNode node =
         PekkoNode.start(
-            cluster.node("n1"),
+            new WithoutTimedLeases(cluster.node("n1")),
             "pekko.cluster.split-brain-resolver.lease-majority.release-after = 1s");
     assertThat(join(node.lease("shop-pekko-sbr", A).acquire())).isTrue();
     long closedNanos = System.nanoTime();

@@ -23,7 +23,7 @@ import java.util.Set;
  *     clients, and is the only way to permit plaintext clients
  * @param maxConnections the clients connected to this member at a time; 2,000 by default
  * @param maxSessionsPerClient a client needs one session, plus one per timed lease; 256 by default
- * @param maxLeasesPerClient the leases that a client holds or waits for; 1,000 by default
+ * @param maxLeasesPerClient the leases that a client holds or waits for; 10,000 by default
  * @since release 2
  */
 public record ClientPortConfig(
@@ -62,7 +62,7 @@ public record ClientPortConfig(
   /** Returns a configuration with default settings. */
   public static ClientPortConfig of(int port) {
     return new ClientPortConfig(
-        port, Optional.empty(), Optional.empty(), Optional.empty(), Set.of(), 2_000, 256, 1_000);
+        port, Optional.empty(), Optional.empty(), Optional.empty(), Set.of(), 2_000, 256, 10_000);
   }
 
   /** Returns a copy with the given listen address. */

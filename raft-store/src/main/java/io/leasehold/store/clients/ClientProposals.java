@@ -202,7 +202,7 @@ final class ClientProposals {
   /** Credits the batch's releases, so that an identity at its limit can exchange leases. */
   private long roomOfIdentity(Batch batch) {
     long room = port.accounts().room(policy.rights(), Resource.LEASES);
-    return Math.max(0, room + ClientQuota.releases(batch));
+    return Math.max(0, room + ClientQuota.releases(batch) + ClientQuota.reserveOf(batch));
   }
 
   private Optional<String> sessionLimit(Batch batch) {

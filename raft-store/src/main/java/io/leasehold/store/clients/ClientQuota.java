@@ -1,5 +1,6 @@
 package io.leasehold.store.clients;
 
+import io.leasehold.holder.TimedOwner;
 import io.leasehold.store.ClientPortConfig;
 import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.BatchReply;
@@ -24,6 +25,9 @@ final class ClientQuota {
 
   /** The number of acquires in a batch that moves a timed lease to another session. */
   private static final int ACQUIRES_PER_MOVE = 2;
+
+  /** The claims beyond the limit for a split brain resolver, which shards must not crowd out. */
+  private static final int RESOLVER_RESERVE = 2;
 
   private final int sessionsMax;
   private final int claimsMax;
@@ -114,7 +118,16 @@ final class ClientQuota {
         Math.min(releasesInFlight + releases(batch), Math.max(claimsMax, ACQUIRES_PER_MOVE));
     return new Use(
         atLeastZero((long) sessionsMax - used.sessions()),
-        atLeastZero((long) claimsMax - used.claims() + advance));
+        atLeastZero((long) claimsMax + reserveOf(batch) - used.claims() + advance));
+  }
+
+  static int reserveOf(Batch batch) {
+    for (Command command : batch.commands()) {
+      if (!(command instanceof Command.Acquire acquire && TimedOwner.isResolver(acquire.owner()))) {
+        return 0;
+      }
+    }
+    return RESOLVER_RESERVE;
   }
 
   private static int atLeastZero(long room) {
