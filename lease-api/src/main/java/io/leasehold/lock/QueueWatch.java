@@ -4,6 +4,7 @@ import io.leasehold.LeaseEvent;
 import io.leasehold.LeaseInspector;
 import io.leasehold.LeaseProvider;
 import io.leasehold.Subscription;
+import io.leasehold.holder.DenialObserver;
 import io.leasehold.time.Timer;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
@@ -80,7 +81,8 @@ final class QueueWatch {
     closing.cancel();
     if (existing == null) {
       try {
-        watch.subscription.complete(watch.inspector.watchPrefix(prefix, watch::onEvent));
+        watch.subscription.complete(
+            watch.inspector.watchPrefix(prefix, new DenialObserver(watch::onEvent, watch::fail)));
       } catch (RuntimeException | Error e) {
         watch.fail(e);
       }

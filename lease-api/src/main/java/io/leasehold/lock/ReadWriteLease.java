@@ -11,6 +11,7 @@ import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
 import io.leasehold.LeaseStatus;
 import io.leasehold.Subscription;
+import io.leasehold.holder.DenialObserver;
 import io.leasehold.holder.WaitMeters;
 import io.leasehold.text.Quoted;
 import io.leasehold.time.Timer;
@@ -238,7 +239,10 @@ public final class ReadWriteLease {
     CompletableFuture<Void> waiting = call.newPhaseHolding(reader);
     var unused = waiting.thenRun(() -> next.complete(Next.START_OVER));
     Subscription watch =
-        inspector.watch(name + WRITER, event -> nextAfter(event, token).ifPresent(next::complete));
+        inspector.watch(
+            name + WRITER,
+            new DenialObserver(
+                event -> nextAfter(event, token).ifPresent(next::complete), call::fail));
     return next.thenCompose(
         step -> {
           watch.close();

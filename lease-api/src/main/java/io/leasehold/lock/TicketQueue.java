@@ -1,6 +1,7 @@
 package io.leasehold.lock;
 
 import io.leasehold.Lease;
+import io.leasehold.LeaseDeniedException;
 import io.leasehold.LeaseLimits;
 import io.leasehold.LeaseStatus;
 import io.leasehold.Subscription;
@@ -40,7 +41,11 @@ record TicketQueue(Contender contender, String prefix, String watched, Supplier<
    */
   Subscription join(Acquisition<?> call, String request, IntConsumer onTurn) {
     Consumer<Throwable> user =
-        cause -> call.fail(call.unavailable("its queue could not be watched: " + cause, cause));
+        cause ->
+            call.fail(
+                cause instanceof LeaseDeniedException
+                    ? cause
+                    : call.unavailable("its queue could not be watched: " + cause, cause));
     QueueWatch watch =
         QueueWatch.join(
             contender.provider(), watched, () -> new QueueView(prefix, turns.get()), user);

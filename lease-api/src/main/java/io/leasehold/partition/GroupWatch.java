@@ -4,6 +4,7 @@ import io.leasehold.LeaseEvent;
 import io.leasehold.LeaseInspector;
 import io.leasehold.LeaseStatus;
 import io.leasehold.Subscription;
+import io.leasehold.holder.DenialObserver;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -29,6 +30,7 @@ final class GroupWatch implements Subscription {
   private final Executor events;
   private final Consumer<LeaseEvent> observer;
   private final Runnable onRestart;
+  private final Runnable onDenial;
   private final Map<String, Long> tokens = new HashMap<>();
   private final Set<String> differing = new HashSet<>();
 
@@ -50,7 +52,9 @@ final class GroupWatch implements Subscription {
       LeaseNames names,
       Executor events,
       Consumer<LeaseEvent> observer,
-      Runnable onRestart) {
+      Runnable onRestart,
+      Runnable onDenial) {
+    this.onDenial = onDenial;
     this.inspector = inspector;
     this.names = names;
     this.prefix = names.prefix();
@@ -66,18 +70,33 @@ final class GroupWatch implements Subscription {
   private void open(String wanted) {
     reachedWorkers = false;
     long opened = generation;
+    Executor ifCurrent =
+        task ->
+            events.execute(
+                () -> {
+                  if (opened == generation) {
+                    task.run();
+                  }
+                });
     watch =
         inspector.watchPrefix(
             wanted,
-            event ->
-                events.execute(
-                    () -> {
-                      if (opened == generation) {
-                        reachedWorkers |= event.name().startsWith(names.workerPrefix());
-                        deliver(event);
-                      }
-                    }));
+            new DenialObserver(
+                event -> ifCurrent.execute(() -> received(event)),
+                denied -> ifCurrent.execute(this::denied)));
     prefix = wanted;
+  }
+
+  private void received(LeaseEvent event) {
+    reachedWorkers |= event.name().startsWith(names.workerPrefix());
+    deliver(event);
+  }
+
+  /** Reports all known leases as free, because they can no longer be followed. */
+  private void denied() {
+    reachedWorkers = false;
+    List.copyOf(tokens.keySet()).forEach(this::reportFree);
+    onDenial.run();
   }
 
   /** Runs an action if a read finds no lease, which the watch itself does not report. */

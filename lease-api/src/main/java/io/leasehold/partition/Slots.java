@@ -215,9 +215,17 @@ final class Slots {
       if (singleton == null || singleton.state() == Singleton.State.CLOSED) {
         remove();
       } else if (closing) {
-        var unused = singleton.shutdown();
+        repeatShutdown(singleton);
       } else if (current != null && !current.equals(reported)) {
         report(current);
+      }
+    }
+
+    /** Each call retains a stage until the singleton closes, which a stuck task can prevent. */
+    private static void repeatShutdown(Singleton singleton) {
+      Singleton.State state = singleton.state();
+      if (state != Singleton.State.STOPPING && state != Singleton.State.RELEASING) {
+        var unused = singleton.shutdown();
       }
     }
 

@@ -125,7 +125,8 @@ final class Worker implements PartitionStatistics {
                 .withName(names.worker(id))
                 .withValue(registration.text())); // fails if the provider is closed
     GroupWatch opened =
-        new GroupWatch(inspector, names, events::execute, this::observed, log::watchRestarted);
+        new GroupWatch(
+            inspector, names, events::execute, this::observed, log::watchRestarted, this::denied);
     opened.open();
     // Register now, so that this hook runs before those of the worker's singletons.
     Subscription hook = provider.beforeClose(this::stopWork);
@@ -384,6 +385,15 @@ final class Worker implements PartitionStatistics {
       double held = share.plan().own().length + partitions.size();
       successors.offer(partitions, share.plan().workers(), held / registration.count());
     }
+  }
+
+  /**
+   * Makes way for the other workers, which would keep assigning partitions to a registered one. The
+   * next plan asks for a new registration.
+   */
+  private void denied() {
+    membership.release();
+    withdraw();
   }
 
   private void withdraw() {

@@ -25,6 +25,7 @@ final class GroupWatchTest {
             new LeaseNames("orders"),
             pending::add,
             events::add,
+            () -> {},
             () -> {})) {
       watch.open();
       for (int i = 0; i < 5; i++) {
@@ -50,6 +51,7 @@ final class GroupWatchTest {
             new LeaseNames("orders"),
             pending::add,
             events::add,
+            () -> {},
             () -> {})) {
       watch.open();
       drain(pending);

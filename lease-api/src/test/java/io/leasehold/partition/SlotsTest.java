@@ -1,6 +1,7 @@
 package io.leasehold.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.InstanceOfAssertFactories.type;
 
 import io.leasehold.singleton.Singleton;
 import io.leasehold.singleton.SingletonListener;
@@ -23,22 +24,46 @@ final class SlotsTest {
           events::add,
           (partition, started) -> {});
 
+  private boolean stuck;
+  private Singleton started;
+
   private Singleton start(int partition, SingletonListener listener) {
     Singleton.Builder builder =
         Singleton.builder(group.cluster.node("a"), Group.settings("a").withName("p" + partition));
-    return SingletonListener.attach(builder, listener)
-        .timer(group.time)
-        .startAsync(
-            context -> {
-              CompletableFuture<Void> ended = new CompletableFuture<>();
-              context.onCancel(() -> ended.complete(null));
-              return ended;
-            });
+    started =
+        SingletonListener.attach(builder, listener)
+            .timer(group.time)
+            .startAsync(
+                context -> {
+                  CompletableFuture<Void> ended = new CompletableFuture<>();
+                  if (!stuck) {
+                    context.onCancel(() -> ended.complete(null));
+                  }
+                  return ended;
+                });
+    return started;
   }
 
   private void add(int partition) {
     slots.add(new int[] {partition}, free -> true, 1, 2);
     group.settle();
+  }
+
+  @Test
+  void ticksRetainNothingWhileATaskIsStuck() {
+    stuck = true;
+    add(0);
+    slots.closeAll();
+    group.settle();
+    CompletableFuture<?> closed =
+        assertThat(started)
+            .extracting("run.stateMachine.closed", type(CompletableFuture.class))
+            .actual();
+    int before = closed.getNumberOfDependents();
+
+    slots.reconcile();
+
+    assertThat(closed.getNumberOfDependents()).isEqualTo(before);
   }
 
   @Test

@@ -19,6 +19,7 @@ import io.leasehold.raft.internal.runtime.JvmExitBlocker;
 import io.leasehold.raft.internal.runtime.SystemClocks;
 import io.leasehold.raft.internal.runtime.WorkerThreads;
 import io.leasehold.raft.internal.session.ClientSettings;
+import io.leasehold.raft.internal.session.PendingReleases;
 import io.leasehold.raft.internal.session.RandomSessionIds;
 import io.leasehold.raft.internal.transport.LocalTransport;
 import io.leasehold.raft.meters.ClientMetrics;
@@ -37,6 +38,7 @@ import io.leasehold.store.StoreStartException;
 import io.leasehold.store.StoreStatus;
 import io.leasehold.store.TableDigest;
 import io.leasehold.store.core.SessionId;
+import io.leasehold.store.folder.ReleasesFile;
 import io.leasehold.time.ExecutorTimer;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.nio.file.Path;
@@ -476,7 +478,15 @@ public final class RaftLeases implements LeaseProvider {
           assembly.startRuntime(timer, new WorkerThreads(), callbacks, store::abort);
       assembly.closeLast(JvmExitBlocker.start(store.node()));
       SecureRandom random = new SecureRandom();
-      Holds holds = new Holds(config.cluster(), store, runtime, config.clientSettings(), random);
+      StoreInternals internals = new StoreInternals(store);
+      Holds holds =
+          new Holds(
+              config.cluster(),
+              internals::restoredToken,
+              store,
+              runtime,
+              config.clientSettings(),
+              random);
       assembly.closeFirst(holds);
       ClientProvider provider =
           assembly.startProvider(
@@ -486,6 +496,10 @@ public final class RaftLeases implements LeaseProvider {
               config.clientSettings(),
               metrics,
               shutdownHook);
+      ReleasesFile record = internals.releasesFile();
+      PendingReleases pending =
+          PendingReleases.start(runtime, new LocalTransport(store), record.read());
+      assembly.closeFirst(() -> record.save(pending.with(provider.client().unfinishedBatches())));
       SystemClocks.detectSuspends(timer, provider.client()::distrustClock)
           .ifPresent(assembly::closeFirst);
       // The warm-up uses the time in which the replica is still looking for a leader.

@@ -127,12 +127,14 @@ public final class RemoteLeases implements LeaseProvider {
   /**
    * Returns a problem that needs attention even if this client serves: its certificate, an
    * intermediate or the CA is invalid, or has at most a quarter of its lifetime and at most seven
-   * days left. Does no I/O.
+   * days left; or the members deny one of its watches. Does no I/O.
    *
    * @since release 3
    */
   public Optional<String> warning() {
-    return tls.flatMap(ClientTls::warning);
+    return Stream.concat(
+            tls.flatMap(ClientTls::warning).stream(), provider.client().deniedWatch().stream())
+        .reduce((first, second) -> first + "; " + second);
   }
 
   private ClientHealth healthAfter(Optional<String> probeFailure) {

@@ -21,12 +21,16 @@ final class HoldMembers {
   private int operators;
 
   Holds start(String cluster) {
+    return start(cluster, 0);
+  }
+
+  Holds start(String cluster, long restoredToken) {
     ClientRuntime runtime =
         new ClientRuntime(
             time, time, Runnable::run, task -> time.schedule(Duration.ZERO, task), store::abort);
     ClientSettings settings =
         new ClientSettings(0.2, REQUEST_TIMEOUT, Duration.ofSeconds(30), REQUEST_TIMEOUT, 1_000);
-    return new Holds(cluster, store, runtime, settings, secrets);
+    return new Holds(cluster, () -> restoredToken, store, runtime, settings, secrets);
   }
 
   /** Advances time in steps of at most 100 ms, and expires what is due after each. */

@@ -9,6 +9,7 @@ import io.leasehold.LeaseSettings;
 import io.leasehold.LeaseUnavailableException;
 import io.leasehold.raft.internal.hold.Hold;
 import io.leasehold.raft.internal.hold.Holds;
+import io.leasehold.raft.internal.hold.RepeatableRequest;
 import io.leasehold.store.core.BatchReply;
 import java.time.Duration;
 import java.util.List;
@@ -26,6 +27,24 @@ final class HoldsTest {
   private final ManualStore store = members.store;
   private final Holds n1 = members.start("shop");
   private final Holds n2 = members.start("shop");
+
+  @Test
+  void holdFromABackupStaysDeadUnderTheClustersFirstName() {
+    RepeatableRequest request =
+        new RepeatableRequest(
+            "a-secret-of-sufficient-length", () -> CompletableFuture.completedFuture(null));
+    Hold old = done(n1.acquire(LEASE, Duration.ZERO, Optional.empty(), request)).orElseThrow();
+    Holds restored = members.start("shop", old.fencingToken());
+    members.advance(2_000);
+
+    assertThat(done(restored.renew(PRINTER, old.id()))).isEmpty();
+    assertThat(done(restored.release(PRINTER, old.id()))).isFalse();
+    assertThat(done(restored.acquire(LEASE, Duration.ZERO, Optional.empty(), request))).isEmpty();
+    members.advance(1_000);
+
+    Hold next = done(restored.acquire(LEASE, Duration.ZERO)).orElseThrow();
+    assertThat(done(restored.renew(PRINTER, next.id()))).contains(next);
+  }
 
   @Test
   void holdExpiresOneTtlAfterItsLastRenewalThroughAnyMember() {

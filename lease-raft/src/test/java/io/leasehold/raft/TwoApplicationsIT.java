@@ -386,6 +386,47 @@ final class TwoApplicationsIT {
     }
   }
 
+  @Test
+  void recipesMakeWayForTheOtherApplicationWhenASharedPrefixIsWithdrawn() throws Exception {
+    MemberConfig shared =
+        config.withClientPrefixes(Map.of("shop", Set.of("both/"), "billing", Set.of("both/")));
+    restart(shared);
+    RemoteLeases shop = connect("shop");
+    RemoteLeases billing = connect("billing");
+    LeaseSemaphore exports = LeaseSemaphore.of(billing, settings("both/exports"), 1);
+    HeldLease permit = exports.acquire(LIMIT);
+    HeldLease writer = ReadWriteLease.of(billing, settings("both/catalog")).acquireWrite(LIMIT);
+    try (Partitions leaving = partitions(shop, "both/orders");
+        Partitions staying = partitions(billing, "both/orders")) {
+      List<CompletionStage<?>> waiters =
+          List.of(
+              LeaseSemaphore.of(shop, settings("both/exports"), 1).acquireAsync(TTL),
+              ReadWriteLease.of(shop, settings("both/catalog")).acquireReadAsync(TTL));
+      for (String waiting : List.of("both/exports/permits#", "both/catalog/readers/")) {
+        eventually(() -> !join(member.inspector().listPrefix(waiting, "", 1)).isEmpty());
+      }
+      eventually(() -> leaving.owned().size() == 1 && staying.owned().size() == 1);
+
+      restart(
+          config.withClientPrefixes(Map.of("shop", Set.of("shop/"), "billing", Set.of("both/"))));
+
+      waiters.forEach(waiter -> assertDenied(waiter, "client shop/"));
+      permit.close();
+      writer.close();
+      exports.acquire(LIMIT).close();
+      ReadWriteLease.of(billing, settings("both/catalog")).acquireWrite(LIMIT).close();
+      eventually(() -> staying.owned().size() == 2 && leaving.ownerOf(0).isEmpty());
+      assertThat(shop.warning()).get().asString().contains("suspended", "both/");
+
+      restart(shared);
+      eventually(() -> shop.warning().isEmpty() && leaving.ownerOf(0).isPresent());
+    } finally {
+      shop.close();
+      billing.close();
+      restart(config);
+    }
+  }
+
   private static void restart(MemberConfig changed) {
     member.close();
     member = RaftLeases.start(changed);

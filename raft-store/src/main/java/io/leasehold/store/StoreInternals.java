@@ -5,6 +5,7 @@ import io.leasehold.store.admin.AuditLog;
 import io.leasehold.store.admin.BackupSender;
 import io.leasehold.store.admission.Accounts;
 import io.leasehold.store.admission.UsageReport;
+import io.leasehold.store.folder.ReleasesFile;
 import java.util.function.Consumer;
 
 /** The parts of a store that the server's HTTP port shares with the client port. */
@@ -24,6 +25,16 @@ public record StoreInternals(StoreNode store) {
   /** Returns the member's rights, limits and usage by identity. */
   public Accounts accounts() {
     return store.replica().accounts();
+  }
+
+  /** Returns the record of the releases that this member could not commit when it closed. */
+  public ReleasesFile releasesFile() {
+    return new ReleasesFile(store.replica().directory().root(), store.node());
+  }
+
+  /** Returns the last token of the data from which this member was restored, or 0. */
+  public long restoredToken() {
+    return store.replica().directory().identity().origin().lastToken();
   }
 
   /** Passes the usage to a listener every second. The listener must not block or throw. */

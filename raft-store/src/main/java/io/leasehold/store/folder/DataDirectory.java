@@ -44,6 +44,7 @@ import org.jspecify.annotations.Nullable;
  * node.applied      an applied and flushed log entry
  * node.flushed      the last log entry that the node may have acknowledged
  * node.formats      the entry formats that the other members read
+ * node.releases     the releases that the last close could not commit
  * node.lock         locked while a process uses the directory
  * raft/             Ratis' log, votes and snapshots
  * table/            the leases

@@ -64,6 +64,7 @@ public final class NodeIdentity {
   private static final String BACKUP = "backup";
   private static final String TOKEN_FLOOR = "tokenFloor";
   private static final String RESTORED_AT = "restoredAtSeconds";
+  private static final String RESTORED_TOKEN = "restoredToken";
 
   private final Path root;
   private final StoreConfig config;
@@ -92,10 +93,11 @@ public final class NodeIdentity {
    * @param backup the backup's name; empty for a fresh cluster
    * @param tokenFloor the value that fencing tokens must exceed; 0 for a fresh cluster
    * @param restoredAtSeconds the epoch second of the restore or recovery; 0 if unknown
+   * @param lastToken the greatest token known of the replaced cluster; 0 if unknown
    */
-  public record Origin(String backup, long tokenFloor, long restoredAtSeconds) {
+  public record Origin(String backup, long tokenFloor, long restoredAtSeconds, long lastToken) {
 
-    static final Origin NOTHING = new Origin("", 0, 0);
+    static final Origin NOTHING = new Origin("", 0, 0, 0);
   }
 
   private RaftPeerId newPeer(String backup) {
@@ -420,10 +422,12 @@ public final class NodeIdentity {
       throw new IllegalArgumentException("invalid backup name or token floor");
     }
     String restoredAt = identity.getProperty(RESTORED_AT, "0");
-    if (!restoredAt.matches("[0-9]{1,16}")) {
-      throw new IllegalArgumentException("invalid restore time");
+    String token = identity.getProperty(RESTORED_TOKEN, "0");
+    if (!restoredAt.matches("[0-9]{1,16}") || !token.matches("[0-9]{1,16}")) {
+      throw new IllegalArgumentException("invalid restore time or token");
     }
-    return new Origin(backup, Long.parseLong(floor), Long.parseLong(restoredAt));
+    return new Origin(
+        backup, Long.parseLong(floor), Long.parseLong(restoredAt), Long.parseLong(token));
   }
 
   /** Reads the legacy format. */
@@ -523,6 +527,7 @@ public final class NodeIdentity {
             BACKUP + "=" + origin.backup(),
             TOKEN_FLOOR + "=" + origin.tokenFloor(),
             RESTORED_AT + "=" + origin.restoredAtSeconds(),
+            RESTORED_TOKEN + "=" + origin.lastToken(),
             "joined=" + joined,
             ""));
   }

@@ -31,7 +31,8 @@ final class RestoreTarget implements AutoCloseable {
       throw new IOException("fencing token " + tokenFloor + " is out of range");
     }
     directory.begin(
-        new NodeIdentity.Origin(originName, tokenFloor, wallClock.instant().getEpochSecond()));
+        new NodeIdentity.Origin(
+            originName, tokenFloor, wallClock.instant().getEpochSecond(), lastToken));
     committed = true;
   }
 

@@ -121,6 +121,10 @@ public final class Replica implements LeaseStore, AutoCloseable {
     return parts.accounts;
   }
 
+  public DataDirectory directory() {
+    return parts.directory;
+  }
+
   /** Passes the usage to a listener every second, on the node's timer. */
   public void onUsage(Consumer<UsageReport> listener) {
     parts.usage.addListener(listener);

@@ -5,15 +5,22 @@ import io.leasehold.raft.internal.session.ClientSettings;
 import io.leasehold.store.LeaseStore;
 import io.leasehold.time.DurationText;
 import java.time.Duration;
+import java.util.function.LongSupplier;
 
 /** The components that all holds of a member share. */
 record HoldContext(
     String cluster,
+    LongSupplier restoredToken,
     LeaseStore store,
     ClientRuntime runtime,
     ClientSettings settings,
     HoldBatches batches,
     SessionWatchers watchers) {
+
+  /** Whether a grant came from a backup. Its id can match if an earlier cluster name is reused. */
+  boolean predatesRestore(long token) {
+    return token <= restoredToken.getAsLong();
+  }
 
   /** Describes a timeout, with its likely remedy. */
   String unanswered(String action, String lease, Duration timeout) {

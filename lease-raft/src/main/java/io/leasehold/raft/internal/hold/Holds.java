@@ -30,6 +30,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -69,10 +70,12 @@ public final class Holds implements AutoCloseable {
   private @Nullable String stopReason;
 
   /**
+   * @param restoredToken the last token before a restore, or 0
    * @param secrets must be cryptographically strong
    */
   public Holds(
       String cluster,
+      LongSupplier restoredToken,
       LeaseStore store,
       ClientRuntime runtime,
       ClientSettings settings,
@@ -80,7 +83,8 @@ public final class Holds implements AutoCloseable {
     this.runtime = runtime;
     this.secrets = secrets;
     this.batches = new HoldBatches(store, runtime);
-    this.context = new HoldContext(cluster, store, runtime, settings, batches, watchers);
+    this.context =
+        new HoldContext(cluster, restoredToken, store, runtime, settings, batches, watchers);
   }
 
   /**
@@ -149,7 +153,7 @@ public final class Holds implements AutoCloseable {
    */
   public CompletableFuture<Optional<Hold>> renew(String name, String holdId) {
     HoldId id = HoldId.parse(holdId).orElse(null);
-    if (id == null) {
+    if (id == null || context.predatesRestore(id.token())) {
       return CompletableFuture.completedFuture(Optional.empty());
     }
     return call(
@@ -167,7 +171,7 @@ public final class Holds implements AutoCloseable {
    */
   public CompletableFuture<Boolean> release(String name, String holdId) {
     HoldId id = HoldId.parse(holdId).orElse(null);
-    if (id == null) {
+    if (id == null || context.predatesRestore(id.token())) {
       return CompletableFuture.completedFuture(false);
     }
     SessionId session = id.session(context.cluster(), name);

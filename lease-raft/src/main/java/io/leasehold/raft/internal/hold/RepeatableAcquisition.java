@@ -138,7 +138,7 @@ final class RepeatableAcquisition extends HoldRequest {
 
   private List<Claim> claimsIn(HeldLease held) {
     List<Claim> claims = new ArrayList<>();
-    if (!held.isRevoked()) {
+    if (!held.isRevoked() && !context.predatesRestore(held.token())) {
       Waiter holder =
           new Waiter(held.holder(), held.ttlNanos(), held.acquisitionId(), held.value());
       addIfOwn(holder, held.token(), claims);

@@ -18,6 +18,7 @@ import io.leasehold.raft.internal.session.PendingCommand;
 import io.leasehold.raft.internal.session.SessionClient;
 import io.leasehold.raft.internal.transport.Transport;
 import io.leasehold.raft.meters.ClientMetrics;
+import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.Command;
 import io.leasehold.store.core.Placeholders;
 import io.leasehold.store.core.SessionId;
@@ -26,6 +27,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -55,6 +57,7 @@ public final class LeaseClient {
   private final Subscription events;
 
   private boolean stopped;
+  private volatile List<Batch> unfinished = List.of();
 
   public LeaseClient(
       Transport transport,
@@ -127,6 +130,16 @@ public final class LeaseClient {
     timedCalls.close();
   }
 
+  /** Returns the releases that a completed {@link #close} could not commit. */
+  public List<Batch> unfinishedBatches() {
+    return unfinished;
+  }
+
+  /** Returns why a watch reports nothing, if the members deny one. */
+  public Optional<String> deniedWatch() {
+    return inspector.deniedWatch();
+  }
+
   private void deadlinePassed(Grant grant) {
     grant.holder().losePastDeadline(grant);
     releaser.releaseInBackground(grant.holder().name(), grant.token());
@@ -186,11 +199,12 @@ public final class LeaseClient {
     Iterator<PendingCommand> releases =
         toRelease.stream().map(grant -> releaseOnClose(grant, released)).iterator();
     Timer.Cancellable timeout =
-        runtime.after(config.closeTimeout(), () -> closed(ended, released, false, closed));
+        runtime.after(
+            config.closeTimeout(), () -> closed(ended, toRelease, released, false, closed));
     Consumer<Boolean> done =
         confirmed -> {
           timeout.cancel();
-          closed(ended, released, confirmed, closed);
+          closed(ended, toRelease, released, confirmed, closed);
         };
     if (keepSession) { // closing the session would free the leases that must expire
       releases.forEachRemaining(session::send);
@@ -213,6 +227,7 @@ public final class LeaseClient {
 
   private void closed(
       List<Grant> ended,
+      List<Grant> toRelease,
       Set<Grant> released,
       boolean confirmed,
       CompletableFuture<Boolean> closed) {
@@ -226,6 +241,13 @@ public final class LeaseClient {
           .forEach(grant -> grant.holder().lostByClose(grant));
     }
     session.stop(ClientRuntime.CLOSED);
+    if (!confirmed) {
+      // The stopped session only notes these, because its close may have stood in for them.
+      toRelease.stream()
+          .filter(grant -> !released.contains(grant))
+          .forEach(grant -> session.send(releaseOnClose(grant, released)));
+    }
+    unfinished = session.unfinishedBatches();
     grants.stop();
     lossLog.flush();
     events.close();

@@ -4,6 +4,7 @@ import io.leasehold.LeaseDeniedException;
 import io.leasehold.LeaseEvent;
 import io.leasehold.Subscription;
 import io.leasehold.concurrent.Futures;
+import io.leasehold.holder.DenialObserver;
 import io.leasehold.holder.NameFilter;
 import io.leasehold.raft.internal.lease.WatchBacklog.Indexed;
 import io.leasehold.raft.internal.runtime.ClientRuntime;
@@ -17,6 +18,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -52,6 +54,7 @@ final class LeaseWatch implements LeaseStore.Watcher {
   private final ClientRuntime runtime;
   private final NameFilter filter;
   private final Consumer<LeaseEvent> observer;
+  private final Map<LeaseWatch, String> suspended;
   private final WatchBacklog buffered = new WatchBacklog();
   private final WatchBacklog backlog = new WatchBacklog();
   private final Set<String> reportedHeld = new HashSet<>();
@@ -68,7 +71,18 @@ final class LeaseWatch implements LeaseStore.Watcher {
 
   private Timer.@Nullable Cancellable retry;
 
-  LeaseWatch(ClientContext client, NameFilter filter, Consumer<LeaseEvent> observer) {
+  /** A denial that has not been delivered yet. */
+  private @Nullable LeaseDeniedException denial;
+
+  /**
+   * @param suspended has this watch and the reason while the members deny it
+   */
+  LeaseWatch(
+      ClientContext client,
+      NameFilter filter,
+      Consumer<LeaseEvent> observer,
+      Map<LeaseWatch, String> suspended) {
+    this.suspended = suspended;
     this.client = client;
     this.runtime = client.runtime();
     this.filter = filter;
@@ -174,6 +188,7 @@ final class LeaseWatch implements LeaseStore.Watcher {
             readFailed(failure);
             return;
           }
+          suspended.remove(this);
           initial.addPage(page);
           for (Indexed next = buffered.poll(); next != null; next = buffered.poll()) {
             enqueueIfNew(next);
@@ -187,6 +202,9 @@ final class LeaseWatch implements LeaseStore.Watcher {
     if (failure != null && Futures.unwrap(failure) instanceof LeaseDeniedException denied) {
       // Do not retry: rights change only with a new connection, which restarts this watch.
       LOG.error("A watch is suspended: {}", denied.getMessage());
+      suspended.put(this, "a watch is suspended: " + denied.getMessage());
+      denial = denied;
+      deliverNext();
       return;
     }
     LOG.debug("A watch could not read the leases; retrying", failure);
@@ -232,7 +250,16 @@ final class LeaseWatch implements LeaseStore.Watcher {
   }
 
   private void deliverNext() {
-    if (delivering || closed || state == null || readingPage) {
+    if (delivering || closed) {
+      return;
+    }
+    LeaseDeniedException denied = denial;
+    denial = null;
+    if (denied != null && observer instanceof DenialObserver recipe) {
+      deliver(() -> recipe.denials().accept(denied));
+      return;
+    }
+    if (state == null || readingPage) {
       return;
     }
     if (state.needsPage()) {
@@ -240,16 +267,19 @@ final class LeaseWatch implements LeaseStore.Watcher {
       return;
     }
     List<LeaseEvent> events = nextEvents(state);
-    if (events.isEmpty()) {
-      return;
+    if (!events.isEmpty()) {
+      deliver(() -> events.forEach(this::notifyObserver));
     }
+  }
+
+  private void deliver(Runnable task) {
     delivering = true;
     runtime
         .callbacks()
         .execute(
             () -> {
               try {
-                events.forEach(this::notifyObserver);
+                task.run();
               } finally {
                 runtime.run(
                     () -> {
@@ -272,6 +302,7 @@ final class LeaseWatch implements LeaseStore.Watcher {
 
   private void close() {
     closed = true;
+    suspended.remove(this);
     backlog.clear();
     buffered.clear();
     if (retry != null) {

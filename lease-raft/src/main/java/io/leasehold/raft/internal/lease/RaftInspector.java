@@ -16,9 +16,11 @@ import io.leasehold.store.core.Command;
 import io.leasehold.store.core.Reply;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -28,6 +30,7 @@ final class RaftInspector implements LeaseInspector {
 
   private final ClientContext client;
   private final Transport transport;
+  private final Map<LeaseWatch, String> suspended = new ConcurrentHashMap<>();
 
   RaftInspector(ClientContext client, Transport transport) {
     this.client = client;
@@ -69,7 +72,11 @@ final class RaftInspector implements LeaseInspector {
 
   private Subscription startWatch(NameFilter leases, Consumer<LeaseEvent> observer) {
     Arguments.checkNotNull("observer", observer);
-    return new LeaseWatch(client, leases, observer).start(transport);
+    return new LeaseWatch(client, leases, observer, suspended).start(transport);
+  }
+
+  Optional<String> deniedWatch() {
+    return suspended.values().stream().sorted().findFirst();
   }
 
   @Override

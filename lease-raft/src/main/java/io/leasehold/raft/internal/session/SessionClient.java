@@ -17,8 +17,10 @@ import io.leasehold.store.core.SessionId;
 import io.leasehold.time.Timer;
 import java.util.Arrays;
 import java.util.Iterator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
@@ -51,6 +53,9 @@ public final class SessionClient implements BatchSender.Owner, Reconciliation.Se
   private final BatchLinger linger;
   private final Outbox outbox = new Outbox();
   private final Transport.Deadline deadline;
+
+  /** The commands that the stop has failed, and that {@link PendingReleases} may send later. */
+  private final Set<Command> unfinished = new LinkedHashSet<>();
 
   @SuppressWarnings("NullAway.Init") // set by start
   private SessionListener listener;
@@ -192,7 +197,7 @@ public final class SessionClient implements BatchSender.Owner, Reconciliation.Se
   @Override
   public void send(PendingCommand call) {
     if (state == State.STOPPED) {
-      call.answer(new CommandResult.Stopped(stopReason, false));
+      failStopped(call, false);
       return;
     }
     outbox.add(call);
@@ -234,13 +239,22 @@ public final class SessionClient implements BatchSender.Owner, Reconciliation.Se
     cancelWakeUp();
     BatchSender.InFlightBatch sent = sender.abandon();
     if (sent != null) {
-      sent.calls.forEach(call -> call.answer(new CommandResult.Stopped(why, true)));
+      sent.calls.forEach(call -> failStopped(call, true));
     }
-    answerWaiting(new CommandResult.Stopped(why, false));
+    outbox.drain(call -> failStopped(call, false));
   }
 
-  private void answerWaiting(CommandResult result) {
-    outbox.drain(call -> call.answer(result));
+  private void failStopped(PendingCommand call, boolean mayHaveBeenApplied) {
+    if (PendingReleases.isRecorded(call.command())) {
+      unfinished.add(call.command());
+    }
+    call.answer(new CommandResult.Stopped(stopReason, mayHaveBeenApplied));
+  }
+
+  /** Returns the batches with the releases that this client could not commit before it stopped. */
+  public List<Batch> unfinishedBatches() {
+    LiveSession last = session;
+    return last == null ? List.of() : PendingReleases.batchesOf(last.id(), sequence, unfinished);
   }
 
   private void sendWhenReady() {
@@ -284,7 +298,7 @@ public final class SessionClient implements BatchSender.Owner, Reconciliation.Se
     }
     LiveSession open = session;
     if (open == null && isClosing()) {
-      answerWaiting(new CommandResult.SessionGone());
+      outbox.drain(call -> call.answer(new CommandResult.SessionGone()));
       return;
     }
     if (open == null) {

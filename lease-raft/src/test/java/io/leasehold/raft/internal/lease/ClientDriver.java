@@ -11,6 +11,7 @@ import io.leasehold.raft.internal.transport.LocalTransport;
 import io.leasehold.raft.internal.transport.Transport;
 import io.leasehold.raft.meters.ClientMetrics;
 import io.leasehold.store.LeaseStore;
+import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.SessionId;
 import io.leasehold.time.Ticker;
 import io.leasehold.time.Timer;
@@ -144,6 +145,11 @@ public final class ClientDriver {
   /** Begins to shut down, and either releases all leases or leaves them to expire. */
   public CompletableFuture<Boolean> close(boolean release) {
     return node.close(release);
+  }
+
+  /** Returns the releases that the close could not commit. */
+  public List<Batch> unfinishedBatches() {
+    return node.unfinishedBatches();
   }
 
   /** Ends all holds immediately, as the suspend detector does. */

@@ -1,0 +1,57 @@
+package io.leasehold.raft;
+
+import static io.leasehold.raft.ServingCluster.LIMIT;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.leasehold.Lease;
+import io.leasehold.LeaseSettings;
+import io.leasehold.LeaseStatus;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletionException;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The last member of a full stop has no quorum for its releases. */
+final class FullStopIT {
+
+  private static final Duration TTL = Duration.ofHours(1);
+  private static final List<String> MEMBERS = List.of("n1", "n2", "n3");
+
+  @Test
+  void lastMemberReleasesItsFinishedLeasesWhenItStartsAgain(@TempDir Path directory) {
+    try (ServingCluster cluster = new ServingCluster(directory, port -> port)) {
+      RaftLeases last = cluster.member("n3");
+      await().atMost(LIMIT).until(() -> last.health().toCompletableFuture().join().serves());
+      held(last, "finished");
+      held(last, "working").expireOnClose();
+      assertThat(last.timedLease("timed", "a").orElseThrow().acquire(TTL))
+          .succeedsWithin(LIMIT)
+          .isEqualTo(true);
+      cluster.stop("n1");
+      cluster.stop("n2");
+      // Keeps a batch in flight, so that the releases cannot reach this member's log.
+      var unused = last.lease(LeaseSettings.of("late", "a", TTL)).acquire();
+      cluster.stop("n3");
+
+      MEMBERS.forEach(cluster::start);
+
+      await()
+          .atMost(LIMIT)
+          .ignoreException(CompletionException.class)
+          .untilAsserted(
+              () ->
+                  assertThat(cluster.member("n1").inspector().list().toCompletableFuture().join())
+                      .map(LeaseStatus::name)
+                      .containsExactly("timed", "working"));
+    }
+  }
+
+  private static Lease held(RaftLeases member, String name) {
+    Lease lease = member.lease(LeaseSettings.of(name, "a", TTL));
+    assertThat(lease.acquire()).succeedsWithin(LIMIT).isEqualTo(true);
+    return lease;
+  }
+}
