@@ -262,7 +262,7 @@ public enum Setting {
   CLIENT_MAX_LEASES(
       REPLICA,
       COUNT,
-      "1000",
+      "10000",
       "Limit on leases that one client holds or waits for.",
       MemberConfig::withClientMaxLeases),
   CONNECT(CLIENT, SEEDS, "", "Client ports of one or more members, separated by commas."),

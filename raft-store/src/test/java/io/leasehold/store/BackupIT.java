@@ -79,6 +79,10 @@ final class BackupIT {
       cluster.startAll();
       assertThat(client.call(cluster.leader(), acquire("held", TTL, 2)).replies().get(0))
           .isInstanceOf(Reply.HeldByOther.class);
+      for (StoreNode node : cluster.nodes()) {
+        assertThat(new StoreInternals(node).restoredToken())
+            .isBetween(heldToken, lastTokenOfOldCluster);
+      }
     }
   }
 

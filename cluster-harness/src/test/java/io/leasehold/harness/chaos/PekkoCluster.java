@@ -3,6 +3,7 @@ package io.leasehold.harness.chaos;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
+import io.leasehold.harness.process.Patience;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -164,7 +165,7 @@ final class PekkoCluster implements AutoCloseable {
             "Timed out waiting for %s. Members, entities and singletons by node: %s",
             what, running.values().stream().map(node -> ask(node, "probe")).toList());
       }
-      Thread.sleep(500);
+      Patience.rest(Duration.ofMillis(500));
       orchestrate();
     } while (!condition.call());
     Path twice = directory.resolve(PekkoNodeMain.RAN_TWICE);
