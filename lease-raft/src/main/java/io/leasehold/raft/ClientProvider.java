@@ -112,7 +112,8 @@ final class ClientProvider implements LeaseProvider {
     beforeClose.run();
     try {
       if (!client.close(beforeClose.hasStopped()).get(closeWaitNanos, TimeUnit.NANOSECONDS)) {
-        LOG.info("No quorum confirmed the close; any leases of this node expire after their TTL");
+        LOG.info(
+            "No quorum confirmed the close; any leases of this node expire after their TTL, unless it records their release");
       }
     } catch (InterruptedException e) {
       interrupted = true;

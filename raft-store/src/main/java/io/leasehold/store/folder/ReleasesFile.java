@@ -70,7 +70,9 @@ public final class ReleasesFile {
     try {
       if (!batches.isEmpty()) {
         DurableFiles.replace(file, encode(batches));
-        LOG.info("node {} has recorded its uncommitted releases for its next start", node);
+        LOG.info(
+            "node {} has recorded its uncommitted releases; its next start frees those leases without waiting for their TTL",
+            node);
       } else if (Files.exists(file)) {
         Files.delete(file);
       }

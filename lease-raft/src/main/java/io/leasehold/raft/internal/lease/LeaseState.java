@@ -419,7 +419,7 @@ final class LeaseState implements AcquireOperation.Owner {
                 owner,
                 ended.token(),
                 LeaseLost.Reason.CLOSED,
-                "The provider was closed without a confirmed release; the lease expires after its TTL"));
+                "The provider was closed without a confirmed release; the lease expires after its TTL, unless a restarted member completes its release first"));
   }
 
   private void forget(Grant ended) {

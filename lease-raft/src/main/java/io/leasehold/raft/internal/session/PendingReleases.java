@@ -9,6 +9,8 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Completes the releases that earlier runs of a member could not commit. It sends the batches that
@@ -16,8 +18,9 @@ import java.util.stream.Stream;
  */
 public final class PendingReleases {
 
-  static final int COMMANDS_PER_BATCH = 500;
-  static final int BATCHES_MAX = 100;
+  private static final Logger LOG = LoggerFactory.getLogger(PendingReleases.class);
+  private static final int COMMANDS_PER_BATCH = 500;
+  private static final int BATCHES_MAX = 100;
 
   private final ClientRuntime runtime;
   private final Transport transport;
@@ -53,6 +56,10 @@ public final class PendingReleases {
                 reply -> {
                   if (reply.isPresent()) {
                     pending = batches.subList(1, batches.size());
+                    if (pending.isEmpty()) {
+                      LOG.info(
+                          "node {} has completed the releases of its last run", transport.node());
+                    }
                     runtime.run(this::sendNext);
                   }
                 });
