@@ -64,6 +64,15 @@ public interface LeaseStore {
   /** Returns this replica's view of itself and the cluster. */
   StoreStatus status();
 
+  /**
+   * Returns {@link StoreStatus#appliedIndex()}, cheaply enough to call for each batch.
+   *
+   * @since release 5
+   */
+  default long appliedIndex() {
+    return status().appliedIndex();
+  }
+
   /** Returns this replica's statistics without blocking on disk I/O. */
   StoreFigures figures();
 

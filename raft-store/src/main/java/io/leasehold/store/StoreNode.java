@@ -137,6 +137,11 @@ public final class StoreNode implements LeaseStore, AutoCloseable {
   }
 
   @Override
+  public long appliedIndex() {
+    return replica.appliedIndex();
+  }
+
+  @Override
   public long refused(PeerRefusal kind) {
     return replica.refused(kind);
   }

@@ -214,6 +214,11 @@ public final class SimulatedGroup {
     return world.between(behaviour.roundTripNanosMin(), behaviour.roundTripNanosMax());
   }
 
+  /** Returns what a member would estimate from the fastest round trips. */
+  Duration commitTime() {
+    return Duration.ofNanos(2 * behaviour.roundTripNanosMin());
+  }
+
   long appendDelayNanos() {
     return world.between(0, behaviour.appendNanosMax());
   }

@@ -38,7 +38,12 @@ final class SimulatedStore implements LeaseStore, Combiner.Log {
     this.group = group;
     this.replica = replica;
     this.combiner =
-        new Combiner(this, new BatchCodec(Limits.DEFAULT), replica.process(), replica.process());
+        new Combiner(
+            this,
+            new BatchCodec(Limits.DEFAULT),
+            group::commitTime,
+            replica.process(),
+            replica.process());
     var unused = replica.watch(combiner);
   }
 

@@ -28,17 +28,24 @@ import org.jspecify.annotations.Nullable;
  * Collects the batches of many sessions into shared log entries. Thread-safe; performs no I/O.
  *
  * <p>The next entry is sent once a batch's delay has elapsed and the previous entry has completed,
- * as in group commit. If commits are slow, two entries are in flight at a time, and their size
- * grows with the commit latency. A full entry is sent immediately, so the queue never exceeds one
- * entry. Failed attempts are left to the clients to retry.
+ * as in group commit. While a commit takes no longer than distance and disks explain, further
+ * entries follow at an interval of {@link #STALL}. If commits are slower, as for lack of CPU time,
+ * two entries are in flight at a time, and their size grows with the commit latency. A full entry
+ * is sent immediately, so the queue never exceeds one entry. Failed attempts are left to the
+ * clients to retry.
  */
 public final class Combiner implements LeaseStore.Watcher {
 
-  /** The longest time that a single unanswered entry delays the next one. */
+  /**
+   * The longest time that a single unanswered entry, or several that are on time, delay the next.
+   */
   static final Duration STALL = Duration.ofMillis(20);
 
-  /** The longest time that two or more unanswered entries, which may be lost, delay the next. */
+  /** The longest time that a backlog of unanswered entries, which may be lost, delays the next. */
   static final Duration BACKLOG_STALL = Duration.ofMillis(250);
+
+  /** This many unanswered entries are a backlog, even if they are on time. */
+  static final int ON_TIME_MAX = 32;
 
   /** The maximum size of an entry's batches. A larger batch gets its own entry. */
   static final int BYTES_MAX = 256 << 10;
@@ -59,6 +66,7 @@ public final class Combiner implements LeaseStore.Watcher {
 
   private final Log log;
   private final BatchCodec codec;
+  private final Supplier<Duration> commitTime;
   private final Ticker ticker;
   private final Timer timer;
   private final Object lock = new Object();
@@ -77,8 +85,9 @@ public final class Combiner implements LeaseStore.Watcher {
   @GuardedBy("lock")
   private long settled;
 
+  /** The send times of the latest entries, by their number modulo the length. */
   @GuardedBy("lock")
-  private long sentNanos;
+  private final long[] sendTimes = new long[ON_TIME_MAX];
 
   @GuardedBy("lock")
   private int expected;
@@ -92,7 +101,13 @@ public final class Combiner implements LeaseStore.Watcher {
   @GuardedBy("lock")
   private long wakeUpNanos;
 
-  public Combiner(Log log, BatchCodec codec, Ticker ticker, Timer timer) {
+  /**
+   * @param commitTime the longest that the network and the disks take for a commit. It must exclude
+   *     queueing, or a slow log would get ever more entries
+   */
+  public Combiner(
+      Log log, BatchCodec codec, Supplier<Duration> commitTime, Ticker ticker, Timer timer) {
+    this.commitTime = commitTime;
     this.log = log;
     this.codec = codec;
     this.ticker = ticker;
@@ -220,8 +235,8 @@ public final class Combiner implements LeaseStore.Watcher {
     long now = ticker.nanos();
     long wait = queued.dueNanos - now;
     if (sent > settled) {
-      Duration stall = sent - settled == 1 ? STALL : BACKLOG_STALL;
-      wait = Math.max(wait, sentNanos + stall.toNanos() - now);
+      Duration stall = hasBacklog(now) ? BACKLOG_STALL : STALL;
+      wait = Math.max(wait, sentNanos(sent) + stall.toNanos() - now);
     }
     if (expected >= LINGER_CLIENTS_MIN && queued.active < expected) {
       wait = Math.max(wait, lingerEndNanos - now);
@@ -231,6 +246,18 @@ public final class Combiner implements LeaseStore.Watcher {
     }
     wakeWithin(wait, now);
     return null;
+  }
+
+  @GuardedBy("lock")
+  private boolean hasBacklog(long now) {
+    long unanswered = sent - settled;
+    return unanswered >= ON_TIME_MAX
+        || (unanswered > 1 && now - sentNanos(settled + 1) >= commitTime.get().toNanos());
+  }
+
+  @GuardedBy("lock")
+  private long sentNanos(long number) {
+    return sendTimes[(int) (number % ON_TIME_MAX)];
   }
 
   /** An earlier wake-up is kept, so that a busy member does not set a timer for each entry. */
@@ -251,7 +278,7 @@ public final class Combiner implements LeaseStore.Watcher {
     Group taken = queued;
     queued = new Group();
     taken.number = ++sent;
-    sentNanos = ticker.nanos();
+    sendTimes[(int) (sent % ON_TIME_MAX)] = ticker.nanos();
     return taken;
   }
 
@@ -302,7 +329,7 @@ public final class Combiner implements LeaseStore.Watcher {
         // otherwise split into two groups that use alternate entries.
         long now = ticker.nanos();
         expected = group.active + queued.active;
-        lingerEndNanos = now + Math.min(LINGER_MAX.toNanos(), now - sentNanos);
+        lingerEndNanos = now + Math.min(LINGER_MAX.toNanos(), now - sentNanos(sent));
       }
       return takeIfDue();
     }

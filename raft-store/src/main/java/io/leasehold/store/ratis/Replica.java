@@ -95,7 +95,12 @@ public final class Replica implements LeaseStore, AutoCloseable {
     this.backups = parts.newBackups(wallClock);
     this.backupSender = new BackupSender(config.nodeId(), directory::unfinishedBackup);
     this.combiner =
-        new Combiner(new CombinedLog(), new BatchCodec(Limits.DEFAULT), ticker, parts.timer);
+        new Combiner(
+            new CombinedLog(),
+            new BatchCodec(Limits.DEFAULT),
+            parts::commitTime,
+            ticker,
+            parts.timer);
     var unused = parts.watchers.add(combiner);
     this.administration =
         new Administration(
@@ -372,6 +377,11 @@ public final class Replica implements LeaseStore, AutoCloseable {
   @Override
   public StoreStatus status() {
     return parts.report.status();
+  }
+
+  @Override
+  public long appliedIndex() {
+    return parts.report.stateMachine().appliedIndex();
   }
 
   @Override

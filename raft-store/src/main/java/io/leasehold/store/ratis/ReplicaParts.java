@@ -93,6 +93,7 @@ final class ReplicaParts {
   final MemberCalls memberCalls;
   private final Roster roster;
   private final Routes routes = new Routes();
+  private final PeerTimers timers = new PeerTimers();
   private final Successors successors;
   final LocalServer local;
   final Membership membership;
@@ -149,7 +150,6 @@ final class ReplicaParts {
             .tls()
             .map(files -> MemberTls.open(config, files, addresses, refusals, ticker, wallClock));
     tls.ifPresent(own -> opened.push(own::close));
-    PeerTimers timers = new PeerTimers();
     MemberChannels channels =
         new MemberChannels(
             self.toString(), Optional.of(config.self()), tls.map(MemberTls::forCalling), routes);
@@ -337,6 +337,14 @@ final class ReplicaParts {
                 usage::tick,
                 snapshots::tick),
             closed);
+  }
+
+  /**
+   * Estimates the longest commit without queueing: a round trip to the leader and one from there to
+   * a follower, a sync that is in progress, and the entry's own.
+   */
+  Duration commitTime() {
+    return timers.roundTrip().plus(report.syncTimes().median()).multipliedBy(2);
   }
 
   /** The state machine exists before its listener, and has no event until the server starts. */

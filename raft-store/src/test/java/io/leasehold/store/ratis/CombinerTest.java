@@ -34,7 +34,9 @@ final class CombinerTest {
   private final VirtualTime time = new VirtualTime();
   private final BatchCodec codec = new BatchCodec(Limits.DEFAULT);
   private final List<Sent> sent = new ArrayList<>();
-  private final Combiner combiner = new Combiner(new RecordingLog(), codec, time, time);
+  private Duration commitTime = Duration.ofMillis(1);
+  private final Combiner combiner =
+      new Combiner(new RecordingLog(), codec, () -> commitTime, time, time);
 
   @Test
   void batchesShareTheNextEntryWhileOneIsInFlight() {
@@ -107,6 +109,21 @@ final class CombinerTest {
     respond(0, 1);
 
     assertThat(sizes()).containsExactly(1, 1, 8);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"160, 8", "60000, 32"})
+  void distantLogGetsSpacedEntriesUntilTheFirstIsLate(long commitMillis, int inFlight) {
+    commitTime = Duration.ofMillis(commitMillis);
+    for (int session = 1; session <= inFlight + 10; session++) {
+      propose(session, Duration.ZERO);
+      time.advance(Combiner.STALL);
+    }
+    assertThat(sizes()).hasSize(inFlight).containsOnly(1);
+
+    respond(inFlight - 1, inFlight);
+
+    assertThat(sizes()).hasSize(inFlight + 1).endsWith(10);
   }
 
   @Test
