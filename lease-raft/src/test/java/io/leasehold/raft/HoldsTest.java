@@ -62,6 +62,27 @@ final class HoldsTest {
   }
 
   @Test
+  void storedReplyToAnEarlierRenewalConfirmsNothing() {
+    Hold hold = acquire();
+    store.holdProposals();
+    CompletableFuture<Optional<Hold>> renewed = n2.renew(PRINTER, hold.id());
+    ManualStore.Proposal barrier = store.next();
+    ManualStore.Proposal renewal = store.next();
+    // As if another member, which n2 lags behind, had used the number earlier.
+    BatchReply stored = renewal.apply();
+    members.time.advance(Duration.ofMillis(400));
+    barrier.applyAndRespond();
+    renewal.respond(stored);
+    assertThat(renewed).isNotDone();
+
+    store.resumeProposals();
+
+    assertThat(done(renewed)).contains(hold);
+    members.advance(2_999);
+    assertThat(members.lease()).isPresent();
+  }
+
+  @Test
   void acquiresOfOneOwnerExcludeEachOtherUnlessTheyReclaim() {
     Hold first = acquire();
     assertThat(done(n1.acquire(LEASE, Duration.ZERO))).isEmpty();
@@ -187,8 +208,6 @@ final class HoldsTest {
     var early = n2.renew(PRINTER, hold.id());
     ManualStore.Proposal barrier = store.next();
     BatchReply shared = barrier.apply();
-    var other = n1.renew(PRINTER, hold.id());
-    store.next().respond(shared); // as if both members' no-ops had been in one log entry
     store.next().applyAndRespond();
     members.advance(400);
 
@@ -196,7 +215,7 @@ final class HoldsTest {
     barrier.respond(shared);
     store.resumeProposals();
 
-    assertThat(List.of(early, other, late)).allMatch(each -> done(each).isPresent());
+    assertThat(List.of(early, late)).allMatch(each -> done(each).isPresent());
     members.advance(2_999);
     assertThat(members.lease()).isPresent();
   }

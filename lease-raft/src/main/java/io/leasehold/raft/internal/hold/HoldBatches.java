@@ -10,13 +10,15 @@ import io.leasehold.store.core.BatchReply;
 import io.leasehold.store.core.Command;
 import io.leasehold.store.core.SessionId;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import java.util.function.LongConsumer;
+import java.util.function.ObjLongConsumer;
 
 /**
  * Numbers and sends the batches of holds. Members share no counter, so a batch's number is one more
@@ -29,14 +31,15 @@ final class HoldBatches {
   /** Has no effect, because its session does not exist. Its reply has the index of its entry. */
   private static final Batch BARRIER = Batch.of(new SessionId(0, 0), 1, List.of());
 
+  /** Lets a barrier wait for the batch that follows it, so that they share an entry. */
+  private static final Duration BARRIER_DELAY = Duration.ofMillis(100);
+
   private final LeaseStore store;
   private final ClientRuntime runtime;
   private final SessionCloses closes;
 
-  /** Requests that arrived after the current barrier was sent, and so need the next one. */
-  private final List<Request> waiting = new ArrayList<>();
-
-  private boolean barrierInFlight;
+  /** The highest index in a reply. A follower learns of a commit later than its proposer. */
+  private long repliedIndex;
 
   HoldBatches(LeaseStore store, ClientRuntime runtime) {
     this.store = store;
@@ -44,29 +47,40 @@ final class HoldBatches {
     this.closes = new SessionCloses(runtime);
   }
 
-  private record Request(BooleanSupplier wanted, LongConsumer next) {}
-
   /** Supplies the index of an entry that was proposed after this call. */
   void afterBarrier(BooleanSupplier wanted, LongConsumer next) {
-    waiting.add(new Request(wanted, next));
-    sendBarrier();
+    runtime.continueWith(
+        send(BARRIER, wanted),
+        (reply, never) -> requireNonNull(reply).ifPresent(applied -> next.accept(applied.index())));
   }
 
-  private void sendBarrier() {
-    if (barrierInFlight || waiting.isEmpty()) {
-      return;
-    }
-    barrierInFlight = true;
-    List<Request> covered = List.copyOf(waiting);
-    waiting.clear();
+  /**
+   * Sends commands together with a barrier, numbered from the latest index that this member knows.
+   * The reply may be a stored one, to a batch that was applied before this call.
+   *
+   * @param next receives the reply and the barrier's index. A reply with at least that index is
+   *     from an entry that was proposed after this call
+   */
+  void sendWithBarrier(
+      SessionId session,
+      List<Command> commands,
+      BooleanSupplier wanted,
+      ObjLongConsumer<BatchReply> next) {
+    record Replies(BatchReply own, BatchReply barrier) {}
+    Batch batch = Batch.of(session, Math.max(repliedIndex, store.appliedIndex()) + 1, commands);
+    IntFunction<CompletionStage<Replies>> propose =
+        attempt ->
+            // The store merges equal batches, so an entry has one barrier for all its requests.
+            store
+                .proposeCombined(BARRIER, attempt, BARRIER_DELAY)
+                .thenCombine(
+                    store.proposeCombined(batch, attempt, Duration.ZERO),
+                    (barrier, own) -> new Replies(own, barrier));
     runtime.continueWith(
-        send(BARRIER, () -> covered.stream().anyMatch(each -> each.wanted().getAsBoolean())),
-        (reply, never) -> {
-          barrierInFlight = false;
-          requireNonNull(reply)
-              .ifPresent(applied -> covered.forEach(each -> each.next().accept(applied.index())));
-          sendBarrier();
-        });
+        RetriedBatch.send(runtime, propose, wanted),
+        (replies, never) ->
+            requireNonNull(replies)
+                .ifPresent(both -> next.accept(seen(both.own()), both.barrier().index())));
   }
 
   /**
@@ -112,7 +126,13 @@ final class HoldBatches {
   }
 
   private CompletableFuture<Optional<BatchReply>> send(Batch batch, BooleanSupplier wanted) {
-    return RetriedBatch.send(
-        runtime, attempt -> store.proposeCombined(batch, attempt, Duration.ZERO), wanted);
+    return RetriedBatch.<BatchReply>send(
+            runtime, attempt -> store.proposeCombined(batch, attempt, Duration.ZERO), wanted)
+        .thenApply(reply -> reply.map(this::seen));
+  }
+
+  private BatchReply seen(BatchReply reply) {
+    repliedIndex = Math.max(repliedIndex, reply.index());
+    return reply;
   }
 }

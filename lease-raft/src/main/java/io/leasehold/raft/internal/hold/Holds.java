@@ -27,7 +27,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -213,43 +212,13 @@ public final class Holds implements AutoCloseable {
                 timeout.cancel();
                 calls.remove(result);
               });
-          BooleanSupplier wanted = () -> !result.isDone();
-          batches.afterBarrier(
-              wanted,
-              index ->
-                  apply(
-                      index,
-                      session,
-                      commands,
-                      wanted,
-                      reply -> result.complete(outcome.apply(reply))));
-        });
-  }
-
-  /**
-   * Sends commands, and resends them with a higher sequence number if the store skipped them
-   * because of a concurrent batch of the same session.
-   */
-  private void apply(
-      long index,
-      SessionId session,
-      List<Command> commands,
-      BooleanSupplier wanted,
-      Consumer<BatchReply> next) {
-    batches.sendAfter(
-        index,
-        session,
-        commands,
-        wanted,
-        reply -> {
-          boolean executed =
-              reply.status() == BatchReply.Status.APPLIED
-                  && reply.replies().size() >= commands.size();
-          if (executed || reply.status() == BatchReply.Status.SESSION_UNKNOWN) {
-            next.accept(reply);
-          } else {
-            apply(reply.index(), session, commands, wanted, next);
-          }
+          new HoldCall(
+                  batches,
+                  session,
+                  commands,
+                  () -> !result.isDone(),
+                  reply -> result.complete(outcome.apply(reply)))
+              .start();
         });
   }
 

@@ -3,7 +3,6 @@ package io.leasehold.raft.internal.session;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.leasehold.raft.internal.runtime.ClientRuntime;
-import io.leasehold.store.core.BatchReply;
 import io.leasehold.time.Timer;
 import java.time.Duration;
 import java.util.Optional;
@@ -13,24 +12,26 @@ import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Retries one batch under the same sequence number. Confined to the strand. */
-public final class RetriedBatch {
+/**
+ * Retries one batch under the same sequence number. Confined to the strand.
+ *
+ * @param <T> the store's response
+ */
+public final class RetriedBatch<T> {
 
   private static final Duration ATTEMPT_TIMEOUT = Duration.ofMillis(500);
   private static final long BACKOFF_MILLIS = 10;
   private static final int BACKOFF_DOUBLINGS = 5;
 
   private final ClientRuntime runtime;
-  private final IntFunction<CompletionStage<BatchReply>> propose;
+  private final IntFunction<CompletionStage<T>> propose;
   private final BooleanSupplier wanted;
-  private final CompletableFuture<Optional<BatchReply>> response = new CompletableFuture<>();
+  private final CompletableFuture<Optional<T>> response = new CompletableFuture<>();
   private Timer.Cancellable retry = () -> {};
   private int attempts;
 
   private RetriedBatch(
-      ClientRuntime runtime,
-      IntFunction<CompletionStage<BatchReply>> propose,
-      BooleanSupplier wanted) {
+      ClientRuntime runtime, IntFunction<CompletionStage<T>> propose, BooleanSupplier wanted) {
     this.runtime = runtime;
     this.propose = propose;
     this.wanted = wanted;
@@ -43,11 +44,9 @@ public final class RetriedBatch {
    * @param wanted checked before each attempt
    * @return completes on the strand; empty if the batch was no longer wanted
    */
-  public static CompletableFuture<Optional<BatchReply>> send(
-      ClientRuntime runtime,
-      IntFunction<CompletionStage<BatchReply>> propose,
-      BooleanSupplier wanted) {
-    RetriedBatch batch = new RetriedBatch(runtime, propose, wanted);
+  public static <T> CompletableFuture<Optional<T>> send(
+      ClientRuntime runtime, IntFunction<CompletionStage<T>> propose, BooleanSupplier wanted) {
+    RetriedBatch<T> batch = new RetriedBatch<>(runtime, propose, wanted);
     batch.attempt();
     return batch.response;
   }
@@ -65,7 +64,7 @@ public final class RetriedBatch {
             .whenComplete((reply, failure) -> runtime.run(() -> onAttemptEnd(attempt, reply)));
   }
 
-  private void onAttemptEnd(int attempt, @Nullable BatchReply reply) {
+  private void onAttemptEnd(int attempt, @Nullable T reply) {
     if (reply != null) {
       retry.cancel();
       response.complete(Optional.of(reply));
