@@ -171,8 +171,13 @@ final class Acquisition<T extends HeldLease> {
 
   /** Acquires a lease, waiting if this call may. Fails with the call's timeout if it is refused. */
   CompletionStage<Lease> take(Lease lease) {
-    return request(lease, waits() ? ENDLESS : Duration.ZERO)
+    return request(lease, leaseWait())
         .thenCompose(granted -> granted ? completedFuture(lease) : failedFuture(timeout()));
+  }
+
+  /** Returns the wait for one lease. The call's own deadline ends it. */
+  Duration leaseWait() {
+    return waits() ? ENDLESS : Duration.ZERO;
   }
 
   /** Makes one attempt to acquire a lease, without queueing. */
@@ -181,10 +186,13 @@ final class Acquisition<T extends HeldLease> {
   }
 
   private CompletionStage<Boolean> request(Lease lease, Duration wait) {
-    if (hasEnded()) {
-      return failedFuture(new CancellationException());
-    }
-    CompletionStage<Boolean> response = lease.acquire(wait);
+    return hasEnded()
+        ? failedFuture(new CancellationException())
+        : track(lease, lease.acquire(wait));
+  }
+
+  /** Makes an acquire that has just been started part of this call. */
+  CompletionStage<Boolean> track(Lease lease, CompletionStage<Boolean> response) {
     boolean endedMeanwhile;
     synchronized (this) {
       endedMeanwhile = ended;

@@ -6,11 +6,14 @@ import static java.util.stream.Collectors.toSet;
 import io.leasehold.InvalidLeaseArgumentException;
 import io.leasehold.Lease;
 import io.leasehold.LeaseException;
+import io.leasehold.LeaseIndeterminateException;
 import io.leasehold.LeaseInspector;
 import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
 import io.leasehold.LeaseStatus;
 import io.leasehold.Subscription;
+import io.leasehold.concurrent.Futures;
+import io.leasehold.holder.AcquireAndList;
 import io.leasehold.text.Quoted;
 import io.leasehold.time.Timer;
 import java.time.Duration;
@@ -18,12 +21,12 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeoutException;
 import java.util.function.IntConsumer;
-import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 
@@ -51,6 +54,9 @@ public final class LeaseSemaphore {
 
   /** The maximum number of permits. */
   public static final int PERMITS_MAX = 256;
+
+  /** With this many tickets, a newcomer queues even if all that it has seen are later ones. */
+  private static final int TICKETS_LISTED = 10;
 
   private static final String WATCHED = "/permits";
   private static final String PERMITS = WATCHED + "/";
@@ -132,21 +138,60 @@ public final class LeaseSemaphore {
                 : tryFreeSlot(call, IntStream.range(0, permits).boxed().toList()));
   }
 
-  /**
-   * Tries a random slot if nobody is waiting, and queues otherwise or if that slot is held. Unlike
-   * listing the free slots, this costs the same for any number of holders.
-   */
   private CompletionStage<Permit> tryAnySlotOrWait(Acquisition<Permit> call) {
     if (queue.divertsNewcomers()) {
       return waitInQueue(call);
     }
+    if (!AcquireAndList.of(inspector).hasReadFailed()) {
+      return tryAnySlot(call);
+    }
+    // A caller on a stalled replica must not hold a slot while its listing times out.
     return inspector
         .listPrefix(name + TICKETS, "", 1)
+        .thenCompose(tickets -> tickets.isEmpty() ? tryAnySlot(call) : waitInQueue(call));
+  }
+
+  /**
+   * Tries a random slot, and queues if it is held. Unlike listing the free slots, this costs the
+   * same for any number of holders. If others were waiting at the time of the grant, the caller
+   * returns the slot and queues behind them. It awaits the listing even without a grant, because a
+   * provider that cannot read would never see its ticket's turn.
+   */
+  private CompletionStage<Permit> tryAnySlot(Acquisition<Permit> call) {
+    if (call.hasEnded()) {
+      return failedFuture(new CancellationException());
+    }
+    int slot = contender.nextInt(permits);
+    Lease lease = call.lease(nameOf(slot));
+    AcquireAndList.Calls calls =
+        AcquireAndList.of(inspector)
+            .start(lease, Duration.ZERO, name + TICKETS, "", TICKETS_LISTED);
+    return call.track(
+            lease, calls.granted().exceptionallyCompose(e -> failedFuture(definite(call, e))))
+        .thenCompose(granted -> calls.listing().get())
         .thenCompose(
-            tickets ->
-                tickets.isEmpty()
-                    ? trySlot(call, contender.nextInt(permits), () -> waitInQueue(call))
-                    : waitInQueue(call));
+            tickets -> {
+              if (lease.checkAlive() && precedesAll(lease, tickets)) {
+                return keep(call, lease, slot);
+              }
+              call.discard(lease);
+              return call.hasEnded()
+                  ? failedFuture(new CancellationException())
+                  : waitInQueue(call);
+            });
+  }
+
+  /** The failed call releases the slot, so callers may retry as after any other outage. */
+  private static Throwable definite(Acquisition<Permit> call, Throwable failure) {
+    return Futures.unwrap(failure) instanceof LeaseIndeterminateException unknown
+        ? call.unavailable("its request failed (" + unknown.getMessage() + ")", unknown)
+        : failure;
+  }
+
+  private static boolean precedesAll(Lease lease, List<LeaseStatus> tickets) {
+    long token = lease.fencingToken().orElse(Long.MAX_VALUE);
+    return tickets.size() < TICKETS_LISTED
+        && tickets.stream().allMatch(ticket -> ticket.fencingToken() > token);
   }
 
   /**
@@ -165,7 +210,10 @@ public final class LeaseSemaphore {
                 return failedFuture(call.timeout());
               }
               int slot = free.remove(contender.nextInt(free.size()));
-              return trySlot(call, slot, () -> tryFreeSlot(call, free));
+              Lease lease = call.lease(nameOf(slot));
+              return call.tryTake(lease)
+                  .thenCompose(
+                      granted -> granted ? keep(call, lease, slot) : tryFreeSlot(call, free));
             });
   }
 
@@ -175,13 +223,6 @@ public final class LeaseSemaphore {
     leases.stream().filter(queue::isTicket).forEach(ticket -> owners.add(ticket.owner()));
     leases.stream().filter(it -> !queue.isTicket(it)).forEach(it -> owners.remove(it.owner()));
     return owners.size();
-  }
-
-  private CompletionStage<Permit> trySlot(
-      Acquisition<Permit> call, int slot, Supplier<CompletionStage<Permit>> otherwise) {
-    Lease lease = call.lease(nameOf(slot));
-    return call.tryTake(lease)
-        .thenCompose(granted -> granted ? keep(call, lease, slot) : otherwise.get());
   }
 
   /**

@@ -11,6 +11,7 @@ import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
 import io.leasehold.LeaseStatus;
 import io.leasehold.Subscription;
+import io.leasehold.holder.AcquireAndList;
 import io.leasehold.holder.DenialObserver;
 import io.leasehold.holder.WaitMeters;
 import io.leasehold.text.Quoted;
@@ -162,8 +163,7 @@ public final class ReadWriteLease {
       return readInTurn(call);
     }
     Lease reader = newReader(call);
-    return call.take(reader)
-        .thenCompose(taken -> inspector.listPrefix(name + WRITER, "", WRITERS_LISTED))
+    return takeAndListWriters(call, reader)
         .thenCompose(
             writers -> {
               long token = tokenOf(reader);
@@ -185,6 +185,15 @@ public final class ReadWriteLease {
               call.discard(reader);
               return readInTurn(call);
             });
+  }
+
+  private CompletionStage<List<LeaseStatus>> takeAndListWriters(
+      Acquisition<LeaseScope> call, Lease reader) {
+    AcquireAndList.Calls calls =
+        AcquireAndList.of(inspector)
+            .start(reader, call.leaseWait(), name + WRITER, "", WRITERS_LISTED);
+    return call.track(reader, calls.granted())
+        .thenCompose(granted -> granted ? calls.listing().get() : failedFuture(call.timeout()));
   }
 
   private boolean isWritersTicketBefore(LeaseStatus lease, long token) {
@@ -308,34 +317,38 @@ public final class ReadWriteLease {
     if (call.waits() && queue.divertsNewcomers()) {
       return writeInTurn(call, writer);
     }
-    return call.tryTake(writer)
+    AcquireAndList.Calls calls =
+        AcquireAndList.of(inspector)
+            .start(writer, Duration.ZERO, name + "/", name + READERS, FIRST_LISTED);
+    return call.track(writer, calls.granted())
         .thenCompose(
-            granted -> granted ? writeUnlessOthersWait(call, writer) : writeInTurn(call, writer));
+            granted ->
+                granted
+                    ? calls
+                        .listing()
+                        .get()
+                        .thenCompose(page -> writeUnlessOthersWait(call, writer, page))
+                    : writeInTurn(call, writer));
   }
 
   /**
-   * Queues the writer if there is an earlier ticket, and otherwise waits for the readers. One
-   * listing normally returns both the readers and the tickets, which saves a read.
+   * Queues the writer if there is an earlier ticket, and otherwise waits for the readers. The first
+   * page normally has both the readers and the tickets, which saves a read.
    */
   private CompletionStage<LeaseScope> writeUnlessOthersWait(
-      Acquisition<LeaseScope> call, Lease writer) {
+      Acquisition<LeaseScope> call, Lease writer, List<LeaseStatus> page) {
+    if (page.size() < FIRST_LISTED) {
+      return hasEarlierTicket(page, writer)
+          ? writeInTurn(call, writer)
+          : awaitReaders(call, writer, "", page);
+    }
     return inspector
-        .listPrefix(name + "/", name + READERS, FIRST_LISTED)
+        .listPrefix(name + TICKETS, "", PAGE_SIZE)
         .thenCompose(
-            page -> {
-              if (page.size() < FIRST_LISTED) {
-                return hasEarlierTicket(page, writer)
+            tickets ->
+                hasEarlierTicket(tickets, writer)
                     ? writeInTurn(call, writer)
-                    : awaitReaders(call, writer, "", page);
-              }
-              return inspector
-                  .listPrefix(name + TICKETS, "", PAGE_SIZE)
-                  .thenCompose(
-                      tickets ->
-                          hasEarlierTicket(tickets, writer)
-                              ? writeInTurn(call, writer)
-                              : awaitReadersAfter(call, writer, ""));
-            });
+                    : awaitReadersAfter(call, writer, ""));
   }
 
   private boolean hasEarlierTicket(List<LeaseStatus> leases, Lease writer) {

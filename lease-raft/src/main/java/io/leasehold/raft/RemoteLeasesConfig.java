@@ -234,7 +234,8 @@ public final class RemoteLeasesConfig {
   }
 
   RemoteSettings remoteSettings(String clientName) {
-    return new RemoteSettings(cluster, clientName, seeds, discovery, requestTimeout());
+    return new RemoteSettings(
+        cluster, clientName, seeds, discovery, requestTimeout(), sessionTtl());
   }
 
   ClientSettings clientSettings() {

@@ -73,6 +73,9 @@ final class FakeMembers implements Network {
   /** Whether the members support standbys. */
   boolean standbys;
 
+  /** Whether the members claim that reads can wait for a proposal. They never do wait. */
+  boolean readsAfterProposals;
+
   /** Whether every member reports commits for other clients. */
   boolean othersCommit;
 
@@ -183,10 +186,10 @@ final class FakeMembers implements Network {
   }
 
   @Override
-  public Connection open(Address address, Request hello, Listener listener) {
+  public Connection open(Address address, List<Request> first, Listener listener) {
     FakeStream stream = new FakeStream(memberAt(address.host()), listener);
     streams.add(stream);
-    stream.send(hello);
+    first.forEach(stream::send);
     return stream;
   }
 
@@ -277,6 +280,7 @@ final class FakeMembers implements Network {
             .getWelcomeBuilder()
             .setMember(member)
             .setStandbys(standbys)
+            .setReadsAfterProposals(readsAfterProposals)
             .setIndex(store().status().appliedIndex())
             .setTopology(topology());
       } else if (request.hasWatch()) {

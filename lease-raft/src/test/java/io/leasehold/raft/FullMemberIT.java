@@ -61,7 +61,7 @@ final class FullMemberIT {
         };
     Network.Connection connection =
         new GrpcNetwork("b", "shop", Optional.empty(), false)
-            .open(port, hello.setId(1).build(), listener);
+            .open(port, List.of(hello.setId(1).build()), listener);
     try {
       assertThat(closed).succeedsWithin(TIMEOUT);
       return closed.join();

@@ -6,6 +6,7 @@ import io.leasehold.Subscription;
 import io.leasehold.holder.NameFilter;
 import io.leasehold.raft.FakeMembers.Fault;
 import io.leasehold.raft.internal.remote.RemoteTransport;
+import io.leasehold.raft.internal.transport.Transport;
 import io.leasehold.store.LeaseStore;
 import io.leasehold.store.ProposeException;
 import io.leasehold.store.clients.ClientProtocol;
@@ -40,6 +41,7 @@ final class RemoteTransportTest {
   void connect() {
     var unused = transport.watch(new Recorder());
     members.time.advance(SECOND);
+    seen.clear(); // of the session that opens with the connection
   }
 
   private void failOver() {
@@ -112,6 +114,22 @@ final class RemoteTransportTest {
         .isZero();
   }
 
+  @Test
+  void hurriedRenewalIsCopiedOnceAndMayThenBeAppliedDespiteARejection() {
+    members.set("n1", Fault.STALLED);
+    members.requests.clear();
+    CompletionStage<BatchReply> reply = transport.propose(renewal, 0);
+    transport.hurry();
+    transport.hurry();
+    assertThat(members.requests)
+        .map(request -> request.getPropose().getMaxDelayNanos())
+        .containsExactly(100_000_000L, 0L);
+
+    members.setAll(Fault.LEADERLESS);
+
+    assertThat(failure(reply).certainlyNotApplied()).isFalse();
+  }
+
   private long delayMillis(Batch batch, int attempt, long millisLeft) {
     members.result(transport.propose(batch, attempt, () -> millisLeft * 1_000_000));
     return lastRequest().getPropose().getMaxDelayNanos() / 1_000_000;
@@ -159,14 +177,17 @@ final class RemoteTransportTest {
     members.requests.clear();
     List<CompletionStage<LeaseStore.Moment>> reads = new ArrayList<>();
     for (int i = 0; i < 50; i++) {
-      reads.add(transport.viewAt(i == 30 ? index : 0).thenCompose(view -> view.find("jobs")));
+      reads.add(
+          transport
+              .viewAt(Transport.Barrier.at(i == 30 ? index : 0))
+              .thenCompose(view -> view.find("jobs")));
     }
 
     assertThat(reads).allMatch(read -> members.result(read).index() >= index);
     assertThat(members.requests)
         .filteredOn(request -> request.getRead().hasFind())
         .map(request -> request.getRead().getIndex())
-        .containsExactly(0L, 0L, index);
+        .containsExactly(index - 1, index - 1, index);
   }
 
   @Test

@@ -79,7 +79,7 @@ enum RecipeFault {
 
   SEMAPHORE_BYPASSES_THE_QUEUE(
       List.of(contract(111)),
-      patch("lock/LeaseSemaphore", "tickets.isEmpty()", "true"),
+      patch("lock/LeaseSemaphore", "precedesAll(lease, tickets)", "true"),
       patch("lock/SlotTurns", "!byOwner.isEmpty()", "false"),
       patch("lock/LeaseSemaphore", "contender.nextInt(permits)", "permits - 1")),
 
@@ -91,12 +91,9 @@ enum RecipeFault {
       List.of(simulation(READ_WRITE, Rule.ADMISSION, Rule.TOKEN_ORDER)),
       patch(
           "lock/ReadWriteLease",
-          "call.take(reader)",
-          "inspector.listPrefix(name + WRITER, \"\", 2)"),
-      patch(
-          "lock/ReadWriteLease",
-          "taken -> inspector.listPrefix(name + WRITER, \"\", WRITERS_LISTED)",
-          "found -> call.take(reader).thenApply(taken -> found)")),
+          "takeAndListWriters(call, reader)",
+          "inspector.listPrefix(name + WRITER, \"\", 2)"
+              + ".thenCompose(found -> call.take(reader).thenApply(taken -> found))")),
 
   READER_TAKES_A_REVOKED_WRITER_FOR_GONE(
       List.of(simulation(READ_WRITE, Rule.ADMISSION, Rule.TOKEN_ORDER)),

@@ -68,7 +68,8 @@ final class SimulatedDialer implements Network {
                 process.node(),
                 routes.seeds(),
                 routes.discovery,
-                clientOptions.requestTimeout()),
+                clientOptions.requestTimeout(),
+                clientOptions.sessionTtl()),
             group.world().random().split());
     return new ClientDriver(
         transport,
@@ -88,18 +89,18 @@ final class SimulatedDialer implements Network {
   }
 
   @Override
-  public Network.Connection open(Address address, Request hello, Network.Listener listener) {
+  public Network.Connection open(Address address, List<Request> first, Network.Listener listener) {
     Optional<String> member = routes.route(address);
     if (member.isEmpty()) {
       return new Unreachable();
     }
     Link link = new Link(group.port(member.get()), listener);
     if (routes.handshakeNanos == 0) {
-      link.send(hello);
+      first.forEach(link::send);
     } else if (routes.model != PortCpu.Model.UNLIMITED) {
-      link.shakeHands(hello);
+      link.shakeHands(first);
     } else {
-      group.world().after(routes.handshakeNanos, () -> link.send(hello));
+      group.world().after(routes.handshakeNanos, () -> first.forEach(link::send));
     }
     return link;
   }
@@ -150,11 +151,12 @@ final class SimulatedDialer implements Network {
       this.responses = new Pipe(port.process(), client, this::close);
     }
 
-    void shakeHands(Request hello) {
+    void shakeHands(List<Request> first) {
       PortCpu cpu = routes.cpu(port);
       var handshake =
           new PortCpu.Handshake(
-              () -> send(hello), () -> responses.send(() -> listener.onClosed(StreamFailure.BUSY)));
+              () -> first.forEach(this::send),
+              () -> responses.send(() -> listener.onClosed(StreamFailure.BUSY)));
       cancelHandshake = () -> cpu.cancel(handshake);
       requests.send(
           () -> {

@@ -1,7 +1,10 @@
 package io.leasehold.raft.simulation;
 
+import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 
@@ -14,6 +17,7 @@ public final class SimulatedNetwork {
   private final World world;
   private final Set<Link> cut = new HashSet<>();
   private final Set<Link> held = new HashSet<>();
+  private final Map<Link, Long> delays = new HashMap<>();
   private final Queue<Runnable> buffered = new ArrayDeque<>();
   private Conditions conditions = Conditions.RELIABLE;
 
@@ -45,6 +49,12 @@ public final class SimulatedNetwork {
 
   public void setConditions(Conditions newConditions) {
     conditions = newConditions;
+  }
+
+  /** Adds a fixed delay in both directions between two nodes. */
+  void setDelay(String one, String other, Duration oneWay) {
+    delays.put(new Link(one, other), oneWay.toNanos());
+    delays.put(new Link(other, one), oneWay.toNanos());
   }
 
   /** Drops all messages from one node to another. */
@@ -109,7 +119,7 @@ public final class SimulatedNetwork {
       delayNanos = world.between(conditions.delayNanosMax, conditions.lateNanosMax);
     }
     world.after(
-        delayNanos,
+        delayNanos + delays.getOrDefault(new Link(from, to), 0L),
         () -> {
           if (held.contains(new Link(from, to))) {
             buffered.add(delivery);

@@ -126,6 +126,7 @@ final class ClientHub implements LeaseStore.Watcher {
             .setMember(port.store().nodeId())
             .setIndex(index)
             .setStandbys(true)
+            .setReadsAfterProposals(true)
             .setTopology(topology.latestFor(out)));
   }
 

@@ -20,6 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -44,6 +45,7 @@ final class ClientProposals {
   private final Consumer<String> rejected;
   private final ClientQuota quota;
   private final AuditLog audit;
+  private final ProposalOrder order;
 
   /**
    * Maps each batch in flight to its result from {@link CommandPolicy#restrict}. A retry reuses
@@ -60,7 +62,12 @@ final class ClientProposals {
   private CompletableFuture<Void> count = CompletableFuture.completedFuture(null);
 
   ClientProposals(
-      PortContext port, CommandPolicy policy, ClientWork work, Consumer<String> rejected) {
+      PortContext port,
+      CommandPolicy policy,
+      ClientWork work,
+      ProposalOrder order,
+      Consumer<String> rejected) {
+    this.order = order;
     this.port = port;
     this.policy = policy;
     this.work = work;
@@ -71,6 +78,12 @@ final class ClientProposals {
 
   /** Completes on the port's thread. */
   CompletableFuture<Response.Builder> propose(Propose request) {
+    long number = order.start();
+    return check(request, number)
+        .whenComplete((response, failure) -> order.end(number, OptionalLong.empty()));
+  }
+
+  private CompletableFuture<Response.Builder> check(Propose request, long number) {
     if (!RequestParser.isSafeToDecode(request.getBatch())) {
       return CompletableFuture.completedFuture(
           Failures.of(
@@ -88,10 +101,10 @@ final class ClientProposals {
     if (fault.isPresent()) {
       return CompletableFuture.completedFuture(Failures.of(Failure.Code.DENIED, fault.get()));
     }
-    return work.propose(batch, () -> propose(request, batch));
+    return work.propose(batch, () -> propose(request, batch, number));
   }
 
-  private CompletableFuture<Response.Builder> propose(Propose request, Batch batch) {
+  private CompletableFuture<Response.Builder> propose(Propose request, Batch batch, long number) {
     int attempt = Math.max(0, request.getAttempt());
     Duration delay =
         Duration.ofNanos(Math.max(0, Math.min(request.getMaxDelayNanos(), DELAY_NANOS_MAX)));
@@ -102,7 +115,11 @@ final class ClientProposals {
                 .thenCompose(closed -> recount())
                 .thenCompose(counted -> admit(batch, attempt, delay));
     return reply
-        .thenApply(REPLIES::encode)
+        .thenApply(
+            applied -> {
+              order.end(number, OptionalLong.of(applied.index()));
+              return REPLIES.encode(applied);
+            })
         .thenApply(bytes -> Response.newBuilder().setReply(UnsafeByteOperations.unsafeWrap(bytes)));
   }
 

@@ -31,6 +31,7 @@ final class ClientReads {
   private final PortContext port;
   private final CommandPolicy policy;
   private final ClientWork work;
+  private final ProposalOrder proposals;
   private final Outbound out;
   private final Queries listings = new Queries();
 
@@ -39,18 +40,39 @@ final class ClientReads {
 
   private record Query(Read read, LeaseStore.Reading table, Consumer<Response.Builder> respond) {}
 
-  ClientReads(PortContext port, CommandPolicy policy, ClientWork work, Outbound out) {
+  ClientReads(
+      PortContext port,
+      CommandPolicy policy,
+      ClientWork work,
+      ProposalOrder proposals,
+      Outbound out) {
     this.port = port;
     this.policy = policy;
     this.work = work;
+    this.proposals = proposals;
     this.out = out;
   }
 
-  /** Responds in a new task of the port's thread, and thus after the events up to the index. */
   void read(Read read, Consumer<Response.Builder> respond) {
+    if (!read.getAfterProposal()) {
+      readAt(read.getIndex(), read, respond);
+      return;
+    }
+    proposals.afterLatest(
+        proposed ->
+            proposed.ifPresentOrElse(
+                index -> readAt(Math.max(index, read.getIndex()), read, respond),
+                () ->
+                    respond.accept(
+                        Failures.of(
+                            Failure.Code.UNAVAILABLE, "the batch before this read has failed"))));
+  }
+
+  /** Responds in a new task of the port's thread, and thus after the events up to the index. */
+  private void readAt(long index, Read read, Consumer<Response.Builder> respond) {
     var unused =
         port.backend()
-            .readAt(read.getIndex())
+            .readAt(index)
             .whenCompleteAsync(
                 (table, failure) -> {
                   if (failure != null) {

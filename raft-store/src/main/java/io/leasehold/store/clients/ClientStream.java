@@ -107,12 +107,13 @@ final class ClientStream extends ServerCall.Listener<Request> {
     } else {
       CommandPolicy policy = policy(hello);
       ClientWork work = new ClientWork(hub.budget, policy.rights().identity());
+      ProposalOrder order = new ProposalOrder();
       out.canMove = hello.getCanMove();
       joined =
           new Joined(
               policy.sessions(),
-              new ClientProposals(port, policy, work, caller::rejected),
-              new ClientReads(port, policy, work, out));
+              new ClientProposals(port, policy, work, order, caller::rejected),
+              new ClientReads(port, policy, work, order, out));
       hub.join(policy.sessions(), policy.rights(), out, standby)
           .ifPresent(
               welcome ->

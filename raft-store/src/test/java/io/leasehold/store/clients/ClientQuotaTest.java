@@ -254,6 +254,7 @@ final class ClientQuotaTest {
         new CommandPolicy(
             SessionRange.derive(secret), port.accounts().rights(Optional.empty()), "a", LEASES_MAX),
         new ClientWork(member.hub.budget, "a"),
+        new ProposalOrder(),
         rejection -> {});
   }
 

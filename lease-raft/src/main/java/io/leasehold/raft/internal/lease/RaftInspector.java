@@ -1,5 +1,6 @@
 package io.leasehold.raft.internal.lease;
 
+import io.leasehold.Lease;
 import io.leasehold.LeaseEvent;
 import io.leasehold.LeaseException;
 import io.leasehold.LeaseInspector;
@@ -7,6 +8,7 @@ import io.leasehold.LeaseLimits;
 import io.leasehold.LeaseStatus;
 import io.leasehold.LeaseUnavailableException;
 import io.leasehold.Subscription;
+import io.leasehold.holder.AcquireAndList;
 import io.leasehold.holder.Arguments;
 import io.leasehold.holder.NameFilter;
 import io.leasehold.raft.internal.transport.Transport;
@@ -26,11 +28,15 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** Linearizable reads, watches and revocation. Thread-safe. */
-final class RaftInspector implements LeaseInspector {
+final class RaftInspector implements LeaseInspector, AcquireAndList {
+
+  private static final String READ = "a read of the leases";
 
   private final ClientContext client;
   private final Transport transport;
   private final Map<LeaseWatch, String> suspended = new ConcurrentHashMap<>();
+
+  private volatile boolean readFailed;
 
   RaftInspector(ClientContext client, Transport transport) {
     this.client = client;
@@ -47,6 +53,39 @@ final class RaftInspector implements LeaseInspector {
     Arguments.check("prefix", LeaseLimits.faultInPrefix(prefix));
     LeaseInspector.checkPage(after, limit);
     return onCallbacks(read(view -> view.page(prefix, after, limit), Stream::toList));
+  }
+
+  /** The listing's barrier normally shares the log entry of the grant (correctness.md, P19). */
+  @Override
+  public Calls start(Lease lease, Duration maxWait, String prefix, String after, int limit) {
+    if (!(lease instanceof RaftLease own) || !own.belongsTo(client)) {
+      return AcquireAndList.inTurn(this).start(lease, maxWait, prefix, after, limit);
+    }
+    Function<Transport.View, CompletionStage<LeaseStore.Moment>> query =
+        view -> view.page(prefix, after, limit);
+    CompletableFuture<Transport.Barrier> barrier = new CompletableFuture<>();
+    CompletionStage<Boolean> granted =
+        own.acquire(
+            maxWait, acquire -> barrier.complete(client.admin().barrierWith(READ, acquire)));
+    CompletableFuture<List<LeaseStatus>> early =
+        barrier.thenCompose(sent -> read(sent, query, Stream::toList));
+    return new Calls(
+        granted,
+        () -> {
+          Grant grant = own.state().grant();
+          // Without a grant, the acquire was refused or is lost, and any linearizable page will do.
+          long needed = grant == null ? 0 : grant.grantedIndex();
+          return onCallbacks(
+              barrier
+                  .thenCompose(Transport.Barrier::index)
+                  .handle((index, failure) -> failure == null && index >= needed)
+                  .thenCompose(covered -> covered ? early : read(query, Stream::toList)));
+        });
+  }
+
+  @Override
+  public boolean hasReadFailed() {
+    return readFailed;
   }
 
   @Override
@@ -113,16 +152,26 @@ final class RaftInspector implements LeaseInspector {
   <T> CompletableFuture<T> read(
       Function<Transport.View, CompletionStage<LeaseStore.Moment>> query,
       Function<Stream<LeaseStatus>, T> collect) {
-    return client
-        .admin()
-        .read("a read of the leases")
+    return read(client.admin().barrier(READ), query, collect);
+  }
+
+  private <T> CompletableFuture<T> read(
+      Transport.Barrier barrier,
+      Function<Transport.View, CompletionStage<LeaseStore.Moment>> query,
+      Function<Stream<LeaseStatus>, T> collect) {
+    return transport
+        .viewAt(barrier)
         .thenComposeAsync(
-            view ->
-                query
-                    .apply(view)
-                    .thenApply(
-                        rows -> collect.apply(rows.leases().stream().map(RaftInspector::status))),
-            client.runtime().reads());
+            query, transport.queriesBlock() ? client.runtime().reads() : Runnable::run)
+        .whenComplete(
+            (rows, failure) -> {
+              // A failed barrier says nothing about the replica.
+              if (!barrier.index().toCompletableFuture().isCompletedExceptionally()) {
+                readFailed = failure != null;
+              }
+            })
+        .thenApply(rows -> collect.apply(rows.leases().stream().map(RaftInspector::status)))
+        .toCompletableFuture();
   }
 
   /** Completes on the callback executor, and fails only with a {@link LeaseException}. */

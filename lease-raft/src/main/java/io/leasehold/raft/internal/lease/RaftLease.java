@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /** A handle: a shared {@link LeaseState} and the settings for acquiring it. Thread-safe. */
@@ -44,6 +45,13 @@ final class RaftLease implements Lease, WaitMeters {
 
   @Override
   public CompletionStage<Boolean> acquire(Duration maxWait) {
+    return acquire(maxWait, client.runtime()::run);
+  }
+
+  /**
+   * @param strand runs the task that sends the request, unless the provider is closed
+   */
+  CompletionStage<Boolean> acquire(Duration maxWait, Executor strand) {
     Arguments.check("maxWait", LeaseLimits.faultInMaxWait(maxWait));
     long calledNanos = client.nowNanos();
     boolean waits = !maxWait.isZero();
@@ -60,7 +68,7 @@ final class RaftLease implements Lease, WaitMeters {
     Completion<Boolean> future = completion(() -> client.runtime().run(state::callerGone), measure);
     long waitNanos = (maxWait.compareTo(WAIT_MAX) < 0 ? maxWait : WAIT_MAX).toNanos();
     AcquireCaller caller = new AcquireCaller(future, waits, calledNanos + waitNanos);
-    client.runtime().run(() -> state.acquire(settings, caller));
+    strand.execute(() -> state.acquire(settings, caller));
     return future;
   }
 
@@ -107,6 +115,11 @@ final class RaftLease implements Lease, WaitMeters {
     if (entered) {
       client.meters().handedOver(wait.lease());
     }
+  }
+
+  @SuppressWarnings("ReferenceEquality") // each provider has one context
+  boolean belongsTo(ClientContext context) {
+    return client == context;
   }
 
   LeaseState state() {

@@ -12,6 +12,7 @@ import io.leasehold.store.guard.ClientTls;
 import io.leasehold.time.Ticker;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.thirdparty.io.grpc.CallOptions;
@@ -64,14 +65,14 @@ final class GrpcConnection extends ClientCall.Listener<Response> implements Netw
     var unused = closed.thenRun(queued::close);
   }
 
-  void start(ManagedChannel opened, Request hello) {
+  void start(ManagedChannel opened, List<Request> first) {
     channel.complete(opened);
     ClientCall<Request, Response> started =
         opened.newCall(ClientProtocol.CONNECT, CallOptions.DEFAULT);
     call = started;
     started.start(this, new Metadata());
-    started.sendMessage(hello);
-    // Accept responses only now, so that no request they trigger is sent concurrently with hello.
+    first.forEach(started::sendMessage);
+    // Accept responses only now, so that no request they trigger is sent concurrently with those.
     started.request(1);
   }
 

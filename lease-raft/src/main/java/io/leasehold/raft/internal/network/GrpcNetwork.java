@@ -99,9 +99,9 @@ public final class GrpcNetwork implements Network {
   }
 
   @Override
-  public Connection open(Address address, Request hello, Listener listener) {
+  public Connection open(Address address, List<Request> first, Listener listener) {
     GrpcConnection connection = new GrpcConnection(listener, tls, ticker);
-    Runnable start = () -> connection.attempt(() -> connect(address, hello, connection));
+    Runnable start = () -> connection.attempt(() -> connect(address, first, connection));
     if (tls.isEmpty() && NetUtil.isValidIpV4Address(address.host())) {
       // This does not block, but would take the CPU time of the caller, which renews leases.
       connection.cancelOnClose(HANDSHAKES.begin(start));
@@ -111,11 +111,11 @@ public final class GrpcNetwork implements Network {
     return connection;
   }
 
-  private void connect(Address address, Request hello, GrpcConnection connection)
+  private void connect(Address address, List<Request> first, GrpcConnection connection)
       throws IOException {
     NettyChannelBuilder builder = builder(address);
     if (tls.isEmpty()) {
-      connection.start(builder.usePlaintext().build(), hello);
+      connection.start(builder.usePlaintext().build(), first);
       return;
     }
     // This reads files, so do it here instead of blocking a shared handshake thread.
@@ -124,7 +124,7 @@ public final class GrpcNetwork implements Network {
     GrpcConnection.Step start =
         () -> {
           var handshake = new PreparedHandshake(context, address.host(), address.port());
-          connection.start(handshake.applyTo(builder, steps).build(), hello);
+          connection.start(handshake.applyTo(builder, steps).build(), first);
         };
     connection.cancelOnClose(HANDSHAKES.begin(() -> connection.attempt(start)));
   }

@@ -9,6 +9,7 @@ import io.leasehold.store.codec.proto.ClientProtos.Request;
 import io.leasehold.store.codec.proto.ClientProtos.Response;
 import io.leasehold.time.Timer;
 import java.time.Duration;
+import java.util.Optional;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 
 /**
@@ -37,13 +38,25 @@ final class Candidate implements MemberStream.Owner {
    * The parts that all candidates of a client share.
    *
    * @param noOp an encoded batch without any effect
+   * @param opening opens the client's first session
    */
   record Dialer(
-      Network network, ClientRuntime runtime, FailoverBudget budget, Hello hello, ByteString noOp) {
+      Network network,
+      ClientRuntime runtime,
+      FailoverBudget budget,
+      Hello hello,
+      ByteString noOp,
+      Propose opening) {
     MemberStream open(
         Address address, Hello.Builder greeting, boolean standby, MemberStream.Owner owner) {
       Request.Builder request = Request.newBuilder().setStandby(standby).setHello(greeting);
-      return new MemberStream(network, runtime, address, request, owner);
+      return new MemberStream(network, runtime, address, request, Optional.empty(), owner);
+    }
+
+    /** Also opens the first session, which then need not wait for the member's welcome. */
+    MemberStream openFirst(Address address, Hello.Builder greeting, MemberStream.Owner owner) {
+      Request.Builder request = Request.newBuilder().setHello(greeting);
+      return new MemberStream(network, runtime, address, request, Optional.of(opening), owner);
     }
   }
 
@@ -57,10 +70,14 @@ final class Candidate implements MemberStream.Owner {
     void failed(Candidate candidate, StreamFailure failure);
   }
 
-  Candidate(Dialer dialer, Address address, Hello.Builder hello, Observer observer) {
+  /**
+   * @param first whether the client has never been connected
+   */
+  Candidate(Dialer dialer, Address address, Hello.Builder hello, boolean first, Observer observer) {
     this.dialer = dialer;
     this.observer = observer;
-    this.stream = dialer.open(address, hello, false, this);
+    this.stream =
+        first ? dialer.openFirst(address, hello, this) : dialer.open(address, hello, false, this);
     this.timeout = dialer.runtime().after(TIMEOUT, this::check);
   }
 

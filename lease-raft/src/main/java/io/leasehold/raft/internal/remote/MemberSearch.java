@@ -236,7 +236,7 @@ final class MemberSearch implements Candidate.Observer {
   private void connect(Address address) {
     var hello =
         dialer.hello().toBuilder().setMember(owner.target()).setAvoidedMember(owner.avoided());
-    open.add(new Candidate(dialer, address, hello, this));
+    open.add(new Candidate(dialer, address, hello, owner.latest() == null, this));
   }
 
   private boolean connectNext(boolean urgent) {

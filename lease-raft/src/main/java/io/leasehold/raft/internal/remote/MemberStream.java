@@ -3,15 +3,21 @@ package io.leasehold.raft.internal.remote;
 import io.leasehold.raft.internal.runtime.ClientRuntime;
 import io.leasehold.store.codec.proto.ClientProtos.Failure;
 import io.leasehold.store.codec.proto.ClientProtos.Ping;
+import io.leasehold.store.codec.proto.ClientProtos.Propose;
 import io.leasehold.store.codec.proto.ClientProtos.Request;
 import io.leasehold.store.codec.proto.ClientProtos.Response;
 import io.leasehold.store.codec.proto.ClientProtos.Topology;
 import io.leasehold.store.codec.proto.ClientProtos.Welcome;
 import io.leasehold.text.Quoted;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** A stream to one member. Matches responses to requests. Confined to the strand. */
 final class MemberStream {
@@ -26,6 +32,7 @@ final class MemberStream {
   private Owner owner;
   private Welcome welcome = Welcome.getDefaultInstance();
   private Topology topology = Topology.getDefaultInstance();
+  private @Nullable CompletableFuture<Response> openingResponse;
   private long lastId = HELLO_ID;
   private long heardNanos;
   private long pingedNanos;
@@ -70,16 +77,32 @@ final class MemberStream {
     }
   }
 
-  /** Connects in the background. */
+  /**
+   * Connects in the background.
+   *
+   * @param opening a batch to send right behind the hello; see {@link #takeOpening}
+   */
   MemberStream(
-      Network network, ClientRuntime runtime, Address address, Request.Builder hello, Owner owner) {
+      Network network,
+      ClientRuntime runtime,
+      Address address,
+      Request.Builder hello,
+      Optional<Propose> opening,
+      Owner owner) {
     this.address = address;
     this.runtime = runtime;
     this.owner = owner;
     this.heardNanos = runtime.nowNanos();
     this.standby = hello.getStandby();
     this.receiver = new Receiver(runtime, this);
-    this.connection = network.open(address, hello.setId(HELLO_ID).build(), receiver);
+    List<Request> first = new ArrayList<>(List.of(hello.setId(HELLO_ID).build()));
+    if (opening.isPresent()) {
+      CompletableFuture<Response> response = new CompletableFuture<>();
+      first.add(Request.newBuilder().setId(++lastId).setPropose(opening.get()).build());
+      pending.put(lastId, response::complete);
+      openingResponse = response;
+    }
+    this.connection = network.open(address, first, receiver);
   }
 
   /**
@@ -111,6 +134,25 @@ final class MemberStream {
    */
   boolean supportsStandby() {
     return welcome.getStandbys();
+  }
+
+  boolean readsAfterProposals() {
+    return welcome.getReadsAfterProposals();
+  }
+
+  boolean hasOpening() {
+    return openingResponse != null;
+  }
+
+  /** Passes on the response to the batch that followed the hello. Call once. */
+  void takeOpening(Consumer<Response> handler) {
+    CompletableFuture<Response> response = Objects.requireNonNull(openingResponse);
+    openingResponse = null;
+    if (response.isDone()) {
+      handle(() -> handler.accept(response.join()));
+    } else {
+      pending.put(HELLO_ID + 1, handler);
+    }
   }
 
   /** Tells the member that this stream is only a standby. */
@@ -227,8 +269,12 @@ final class MemberStream {
     heardNanos = runtime.nowNanos();
     pinged = false;
     silent = false;
+    handle(() -> dispatch(response));
+  }
+
+  private void handle(Runnable message) {
     try {
-      dispatch(response);
+      message.run();
     } catch (RuntimeException e) {
       // Fail the stream. Skipping the message could hide an event, whereas a reconnect notifies
       // subscribers that they may have missed some.

@@ -13,8 +13,8 @@ public interface Network {
   /** Looks up the IP addresses of a host; fails if there are none. */
   CompletionStage<List<Address>> resolve(Address address);
 
-  /** Opens a stream on a new connection to a resolved address, and sends its first request. */
-  Connection open(Address address, Request hello, Listener listener);
+  /** Opens a stream on a new connection to a resolved address, and sends its first requests. */
+  Connection open(Address address, List<Request> first, Listener listener);
 
   /** One stream of {@code client.proto}. */
   interface Connection {

@@ -2,6 +2,7 @@ package io.leasehold.raft.internal.remote;
 
 import io.leasehold.LeaseDeniedException;
 import io.leasehold.raft.internal.runtime.ClientRuntime;
+import io.leasehold.raft.internal.transport.Transport;
 import io.leasehold.store.ProposeException;
 import io.leasehold.store.codec.proto.ClientProtos.Failure;
 import io.leasehold.store.codec.proto.ClientProtos.Read;
@@ -28,6 +29,9 @@ import org.jspecify.annotations.Nullable;
  * Sends reads a few at a time, so that their responses neither exceed the member's backlog limit
  * nor delay renewals. A read is repeated on the next stream until it times out. Confined to the
  * strand, except for {@link #submit}.
+ *
+ * <p>To save a round trip, a read is sent <i>early</i>, right behind its barrier's batch. That
+ * response counts only if it has at least the barrier's index (correctness.md, P19).
  */
 final class ReadQueue {
 
@@ -67,12 +71,13 @@ final class ReadQueue {
   }
 
   /**
-   * Returns a stage that completes on the strand, or fails with {@link ProposeException} or {@link
-   * LeaseDeniedException}.
+   * Returns a stage that completes on the strand. It fails with {@link ProposeException}, with
+   * {@link LeaseDeniedException}, or as the barrier does.
    */
-  <T> CompletionStage<T> submit(Read.Builder query, Function<Response, T> decode) {
+  <T> CompletionStage<T> submit(
+      Transport.Barrier barrier, Read.Builder query, Function<Response, T> decode) {
     PendingRead<T> read = new PendingRead<>(query, decode);
-    runtime.run(read::start);
+    runtime.run(() -> read.start(barrier));
     return read.result;
   }
 
@@ -100,6 +105,7 @@ final class ReadQueue {
         equal.stream()
             .mapToLong(read -> read.query.getIndex())
             .reduce(subscriptions.seenIndex(), Math::max);
+    boolean early = equal.stream().anyMatch(read -> !read.barrierIndex.isDone());
     for (PendingRead<?> read : equal) {
       read.query.setIndex(index);
       read.verifyLater();
@@ -107,9 +113,9 @@ final class ReadQueue {
     rowsInFlight += first.rows;
     inFlight.merge(first.key, 1, Integer::sum);
     member.send(
-        Request.newBuilder().setRead(first.query),
+        Request.newBuilder().setRead(first.query.setAfterProposal(early)),
         response -> {
-          equal.forEach(read -> read.onResponse(member, response));
+          equal.forEach(read -> read.onResponse(member, response, early));
           rowsInFlight -= first.rows;
           inFlight.computeIfPresent(first.key, (key, count) -> count == 1 ? null : count - 1);
           flush();
@@ -124,6 +130,10 @@ final class ReadQueue {
 
   private final class PendingRead<T> {
     final CompletableFuture<T> result = new CompletableFuture<>();
+
+    /** Completes on the strand, and never if the barrier fails. */
+    private final CompletableFuture<Long> barrierIndex = new CompletableFuture<>();
+
     private final Read.Builder query;
     private final Function<Response, T> decode;
     private final int rows;
@@ -133,28 +143,54 @@ final class ReadQueue {
 
     private Timer.Cancellable expiry = () -> {};
     private Timer.Cancellable slow = () -> {};
+    private boolean sendsEarly;
 
     PendingRead(Read.Builder query, Function<Response, T> decode) {
       this.query = query;
       this.decode = decode;
-      this.key =
-          query.hasFind() || query.hasPage() ? query.clone().clearIndex().build() : new Object();
+      this.key = query.hasFind() || query.hasPage() ? query.build() : new Object();
       this.rows =
           Math.max(ROWS_PER_READ_MIN, query.getPage().getLimit() + query.getClaims().getLimit());
     }
 
-    void start() {
-      if (stopReason != null) {
-        fail(stopReason);
-        return;
+    void start(Transport.Barrier barrier) {
+      runtime.continueWith(barrier.index(), this::onBarrier);
+      runtime.continueWith(barrier.sent(), (sent, never) -> sendEarly());
+    }
+
+    private void sendEarly() {
+      MemberStream member = selector.current();
+      if (!barrierIndex.isDone()
+          && !result.isDone()
+          && member != null
+          && member.readsAfterProposals()) {
+        sendsEarly = true;
+        enqueue();
+        // In a later task, which follows the batch and the other reads that it releases.
+        runtime.run(ReadQueue.this::flush);
       }
-      expiry = runtime.after(timeout, this::timedOut);
-      enqueue();
-      flush();
+    }
+
+    private void onBarrier(@Nullable Long index, @Nullable Throwable failure) {
+      if (index == null) {
+        fail(Objects.requireNonNull(failure));
+      } else if (stopReason != null) {
+        fail(stopReason);
+      } else if (!result.isDone()) {
+        query.setIndex(index);
+        expiry = runtime.after(timeout, this::timedOut);
+        barrierIndex.complete(index);
+        if (!sendsEarly) {
+          enqueue();
+        }
+        flush();
+      }
     }
 
     private void enqueue() {
-      unsent.computeIfAbsent(key, absent -> new LinkedHashSet<>()).add(this);
+      if (!result.isDone()) {
+        unsent.computeIfAbsent(key, absent -> new LinkedHashSet<>()).add(this);
+      }
     }
 
     private void verifyLater() {
@@ -162,26 +198,40 @@ final class ReadQueue {
           runtime.after(
               budget.retryPause(),
               () -> {
-                selector.verify(query.getIndex());
+                if (barrierIndex.isDone()) {
+                  selector.verify(query.getIndex());
+                }
                 verifyLater();
               });
     }
 
-    private void onResponse(MemberStream member, Response response) {
+    private void onResponse(MemberStream member, Response response, boolean early) {
       slow.cancel();
       if (!response.hasFailure()) {
         T value = decode.apply(response);
-        subscriptions.observed(response.getLeases().getIndex());
-        expiry.cancel();
-        result.complete(value);
+        long readIndex = response.getLeases().getIndex();
+        subscriptions.observed(readIndex);
+        var unused =
+            barrierIndex.thenAccept(
+                index -> {
+                  // The next stream may lead to a recreated cluster, whose log has other indexes.
+                  if (early && (readIndex < index || member.isClosed())) {
+                    enqueue();
+                  } else {
+                    expiry.cancel();
+                    result.complete(value);
+                  }
+                });
       } else if (response.getFailure().getCode() == Failure.Code.DENIED) {
         expiry.cancel();
         result.completeExceptionally(
             new LeaseDeniedException(Quoted.line(response.getFailure().getMessage())));
+      } else if (early && response.getFailure().getCode() == Failure.Code.UNAVAILABLE) {
+        var unused = barrierIndex.thenRun(this::enqueue);
       } else if (!member.isClosed()) {
         selector.verify(query.getIndex());
         fail(Quoted.line(response.getFailure().getMessage()));
-      } else if (!result.isDone()) {
+      } else {
         enqueue();
       }
     }
@@ -198,11 +248,15 @@ final class ReadQueue {
     }
 
     void fail(String why) {
+      fail(new ProposeException(why, true, null));
+    }
+
+    private void fail(Throwable failure) {
       expiry.cancel();
       slow.cancel();
       unsent.computeIfPresent(
           key, (same, equal) -> equal.remove(this) && equal.isEmpty() ? null : equal);
-      result.completeExceptionally(new ProposeException(why, true, null));
+      result.completeExceptionally(failure);
     }
   }
 }

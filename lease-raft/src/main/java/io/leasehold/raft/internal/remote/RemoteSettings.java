@@ -11,4 +11,9 @@ import java.util.List;
  * @param readTimeout the timeout of one read, including reconnects
  */
 public record RemoteSettings(
-    String cluster, String name, List<Address> seeds, boolean discovery, Duration readTimeout) {}
+    String cluster,
+    String name,
+    List<Address> seeds,
+    boolean discovery,
+    Duration readTimeout,
+    Duration sessionTtl) {}

@@ -18,6 +18,7 @@ import io.leasehold.store.codec.proto.ClientProtos.Request;
 import io.leasehold.store.codec.proto.ClientProtos.Response;
 import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.BatchReply;
+import io.leasehold.store.core.Command;
 import io.leasehold.store.core.Limits;
 import io.leasehold.store.core.SessionId;
 import io.leasehold.text.Quoted;
@@ -29,6 +30,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
@@ -56,6 +58,8 @@ public final class RemoteTransport implements Transport, AutoCloseable {
   private final FailoverBudget budget;
   private final MemberSelector selector;
   private final ReadQueue reads;
+  private final SessionId firstSession;
+  private @Nullable DelayedRenewal renewal;
   private boolean rejoining;
   private Runnable heldRejection = () -> {};
   private Timer.Cancellable heldUntil = () -> {};
@@ -89,8 +93,16 @@ public final class RemoteTransport implements Transport, AutoCloseable {
             .build();
     // No session has this id, so the batch commits without any effect.
     ByteString noOp = encode(Batch.of(newSessionId(), 2, List.of()));
+    firstSession = newSessionId();
+    Command open = new Command.OpenSession(name, settings.sessionTtl().toNanos());
+    // Marked as a retry, because another connection attempt may already have opened the session.
+    Propose opening =
+        Propose.newBuilder()
+            .setAttempt(1)
+            .setBatch(encode(Batch.of(firstSession, 1, List.of(open))))
+            .build();
     budget = new FailoverBudget(runtime::nowNanos);
-    Candidate.Dialer dialer = new Candidate.Dialer(network, runtime, budget, hello, noOp);
+    Candidate.Dialer dialer = new Candidate.Dialer(network, runtime, budget, hello, noOp, opening);
     selector = new MemberSelector(dialer, settings, random, new SelectedStream());
     reads = new ReadQueue(runtime, selector, budget, subscriptions, settings.readTimeout());
     runtime.run(selector::connect);
@@ -132,6 +144,25 @@ public final class RemoteTransport implements Transport, AutoCloseable {
   public CompletionStage<BatchReply> propose(Batch batch, int attempt, Deadline deadline) {
     budget.follow(deadline);
     return propose(batch, attempt);
+  }
+
+  @Override
+  public void hurry() {
+    runtime.run(
+        () -> {
+          if (renewal != null) {
+            renewal.hurry(runtime.nowNanos());
+          }
+        });
+  }
+
+  /** Other streams may have an opening too. Their responses are outdated after the first's. */
+  @Override
+  public Optional<SessionId> sessionBeingOpened() {
+    MemberStream member = selector.current();
+    return connections.get() == 1 && member != null && member.hasOpening()
+        ? Optional.of(firstSession)
+        : Optional.empty();
   }
 
   @Override
@@ -178,23 +209,35 @@ public final class RemoteTransport implements Transport, AutoCloseable {
     unanswered.put(batch.origin(), sent);
     long delayNanos =
         batch.commands().isEmpty() ? Long.MAX_VALUE : rejoining ? member.spreadNanos() : 0;
-    Propose.Builder propose =
+    Propose propose =
         Propose.newBuilder()
             .setBatch(encode(batch))
             .setAttempt(attempt)
-            .setMaxDelayNanos(Math.min(delayNanos, budget.combineNanos()));
+            .setMaxDelayNanos(Math.min(delayNanos, budget.combineNanos()))
+            .build();
+    // After a change of member, the delay must stay: it spreads the load of a failover.
+    DelayedRenewal delayed =
+        batch.commands().isEmpty() && !rejoining
+            ? new DelayedRenewal(member, propose, runtime.nowNanos())
+            : null;
+    renewal = delayed == null ? renewal : delayed;
     long seenIndex = subscriptions.seenIndex();
-    member.send(
-        Request.newBuilder().setPropose(propose),
+    Consumer<Response> handler =
         response -> {
           unanswered.remove(batch.origin(), sent);
+          boolean copied = delayed != null && delayed.answered();
           if (response.hasFailure()) {
-            fail(batch, onFailure(response.getFailure()), result);
+            fail(batch, onFailure(response.getFailure(), copied), result);
           } else {
             rejoining = false;
             result.complete(onReply(response.getReply(), seenIndex));
           }
-        });
+        };
+    if (sessionBeingOpened().equals(batch.origin().map(Batch.Origin::session))) {
+      member.takeOpening(handler);
+    } else {
+      member.send(Request.newBuilder().setPropose(propose), handler);
+    }
   }
 
   private ByteString encode(Batch batch) {
@@ -232,7 +275,7 @@ public final class RemoteTransport implements Transport, AutoCloseable {
     rejection.run();
   }
 
-  private ProposeException onFailure(Failure failure) {
+  private ProposeException onFailure(Failure failure, boolean copied) {
     String message = Quoted.line(failure.getMessage());
     if (failure.getCode() != Failure.Code.UNAVAILABLE) {
       lastRejection = message;
@@ -240,7 +283,7 @@ public final class RemoteTransport implements Transport, AutoCloseable {
     if (failure.getCode() == Failure.Code.INVALID || failure.getCode() == Failure.Code.DENIED) {
       selector.rejected();
     }
-    return new ProposeException(message, failure.getNotApplied(), null);
+    return new ProposeException(message, failure.getNotApplied() && !copied, null);
   }
 
   private BatchReply onReply(ByteString encoded, long seenBeforeSend) {
@@ -277,17 +320,19 @@ public final class RemoteTransport implements Transport, AutoCloseable {
 
   @Override
   public CompletionStage<View> readAt(long index) {
-    return reads.submit(
-        Read.newBuilder().setIndex(index), response -> new RemoteView(reads, index));
+    Barrier known = Barrier.at(index);
+    return reads.submit(known, Read.newBuilder(), response -> new RemoteView(reads, known));
   }
 
-  /**
-   * Returns the view without waiting for the index. That saves a round trip, and is safe because
-   * every query carries the index.
-   */
+  /** Returns the view immediately, because each of its queries waits for the barrier. */
   @Override
-  public CompletionStage<View> viewAt(long index) {
-    return CompletableFuture.completedFuture(new RemoteView(reads, index));
+  public CompletionStage<View> viewAt(Barrier barrier) {
+    return CompletableFuture.completedFuture(new RemoteView(reads, barrier));
+  }
+
+  @Override
+  public boolean queriesBlock() {
+    return false;
   }
 
   /**

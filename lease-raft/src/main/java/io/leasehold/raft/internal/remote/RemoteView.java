@@ -16,8 +16,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Reads a member's table at or after an index. Long lists are read in chunks. Thread-safe. */
-record RemoteView(ReadQueue reads, long index) implements Transport.View {
+/** Reads a member's table at or after a barrier. Long lists are read in chunks. Thread-safe. */
+record RemoteView(ReadQueue reads, Transport.Barrier barrier) implements Transport.View {
 
   /**
    * The most rows per read. A watch's page must fit in one read, because the watch needs a single
@@ -27,7 +27,7 @@ record RemoteView(ReadQueue reads, long index) implements Transport.View {
 
   @Override
   public CompletionStage<LeaseStore.Moment> find(String name) {
-    return reads.submit(query().setFind(name), RemoteView::moment);
+    return reads.submit(barrier, Read.newBuilder().setFind(name), RemoteView::moment);
   }
 
   @Override
@@ -48,7 +48,7 @@ record RemoteView(ReadQueue reads, long index) implements Transport.View {
         Read.Page.newBuilder().setPrefix(prefix).setAfter(after).setLimit(wanted);
     var unused =
         reads
-            .submit(query().setPage(page), RemoteView::moment)
+            .submit(barrier, Read.newBuilder().setPage(page), RemoteView::moment)
             .thenAccept(
                 chunk -> {
                   rows.addAll(chunk.leases());
@@ -74,12 +74,9 @@ record RemoteView(ReadQueue reads, long index) implements Transport.View {
   @Override
   public CompletionStage<ClaimPage> claims(SessionId session, Optional<Claim> after, int limit) {
     return reads.submit(
-        query().setClaims(ClientCodec.claimsQuery(session, after, limit)),
+        barrier,
+        Read.newBuilder().setClaims(ClientCodec.claimsQuery(session, after, limit)),
         response -> ClientCodec.claims(session, response.getClaims()));
-  }
-
-  private Read.Builder query() {
-    return Read.newBuilder().setIndex(index);
   }
 
   private static LeaseStore.Moment moment(Response response) {

@@ -43,12 +43,36 @@ public final class AdminClient {
   }
 
   /**
-   * Returns a linearizable view: commits a no-op, then reads at its log index. Ratis' own
-   * linearizable reads have returned stale data on a newly partitioned leader.
+   * Commits a no-op, at whose log index a read is linearizable. Ratis' own linearizable reads have
+   * returned stale data on a newly partitioned leader.
    */
+  public Transport.Barrier barrier(String what) {
+    Request request = new Request(Placeholders.BARRIER, what, false);
+    runtime.run(request::sendRequest);
+    return request.asBarrier();
+  }
+
+  /**
+   * Runs a task on the strand, and adds a barrier to the batch of the command that it sends. The
+   * barrier fails if that batch has no room for it.
+   */
+  public Transport.Barrier barrierWith(String what, Runnable task) {
+    Request request = new Request(Placeholders.BARRIER, what, false);
+    runtime.run(
+        () -> {
+          if (session.hasRoomForTwo()) {
+            session.collect(request::sendRequest, task);
+          } else {
+            task.run();
+            request.fail("The next batch has no room for " + what, false);
+          }
+        });
+    return request.asBarrier();
+  }
+
+  /** Returns a linearizable view. A failure of its barrier may surface only in its queries. */
   public CompletableFuture<Transport.View> read(String what) {
-    return request(Placeholders.BARRIER, what, false)
-        .thenCompose(applied -> transport.viewAt(applied.index()));
+    return transport.viewAt(barrier(what)).toCompletableFuture();
   }
 
   /**
@@ -61,6 +85,7 @@ public final class AdminClient {
     private final String what;
     private final boolean hasEffect;
     private final CompletableFuture<CommandResult.Applied> completion = new CompletableFuture<>();
+    private final CompletableFuture<Void> sent = new CompletableFuture<>();
     private @Nullable PendingCommand call;
     private Timer.Cancellable timeout = () -> {};
 
@@ -68,6 +93,10 @@ public final class AdminClient {
       this.command = command;
       this.what = what;
       this.hasEffect = hasEffect;
+    }
+
+    Transport.Barrier asBarrier() {
+      return new Transport.Barrier(sent, completion.thenApply(CommandResult.Applied::index));
     }
 
     void sendRequest() {
@@ -82,7 +111,8 @@ public final class AdminClient {
                 .formatted(what),
             false);
       } else {
-        call = session.send(command, this::answered);
+        call = new PendingCommand(command, () -> sent.complete(null), this::answered);
+        session.send(call);
       }
     }
 

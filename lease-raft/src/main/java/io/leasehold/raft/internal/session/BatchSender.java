@@ -107,6 +107,11 @@ final class BatchSender {
     return inFlight != null;
   }
 
+  /** Whether the batch in flight is only a renewal. */
+  boolean isRenewing() {
+    return inFlight != null && inFlight.batch.commands().isEmpty();
+  }
+
   /**
    * Sends a batch; no other may be in flight.
    *

@@ -8,10 +8,16 @@ public final class PendingCommand {
 
   private final Command command;
   private final Consumer<CommandResult> onResult;
+  private final Runnable onSent;
   private State state = State.WAITING;
 
   public PendingCommand(Command command, Consumer<CommandResult> onResult) {
+    this(command, () -> {}, onResult);
+  }
+
+  PendingCommand(Command command, Runnable onSent, Consumer<CommandResult> onResult) {
     this.command = command;
+    this.onSent = onSent;
     this.onResult = onResult;
   }
 
@@ -37,6 +43,7 @@ public final class PendingCommand {
 
   void markSent() {
     state = State.SENT;
+    onSent.run();
   }
 
   /** No attempt has applied the command, or ever will. */

@@ -68,6 +68,7 @@ public final class SessionClient implements BatchSender.Owner, Reconciliation.Se
   private Timer.@Nullable Cancellable wakeUp;
   private long sequence;
   private long lastSentNanos;
+  private boolean collecting;
   private boolean lastRejected;
   private boolean commandsRejected;
   private long answeredIndex;
@@ -152,6 +153,11 @@ public final class SessionClient implements BatchSender.Owner, Reconciliation.Se
     return overloaded;
   }
 
+  /** Whether two more commands would be accepted, and fit in the next batch. */
+  boolean hasRoomForTwo() {
+    return outbox.size() + 2 <= Math.min(settings.callsMax(), settings.batchSize());
+  }
+
   /** Notes that a caller has completed and may call again soon. */
   public void callerAnswered() {
     linger.callerAnswered();
@@ -202,7 +208,22 @@ public final class SessionClient implements BatchSender.Owner, Reconciliation.Se
     }
     outbox.add(call);
     meters.unsent(outbox.size());
+    if (outbox.size() == 1 && sender.isRenewing()) {
+      transport.hurry();
+    }
     sendWhenReady();
+  }
+
+  /** Runs two tasks, and sends no batch in between. */
+  void collect(Runnable first, Runnable second) {
+    collecting = true;
+    try {
+      first.run();
+      second.run();
+    } finally {
+      collecting = false;
+      sendWhenReady();
+    }
   }
 
   /**
@@ -258,7 +279,7 @@ public final class SessionClient implements BatchSender.Owner, Reconciliation.Se
   }
 
   private void sendWhenReady() {
-    if ((state != State.ACTIVE && state != State.LINGERING) || sender.isBusy()) {
+    if ((state != State.ACTIVE && state != State.LINGERING) || collecting || sender.isBusy()) {
       return;
     }
     long pauseNanos = sender.pauseNanos();
@@ -304,7 +325,7 @@ public final class SessionClient implements BatchSender.Owner, Reconciliation.Se
     if (open == null) {
       Command opening = new Command.OpenSession(transport.node(), settings.sessionTtl().toNanos());
       sequence = 0;
-      sendBatch(newIds.get(), List.of(opening), List.of());
+      sendBatch(transport.sessionBeingOpened().orElseGet(newIds), List.of(opening), List.of());
       return;
     }
     // Renews with an empty batch, because the commands may be rejected again.

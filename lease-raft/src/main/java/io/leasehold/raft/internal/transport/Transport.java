@@ -1,5 +1,7 @@
 package io.leasehold.raft.internal.transport;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import io.leasehold.Subscription;
 import io.leasehold.holder.NameFilter;
 import io.leasehold.store.LeaseStore;
@@ -42,6 +44,17 @@ public interface Transport {
     return propose(batch, attempt);
   }
 
+  /** Ends the delay of the renewal in flight, because a command waits for it. */
+  default void hurry() {}
+
+  /**
+   * Returns a session that the transport has begun to open while it connected. Its opening batch
+   * must still be proposed, and gets that response. Call on the strand.
+   */
+  default Optional<SessionId> sessionBeingOpened() {
+    return Optional.empty();
+  }
+
   /** A session's nearest deadline. May be read on the strand at any time. */
   interface Deadline {
 
@@ -80,9 +93,28 @@ public interface Transport {
    */
   CompletionStage<View> readAt(long index);
 
-  /** Like {@link #readAt}, but may leave the wait for the index to the view's queries. */
-  default CompletionStage<View> viewAt(long index) {
-    return readAt(index);
+  /**
+   * A no-op in the session's batches, at whose log index a read is linearizable.
+   *
+   * @param sent completes just before its batch is first proposed, in the same task of the strand
+   * @param index fails if the store does not respond in time
+   */
+  record Barrier(CompletionStage<Void> sent, CompletionStage<Long> index) {
+
+    /** Stands for an entry that is known to be committed. */
+    public static Barrier at(long index) {
+      return new Barrier(completedFuture(null), completedFuture(index));
+    }
+  }
+
+  /** Like {@link #readAt}, but may leave the wait for the barrier to the view's queries. */
+  default CompletionStage<View> viewAt(Barrier barrier) {
+    return barrier.index().thenCompose(this::readAt);
+  }
+
+  /** Whether a view's queries read the disk on the calling thread. */
+  default boolean queriesBlock() {
+    return true;
   }
 
   /** Returns why the store cannot serve this client yet, if known, for timeout messages. */
