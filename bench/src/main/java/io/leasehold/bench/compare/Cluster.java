@@ -94,6 +94,20 @@ final class Cluster implements Subject, AutoCloseable {
     return new RecipeRound(arrivals, outcome, cpu.read().minus(before));
   }
 
+  /** Returns each round's median in milliseconds. The cluster must serve remote callers. */
+  double[] runLatency(LatencyRow row, int rounds) throws IOException, InterruptedException {
+    int leader = leader(false);
+    WorkerProcess callers = workers.get(workers.size() - 1);
+    callers.send(new Worker.RunLatency(row, leader, rounds, load.window.toNanos()));
+    double[] medians =
+        callers.receive(
+            double[].class, load.window.plusSeconds(1).multipliedBy(rounds).plus(RECIPE_TIMEOUT));
+    if (leader(false) != leader) {
+      throw new IOException("the leader changed");
+    }
+    return medians;
+  }
+
   @Override
   public String name() {
     return candidate.name();

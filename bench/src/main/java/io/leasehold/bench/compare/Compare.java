@@ -4,8 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
 import io.leasehold.bench.load.DiskProbe;
-import io.leasehold.bench.process.ClassPaths;
-import io.leasehold.bench.process.Jvm;
 import io.leasehold.harness.DurationNotation;
 import java.io.File;
 import java.io.IOException;
@@ -36,12 +34,6 @@ import picocli.CommandLine.Spec;
     showDefaultValues = true,
     description = "Compares Leasehold with other stores in short, shuffled, paired rounds.")
 public final class Compare implements Callable<Integer> {
-
-  /**
-   * The system property that passes the run's directory to this command when it relaunches itself
-   * under the delay line.
-   */
-  private static final String DELAYED_FOLDER = "leasehold.bench.delayedFolder";
 
   @Option(
       names = "--stores",
@@ -144,9 +136,9 @@ public final class Compare implements Callable<Integer> {
       applyRecipeDefaults();
     }
     validate();
-    String delayed = System.getProperty(DELAYED_FOLDER);
+    Path delayed = LoopbackDelays.inheritedFolder().orElse(null);
     if (delayed != null) {
-      return measure(Path.of(delayed), new LoopbackDelays(Path.of(delayed))) ? 0 : 1;
+      return measure(delayed, new LoopbackDelays(delayed)) ? 0 : 1;
     }
     long start = System.nanoTime();
     PrintWriter out = cli().getOut();
@@ -192,9 +184,9 @@ public final class Compare implements Callable<Integer> {
   }
 
   private boolean measureUnderDelayLine(Path folder) throws IOException, InterruptedException {
-    List<String> command;
+    ProcessBuilder relaunch;
     try {
-      command = new ArrayList<>(LoopbackDelays.build(folder));
+      relaunch = LoopbackDelays.relaunch(folder, cli());
     } catch (IOException e) {
       if (!recipes.isEmpty()) {
         cli().getOut().println("Cannot delay the responses: " + e.getMessage());
@@ -205,10 +197,7 @@ public final class Compare implements Callable<Integer> {
       measure(folder, null);
       return false;
     }
-    List<String> options = List.of("-XX:TieredStopAtLevel=1", "-D" + DELAYED_FOLDER + "=" + folder);
-    command.addAll(Jvm.launcher(options, ClassPaths.OWN, Compare.class).command());
-    command.addAll(cli().getParseResult().originalArgs());
-    return new ProcessBuilder(command).inheritIO().start().waitFor() == 0;
+    return relaunch.start().waitFor() == 0;
   }
 
   private boolean measure(Path folder, @Nullable LoopbackDelays delays)
@@ -288,18 +277,7 @@ public final class Compare implements Callable<Integer> {
           known.contains(name) || builds.containsKey(name),
           "Unknown store '" + name + "'; choose from " + known + ", or build with -Ppeers");
     }
-    builds.forEach(
-        (name, classPath) -> {
-          require(
-              name.matches("\\w[\\w.-]*") && !known.contains(name),
-              "Invalid build name '" + name + "'; use letters and digits, and none of " + known);
-          // Without this check, a mistyped path would measure the current build under another name.
-          require(
-              ClassPaths.hasLeasehold(classPath),
-              "No Leasehold classes in '"
-                  + classPath
-                  + "'; list the build's jars or class directories");
-        });
+    Candidate.check(builds, cli());
     for (String option : jvmOptions) {
       require(
           option.startsWith("-")

@@ -20,6 +20,11 @@ public interface Endpoint {
     throw new UnsupportedOperationException("this endpoint has no recipes");
   }
 
+  /** Starts to connect a new client, if the store {@linkplain Store#hasClients has clients}. */
+  default MemberClient connect(int node) {
+    throw new UnsupportedOperationException("this endpoint has no clients");
+  }
+
   /** The ports on which the members serve the clients of {@link #recipeLock}. */
   default List<Integer> clientPorts() {
     throw new UnsupportedOperationException("this endpoint has no recipes");

@@ -27,6 +27,13 @@ public interface HttpCluster extends AutoCloseable {
    */
   Request acquire(String name, Duration ttl, Function<Request, JsonNode> http);
 
+  /**
+   * Returns whether the member at a port leads.
+   *
+   * @param http sends a request to that port and returns the response
+   */
+  boolean leads(int port, Function<Request, JsonNode> http);
+
   /** Returns whether a renewal's response confirms the lease. */
   boolean isAlive(JsonNode response);
 

@@ -20,7 +20,9 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
+import java.util.random.RandomGenerator;
 import org.HdrHistogram.ConcurrentHistogram;
 import org.HdrHistogram.Histogram;
 
@@ -68,7 +70,10 @@ final class HttpHolders {
     this.count = count;
   }
 
-  /** Waits for the members, and acquires the leases that {@link #saturate} renews. */
+  /**
+   * Waits for the members, and acquires the leases that {@link #saturate} and {@link
+   * #renewOnLeader} renew.
+   */
   void prepare() {
     for (int port : ports) {
       Patience.until(
@@ -107,6 +112,33 @@ final class HttpHolders {
     phase.end = System.nanoTime() + length.toNanos();
     running.forEach(CompletableFuture::join);
     return phase.results;
+  }
+
+  /** Renews the leases in turn, at random times, and returns each renewal's milliseconds. */
+  double[] renewOnLeader(int perSecond, Duration length, RandomGenerator random) {
+    int leader =
+        Patience.until(
+            "an election",
+            TIMEOUT,
+            () ->
+                ports.stream()
+                    .filter(port -> cluster.leads(port, request -> join(post(port, request))))
+                    .findFirst());
+    List<Future<Double>> renewals = new ArrayList<>();
+    for (long end = System.nanoTime() + length.toNanos(); System.nanoTime() < end; ) {
+      LockSupport.parkNanos(Math.round(random.nextExponential() * 1e9 / perSecond));
+      long sent = System.nanoTime();
+      renewals.add(
+          post(leader, longLived.get(renewals.size() % count).renewal())
+              .map(
+                  response -> {
+                    if (!cluster.isAlive(response)) {
+                      throw new IllegalStateException("a lease was lost: " + response);
+                    }
+                    return (System.nanoTime() - sent) / 1e6;
+                  }));
+    }
+    return renewals.stream().mapToDouble(HttpHolders::join).toArray();
   }
 
   private <T> List<T> acquireAll(String prefix, Duration ttl, Function<Holder, T> then) {

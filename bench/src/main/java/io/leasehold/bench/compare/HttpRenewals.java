@@ -10,7 +10,9 @@ import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.stream.IntStream;
 import picocli.CommandLine;
@@ -26,6 +28,10 @@ import picocli.CommandLine.Option;
 public final class HttpRenewals implements Callable<Integer> {
 
   private static final Duration PACED_TTL = Duration.ofSeconds(10);
+  private static final int WARM_UP_TURNS = 4;
+
+  @Option(names = "--without-peers", description = "Measures only the builds of Leasehold.")
+  private boolean withoutPeers;
 
   @Option(names = "--holders", description = "Holders per store, each with one lease.")
   private int holders = 1_000;
@@ -41,6 +47,12 @@ public final class HttpRenewals implements Callable<Integer> {
 
   @Option(names = "--paced", description = "Seconds of paced renewals at a TTL of 10 s.")
   private int paced = 20;
+
+  @Option(
+      names = "--build",
+      paramLabel = "NAME=JAR",
+      description = "Another build's cluster-harness.jar, as an extra store. Repeatable.")
+  private Map<String, String> builds = new LinkedHashMap<>();
 
   private record Measured(
       String store,
@@ -65,13 +77,20 @@ public final class HttpRenewals implements Callable<Integer> {
       throw new CommandLine.ParameterException(
           new CommandLine(this), "--holders, --rounds, --window and --paced must be at least 1");
     }
+    List<Candidate> candidates =
+        Candidate.of(
+            withoutPeers ? List.of(new LeaseholdStore()) : Store.all(),
+            builds,
+            new CommandLine(this));
     Vertx vertx = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(1));
     List<Measured> stores = new ArrayList<>();
     WorkFolder folder = WorkFolder.create("http-renewals");
     try {
-      for (Store store : Store.all()) {
+      for (Candidate store : candidates) {
         store
-            .startHttp(Files.createDirectory(folder.path().resolve(store.name())))
+            .store()
+            .startHttp(
+                Files.createDirectory(folder.path().resolve(store.name())), store.classPath())
             .ifPresent(
                 cluster ->
                     stores.add(
@@ -93,9 +112,13 @@ public final class HttpRenewals implements Callable<Integer> {
   }
 
   private void saturate(List<Measured> stores) {
-    for (Measured each : stores) {
-      each.holders().prepare();
-      each.holders().saturate(Duration.ofSeconds(warmUp).multipliedBy(4).dividedBy(5));
+    stores.forEach(each -> each.holders().prepare());
+    // In turns, so that all stores are equally warm when the rounds begin.
+    for (int turn = 0; turn < WARM_UP_TURNS; turn++) {
+      for (Measured each : stores) {
+        each.holders()
+            .saturate(Duration.ofSeconds(warmUp).multipliedBy(4).dividedBy(5 * WARM_UP_TURNS));
+      }
     }
     List<Measured> order = new ArrayList<>(stores);
     for (int round = 1; round <= rounds; round++) {

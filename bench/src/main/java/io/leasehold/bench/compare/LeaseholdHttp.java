@@ -2,24 +2,48 @@ package io.leasehold.bench.compare;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.leasehold.harness.process.LocalCluster;
+import io.leasehold.harness.process.NodePlan;
+import io.leasehold.harness.process.NodeProcess;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 
 /** Three standalone members with the JVM's default options. */
 final class LeaseholdHttp implements HttpCluster {
 
-  private final LocalCluster members;
+  private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
 
-  LeaseholdHttp(Path directory) {
-    members = LocalCluster.start(LocalCluster.plan(directory, Site.NODES, List.of()));
+  private final List<NodeProcess> members = new ArrayList<>();
+
+  /**
+   * @param build the jar of another build, or empty
+   */
+  LeaseholdHttp(Path directory, String build) {
+    Optional<Path> jar = Optional.of(build).filter(path -> !path.isEmpty()).map(Path::of);
+    try {
+      for (NodePlan plan : LocalCluster.plan(directory, Site.NODES, List.of())) {
+        members.add(NodeProcess.start(plan, List.of(), jar));
+      }
+      members.forEach(member -> member.awaitReady(START_TIMEOUT));
+    } catch (RuntimeException e) {
+      close();
+      throw e;
+    }
   }
 
   @Override
   public List<Integer> ports() {
-    return members.ids().stream().map(id -> members.plan(id).http().port()).toList();
+    return members.stream().map(member -> member.http().port()).toList();
+  }
+
+  @Override
+  public boolean leads(int port, Function<Request, JsonNode> http) {
+    NodeProcess member = members.get(ports().indexOf(port));
+    return member.id().equals(member.client().status().join().leader());
   }
 
   @Override
@@ -38,7 +62,6 @@ final class LeaseholdHttp implements HttpCluster {
 
   @Override
   public void close() {
-    members.killAll();
-    members.close();
+    members.forEach(NodeProcess::kill);
   }
 }

@@ -28,6 +28,9 @@ final class LeaseholdStore implements Store {
   private static final List<String> IDS = List.of("n0", "n1", "n2");
   private static final Duration TTL = Duration.ofSeconds(10);
 
+  /** Outlasts the first requests of many clients in a new JVM, on two slow cores. */
+  private static final Duration COLD_TIMEOUT = Duration.ofSeconds(30);
+
   @Override
   public String name() {
     return "leasehold";
@@ -39,13 +42,18 @@ final class LeaseholdStore implements Store {
   }
 
   @Override
+  public boolean hasClients() {
+    return true;
+  }
+
+  @Override
   public boolean hasRecipes() {
     return true;
   }
 
   @Override
-  public Optional<HttpCluster> startHttp(Path directory) {
-    return Optional.of(new LeaseholdHttp(directory));
+  public Optional<HttpCluster> startHttp(Path directory, String build) {
+    return Optional.of(new LeaseholdHttp(directory, build));
   }
 
   @Override
@@ -72,6 +80,42 @@ final class LeaseholdStore implements Store {
     return new Embedded(RaftLeases.start(config));
   }
 
+  private static RecipeLock recipes(RemoteLeases client, String name, String owner) {
+    LeaseSettings settings = LeaseSettings.of(name, owner, TTL);
+    ReadWriteLease lock = ReadWriteLease.of(client, settings);
+    LeaseSemaphore semaphore =
+        LeaseSemaphore.of(client, settings.withName(name + "-semaphore"), RecipeLock.PERMITS);
+    return (access, maxWait) ->
+        switch (access) {
+          case READ -> lock.acquireRead(maxWait);
+          case WRITE -> lock.acquireWrite(maxWait);
+          case PERMIT -> semaphore.acquire(maxWait);
+        };
+  }
+
+  private record Pinned(RemoteLeases client) implements MemberClient {
+
+    @Override
+    public Contender contender(String lease) {
+      return new NodeTarget.Handle(client.lease(LeaseSettings.of(lease, "client", TTL)));
+    }
+
+    @Override
+    public void read(String lease) {
+      var unused = client.inspector().find(lease).toCompletableFuture().join();
+    }
+
+    @Override
+    public RecipeLock recipeLock(String name) {
+      return recipes(client, name, "client");
+    }
+
+    @Override
+    public void close() {
+      client.close();
+    }
+  }
+
   /** Each client gets all seeds and chooses its member itself. */
   private record Remote(List<Integer> clientPorts, Map<Integer, RemoteLeases> clients)
       implements Endpoint {
@@ -83,17 +127,17 @@ final class LeaseholdStore implements Store {
 
     @Override
     public RecipeLock recipeLock(int connection, String name) {
-      RemoteLeases client = client(connection);
-      LeaseSettings settings = LeaseSettings.of(name, "client" + connection, TTL);
-      ReadWriteLease lock = ReadWriteLease.of(client, settings);
-      LeaseSemaphore semaphore =
-          LeaseSemaphore.of(client, settings.withName(name + "-semaphore"), RecipeLock.PERMITS);
-      return (access, maxWait) ->
-          switch (access) {
-            case READ -> lock.acquireRead(maxWait);
-            case WRITE -> lock.acquireWrite(maxWait);
-            case PERMIT -> semaphore.acquire(maxWait);
-          };
+      return recipes(client(connection), name, "client" + connection);
+    }
+
+    @Override
+    public MemberClient connect(int node) {
+      String seed = Site.HOST + ":" + clientPorts.get(node);
+      return new Pinned(
+          RemoteLeases.connect(
+              RemoteLeasesConfig.of(CLUSTER, seed)
+                  .withoutDiscovery()
+                  .withRequestTimeout(COLD_TIMEOUT)));
     }
 
     private RemoteLeases client(int connection) {

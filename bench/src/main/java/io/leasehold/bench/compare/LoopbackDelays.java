@@ -1,6 +1,8 @@
 package io.leasehold.bench.compare;
 
 import io.leasehold.bench.load.DiskProbe;
+import io.leasehold.bench.process.ClassPaths;
+import io.leasehold.bench.process.Jvm;
 import io.leasehold.harness.chaos.DelayLine;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -9,13 +11,17 @@ import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine;
 
 /**
  * Delays the loopback packets and the syncs of a process tree that runs under a {@link DelayLine}.
  */
 final class LoopbackDelays {
 
+  private static final String FOLDER = "leasehold.bench.delayedFolder";
   private static final String DEVICE = DelayLine.DEVICE;
   private static final double TARGET_MILLIS = 1;
   private static final int PINGS = 200;
@@ -43,9 +49,26 @@ final class LoopbackDelays {
     Programs.run(folder, "ip rule del pref 0");
   }
 
-  /** Compiles and tries the program, and returns the prefix that runs a command under it. */
-  static List<String> build(Path folder) throws IOException {
-    return DelayLine.compile(folder, 0).prefix();
+  /** Compiles and tries the delay line, and prepares to run the current command again under it. */
+  static ProcessBuilder relaunch(Path folder, CommandLine cli) throws IOException {
+    List<String> command = new ArrayList<>(DelayLine.compile(folder, 0).prefix());
+    List<String> options = List.of("-XX:TieredStopAtLevel=1", "-D" + FOLDER + "=" + folder);
+    Class<?> main = cli.getCommandSpec().userObject().getClass();
+    command.addAll(Jvm.launcher(options, ClassPaths.OWN, main).command());
+    command.addAll(cli.getParseResult().originalArgs());
+    return new ProcessBuilder(command).inheritIO();
+  }
+
+  /** Returns the run's directory if this process was started by {@link #relaunch}. */
+  static Optional<Path> inheritedFolder() {
+    return Optional.ofNullable(System.getProperty(FOLDER)).map(Path::of);
+  }
+
+  /** Adds these times to each round trip and each sync. */
+  void add(Duration roundTrip, Duration sync) throws IOException {
+    packetNanos = roundTrip.toNanos() / 2;
+    syncNanos = sync.toNanos();
+    set(!roundTrip.isZero(), true);
   }
 
   /** Adjusts the delays so that a round trip and a sync take 1 ms, including their own cost. */

@@ -17,6 +17,7 @@ enum RecipeRow {
   UNCONTENDED_READ,
   UNCONTENDED_WRITE,
   UNCONTENDED_PERMIT,
+  READ_WRITE_LIGHT,
   READ_WRITE,
   SEMAPHORE,
   READ_WRITE_OVERLOAD,
@@ -41,7 +42,7 @@ enum RecipeRow {
   record Arrival(double at, Access access, int lock, double hold) {}
 
   boolean isContended() {
-    return compareTo(READ_WRITE) >= 0;
+    return compareTo(READ_WRITE_LIGHT) >= 0;
   }
 
   boolean isOverload() {
@@ -54,6 +55,7 @@ enum RecipeRow {
       case UNCONTENDED_READ -> steady(READ, 20, 0, 1, 20);
       case UNCONTENDED_WRITE -> steady(WRITE, 20, 0, 1, 20);
       case UNCONTENDED_PERMIT -> steady(PERMIT, 20, 0, 1, 20);
+      case READ_WRITE_LIGHT -> merge(steady(READ, 100, 0, 10, 1), steady(WRITE, 1, 0, 10, 1));
       case READ_WRITE -> merge(steady(READ, 500, 0, 10, 1), steady(WRITE, 1, 0, 10, 1));
       case SEMAPHORE ->
           merge(

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -14,6 +15,9 @@ import java.util.function.LongSupplier;
 
 /** Schedules warm-up and measured rounds. Only one store is under load at a time. */
 final class Rounds {
+
+  /** The JIT compilers' share of the CPU time from which a store counts as cold. */
+  private static final double COLD_PERCENT = 15;
 
   /** Consecutive errors after which a store is dropped, so that its timeouts do not add up. */
   private static final int MAX_ERRORS = 3;
@@ -33,7 +37,8 @@ final class Rounds {
   /**
    * Runs passes over the scenarios for about {@code perStore} times the number of stores. Each pass
    * goes to the store whose JIT compilers were busiest in its previous pass, so all end up
-   * similarly warm.
+   * similarly warm. Stores above {@link #COLD_PERCENT} take turns: their share then shows only how
+   * much CPU time the compilers could get.
    */
   void warmUp(List<Scenario> scenarios, Duration perStore) throws InterruptedException {
     Map<Subject, Double> compiling = new LinkedHashMap<>();
@@ -43,7 +48,12 @@ final class Rounds {
     long end = clock.getAsLong() + perStore.toNanos() * compiling.size();
     while (!compiling.isEmpty() && clock.getAsLong() < end) {
       Subject coldest =
-          Collections.max(compiling.entrySet(), Map.Entry.comparingByValue()).getKey();
+          Collections.max(
+                  compiling.entrySet(),
+                  Map.Entry.comparingByValue(
+                      Comparator.comparingDouble(percent -> Math.min(percent, COLD_PERCENT))))
+              .getKey();
+      compiling.remove(coldest); // It returns last in the order, unless it fails.
       List<Sample> pass = new ArrayList<>();
       for (Scenario scenario : scenarios) {
         if (coldest.supports(scenario)) {
@@ -53,8 +63,7 @@ final class Rounds {
       pass.stream()
           .mapToDouble(Sample::compilerPercent)
           .average()
-          .ifPresentOrElse(
-              percent -> compiling.put(coldest, percent), () -> compiling.remove(coldest));
+          .ifPresent(percent -> compiling.put(coldest, percent));
     }
   }
 

@@ -25,6 +25,11 @@ public interface Store {
     return false;
   }
 
+  /** Whether the store has a {@link MemberClient}. */
+  default boolean hasClients() {
+    return false;
+  }
+
   /** Whether the store's clients provide a {@link RecipeLock}. */
   default boolean hasRecipes() {
     return false;
@@ -33,8 +38,12 @@ public interface Store {
   /** Starts one worker's part of the store, which runs until the worker exits. */
   Endpoint open(Site site);
 
-  /** Starts three members, if the store serves leases over HTTP. */
-  default Optional<HttpCluster> startHttp(Path directory) {
+  /**
+   * Starts three members, if the store serves leases over HTTP.
+   *
+   * @param build the jar of another build of Leasehold, or empty
+   */
+  default Optional<HttpCluster> startHttp(Path directory, String build) {
     return Optional.empty();
   }
 

@@ -43,7 +43,8 @@ final class Worker {
     @JsonSubTypes.Type(Run.class),
     @JsonSubTypes.Type(RunPaced.class),
     @JsonSubTypes.Type(FindClientPorts.class),
-    @JsonSubTypes.Type(RunRecipe.class)
+    @JsonSubTypes.Type(RunRecipe.class),
+    @JsonSubTypes.Type(RunLatency.class)
   })
   sealed interface Request {}
 
@@ -64,6 +65,9 @@ final class Worker {
 
   /** Runs calls and returns their {@link RecipeCalls.Outcome}. */
   record RunRecipe(List<RecipeRow.Arrival> arrivals, int connections) implements Request {}
+
+  /** Runs rounds of {@code nanos} each, and returns their {@link LatencyCalls#run medians}. */
+  record RunLatency(LatencyRow row, int leader, int rounds, long nanos) implements Request {}
 
   record CallerId(int number, int connection, Names names) {}
 
@@ -136,6 +140,9 @@ final class Worker {
     }
     if (request instanceof RunRecipe recipe) {
       return recipeCalls.run(recipe.arrivals, recipe.connections);
+    }
+    if (request instanceof RunLatency latency) {
+      return new LatencyCalls(endpoint, latency).run();
     }
     Run run = (Run) request;
     Executor backoff = CompletableFuture.delayedExecutor(20, TimeUnit.MILLISECONDS, Runnable::run);

@@ -86,10 +86,18 @@ final class RoundsTest {
 
   @Test
   void warmUpGoesToTheStoreThatCompilesMost() throws InterruptedException {
-    rounds(new Fake("a", call -> sample(1, 0.3)), new Fake("b", call -> sample(1, 1.0 / call)))
+    rounds(new Fake("a", call -> sample(1, 0.03)), new Fake("b", call -> sample(1, 0.1 / call)))
         .warmUp(List.of(Scenario.LEADER_1), Duration.ofNanos(3));
 
     assertThat(order).containsExactly("a", "b", "b", "b", "b", "a");
+  }
+
+  @Test
+  void coldStoresTakeTurnsWhateverTheirCompilersShares() throws InterruptedException {
+    rounds(new Fake("a", call -> sample(1, 0.6)), new Fake("b", call -> sample(1, 0.4)))
+        .warmUp(List.of(Scenario.LEADER_1), Duration.ofNanos(3));
+
+    assertThat(order).containsExactly("a", "b", "a", "b", "a", "b");
   }
 
   /** Each measurement takes one nanosecond. */

@@ -1,10 +1,12 @@
 package io.leasehold.bench.compare.peers;
 
+import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.ClientBuilder;
 import io.leasehold.bench.compare.Certificates;
 import io.leasehold.bench.compare.Endpoint;
 import io.leasehold.bench.compare.HttpCluster;
+import io.leasehold.bench.compare.MemberClient;
 import io.leasehold.bench.compare.Site;
 import io.leasehold.bench.compare.Store;
 import io.leasehold.bench.load.Contender;
@@ -13,6 +15,7 @@ import io.leasehold.bench.peers.EtcdLease;
 import io.leasehold.bench.peers.EtcdServers;
 import java.io.UncheckedIOException;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -35,7 +38,12 @@ public final class Etcd implements Store {
   }
 
   @Override
-  public Optional<HttpCluster> startHttp(Path directory) {
+  public boolean hasClients() {
+    return true;
+  }
+
+  @Override
+  public Optional<HttpCluster> startHttp(Path directory, String build) {
     return Optional.of(new EtcdHttp(directory));
   }
 
@@ -66,7 +74,24 @@ public final class Etcd implements Store {
     return await(EtcdLease.grant(client, TTL_SECONDS, () -> {}));
   }
 
-  private record Session(Client client, EtcdLease lease) {}
+  private record Session(Client client, EtcdLease lease) implements MemberClient {
+
+    @Override
+    public Contender contender(String name) {
+      return new EtcdContender(client, name, "client", lease, () -> grant(client));
+    }
+
+    @Override
+    public void read(String name) {
+      var unused = await(client.getKVClient().get(ByteSequence.from(name, StandardCharsets.UTF_8)));
+    }
+
+    @Override
+    public void close() {
+      lease.close();
+      client.close();
+    }
+  }
 
   private static final class Clients implements Endpoint {
     private final Site site;
@@ -114,7 +139,8 @@ public final class Etcd implements Store {
       return sessions.computeIfAbsent(connection, key -> connect(key % Site.NODES));
     }
 
-    private Session connect(int node) {
+    @Override
+    public Session connect(int node) {
       ClientBuilder builder = Client.builder().endpoints(servers.get(node));
       if (site.tls()) {
         Certificates files = site.certificates();

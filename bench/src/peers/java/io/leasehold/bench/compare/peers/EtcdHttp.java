@@ -35,6 +35,12 @@ final class EtcdHttp implements HttpCluster {
     return Request.of("/v3/lease/keepalive", Map.of("ID", id));
   }
 
+  @Override
+  public boolean leads(int port, Function<Request, JsonNode> http) {
+    JsonNode status = http.apply(Request.of("/v3/maintenance/status", Map.of()));
+    return status.path("leader").equals(status.required("header").required("member_id"));
+  }
+
   /** The response for an expired lease has no TTL. */
   @Override
   public boolean isAlive(JsonNode response) {

@@ -2,6 +2,7 @@ package io.leasehold.bench.compare.peers;
 
 import io.leasehold.bench.compare.Certificates;
 import io.leasehold.bench.compare.Endpoint;
+import io.leasehold.bench.compare.MemberClient;
 import io.leasehold.bench.compare.RecipeLock;
 import io.leasehold.bench.compare.Site;
 import io.leasehold.bench.compare.Store;
@@ -21,10 +22,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.IntStream;
 import org.apache.curator.framework.CuratorFramework;
+import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.curator.framework.recipes.locks.InterProcessMutex;
 import org.apache.curator.framework.recipes.locks.InterProcessReadWriteLock;
 import org.apache.curator.framework.recipes.locks.InterProcessSemaphoreV2;
 import org.apache.curator.framework.recipes.locks.Lease;
+import org.apache.curator.retry.RetryOneTime;
 import org.apache.zookeeper.client.FourLetterWordMain;
 import org.apache.zookeeper.common.X509Exception;
 
@@ -38,6 +41,11 @@ public final class ZooKeeper implements Store {
   @Override
   public String name() {
     return "zookeeper";
+  }
+
+  @Override
+  public boolean hasClients() {
+    return true;
   }
 
   @Override
@@ -86,23 +94,21 @@ public final class ZooKeeper implements Store {
         "PEM");
   }
 
-  private static final class Clients implements Endpoint {
-    private final List<String> servers;
-    private final Map<Integer, CuratorFramework> clients = new HashMap<>();
+  private record Session(CuratorFramework client) implements MemberClient {
 
-    Clients(List<String> servers) {
-      this.servers = servers;
-      IntStream.range(0, Site.NODES).forEach(this::client);
+    @Override
+    public Contender contender(String lease) {
+      return new ZooKeeperContender(client, lease, "client");
+    }
+
+    /** The server responds from its own copy, so this is not linearizable. */
+    @Override
+    public void read(String lease) throws Exception {
+      var unused = client.checkExists().forPath("/" + lease);
     }
 
     @Override
-    public Contender contender(int connection, String lease, String owner) {
-      return new ZooKeeperContender(client(connection), lease, owner);
-    }
-
-    @Override
-    public RecipeLock recipeLock(int connection, String name) {
-      CuratorFramework client = client(connection);
+    public RecipeLock recipeLock(String name) {
       // Each call has its own Curator recipe instance. Waiters that share an instance wake each
       // other, and set their watches one at a time under its monitor.
       return (access, maxWait) -> {
@@ -123,6 +129,45 @@ public final class ZooKeeper implements Store {
         }
         throw new TimeoutException();
       };
+    }
+
+    @Override
+    public void close() {
+      client.close();
+    }
+  }
+
+  private static final class Clients implements Endpoint {
+    private final List<String> servers;
+    private final Map<Integer, CuratorFramework> clients = new HashMap<>();
+
+    Clients(List<String> servers) {
+      this.servers = servers;
+      IntStream.range(0, Site.NODES).forEach(this::client);
+    }
+
+    @Override
+    public Contender contender(int connection, String lease, String owner) {
+      return new ZooKeeperContender(client(connection), lease, owner);
+    }
+
+    @Override
+    public RecipeLock recipeLock(int connection, String name) {
+      return new Session(client(connection)).recipeLock(name);
+    }
+
+    @Override
+    public MemberClient connect(int node) {
+      CuratorFramework client =
+          CuratorFrameworkFactory.builder()
+              .connectString(servers.get(node))
+              .sessionTimeoutMs((int) SESSION.toMillis())
+              .connectionTimeoutMs((int) SESSION.toMillis())
+              .retryPolicy(new RetryOneTime(100))
+              .ensembleTracker(false) // it would add the other servers
+              .build();
+      client.start();
+      return new Session(client);
     }
 
     @Override
