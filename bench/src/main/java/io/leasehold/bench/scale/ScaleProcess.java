@@ -88,10 +88,18 @@ final class ScaleProcess implements AutoCloseable {
         id + " serves", limit, () -> Optional.of(ask("find nothing")).filter("false"::equals));
   }
 
-  /** Adds or replaces a member, once its process has started. */
+  /**
+   * Adds or replaces a member, once its process has started. Repeats a failed addition once, as its
+   * error advises: on slow cores, the member may still be applying its log.
+   */
   void add(Member member, ScaleProcess process) {
     process.ask("applied");
-    expect("add " + Member.textOf(List.of(member)), "true");
+    String command = "add " + Member.textOf(List.of(member));
+    String response = ask(command);
+    if (!response.equals("true")) {
+      System.out.println("Repeating the addition after: " + response);
+      expect(command, "true");
+    }
   }
 
   /**
