@@ -159,7 +159,7 @@ final class BusyPortIT {
     Network.Connection connection =
         network.open(
             address,
-            Request.getDefaultInstance(),
+            List.of(Request.getDefaultInstance()),
             new Network.Listener() {
               @Override
               public void onResponse(Response response) {}
