@@ -25,38 +25,54 @@ import org.jspecify.annotations.Nullable;
 final class Watchdog implements AutoCloseable {
 
   /**
-   * The watchdog's script. Its {@code read} exits with 1 at the end of input, and with 124 or 137
-   * on timeout. Any other failure means that a signal hit the reader, and the read is repeated.
-   * Comparing each process' start time guards against reused process ids. The second sweep finds a
-   * process that was in the middle of an exec during the first.
+   * The watchdog's script. {@code next} prints the next line, or nothing at the end of input or
+   * once the time is up. It does not use {@code timeout}, whose Rust version polls every 100 ms:
+   * each line would be read late, and the deadline would move by as much. It fires on exit, because
+   * the shell also exits if it cannot fork. Comparing each process' start time guards against
+   * reused process ids. The second sweep finds a process that was in the middle of an exec during
+   * the first. BusyBox's {@code grep} sees only the first variable of an environment.
    */
   private static final String SCRIPT =
       """
       sweep() {
         for round in 1 2 3 4 5 6 7 8 9 10; do
-          marked=$(grep -lsF "$1" /proc/[0-9]*/environ /proc/[0-9]*/limits | cut -d/ -f3)
+          marked=$({
+            grep -lsF "$1" /proc/[0-9]*/environ /proc/[0-9]*/limits
+            busybox strings -f /proc/[0-9]*/environ | grep -F "$1"
+          } | cut -d/ -f3)
           [ -n "$marked" ] || return
           kill -9 $marked
         done
       }
-      left=$2 known=
-      timeout -s KILL 99.9 true || timeout() { shift 3; "$@"; }
+      next() {
+        sleep "$1" > /dev/null & timer=$!
+        { read -r line && echo "$line"; kill -9 $timer; } <&3 &
+        wait $timer
+        kill -9 $!
+        wait
+      }
+      fire() {
+        printf !
+        for process in $known; do
+          stat=; read -r stat < /proc/${process%:*}/stat
+          case $stat in *"${process#*:}"*) kill -9 ${process%:*} ;; esac
+        done
+        sweep "$marker"; sleep 1; sweep "$marker"
+      }
+      exec 3<&0
+      marker=$1 left=$2 known=
+      sleep 0.001 || next() { read -r line && echo "$line"; }
       printf .
+      trap fire EXIT
       while :; do
-        line=$(timeout -s KILL "$left" /bin/sh -c 'read -r line && echo "$line"')
-        case $?:$line in
-          0:end) exit ;;
-          0:*/*) left=${line%%/*} known=${line#*/} ;;
-          0:*) left=$line ;;
-          1:* | 124:* | 137:*) break ;;
+        line=$(next "$left")
+        case $line in
+          end) trap - EXIT; exit ;;
+          '') exit ;;
+          */*) left=${line%%/*} known=${line#*/} ;;
+          *) left=$line ;;
         esac
       done
-      printf !
-      for process in $known; do
-        stat=; read -r stat < /proc/${process%:*}/stat
-        case $stat in *"${process#*:}"*) kill -9 ${process%:*} ;; esac
-      done
-      sweep "$1"; sleep 1; sweep "$1"
       """;
 
   /** Smaller extensions of the deadline are ignored as measurement noise. */
@@ -132,7 +148,7 @@ final class Watchdog implements AutoCloseable {
     }
   }
 
-  /** Returns the seconds until the deadline, but never zero, which would disable the timeout. */
+  /** Returns the seconds until the deadline, but at least a millisecond. */
   private String left() {
     double seconds = (deadlineNanos - System.nanoTime()) / 1e9;
     return String.format(Locale.ROOT, "%.3f", Math.max(seconds, 0.001));
