@@ -1,5 +1,5 @@
 x-shop: &shop
-  image: eclipse-temurin:17-jre
+  image: eclipse-temurin:17-jre-noble
   command: [java, -jar, /shop.jar]
   restart: unless-stopped
 x-cluster: &cluster

@@ -18,6 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -68,6 +69,19 @@ final class LauncherIT {
     environment.put("PATH", fakeJavaHome().resolve("bin").toString());
 
     assertThat(run(LAUNCHER, "node").out()).contains("-jar").doesNotContain("Tiered", "GC");
+  }
+
+  @Test
+  void usersOptionsFollowThoseOfTheImage() throws Exception {
+    Pattern.compile("(?m)^ENV (JAVA\\w+)=\"(.*)\"")
+        .matcher(Files.readString(Path.of("../../docs/deploy/Dockerfile")))
+        .results()
+        .forEach(variable -> environment.put(variable.group(1), variable.group(2)));
+    environment.put("JAVA_HOME", fakeJavaHome().toString());
+    environment.put(OPTIONS, "-Xss2m");
+
+    assertThat(run(LAUNCHER, "node").out().lines())
+        .containsSubsequence("-XX:MaxRAMPercentage=50", "-XX:+ExitOnOutOfMemoryError", "-Xss2m");
   }
 
   @Test

@@ -64,7 +64,7 @@ final class CallsTest {
   void membersHaveTheJvmOptionsOfTheImage() throws IOException {
     String options =
         Files.readString(Path.of("../docs/deploy/Dockerfile"))
-            .replaceAll("(?s).*JAVA_OPTS_LEASEHOLD=\"([^\"]*)\".*", "$1");
+            .replaceAll("(?s).*JAVA_BASE_OPTS_LEASEHOLD=\"([^\"]*)\".*", "$1");
 
     assertThat(Members.JVM_OPTIONS).contains(options.split(" ", -1));
   }
