@@ -67,7 +67,11 @@ spec: # the autoscaler sets the replicas
     metadata:
       labels: {app: app}
     spec:
-      securityContext: {runAsNonRoot: true, runAsUser: 10001, fsGroup: 10001}
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 10001
+        fsGroup: 10001
+        seccompProfile: {type: RuntimeDefault}
       terminationGracePeriodSeconds: 70
       topologySpreadConstraints: # an even spread of all pods could still put two voters in one zone
         - topologyKey: topology.kubernetes.io/zone
@@ -91,7 +95,10 @@ spec: # the autoscaler sets the replicas
       containers:
         - name: app
           image: shop:local # your application; the probes are Spring Boot's
-          securityContext: {readOnlyRootFilesystem: true, allowPrivilegeEscalation: false}
+          securityContext:
+            readOnlyRootFilesystem: true
+            allowPrivilegeEscalation: false
+            capabilities: {drop: [ALL]}
           env:
             - name: POD
               valueFrom: {fieldRef: {fieldPath: metadata.name}}

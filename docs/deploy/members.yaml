@@ -58,7 +58,11 @@ spec:
     metadata:
       labels: {app: leasehold, member-of: leasehold}
     spec:
-      securityContext: {runAsNonRoot: true, runAsUser: 10001, fsGroup: 10001}
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 10001
+        fsGroup: 10001
+        seccompProfile: {type: RuntimeDefault}
       terminationGracePeriodSeconds: 70
       affinity:
         podAntiAffinity:
@@ -69,7 +73,10 @@ spec:
       containers:
         - name: node
           image: leasehold:local
-          securityContext: {readOnlyRootFilesystem: true, allowPrivilegeEscalation: false}
+          securityContext:
+            readOnlyRootFilesystem: true
+            allowPrivilegeEscalation: false
+            capabilities: {drop: [ALL]}
           env:
             - name: POD
               valueFrom: {fieldRef: {fieldPath: metadata.name}}

@@ -69,7 +69,11 @@ spec:
     metadata:
       labels: {app: shop, member-of: shop-raft}
     spec:
-      securityContext: {runAsNonRoot: true, runAsUser: 10001, fsGroup: 10001}
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 10001
+        fsGroup: 10001
+        seccompProfile: {type: RuntimeDefault}
       terminationGracePeriodSeconds: 70
       affinity:
         podAntiAffinity:
@@ -80,7 +84,10 @@ spec:
       containers:
         - name: shop
           image: shop:local # your application; the probes are Spring Boot's
-          securityContext: {readOnlyRootFilesystem: true, allowPrivilegeEscalation: false}
+          securityContext:
+            readOnlyRootFilesystem: true
+            allowPrivilegeEscalation: false
+            capabilities: {drop: [ALL]}
           env:
             - name: POD
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
@@ -167,7 +174,11 @@ spec:
     metadata:
       labels: {app: witness, member-of: shop-raft}
     spec:
-      securityContext: {runAsNonRoot: true, runAsUser: 10001, fsGroup: 10001}
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 10001
+        fsGroup: 10001
+        seccompProfile: {type: RuntimeDefault}
       terminationGracePeriodSeconds: 70
       affinity:
         podAntiAffinity:
@@ -178,7 +189,10 @@ spec:
       containers:
         - name: node
           image: leasehold:local
-          securityContext: {readOnlyRootFilesystem: true, allowPrivilegeEscalation: false}
+          securityContext:
+            readOnlyRootFilesystem: true
+            allowPrivilegeEscalation: false
+            capabilities: {drop: [ALL]}
           env:
             - name: POD
               valueFrom: {fieldRef: {fieldPath: metadata.name}}

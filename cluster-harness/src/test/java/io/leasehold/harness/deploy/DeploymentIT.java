@@ -8,6 +8,9 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.LabelSelector;
+import io.fabric8.kubernetes.api.model.PodBuilder;
+import io.fabric8.kubernetes.api.model.PodSpec;
+import io.fabric8.kubernetes.api.model.PodSpecBuilder;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -56,12 +59,58 @@ final class DeploymentIT {
       assertThat(client.policy().v1().podDisruptionBudget().list().getItems())
           .map(budget -> podsUnder(budget, client))
           .containsExactly(3L, 3L, 3L);
+      assertPodsMeetTheRestrictedStandard(client);
 
       assumeTrue(Programs.areInstalled("kube-scheduler"), "kube-scheduler is not on the path");
       try (Scheduler scheduler = new Scheduler(directory, client)) {
         assertThirdVoterWaitsForAThirdHost(scheduler);
       }
     }
+  }
+
+  /** The API server enforces Pod Security on pods only, so this submits each template as one. */
+  private static void assertPodsMeetTheRestrictedStandard(KubernetesClient client) {
+    client
+        .resource(
+            """
+            apiVersion: v1
+            kind: Namespace
+            metadata:
+              name: restricted
+              labels: {pod-security.kubernetes.io/enforce: restricted}
+            """)
+        .create();
+    client
+        .resource("apiVersion: v1\nkind: ServiceAccount\nmetadata: {name: default}")
+        .inNamespace("restricted")
+        .create();
+    List<PodSpec> pods = new ArrayList<>();
+    for (StatefulSet set : client.apps().statefulSets().list().getItems()) {
+      PodSpecBuilder pod = new PodSpecBuilder(set.getSpec().getTemplate().getSpec());
+      for (var claim : set.getSpec().getVolumeClaimTemplates()) {
+        String name = claim.getMetadata().getName();
+        pod.addNewVolume().withName(name).withNewPersistentVolumeClaim(name, false).endVolume();
+      }
+      pods.add(pod.build());
+    }
+    for (var deployment : client.apps().deployments().list().getItems()) {
+      pods.add(deployment.getSpec().getTemplate().getSpec());
+    }
+
+    assertThat(pods).hasSize(5).allSatisfy(pod -> submitRestricted(client, pod));
+    pods.get(0).getSecurityContext().setSeccompProfile(null);
+    assertThatThrownBy(() -> submitRestricted(client, pods.get(0)))
+        .hasMessageContainingAll("violates PodSecurity", "seccompProfile");
+  }
+
+  private static void submitRestricted(KubernetesClient client, PodSpec pod) {
+    client
+        .pods()
+        .inNamespace("restricted")
+        .resource(
+            new PodBuilder().withNewMetadata().withName("p").endMetadata().withSpec(pod).build())
+        .dryRun()
+        .create();
   }
 
   private static void assertThirdVoterWaitsForAThirdHost(Scheduler scheduler) {
