@@ -35,6 +35,7 @@ import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -106,7 +107,26 @@ public record ConfigReader(SettingValues values) {
     if (hasRole(Role.AUTO) && config.clientPort().isEmpty()) {
       reportMissing(CLIENT_PORT, it -> it == ROLE);
     }
-    return apply(warning.map(config::withWarning).orElse(config), it -> it.scope() == Scope.MEMBER);
+    return apply(
+        Stream.concat(warning.stream(), prefixWarning().stream())
+            .reduce((first, second) -> first + "; " + second)
+            .map(config::withWarning)
+            .orElse(config),
+        it -> it.scope() == Scope.MEMBER);
+  }
+
+  /**
+   * Reports typographic quotes around a prefix. This is no error even with {@code strict}, because
+   * released versions start with them.
+   */
+  public Optional<String> prefixWarning() {
+    return values
+        .find(Setting.CLIENT_PREFIXES)
+        .filter(value -> PrefixRules.hasQuotedPrefix(value.text()))
+        .map(
+            value ->
+                "a prefix has typographic quotes, so it permits only names with those quotes: %s; remove them, or percent-encode them if the names have them"
+                    .formatted(value));
   }
 
   private MemberConfig apply(MemberConfig base, Predicate<Setting> group) {

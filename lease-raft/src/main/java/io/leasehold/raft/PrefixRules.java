@@ -22,7 +22,16 @@ final class PrefixRules {
   private static final Pattern RESERVED =
       Pattern.compile("[\\h\\v=;|*\"'$\\[\\]{}]|%(?!\\p{XDigit}{2})");
 
+  /** What a word processor makes of a quote. Released versions took it as part of the prefix. */
+  private static final Pattern TYPOGRAPHIC_QUOTE =
+      Pattern.compile("(?m)=\\h*[\\p{Pi}\\p{Pf}\\u201A\\u201E]|[\\p{Pi}\\p{Pf}]\\h*(,|$)");
+
   private PrefixRules() {}
+
+  /** Whether a prefix begins or ends with a typographic quote that is not percent-encoded. */
+  static boolean hasQuotedPrefix(String text) {
+    return TYPOGRAPHIC_QUOTE.matcher(text).find();
+  }
 
   static Map<String, Set<String>> parse(String text) {
     Map<String, Set<String>> prefixes = new HashMap<>();

@@ -75,7 +75,7 @@ final class PublicOptionsIT {
           .withThrowableThat()
           .havingCause()
           .isInstanceOf(LeaseUnavailableException.class)
-          .withMessageContaining("callsMax");
+          .withMessageContaining("calls-max");
 
       try (RaftLeases second = RaftLeases.start(config("n2"))) {
         accepted.forEach(call -> assertThat(call).succeedsWithin(MINUTE).isEqualTo(true));

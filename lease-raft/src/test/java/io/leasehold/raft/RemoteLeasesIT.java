@@ -256,7 +256,7 @@ final class RemoteLeasesIT {
 
     assertThatThrownBy(() -> held(client, "too-many"))
         .hasCauseInstanceOf(LeaseUnavailableException.class)
-        .hasMessageContaining("maxLeasesPerClient");
+        .hasMessageContaining("client-max-leases");
     assertThatThrownBy(() -> join(client.inspector().revoke("limit-0", token, "test")))
         .hasCauseInstanceOf(LeaseUnavailableException.class)
         .hasMessageContaining("revokers");
@@ -307,7 +307,7 @@ final class RemoteLeasesIT {
     RemoteLeasesConfig config =
         RemoteLeasesConfig.of(NAME, cluster.seed("n1").replace("127.0.0.1", "0.0.0.0"));
 
-    assertUnavailable(config, "withTls", "withInsecureNetwork");
+    assertUnavailable(config, "tls.key", "insecure-network");
   }
 
   @Test

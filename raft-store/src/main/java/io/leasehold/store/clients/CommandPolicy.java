@@ -156,7 +156,7 @@ record CommandPolicy(SessionRange sessions, Rights rights, String name, int leas
   }
 
   private String overLimit() {
-    return "client %s holds or waits for its limit of %s leases; release some, or raise the members' client-max-leases (maxLeasesPerClient)"
+    return "client %s holds or waits for its limit of %s leases; release some, or raise the members' client-max-leases"
         .formatted(node(), leasesMax);
   }
 }

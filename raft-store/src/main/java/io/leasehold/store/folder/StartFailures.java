@@ -55,7 +55,7 @@ public final class StartFailures {
           cause);
     }
     return new StoreStartException(
-        "node %s cannot listen on %s, which is not an address of this machine (%s): correct the member's host, or set bindHost to a local address"
+        "node %s cannot listen on %s, which is not an address of this machine (%s): correct the member's host, or set bind-host to a local address"
             .formatted(config.nodeId(), config.bindHost(), cause.getMessage()),
         cause);
   }

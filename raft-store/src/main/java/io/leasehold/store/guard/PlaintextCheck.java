@@ -12,7 +12,7 @@ import java.util.Optional;
 public final class PlaintextCheck {
 
   private static final String REMEDY =
-      "give every node its TLS files (StoreConfig.withTls; --tls-key, …; leasehold.tls.key, …), or allow plaintext if only members can reach the network (StoreConfig.withInsecureNetwork; --insecure; leasehold.insecure-network)";
+      "give every node its TLS files (leasehold.tls.key, --tls-key), or allow plaintext if only members can reach the network (leasehold.insecure-network, --insecure)";
 
   private PlaintextCheck() {}
 

@@ -64,10 +64,10 @@ public final class RatisVersion {
       if (!allowUnsupported) {
         throw new StoreStartException(
             problem
-                + "; pin these artifacts to that version, or accept the risk with the allowUnsupportedRatis setting",
+                + "; pin these artifacts to that version, or accept the risk with allow-unsupported-ratis",
             null);
       }
-      LOG.warn("{}; continuing because allowUnsupportedRatis is set", problem);
+      LOG.warn("{}; continuing because allow-unsupported-ratis is set", problem);
     } else if (!unknown.isEmpty()) {
       LOG.warn(
           "Cannot verify that {} have version {}; keep META-INF/maven/org.apache.ratis when repackaging",

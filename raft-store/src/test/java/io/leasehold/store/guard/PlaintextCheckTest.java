@@ -38,7 +38,7 @@ final class PlaintextCheckTest {
             why ->
                 assertThat(why)
                     .startsWith("node n1 would listen without TLS on ")
-                    .contains("StoreConfig.withTls", "StoreConfig.withInsecureNetwork"));
+                    .contains("leasehold.tls.key", "leasehold.insecure-network"));
   }
 
   @Test

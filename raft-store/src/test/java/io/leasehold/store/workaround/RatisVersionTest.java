@@ -37,7 +37,7 @@ final class RatisVersionTest {
     assertThatThrownBy(() -> check(false, jars))
         .isInstanceOf(StoreStartException.class)
         .hasMessageContainingAll(
-            "(ratis-server 3.2.0)", RatisVersion.SUPPORTED, "allowUnsupportedRatis");
+            "(ratis-server 3.2.0)", RatisVersion.SUPPORTED, "allow-unsupported-ratis");
     assertThatCode(() -> check(true, jars)).doesNotThrowAnyException();
   }
 

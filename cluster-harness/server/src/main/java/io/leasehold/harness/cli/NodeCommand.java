@@ -95,7 +95,8 @@ final class NodeCommand implements Callable<Integer> {
     try {
       return run(sources.read(this::warn));
     } catch (IllegalArgumentException e) {
-      throw new ParameterException(spec.commandLine(), e.getMessage(), e);
+      String alsoMissing = http == null && !check ? "; --http is also missing" : "";
+      throw new ParameterException(spec.commandLine(), e.getMessage() + alsoMissing, e);
     }
   }
 
@@ -105,6 +106,7 @@ final class NodeCommand implements Callable<Integer> {
     BiFunction<HostPort, Optional<String>, NodeSettings> settings;
     if (choice.chosen() == Role.MEMBER) {
       MemberConfig config = reader.readMember();
+      reader.prefixWarning().ifPresent(this::warn);
       settings = (address, token) -> NodeSettings.member(config, address, token);
     } else {
       RemoteLeasesConfig config = reader.readClient();
@@ -135,7 +137,7 @@ final class NodeCommand implements Callable<Integer> {
       return 0;
     }
     if (http == null) {
-      throw new IllegalArgumentException("missing required option: --http");
+      throw new ParameterException(spec.commandLine(), "missing required option: --http");
     }
     NodeSettings node = settings.apply(http, token).protectedBy(protection);
     // The node logs this warning to its file, so also print it for the operator.

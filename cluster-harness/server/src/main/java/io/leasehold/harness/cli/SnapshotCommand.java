@@ -14,9 +14,9 @@ import picocli.CommandLine.Spec;
     name = "snapshot",
     mixinStandardHelpOptions = true,
     description = {
-      "Take a snapshot on one node so that it can compact its Raft log.",
-      "Each node also takes snapshots automatically.",
-      "The subcommands save a backup, verify it, and restore it into a new cluster."
+      "Save, verify or restore a backup, or compact a member's Raft log.",
+      "Without a subcommand, takes a snapshot on one member so that it can compact its log."
+          + " Each member also does that automatically."
     },
     synopsisSubcommandLabel = "[COMMAND]",
     subcommands = {

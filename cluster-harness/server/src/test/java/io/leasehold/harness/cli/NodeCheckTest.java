@@ -45,6 +45,39 @@ final class NodeCheckTest {
     assertThat(directory.resolve("data")).doesNotExist();
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"a=“a/”", "a=a/, b= „b/“, c=c/", "a=‘a/’", "a=«a/»", "a=a/”,b=b/"})
+  void typographicQuotesAroundAPrefixCauseAWarningButStillStart(String rules) throws IOException {
+    save(CLEAN + "leasehold.client-port=7201\nleasehold.client-prefixes=" + rules);
+
+    Run run = check(Map.of(), "--strict");
+
+    assertThat(run.code()).isZero();
+    assertThat(run.err()).contains("typographic quotes", "client-prefixes", "line 6");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"a=l’équipe/", "a=%E2%80%9Ca/"})
+  void apostropheOrEncodedQuoteInAPrefixCausesNoWarning(String rules) throws IOException {
+    save(CLEAN + "leasehold.client-port=7201\nleasehold.client-prefixes=" + rules);
+
+    assertThat(check(Map.of(), "--strict").err()).isEmpty();
+  }
+
+  @Test
+  void bareNodeNamesEverythingThatIsMissing() {
+    Run run = Run.of("node");
+
+    assertThat(run.code()).isEqualTo(2);
+    assertThat(run.err()).contains("--id", "--members", "--dir", "--http");
+  }
+
+  @Test
+  void helpShowsWhereBackupAndRestoreAre() {
+    assertThat(Run.of("--help").out())
+        .containsPattern("snapshot +Save, verify or restore a backup");
+  }
+
   @Test
   void ignoredVariableCausesAWarningOrInStrictModeAnError() throws IOException {
     save(CLEAN);

@@ -19,7 +19,7 @@ record AcquireFailures(
 
   LeaseException overloaded() {
     return new LeaseUnavailableException(
-        "This node has too many pending commands to request lease '%s'; retry later or raise callsMax"
+        "This node has too many pending commands to request lease '%s'; retry later or raise calls-max"
             .formatted(name));
   }
 

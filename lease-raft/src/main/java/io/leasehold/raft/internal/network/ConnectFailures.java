@@ -15,8 +15,7 @@ final class ConnectFailures {
 
   private static final String CHECK_PORT =
       "check that this is a member's client port, not its Raft or HTTP port";
-  private static final String GIVE_TLS =
-      "give the client TLS files (withTls; --tls-key; leasehold.tls.key)";
+  private static final String GIVE_TLS = "give the client TLS files (leasehold.tls.key, --tls-key)";
 
   private ConnectFailures() {}
 

@@ -155,7 +155,7 @@ public final class GrpcNetwork implements Network {
     InetAddress ip = InetAddress.getByName(address.host());
     if (tls.isEmpty() && !insecureNetwork && !ip.isLoopbackAddress()) {
       throw new IOException(
-          "plaintext is allowed only on loopback; give the client TLS files (withTls; --tls-key; leasehold.tls.key), or allow plaintext on a trusted network (withInsecureNetwork; --insecure; leasehold.insecure-network)");
+          "plaintext is allowed only on loopback; give the client TLS files (leasehold.tls.key, --tls-key), or allow plaintext on a trusted network (leasehold.insecure-network, --insecure)");
     }
     return NettyChannelBuilder.forAddress(new InetSocketAddress(ip, address.port()))
         .proxyDetector(target -> null)

@@ -107,7 +107,7 @@ public final class AdminClient {
     private void send() {
       if (session.isOverloaded()) {
         fail(
-            "This node has too many pending commands to send %s; retry later or raise callsMax"
+            "This node has too many pending commands to send %s; retry later or raise calls-max"
                 .formatted(what),
             false);
       } else {
