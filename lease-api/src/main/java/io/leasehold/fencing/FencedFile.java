@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
@@ -55,7 +56,7 @@ public final class FencedFile {
 
   /** Returns the data that was written last; empty before the first write. */
   public Optional<byte[]> read() throws IOException {
-    return content().map(all -> Arrays.copyOfRange(all, Long.BYTES, all.length));
+    return content().map(FencedFile::withoutToken);
   }
 
   /**
@@ -66,12 +67,27 @@ public final class FencedFile {
    * @throws IOException if the write fails; readers see either the old or the new data
    */
   public void write(long token, byte[] data) throws IOException {
+    update(token, unused -> data);
+  }
+
+  /**
+   * Like {@link #write}, but computes the data from the current data, with no write in between. A
+   * {@link #read} followed by a write could lose what a former holder wrote meanwhile.
+   *
+   * @param change gets an empty array before the first write. It blocks other writers while it
+   *     runs, and must not write a fenced file itself. If it throws, nothing is written
+   * @since release 5
+   */
+  public void update(long token, UnaryOperator<byte[]> change) throws IOException {
     Tokens.requireValid(token);
     Lock writing = writing();
     writing.lock();
     try (FileChannel lockFile = FileChannel.open(beside(".lock"), CREATE, WRITE)) {
       FileLock unusedUntilItsFileIsClosed = lockFile.lock();
-      Tokens.refuseStale(token, seen());
+      Optional<byte[]> content = content();
+      Tokens.refuseStale(
+          token, content.map(all -> ByteBuffer.wrap(all).getLong()).orElse(Tokens.NONE));
+      byte[] data = change.apply(content.map(FencedFile::withoutToken).orElse(new byte[0]));
       replace(ByteBuffer.allocate(Long.BYTES + data.length).putLong(token).put(data).flip());
     } finally {
       writing.unlock();
@@ -85,8 +101,8 @@ public final class FencedFile {
     return WRITING.get(Math.floorMod(real.hashCode(), WRITING.size()));
   }
 
-  private long seen() throws IOException {
-    return content().map(all -> ByteBuffer.wrap(all).getLong()).orElse(Tokens.NONE);
+  private static byte[] withoutToken(byte[] content) {
+    return Arrays.copyOfRange(content, Long.BYTES, content.length);
   }
 
   private Optional<byte[]> content() throws IOException {

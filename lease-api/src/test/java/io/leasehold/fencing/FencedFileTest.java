@@ -12,8 +12,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,6 +48,37 @@ final class FencedFileTest {
     assertThatThrownBy(() -> reopened.write(4, new byte[0]))
         .isInstanceOf(StaleTokenException.class);
     assertThat(reopened.read()).hasValue(DATA);
+  }
+
+  @Test
+  void updateSeesTheFormerHoldersLastWriteAndThenExcludesIt() throws IOException {
+    FencedFile file = new FencedFile(path);
+    UnaryOperator<byte[]> append = data -> Arrays.copyOf(data, data.length + 1);
+
+    file.update(7, append);
+    file.update(8, append);
+
+    assertThatThrownBy(() -> file.update(7, append)).isInstanceOf(StaleTokenException.class);
+    assertThat(file.read()).hasValue(new byte[2]);
+  }
+
+  @Test
+  void concurrentUpdatesLoseNothing() throws Exception {
+    Callable<Void> append =
+        () -> {
+          new FencedFile(path).update(1, data -> Arrays.copyOf(data, data.length + 1));
+          return null;
+        };
+    ExecutorService threads = Executors.newFixedThreadPool(4);
+    try {
+      for (Future<Void> result : threads.invokeAll(Collections.nCopies(40, append))) {
+        result.get();
+      }
+    } finally {
+      threads.shutdown();
+    }
+
+    assertThat(new FencedFile(path).read()).hasValue(new byte[40]);
   }
 
   @Test
