@@ -4,7 +4,7 @@
 
   <groupId>io.leasehold</groupId>
   <artifactId>leasehold</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>${revision}</version>
   <packaging>pom</packaging>
 
   <name>Leasehold</name>
@@ -41,6 +41,8 @@
   </modules>
 
   <properties>
+    <!-- The version of every artifact. A release overrides it, as in -Drevision=0.5.0. -->
+    <revision>0.1.0-SNAPSHOT</revision>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <maven.compiler.release>17</maven.compiler.release>
@@ -98,6 +100,7 @@
     <maven-deploy-plugin.version>3.1.4</maven-deploy-plugin.version>
     <cyclonedx-plugin.version>2.9.3</cyclonedx-plugin.version>
     <exec-plugin.version>3.6.3</exec-plugin.version>
+    <flatten-plugin.version>1.8.0</flatten-plugin.version>
     <maven-enforcer-plugin.version>3.6.2</maven-enforcer-plugin.version>
     <maven-install-plugin.version>3.1.4</maven-install-plugin.version>
     <maven-jar-plugin.version>3.5.0</maven-jar-plugin.version>
@@ -743,6 +746,13 @@
           <version>${maven-javadoc-plugin.version}</version>
           <configuration>
             <doclint>all,-missing</doclint>
+            <!-- Single internal types have the tag @hidden instead. -->
+            <excludePackageNames>io.leasehold.holder:io.leasehold.text:
+              io.leasehold.raft.internal.*:io.leasehold.raft.meters:
+              io.leasehold.store.admin:io.leasehold.store.admission:io.leasehold.store.clients:
+              io.leasehold.store.codec:io.leasehold.store.codec.*:io.leasehold.store.disk:io.leasehold.store.folder:
+              io.leasehold.store.guard:io.leasehold.store.members:io.leasehold.store.meters:
+              io.leasehold.store.ratis:io.leasehold.store.rocks:io.leasehold.store.workaround</excludePackageNames>
             <failOnWarnings>true</failOnWarnings>
             <notimestamp>true</notimestamp>
             <quiet>true</quiet>
@@ -757,6 +767,33 @@
                 <goal>jar</goal>
               </goals>
               <phase>${publication.phase}</phase>
+            </execution>
+            <execution>
+              <!-- One Javadoc of all libraries: mvn -DskipTests package javadoc:aggregate -->
+              <id>default-cli</id>
+              <configuration>
+                <legacyMode>true</legacyMode>
+                <skippedModules>leasehold-server,cluster-harness,bench</skippedModules>
+                <overview>${maven.multiModuleProjectDirectory}/docs/javadoc-overview.html</overview>
+                <groups>
+                  <group>
+                    <title>Leases and recipes (lease-api)</title>
+                    <packages>io.leasehold*</packages>
+                  </group>
+                  <group>
+                    <title>Members and remote clients (lease-raft)</title>
+                    <packages>io.leasehold.raft*:io.leasehold.store</packages>
+                  </group>
+                  <group>
+                    <title>Integrations and other backends (lease-api)</title>
+                    <packages>io.leasehold.etcd:io.leasehold.kubernetes:io.leasehold.pekko:io.leasehold.shedlock:io.leasehold.spring:io.leasehold.vertx</packages>
+                  </group>
+                  <group>
+                    <title>For authors of providers</title>
+                    <packages>io.leasehold.concurrent:io.leasehold.store.core</packages>
+                  </group>
+                </groups>
+              </configuration>
             </execution>
           </executions>
         </plugin>
@@ -848,8 +885,11 @@
                   <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
                     <resource>ratis-version.properties</resource>
                   </transformer>
-                  <transformer implementation="org.apache.maven.plugins.shade.resource.ApacheNoticeResourceTransformer">
-                    <addHeader>false</addHeader>
+                  <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
+                    <resource>META-INF/NOTICE</resource>
+                  </transformer>
+                  <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
+                    <resource>META-INF/NOTICE.txt</resource>
                   </transformer>
                 </transformers>
               </configuration>
@@ -946,6 +986,26 @@
           <artifactId>exec-maven-plugin</artifactId>
           <version>${exec-plugin.version}</version>
         </plugin>
+        <!-- Maven 3 would publish the poms with the placeholder instead of the version. -->
+        <plugin>
+          <groupId>org.codehaus.mojo</groupId>
+          <artifactId>flatten-maven-plugin</artifactId>
+          <version>${flatten-plugin.version}</version>
+          <configuration>
+            <flattenMode>resolveCiFriendliesOnly</flattenMode>
+            <updatePomFile>true</updatePomFile>
+            <outputDirectory>${project.build.directory}</outputDirectory>
+          </configuration>
+          <executions>
+            <execution>
+              <id>resolve-version</id>
+              <goals>
+                <goal>flatten</goal>
+              </goals>
+              <phase>process-resources</phase>
+            </execution>
+          </executions>
+        </plugin>
       </plugins>
     </pluginManagement>
 
@@ -973,6 +1033,10 @@
       <plugin>
         <groupId>org.jacoco</groupId>
         <artifactId>jacoco-maven-plugin</artifactId>
+      </plugin>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>flatten-maven-plugin</artifactId>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

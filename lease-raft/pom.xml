@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.leasehold</groupId>
     <artifactId>leasehold</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>${revision}</version>
   </parent>
 
   <artifactId>lease-raft</artifactId>
@@ -201,13 +201,6 @@
               junit.jupiter.execution.parallel.config.fixed.parallelism = 4
               junit.jupiter.execution.parallel.config.fixed.max-pool-size = 4</configurationParameters>
           </properties>
-        </configuration>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-javadoc-plugin</artifactId>
-        <configuration>
-          <excludePackageNames>io.leasehold.raft.meters:io.leasehold.raft.internal:io.leasehold.raft.internal.*</excludePackageNames>
         </configuration>
       </plugin>
       <plugin>

@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.leasehold</groupId>
     <artifactId>leasehold</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>${revision}</version>
   </parent>
 
   <artifactId>raft-store</artifactId>
@@ -139,13 +139,6 @@
             </goals>
           </execution>
         </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-javadoc-plugin</artifactId>
-        <configuration>
-          <excludePackageNames>io.leasehold.store.clients:io.leasehold.store.codec:io.leasehold.store.codec.proto:io.leasehold.store.folder:io.leasehold.store.guard:io.leasehold.store.members:io.leasehold.store.meters:io.leasehold.store.ratis:io.leasehold.store.rocks:io.leasehold.store.disk:io.leasehold.store.workaround</excludePackageNames>
-        </configuration>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.leasehold</groupId>
     <artifactId>leasehold</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>${revision}</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
@@ -136,7 +136,7 @@
             </goals>
             <configuration>
               <extraJars>
-                <extraJar>${project.build.directory}/ratis-netty-metadata.zip</extraJar>
+                <extraJar>${project.build.directory}/metadata.zip</extraJar>
               </extraJars>
             </configuration>
           </execution>
@@ -148,22 +148,23 @@
         <version>${maven-antrun-plugin.version}</version>
         <executions>
           <execution>
-            <!-- The jar has two versions of Netty. Scanners find pom.properties in any directory. -->
-            <id>ratis-netty-metadata</id>
+            <id>metadata</id>
             <goals>
               <goal>run</goal>
             </goals>
             <phase>prepare-package</phase>
             <configuration>
               <target>
-                <zip destfile="${project.build.directory}/ratis-netty-metadata.zip" filesonly="true">
+                <zip destfile="${project.build.directory}/metadata.zip" filesonly="true">
+                  <zipfileset dir="${project.basedir}/src/main/dist/licenses" prefix="META-INF/licenses"></zipfileset>
+                  <!-- The jar has two versions of Netty. Scanners find pom.properties in any directory. -->
                   <zipfileset includes="META-INF/maven/io.netty/*/pom.properties META-INF/maven/org.jctools/*/pom.properties" prefix="META-INF/ratis-thirdparty" src="${org.apache.ratis:ratis-thirdparty-misc:jar}"></zipfileset>
                 </zip>
               </target>
             </configuration>
           </execution>
           <execution>
-            <!-- After the install, so that only a deploy copies the large jar. -->
+            <!-- After the install, so that only a deploy copies the large files. -->
             <id>publish-standalone</id>
             <goals>
               <goal>run</goal>
@@ -172,11 +173,12 @@
             <configuration>
               <target>
                 <attachartifact classifier="standalone" file="${project.build.directory}/${runnable.jar}" type="jar"></attachartifact>
+                <attachartifact classifier="dist" file="${project.build.directory}/${project.artifactId}.tar.gz" type="tar.gz"></attachartifact>
               </target>
             </configuration>
           </execution>
           <execution>
-            <!-- Follows the runnable jar. The launcher works without an archive, so a failure is not fatal. -->
+            <!-- Follows the runnable jar. The launcher works without a class data archive, so that failure is not fatal. -->
             <id>launcher</id>
             <goals>
               <goal>run</goal>
@@ -190,6 +192,14 @@
                   <env key="JAVA_HOME" value="${java.home}"></env>
                   <arg value="--create-archive"></arg>
                 </exec>
+                <property name="top" value="${project.artifactId}-${project.version}"></property>
+                <tar compression="gzip" destfile="${project.build.directory}/${project.artifactId}.tar.gz" longfile="posix">
+                  <tarfileset file="${project.build.directory}/leasehold" filemode="755" prefix="${top}"></tarfileset>
+                  <tarfileset file="${project.build.directory}/${runnable.jar}" prefix="${top}"></tarfileset>
+                  <tarfileset file="${project.basedir}/../../LICENSE" prefix="${top}"></tarfileset>
+                  <tarfileset dir="${project.basedir}/src/main/dist" prefix="${top}"></tarfileset>
+                  <zipfileset filemode="644" includes="META-INF/*LICENSE* META-INF/NOTICE* META-INF/license/*" prefix="${top}/licenses" src="${project.build.directory}/${runnable.jar}"></zipfileset>
+                </tar>
               </target>
             </configuration>
           </execution>

@@ -37,6 +37,7 @@ final class ReadmeTest {
       import io.leasehold.store.*;
       import io.leasehold.time.*;
       import io.leasehold.vertx.*;
+      import java.nio.charset.StandardCharsets;
       import java.nio.file.Path;
       import java.sql.*;
       import java.time.Duration;
@@ -84,9 +85,11 @@ final class ReadmeTest {
   }
 
   @Test
-  void readmeVersionMatchesThePom() throws IOException {
-    assertThat(between(read("README.md"), "<version>", "</version>"))
-        .isEqualTo(between(read("pom.xml"), "<version>", "</version>"));
+  void readmeAndExamplesUseTheDefaultVersion() throws IOException {
+    String version = between(read("pom.xml"), "<revision>", "</revision>");
+
+    assertThat(between(read("README.md"), "<version>", "</version>")).isEqualTo(version);
+    assertThat(read("lease-raft/src/it/pom.xml")).contains("<leasehold.version>" + version + "<");
   }
 
   @Test
