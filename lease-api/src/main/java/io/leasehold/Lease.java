@@ -73,7 +73,7 @@ public interface Lease {
    *
    * @return completes when the store has freed the lease, or if it was not held. Fails with {@link
    *     LeaseIndeterminateException} if the outcome is unknown, in which case the release is
-   *     retried in the background until the lease would have expired
+   *     retried in the background for as long as the store may still have the grant
    */
   CompletionStage<Void> release();
 

@@ -4,7 +4,11 @@ import io.leasehold.Internal;
 import io.leasehold.store.StoreInternals;
 import io.leasehold.store.admin.AuditLog;
 
-/** Lets the server administer its member on behalf of HTTP clients. */
+/**
+ * Lets the server administer its member on behalf of HTTP clients.
+ *
+ * @hidden
+ */
 @Internal
 public record MemberInternals(RaftLeases leases) {
 

@@ -106,8 +106,8 @@ public final class RaftLeases implements LeaseProvider {
    *
    * <p>A new cluster bootstraps when all its members are up at the same time with empty data
    * directories. After that, a majority is enough. A node that starts empty in an existing cluster
-   * has lost its votes, so it does not serve until it is {@linkplain #addMember added}. Keep the
-   * data directory on a persistent disk.
+   * has lost its votes, so it does not serve until it is {@linkplain ClusterAdmin#addMember added}.
+   * Keep the data directory on a persistent disk.
    *
    * @throws io.leasehold.store.StoreStartException if the port is in use, or the data directory is
    *     in use, full, unreadable, unwritable or another node's; the message gives the remedy
@@ -264,6 +264,8 @@ public final class RaftLeases implements LeaseProvider {
    * Transfers Raft leadership. May be called on any member. Takes at most a few seconds, during
    * which requests may be delayed.
    *
+   * <p>Prefer {@link ClusterAdmin#transferLeadership}, from {@link #admin()}.
+   *
    * @param to the id of the new leader
    * @return completes with whether that member is now the leader; fails with {@link
    *     LeaseUnavailableException} if no leader is known or the member does not respond
@@ -282,6 +284,8 @@ public final class RaftLeases implements LeaseProvider {
    * <p>Leases stay available throughout. Adding an existing member has no effect. Membership
    * changes run one at a time; this call waits up to ten seconds for an earlier one.
    *
+   * <p>Prefer {@link ClusterAdmin#addMember}, from {@link #admin()}.
+   *
    * @param member the node's id and advertised address
    * @return completes once the member serves and appears in {@link #status}. It has two minutes to
    *     catch up. Fails with {@link LeaseUnavailableException} if the node is unreachable or has
@@ -298,6 +302,8 @@ public final class RaftLeases implements LeaseProvider {
    * The removed node stops serving within seconds and its leases expire, so close it before or soon
    * after. To rejoin, it must be added with an empty data directory.
    *
+   * <p>Prefer {@link ClusterAdmin#removeMember}, from {@link #admin()}.
+   *
    * @param id the member's id
    * @return completes once the member has been removed. Fails with {@link
    *     LeaseUnavailableException} if nothing changed, for example because the remaining members
@@ -313,6 +319,8 @@ public final class RaftLeases implements LeaseProvider {
    * Takes a snapshot of the local replica so that its log can be compacted. Snapshots are also
    * taken automatically.
    *
+   * <p>Prefer {@link ClusterAdmin#snapshot}, from {@link #admin()}.
+   *
    * @return completes with the last log index in the newest snapshot; fails with {@link
    *     LeaseUnavailableException} if there is no snapshot after a few seconds
    */
@@ -322,6 +330,8 @@ public final class RaftLeases implements LeaseProvider {
 
   /**
    * Computes a digest of the local table, for comparing replicas. Reads the whole table.
+   *
+   * <p>Prefer {@link ClusterAdmin#digestAt}, from {@link #admin()}.
    *
    * @param index the log index to digest at. If the replica is already past it, as with 0, the
    *     digest covers the current state and reports that index
@@ -337,6 +347,8 @@ public final class RaftLeases implements LeaseProvider {
    * if a majority responds in time, and otherwise this node's table and log; {@link
    * #backupWithReport} tells which.
    *
+   * <p>Prefer {@link ClusterAdmin#backup(Path)}, from {@link #admin()}.
+   *
    * @param file must not exist; it is complete and synced when the stage completes
    * @return completes with the index of the last log entry in the backup; fails with {@link
    *     LeaseUnavailableException}
@@ -347,6 +359,8 @@ public final class RaftLeases implements LeaseProvider {
 
   /**
    * Like {@link #backup}, but also reports the lease count and whether a majority confirmed it.
+   *
+   * <p>Prefer {@link ClusterAdmin#backup(Path)}, from {@link #admin()}.
    *
    * @since release 2
    */

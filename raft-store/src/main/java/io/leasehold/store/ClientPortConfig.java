@@ -8,7 +8,8 @@ import java.util.Set;
 
 /**
  * The port on which a member serves remote clients. Immutable and validated on construction. Give
- * all members the same identity mapping, revokers and limits.
+ * all members the same identity mapping, revokers and limits. Prefer {@code MemberConfig} in {@code
+ * lease-raft}, which also has the admins, prefixes and quotas.
  *
  * <p>The port uses mutual TLS if the member does. A client's certificate then states its identity
  * in a URI subject alternative name: {@code leasehold-client:shop/billing} for identity {@code

@@ -13,7 +13,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The configuration of one replica. Immutable and validated on construction.
+ * The configuration of one replica. Immutable and validated on construction. Prefer {@code
+ * MemberConfig} in {@code lease-raft}, which also has the settings that were added after this
+ * record was released.
  *
  * @param cluster the permanent cluster name, the same on all members: 1 to 128 letters, digits,
  *     dots, underscores or hyphens. Members of different clusters reject each other

@@ -8,7 +8,11 @@ import io.leasehold.store.admission.UsageReport;
 import io.leasehold.store.folder.ReleasesFile;
 import java.util.function.Consumer;
 
-/** The parts of a store that the server's HTTP port shares with the client port. */
+/**
+ * The parts of a store that the server's HTTP port shares with the client port.
+ *
+ * @hidden
+ */
 @Internal
 public record StoreInternals(StoreNode store) {
 

@@ -34,6 +34,7 @@ import java.util.function.Consumer;
  * @param ephemeralPort whether its port was chosen at random, so that no existing cluster can call
  *     it
  * @param warning a configuration error that did not prevent the start, for the health to report
+ * @hidden
  */
 @Internal
 public record StoreOptions(

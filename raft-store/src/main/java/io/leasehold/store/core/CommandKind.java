@@ -13,6 +13,8 @@ import java.util.stream.Collectors;
 /**
  * The properties of a type of command, for the code that carries commands without applying them.
  * There are no defaults, so a new command type must specify every property.
+ *
+ * @hidden
  */
 @Internal
 public final class CommandKind<C extends Command> {

@@ -6,6 +6,8 @@ import java.util.regex.Pattern;
 /**
  * No-op commands that serve as read barriers or replace rejected commands. Released members and
  * clients recognise their wire forms and replies, so none of these may change.
+ *
+ * @hidden
  */
 @Internal
 public final class Placeholders {

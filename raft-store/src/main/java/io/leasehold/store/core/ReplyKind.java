@@ -7,7 +7,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** A reply's effect on its session's grants and claims. */
+/**
+ * A reply's effect on its session's grants and claims.
+ *
+ * @hidden
+ */
 @Internal
 public enum ReplyKind {
   GRANTED(Reply.Granted.class),

@@ -1,4 +1,7 @@
-/** Workarounds for defects and gaps in Apache Ratis. docs/ratis.md lists each one with its test. */
+/**
+ * Workarounds for defects and gaps in Apache Ratis. docs/internals/ratis.md lists each one with its
+ * test.
+ */
 @Internal
 @NullMarked
 package io.leasehold.store.workaround;

@@ -6,7 +6,11 @@ import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 
-/** Waits for responses on either transport. */
+/**
+ * Waits for responses on either transport.
+ *
+ * @hidden
+ */
 @Internal
 public final class Responses {
   private Responses() {}

@@ -16,6 +16,8 @@ import org.slf4j.spi.SLF4JServiceProvider;
 /**
  * Logs only errors, to stderr. The launcher selects this provider for every command but {@code
  * node}, because starting Logback would be a large part of a short command's time.
+ *
+ * @hidden
  */
 @Internal
 public final class ErrorLogProvider implements SLF4JServiceProvider {

@@ -13,6 +13,7 @@ import java.util.Optional;
  * @param protectsReads whether reads also need the token
  * @param certificate empty for plaintext; the node starts and closes it
  * @param identities started and closed likewise
+ * @hidden
  */
 @Internal
 public record HttpProtection(

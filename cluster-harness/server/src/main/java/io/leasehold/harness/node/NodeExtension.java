@@ -3,7 +3,11 @@ package io.leasehold.harness.node;
 import io.leasehold.Internal;
 import io.leasehold.LeaseProvider;
 
-/** Code that another jar runs inside a member, found through {@link java.util.ServiceLoader}. */
+/**
+ * Code that another jar runs inside a member, found through {@link java.util.ServiceLoader}.
+ *
+ * @hidden
+ */
 @Internal
 public interface NodeExtension {
 

@@ -10,7 +10,11 @@ import io.micrometer.core.instrument.MeterRegistry;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** A node's provider settings and HTTP address. Immutable. */
+/**
+ * A node's provider settings and HTTP address. Immutable.
+ *
+ * @hidden
+ */
 @Internal
 public final class NodeSettings {
 

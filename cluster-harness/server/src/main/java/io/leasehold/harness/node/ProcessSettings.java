@@ -11,6 +11,7 @@ import java.nio.file.Path;
  * @param logLevel the level of Leasehold's own loggers
  * @param logToStderr whether to log to stderr instead of the file
  * @param endWithStdin whether to shut down when stdin closes
+ * @hidden
  */
 @Internal
 public record ProcessSettings(

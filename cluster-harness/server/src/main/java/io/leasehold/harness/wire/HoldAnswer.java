@@ -7,6 +7,7 @@ import io.leasehold.Internal;
  *
  * @param holdId the secret with which to renew and release the lease
  * @param validMillis counted from when the caller sent the request
+ * @hidden
  */
 @Internal
 public record HoldAnswer(

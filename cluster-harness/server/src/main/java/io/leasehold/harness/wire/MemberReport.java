@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param address the Raft address
  * @param state READY, DEGRADED with a warning, or NOT_SERVING or UNREACHABLE with a reason
+ * @hidden
  */
 @Internal
 @JsonInclude(JsonInclude.Include.NON_NULL)

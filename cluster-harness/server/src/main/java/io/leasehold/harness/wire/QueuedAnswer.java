@@ -7,6 +7,7 @@ import io.leasehold.Internal;
  * that read could delay the next repeat.
  *
  * @param queued whether a repeat within the TTL keeps the caller's place
+ * @hidden
  */
 @Internal
 public record QueuedAnswer(boolean acquired, boolean queued) {}

@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param fencingToken omitted unless alive
  * @param validMillis counted from when the caller sent the request; omitted unless alive
+ * @hidden
  */
 @Internal
 @JsonInclude(JsonInclude.Include.NON_NULL)

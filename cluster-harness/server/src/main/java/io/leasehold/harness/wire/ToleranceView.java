@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
  * Adds the cluster's failure tolerance to the fields of a status. Serialized, but never parsed.
  *
  * @param failureTolerance -1 without a quorum; omitted if unknown
+ * @hidden
  */
 @Internal
 public record ToleranceView(

@@ -8,7 +8,7 @@ import java.util.random.RandomGenerator;
 
 /**
  * Chooses when a client makes its next connection attempt, for the search and for the standby. A
- * pure function of the client's state and its recent failures; docs/failover.md draws the states.
+ * pure function of the client's state and its recent failures; failover.md draws the states.
  */
 final class FailoverPolicy {
 
