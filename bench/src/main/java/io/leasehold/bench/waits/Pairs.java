@@ -37,7 +37,17 @@ final class Pairs {
     ratios.add(value / reference);
   }
 
+  /** Without references, which are then NaN, shows the values' range instead of the ratios. */
   String row(String name) {
+    if (references.get(0).isNaN()) {
+      return String.format(
+          Locale.ROOT,
+          "| %s | %.1f (%.1f to %.1f) |  |  |",
+          name,
+          Median.of(values),
+          Collections.min(values),
+          Collections.max(values));
+    }
     return String.format(
         Locale.ROOT,
         "| %s | %.1f | %.1f | %.2f [%.2f, %.2f] |",

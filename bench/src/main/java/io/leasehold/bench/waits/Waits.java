@@ -21,17 +21,18 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Runs a cluster of this build beside one of another build, and measures both in turn. */
+/** Measures a cluster of this build, alone or in turn with one of another build. */
 @Command(
     name = "Waits",
     mixinStandardHelpOptions = true,
     showDefaultValues = true,
-    description = "Compares waits and idle costs with another build.")
+    description = "Measures waits and idle costs, optionally against another build.")
 public final class Waits implements Callable<Integer> {
 
   enum Row {
@@ -48,8 +49,11 @@ public final class Waits implements Callable<Integer> {
   private static final Duration BETWEEN_CALLS = Duration.ofMillis(30);
   private static final Duration IDLE_WINDOW = Duration.ofSeconds(5);
 
-  @Parameters(paramLabel = "JAR", description = "cluster-harness.jar of the other build.")
-  Path otherJar = Path.of("");
+  @Parameters(
+      arity = "0..1",
+      paramLabel = "JAR",
+      description = "cluster-harness.jar of the other build.")
+  @Nullable Path otherJar;
 
   @Option(names = "--rows", split = ",", description = "The rows to measure.")
   Set<Row> rows = EnumSet.allOf(Row.class);
@@ -69,7 +73,7 @@ public final class Waits implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    if (!Files.isRegularFile(otherJar)) {
+    if (otherJar != null && !Files.isRegularFile(otherJar)) {
       System.err.println("No such file: " + otherJar + "; pass a build's cluster-harness.jar");
       return CommandLine.ExitCode.USAGE;
     } else if (rounds < 1 || leases < 1) {
@@ -79,7 +83,10 @@ public final class Waits implements Callable<Integer> {
     System.out.println(Pairs.HEADER);
     try (WorkFolder work = WorkFolder.create("waits")) {
       try (Nodes own = new Nodes(work.path().resolve("own"), ClassPaths.OWN);
-          Nodes other = new Nodes(work.path().resolve("other"), otherClassPath(work.path()))) {
+          Nodes other =
+              otherJar == null
+                  ? null
+                  : new Nodes(work.path().resolve("other"), classPath(otherJar, work.path()))) {
         compareBuilds(own, other);
       }
       if (rows.contains(Row.RESTART)) {
@@ -89,9 +96,9 @@ public final class Waits implements Callable<Integer> {
     return 0;
   }
 
-  private void compareBuilds(Nodes own, Nodes other) {
+  private void compareBuilds(Nodes own, @Nullable Nodes other) {
     if (rows.contains(Row.READS) || rows.contains(Row.IDLE)) {
-      for (Nodes nodes : List.of(own, other)) {
+      for (Nodes nodes : other == null ? List.of(own) : List.of(own, other)) {
         nodes.start();
         nodes.ask(nodes.followers().get(0), "warm " + WARM_UP_CYCLES);
       }
@@ -123,7 +130,8 @@ public final class Waits implements Callable<Integer> {
     }
   }
 
-  private void compare(String name, Nodes own, Nodes other, ToDoubleFunction<Nodes> measure) {
+  private void compare(
+      String name, Nodes own, @Nullable Nodes other, ToDoubleFunction<Nodes> measure) {
     ToDoubleFunction<Nodes> started =
         nodes -> {
           nodes.start();
@@ -132,7 +140,9 @@ public final class Waits implements Callable<Integer> {
     print(
         name,
         Pairs.interleaved(
-            rounds, () -> started.applyAsDouble(own), () -> started.applyAsDouble(other)));
+            rounds,
+            () -> started.applyAsDouble(own),
+            () -> other == null ? Double.NaN : started.applyAsDouble(other)));
   }
 
   private static void print(String name, Pairs pairs) {
@@ -150,15 +160,16 @@ public final class Waits implements Callable<Integer> {
   }
 
   /** Measures the idle CPU use of both clusters simultaneously. */
-  private void compareIdleCpu(Nodes own, Nodes other) {
+  private void compareIdleCpu(Nodes own, @Nullable Nodes other) {
     // Wait until the timeouts of earlier requests have passed.
     Patience.rest(IDLE_WINDOW);
     Pairs pairs = new Pairs();
     for (int round = 0; round < rounds; round++) {
       Map<Path, Long> ownBefore = own.cpuNanosByThread();
-      Map<Path, Long> otherBefore = other.cpuNanosByThread();
+      Map<Path, Long> otherBefore = other == null ? Map.of() : other.cpuNanosByThread();
       Patience.rest(IDLE_WINDOW);
-      pairs.add(cpuPercent(own, ownBefore), cpuPercent(other, otherBefore));
+      pairs.add(
+          cpuPercent(own, ownBefore), other == null ? Double.NaN : cpuPercent(other, otherBefore));
     }
     print("idle CPU of three nodes without the JIT, % of a core", pairs);
   }
@@ -257,8 +268,8 @@ public final class Waits implements Callable<Integer> {
     }
   }
 
-  private String otherClassPath(Path work) throws IOException {
+  private static String classPath(Path jar, Path work) throws IOException {
     Path classes = ClassPaths.extract(work, WaitsNode.class, Commands.class);
-    return otherJar.toRealPath() + File.pathSeparator + classes;
+    return jar.toRealPath() + File.pathSeparator + classes;
   }
 }

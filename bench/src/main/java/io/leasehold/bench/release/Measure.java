@@ -1,0 +1,150 @@
+package io.leasehold.bench.release;
+
+import io.leasehold.bench.load.DiskProbe;
+import io.leasehold.bench.process.ClassPaths;
+import io.leasehold.bench.process.Jvm;
+import io.leasehold.harness.process.WorkFolder;
+import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** The program behind {@code bench/measure}. Its working directory is the repository's root. */
+@Command(
+    name = "bench/measure",
+    mixinStandardHelpOptions = true,
+    description = {
+      "Runs each part that has no result of this commit on this machine, saves its output in"
+          + " bench/results, and rewrites the manual's tables. Run it again to resume.",
+      "Exits with 1 if a part failed."
+    })
+public final class Measure implements Callable<Integer> {
+
+  static final String RESULTS = "bench/results";
+
+  @Option(names = "--parts", split = ",", description = "Only these parts, even if they are saved.")
+  private List<String> selected = new ArrayList<>();
+
+  @Option(names = "--list", description = "Show each part and its state, and measure nothing.")
+  private boolean list;
+
+  @Option(names = "--write", description = "Only rewrite the tables from the saved results.")
+  private boolean writeOnly;
+
+  private Measure() {}
+
+  public static void main(String[] args) {
+    System.exit(
+        new CommandLine(new Measure())
+            .setExecutionExceptionHandler(
+                (failure, commandLine, parsed) -> {
+                  System.err.println(failure.getMessage());
+                  return 1;
+                })
+            .execute(args));
+  }
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    List<String> names = Part.ALL.stream().map(Part::name).toList();
+    if (!names.containsAll(selected)) {
+      System.err.println("Unknown part in " + selected + "; choose from " + names);
+      return CommandLine.ExitCode.USAGE;
+    }
+    List<String> failed = writeOnly ? List.of() : measureAll();
+    if (!list) {
+      Views views = Views.read(Path.of(RESULTS));
+      for (String page : Pages.ALL) {
+        Files.writeString(
+            Path.of(page), Pages.fill(Files.readString(Path.of(page)), views::render));
+      }
+    }
+    failed.forEach(name -> System.err.println("Failed: " + name));
+    return failed.isEmpty() ? 0 : 1;
+  }
+
+  /** Returns the names of the parts that failed. */
+  private List<String> measureAll() throws IOException, InterruptedException {
+    String commit = Conditions.commit();
+    String machine = Conditions.machine();
+    List<String> failed = new ArrayList<>();
+    for (Part part : Part.ALL) {
+      boolean saved =
+          Result.read(Path.of(RESULTS), part.name())
+              .filter(result -> result.isOf(part, commit, machine))
+              .isPresent();
+      if (list) {
+        System.out.printf(
+            "%-22s %-8s %s%n", part.name(), saved ? "saved" : "pending", part.command());
+      } else if (selected.isEmpty() ? !saved : selected.contains(part.name())) {
+        System.err.println("Measuring " + part.name() + ": " + part.command());
+        if (!measure(part, commit, machine)) {
+          failed.add(part.name());
+        }
+      }
+    }
+    return failed;
+  }
+
+  /** Saves only a complete result, so an interrupted or failed part keeps its earlier one. */
+  private static boolean measure(Part part, String commit, String machine)
+      throws IOException, InterruptedException {
+    WorkFolder work = WorkFolder.create("measure");
+    double syncMillis = DiskProbe.appendMillis(work.path());
+    Path output = work.path().resolve("output");
+    List<String> command =
+        new ArrayList<>(
+            List.of(Jvm.EXECUTABLE, "-Djava.io.tmpdir=" + work.path(), "-cp", ClassPaths.OWN));
+    command.addAll(List.of(("io.leasehold.bench." + part.command()).split(" ", -1)));
+    long start = System.nanoTime();
+    int exitCode =
+        run(
+            new ProcessBuilder(command)
+                .redirectOutput(output.toFile())
+                .redirectError(Redirect.INHERIT));
+    String run =
+        String.format(
+            Locale.ROOT,
+            "%s, %d s, exit code %d; append and sync %.2f ms",
+            LocalDate.now(ZoneOffset.UTC),
+            Duration.ofNanos(System.nanoTime() - start).toSeconds(),
+            exitCode,
+            syncMillis);
+    // Paths of logs mean nothing on another machine.
+    String text =
+        Files.readAllLines(output).stream()
+            .filter(line -> !line.startsWith("Data and logs"))
+            .map(line -> line.replace(work.path().toString(), "TMP"))
+            .collect(Collectors.joining("\n"));
+    Result result = new Result(part.command(), commit, machine, run, text.strip());
+    if (exitCode > part.maxExitCode()
+        || result.tables().stream().allMatch(table -> table.rows().isEmpty())) {
+      System.err.println(part.name() + " exited with " + exitCode + "; see " + output);
+      return false;
+    }
+    result.write(Path.of(RESULTS), part.name());
+    work.close();
+    return true;
+  }
+
+  private static int run(ProcessBuilder builder) throws IOException, InterruptedException {
+    Process process = builder.start();
+    Thread stop = new Thread(process::destroy);
+    Runtime.getRuntime().addShutdownHook(stop);
+    int exitCode = process.waitFor();
+    // During a shutdown this throws, so the output of a stopped program is not saved.
+    Runtime.getRuntime().removeShutdownHook(stop);
+    return exitCode;
+  }
+}

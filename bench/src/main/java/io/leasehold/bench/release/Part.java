@@ -1,0 +1,87 @@
+package io.leasehold.bench.release;
+
+import java.util.List;
+
+/**
+ * One run of a benchmark program.
+ *
+ * @param command the class below {@code io.leasehold.bench} and its arguments, separated by spaces
+ * @param maxExitCode the greatest exit code that is still a result. The fleet programs exit with 1
+ *     after a lost lease, and with 2 if an overloaded member does not start in time
+ */
+record Part(String name, String command, int maxExitCode) {
+
+  private static final String LOAD = "load.Main --no-cycles --no-floor --place follower ";
+
+  /** In the order of a run. The README's figures come first. */
+  static final List<Part> ALL =
+      List.of(
+          of(
+              "comparison",
+              "compare.Compare --warm-up 2m --chart docs/comparison.png --rows leader-64,leader-256,leader-1,new-names-64,spread-64,spread-256,handover,remote-64,dc-64,dc-1,dc-handover,tls-64"),
+          of("new-cluster", "compare.Compare --rows first-minute"),
+          of(
+              "kill-loopback",
+              "faults.Faults kill --round-trip 0ms --rounds 8 --subjects current,etcd"),
+          fleet(
+              "tls-300",
+              "--tls --clients 300 --scenarios rest,kill,freeze,restart --stores leasehold,zookeeper"),
+          fleet("tls-1000", "--tls --clients 1000 --scenarios kill,kill,kill --limit 300"),
+          fleet("tls-2500", "--tls --clients 2500 --scenarios kill --limit 600"),
+          fleet(
+              "tls-300-balancer", "--tls --clients 300 --scenarios kill,freeze,restart --balancer"),
+          fleet("tls-300-newcomers", "--tls --clients 300 --scenarios newcomers --limit 240"),
+          fleet("tls-300-busy", "--tls --clients 300 --scenarios kill --busy 8 --settle 0"),
+          fleet(
+              "tls-1000-busy",
+              "--tls --clients 1000 --scenarios kill --busy 4 --settle 0 --limit 300"),
+          fleet("plain-3000", "--clients 3000 --scenarios rest,kill --limit 240"),
+          fleet("plain-4400", "--clients 4400 --scenarios kill --limit 240"),
+          fleet("plain-5800", "--clients 5800 --scenarios kill --limit 240"),
+          fleet("full-1450", "--clients 1450 --max-connections 500 --scenarios outage"),
+          fleet(
+              "full-2900", "--clients 2900 --max-connections 1000 --scenarios outage --limit 180"),
+          of("round-trips", "compare.RoundTrips"),
+          of("recipes", "compare.Compare --recipes --warm-up 2m"),
+          of(
+              "in-memory",
+              "load.Main --in-memory --peers hazelcast --callers 64 --place leader --warm-up 30s --duration 8s --idle 0 --no-floor"),
+          of("waits", "waits.Waits --rounds 3"),
+          of("kill-regions", "faults.Faults kill --rounds 10 --subjects current,etcd"),
+          of("snapshot-regions", "faults.Faults snapshot --rounds 1"),
+          of(
+              "snapshot-loopback",
+              "faults.Faults snapshot --round-trip 0ms --megabytes 50 --rounds 2"),
+          of("rollout", "faults.Faults rollout"),
+          of("slow-disk", "faults.Faults disk --rounds 2"),
+          of("http-renewals", "compare.HttpRenewals --warm-up 40"),
+          new Part("http-two-connections", "clients.HttpFleets", 1),
+          new Part("http-one-connection", "clients.HttpFleets --connections single", 1),
+          new Part("partitions", "clients.ManyPartitions --workers 10,100 --rounds 1", 1),
+          new Part(
+              "partitions-start",
+              "clients.ManyPartitions --cold-start --workers 100 --rounds 3",
+              1),
+          new Part("large-sessions", "scale.SessionEnd --rounds 1", 1),
+          of(
+              "memory",
+              LOAD
+                  + "--holder-kills 5 --idle 1000 --renewals 100000 --settle 1m --idle-duration 20s"),
+          of(
+              "startup",
+              LOAD
+                  + "--idle 0 --starts 1 --recoveries 1000000 --snapshots 1000000 --node-options=-Xmx2g"),
+          of("soak", LOAD + "--idle 0 --soak 5m --settle 10s"));
+
+  private static Part of(String name, String command) {
+    return new Part(name, command, 0);
+  }
+
+  private static Part fleet(String name, String options) {
+    return new Part(name, "clients.ManyClients " + options, 2);
+  }
+
+  boolean isFleet() {
+    return command.startsWith("clients.ManyClients ");
+  }
+}

@@ -1,0 +1,204 @@
+package io.leasehold.bench.release;
+
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.joining;
+import static java.util.stream.Collectors.mapping;
+import static java.util.stream.Collectors.toList;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** Turns saved results into the manual's tables. */
+record Views(Map<String, Result> results) {
+
+  private static final List<String> PEERS = List.of("jgroups", "zookeeper", "etcd");
+  private static final List<String> STORES = join(List.of("leasehold"), PEERS);
+  private static final String LOSSES = "Clients that lost a lease";
+
+  static Views read(Path directory) throws IOException {
+    Map<String, Result> results = new LinkedHashMap<>();
+    for (Part part : Part.ALL) {
+      Result.read(directory, part.name()).ifPresent(result -> results.put(part.name(), result));
+    }
+    return new Views(results);
+  }
+
+  /** Renders a summary by its name, or else all tables of the named parts. */
+  String render(String view) {
+    return switch (view) {
+      case "conditions" -> conditions();
+      case "headline" -> headline();
+      case "throughput" -> throughput();
+      case "latency" -> latency();
+      case "fleets" -> fleets();
+      default -> tablesOf(List.of(view.split(" ", -1)));
+    };
+  }
+
+  private Result result(String part) {
+    Result result = results.get(part);
+    if (result == null) {
+      throw new IllegalArgumentException("No saved result of '" + part + "'; measure that part");
+    }
+    return result;
+  }
+
+  /** One line, unless the parts differ in their commit or machine. */
+  private String conditions() {
+    Map<String, List<String>> parts =
+        results.entrySet().stream()
+            .collect(
+                groupingBy(
+                    part ->
+                        "commit `%s`, on %s"
+                            .formatted(part.getValue().commit(), part.getValue().machine()),
+                    LinkedHashMap::new,
+                    mapping(Map.Entry::getKey, toList())));
+    return parts.entrySet().stream()
+        .map(each -> each.getKey() + (parts.size() == 1 ? "" : " " + each.getValue()))
+        .collect(joining("; and "));
+  }
+
+  private Stream<Table> scenarios() {
+    return result("comparison").tables().stream().filter(table -> table.header().contains("Ratio"));
+  }
+
+  private String headline() {
+    List<List<String>> rows = new ArrayList<>();
+    scenarios()
+        .filter(table -> table.title().matches("(1|64) (remote )?callers?( on [a-z ]+)?"))
+        .forEach(table -> rows.add(byStore(table.title() + ", cycles/s", table, "Cycles/s")));
+    rows.add(
+        byStore(
+            "A new cluster's first minute, acquire p50, ms",
+            result("new-cluster").tables().get(0),
+            "Acquire p50, ms"));
+    Table kill = result("kill-loopback").tables().get(0);
+    rows.add(
+        List.of(
+            "Leader killed until both survivors acquire, s",
+            median(kill.cell("current", "Both acquire, s").orElseThrow()),
+            "–",
+            "–",
+            median(kill.cell("etcd", "Both acquire, s").orElseThrow())));
+    return markdown(List.of("", "Leasehold", "jgroups-raft", "ZooKeeper", "etcd"), rows);
+  }
+
+  private static String median(String withRange) {
+    return withRange.replaceFirst(" \\(.*", "");
+  }
+
+  private static List<String> byStore(String label, Table table, String column) {
+    return join(List.of(label), cells(table, STORES, column));
+  }
+
+  private static List<String> cells(Table table, List<String> stores, String column) {
+    return stores.stream().map(store -> table.cell(store, column).orElse("–")).toList();
+  }
+
+  private String throughput() {
+    List<String> others = join(PEERS, List.of("floor"));
+    return markdown(
+        List.of(
+            "Row",
+            "Leasehold, per s",
+            "÷ jgroups-raft",
+            "÷ ZooKeeper",
+            "÷ etcd",
+            "÷ floor",
+            "Failures"),
+        scenarios()
+            .map(
+                table ->
+                    Stream.of(
+                            List.of(table.title()),
+                            cells(table, List.of("leasehold"), table.header().get(1)),
+                            cells(table, others, "Ratio"),
+                            cells(table, List.of("leasehold"), "Failures"))
+                        .flatMap(List::stream)
+                        .toList())
+            .toList());
+  }
+
+  private String latency() {
+    return markdown(
+        List.of("Row", "p50, ms", "p99, ms", "CPU, µs", "JIT, % of the CPU time"),
+        scenarios()
+            .map(
+                table ->
+                    join(
+                        List.of(table.title()),
+                        Stream.of(table.header().get(3), "p99, ms", "CPU, µs each", "JIT, %")
+                            .map(column -> String.join(" / ", cells(table, STORES, column)))
+                            .toList()))
+            .toList());
+  }
+
+  /** Leaves out the phases between the scenarios, unless a client lost a lease there. */
+  private String fleets() {
+    List<String> columns =
+        List.of("Phase", "Took, s", LOSSES, "Least validity left, s", "All served after, s");
+    List<List<String>> rows = new ArrayList<>();
+    for (Part part : Part.ALL) {
+      if (!part.isFleet() || !results.containsKey(part.name())) {
+        continue;
+      }
+      for (Table table : result(part.name()).tables()) {
+        for (List<String> row :
+            table.header().contains(LOSSES) ? table.rows() : List.<List<String>>of()) {
+          if (!row.get(0).matches("settle|rest|create newcomers")
+              || !table.cell(row, LOSSES).equals("0")) {
+            String run =
+                "`"
+                    + part.name()
+                    + "`"
+                    + (table.title().startsWith("zookeeper") ? ", ZooKeeper" : "");
+            rows.add(join(List.of(run), columns.stream().map(it -> table.cell(row, it)).toList()));
+          }
+        }
+      }
+    }
+    return markdown(join(List.of("Part"), columns), rows);
+  }
+
+  /** Merges tables with the same columns, and names the origin of each row. */
+  private String tablesOf(List<String> parts) {
+    Map<List<String>, List<Table>> byHeader = new LinkedHashMap<>();
+    for (String part : parts) {
+      for (Table table : result(part).tables()) {
+        if (!table.title().equals("Environment")) {
+          byHeader
+              .computeIfAbsent(table.header(), header -> new ArrayList<>())
+              .add(parts.size() > 1 ? new Table(part, table.header(), table.rows()) : table);
+        }
+      }
+    }
+    return byHeader.values().stream().map(Views::merged).collect(joining("\n"));
+  }
+
+  private static String merged(List<Table> tables) {
+    if (tables.size() == 1) {
+      return tables.get(0).markdown();
+    }
+    return markdown(
+        join(List.of("Run"), tables.get(0).header()),
+        tables.stream()
+            .flatMap(
+                table ->
+                    table.rows().stream().map(row -> join(List.of("`" + table.title() + "`"), row)))
+            .toList());
+  }
+
+  private static String markdown(List<String> header, List<List<String>> rows) {
+    return new Table("", header, rows).markdown();
+  }
+
+  private static List<String> join(List<String> first, List<String> second) {
+    return Stream.concat(first.stream(), second.stream()).toList();
+  }
+}
