@@ -65,9 +65,10 @@ final class GuideProgramsTest {
   }
 
   private static String firstExample(String heading) throws IOException {
+    String page = heading.equals("Partitions") ? "partitions.md" : "recipes.md";
     return firstGroup(
-        "\n## " + heading + "\n.*?```java\n(.*?)```",
-        Files.readString(Path.of("..", "docs", "guide.md")));
+        "(?m)^#+ " + heading + "\n.*?```java\n(.*?)```",
+        Files.readString(Path.of("..", "docs", page)));
   }
 
   private static String firstGroup(String regex, String text) {

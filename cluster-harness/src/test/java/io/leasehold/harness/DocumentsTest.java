@@ -44,9 +44,12 @@ final class DocumentsTest {
 
   @BeforeAll
   static void read() throws IOException {
-    cases = Files.readString(TOP.resolve("docs/cases.md"));
-    guide = Files.readString(TOP.resolve("docs/guide.md"));
-    correctness = Files.readString(TOP.resolve("docs/correctness.md"));
+    cases = Files.readString(TOP.resolve("docs/internals/cases.md"));
+    guide = "";
+    for (String page : List.of("concepts.md", "guide.md", "recipes.md", "partitions.md")) {
+      guide += Files.readString(TOP.resolve("docs").resolve(page));
+    }
+    correctness = Files.readString(TOP.resolve("docs/internals/correctness.md"));
     sources = new HashMap<>();
     for (String module : MODULES) {
       try (Stream<Path> files = Files.walk(TOP.resolve(module).resolve("src"))) {
