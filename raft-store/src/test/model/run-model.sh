@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Checks the models of the lease protocol with Spin; see docs/correctness.md.
+# Checks the models of the lease protocol with Spin; see docs/internals/correctness.md.
 #
 #   run-model.sh                  the build's check: fails if any interleaving violates a rule,
 #                                 or if a seeded error is not caught

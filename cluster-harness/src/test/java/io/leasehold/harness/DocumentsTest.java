@@ -31,7 +31,13 @@ final class DocumentsTest {
 
   private static final Path TOP = Path.of(System.getProperty("basedir", "."), "..");
   private static final List<String> MODULES =
-      List.of("lease-api", "raft-store", "lease-raft", "cluster-harness", "bench");
+      List.of(
+          "lease-api",
+          "raft-store",
+          "lease-raft",
+          "cluster-harness/server",
+          "cluster-harness",
+          "bench");
 
   private static final String LINE_OF_COMMENT = "\\R\\s*(?:\\*|//)?\\s*";
   private static final String PLACE = "(?:[APSLH]?\\d+|lemma \\d+|theorem \\d+)";
@@ -103,6 +109,36 @@ final class DocumentsTest {
 
     assertThat(named).hasSizeGreaterThan(100);
     assertThat(named).filteredOn(name -> !exists(name)).isEmpty();
+  }
+
+  @Test
+  void javadocLeavesOutInternalTypesAndPackages() throws IOException {
+    String excluded =
+        found("(?s)<excludePackageNames>(.*?)<", Files.readString(TOP.resolve("pom.xml")))
+            .iterator()
+            .next()
+            .replaceAll("\\s", "")
+            .replace(':', '|');
+    List<String> internal =
+        sources.values().stream().filter(source -> source.contains("\n@Internal\n")).toList();
+
+    assertThat(internal).hasSizeGreaterThan(60);
+    assertThat(internal)
+        .filteredOn(source -> !source.contains("@hidden"))
+        .flatMap(source -> found("(?m)^package (.+);", source))
+        .filteredOn(name -> !name.startsWith("io.leasehold.harness.chaos")) // not published
+        .allMatch(name -> name.matches(excluded));
+  }
+
+  @Test
+  void manualListsEveryPage() throws IOException {
+    Path docs = TOP.resolve("docs");
+    Set<String> listed = found("]\\((.+?\\.md)\\)", Files.readString(docs.resolve("README.md")));
+
+    assertThat(MarkdownLinks.pages(docs))
+        .map(page -> docs.relativize(page).toString())
+        .filteredOn(page -> !listed.contains(page))
+        .containsExactly("README.md");
   }
 
   @Test

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Checks the models of the protocol, see {@code docs/correctness.md}. */
+/** Checks the models of the protocol, see {@code docs/internals/correctness.md}. */
 final class ModelIT {
 
   private static final Logger LOG = LoggerFactory.getLogger(ModelIT.class);
