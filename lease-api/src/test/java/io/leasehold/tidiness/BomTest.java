@@ -14,15 +14,19 @@ import org.junit.jupiter.api.Test;
 import org.w3c.dom.Document;
 import org.w3c.dom.NodeList;
 
-/** The bill of materials has no parent, so it repeats values from the other poms. */
+/** All modules have one version, and the bill of materials lists those that are published. */
 final class BomTest {
 
   private static final Path ROOT = Path.of(System.getProperty("basedir", "."), "..");
   private static final String BOM = "lease-api/bom";
 
   @Test
-  void bomVersionMatchesTheBuild() throws Exception {
-    assertThat(texts(BOM, "/project/version")).isEqualTo(texts("", "/project/version"));
+  void everyModuleTakesItsVersionFromTheRevision() throws Exception {
+    for (String module : texts("", "/project/modules/module")) {
+      assertThat(texts(module, "/project/version | /project/parent/version"))
+          .as(module)
+          .containsExactly("${revision}");
+    }
   }
 
   @Test
