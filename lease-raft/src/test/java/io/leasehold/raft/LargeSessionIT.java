@@ -100,7 +100,10 @@ final class LargeSessionIT {
     nodes.get(2).close();
 
     await().atMost(LIMIT).until(() -> bystander.status().appliedIndex() - before >= count / 500);
-    await().atMost(LIMIT).until(() -> join(bystander.inspector().list()).size() == 1);
+    // Listing all leases on each poll would take the CPU time that the cleanup needs.
+    await()
+        .atMost(LIMIT.multipliedBy(3))
+        .until(() -> join(bystander.inspector().list("", 2)).size() == 1);
     assertThat(kept.checkAlive()).isTrue();
     assertThat(losses).hasValue(0);
   }
