@@ -165,6 +165,9 @@
               <!-- Includes the consumer projects in src/it. -->
               <include>src/**/*.java</include>
             </includes>
+            <excludes>
+              <exclude>src/it/*/target/**</exclude>
+            </excludes>
           </java>
         </configuration>
       </plugin>
