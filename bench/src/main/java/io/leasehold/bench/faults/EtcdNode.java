@@ -6,6 +6,7 @@ import static java.util.concurrent.TimeUnit.NANOSECONDS;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.leasehold.bench.process.Commands;
 import io.leasehold.harness.client.NodeClient;
+import io.leasehold.harness.node.NodeLog;
 import io.leasehold.harness.process.FreePorts;
 import io.leasehold.harness.wire.Wire;
 import io.leasehold.store.Member;
@@ -44,6 +45,7 @@ final class EtcdNode implements NodeCommands.Store {
 
   /** Arguments: node id, members, and the parent of the data directories. */
   public static void main(String[] args) throws IOException {
+    NodeLog.errorsOnly(); // The HTTP client would log every step of every request.
     String id = args[0];
     Map<String, String> peers = new TreeMap<>();
     Member.parseAll(args[1])
