@@ -22,7 +22,7 @@ final class PrefixRules {
   private static final Pattern RESERVED =
       Pattern.compile("[\\h\\v=;|*\"'$\\[\\]{}]|%(?!\\p{XDigit}{2})");
 
-  /** What a word processor makes of a quote. Released versions took it as part of the prefix. */
+  /** Matches a typographic quote at either end of a prefix, where it is probably a mistake. */
   private static final Pattern TYPOGRAPHIC_QUOTE =
       Pattern.compile("(?m)=\\h*[\\p{Pi}\\p{Pf}\\u201A\\u201E]|[\\p{Pi}\\p{Pf}]\\h*(,|$)");
 
