@@ -120,6 +120,8 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
+          <!-- One class at a time. While one starts its servers, another's short leases would miss their deadlines. -->
+          <reuseForks>false</reuseForks>
           <properties>
             <configurationParameters>${junit.parallel}</configurationParameters>
           </properties>

@@ -26,7 +26,8 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @EnabledIf(value = EtcdProcess.IS_ON_THE_PATH, disabledReason = EtcdProcess.IS_MISSING)
 final class EtcdLeasesIT extends LeaseContract {
 
-  private static final Duration TTL = Duration.ofSeconds(2);
+  /** Also limits an acquire, and the first rules run together in a cold JVM. */
+  private static final Duration TTL = Duration.ofSeconds(4);
 
   @TempDir static Path directory;
 

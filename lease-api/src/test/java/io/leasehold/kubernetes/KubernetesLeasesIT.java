@@ -27,7 +27,8 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @EnabledIf(value = ApiServer.IS_INSTALLED, disabledReason = ApiServer.IS_MISSING)
 final class KubernetesLeasesIT extends LeaseContract {
 
-  private static final Duration TTL = Duration.ofSeconds(2);
+  /** Also limits an acquire, and the first rules run together in a cold JVM. */
+  private static final Duration TTL = Duration.ofSeconds(4);
 
   @TempDir static Path directory;
 
