@@ -29,6 +29,7 @@ import io.leasehold.store.guard.ConnectionFilter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -224,30 +225,33 @@ final class ClientPortIT {
     assertThat(client.end().getCode()).isEqualTo(Status.Code.CANCELLED);
   }
 
+  /** Uses one plaintext member, because replicating the megabytes with TLS takes too long. */
   @Test
   void clientThatStopsReadingIsDisconnectedWithAReason() throws Exception {
-    StoreNode node = cluster.node("n2");
-    RawClient stalled = connect("n2", billing, "stalled");
-    stalled.ask(watch("x", true));
-    long before = node.clientRejections();
-    StoreCluster.Client writer = new StoreCluster.Client(1);
-    writer.open(node, StoreCluster.LIMIT);
-    AtomicLong ids = new AtomicLong();
-    await()
-        .atMost(StoreCluster.LIMIT)
-        .until(
-            () -> {
-              writer.call(
-                  node,
-                  Stream.generate(
-                          () ->
-                              StoreCluster.acquire(
-                                  "x".repeat(500), StoreCluster.LIMIT, ids.incrementAndGet()))
-                      .limit(500)
-                      .toArray(Command[]::new));
-              return node.clientRejections() > before;
-            });
-    assertThat(stalled.end().getDescription()).contains("reads too slowly");
+    try (StoreNode node = SingleNodes.start(single("busy", ClientPortConfig.of(port("busy"))))) {
+      RawClient stalled = dial(port("busy"), Optional.empty());
+      assertThat(stalled.ask(hello("test", "stalled")).hasWelcome()).isTrue();
+      stalled.ask(watch("x", true));
+      StoreCluster.Client writer = new StoreCluster.Client(1);
+      writer.open(node, StoreCluster.LIMIT);
+      AtomicLong ids = new AtomicLong();
+      await()
+          .atMost(StoreCluster.LIMIT)
+          .pollInterval(Duration.ofMillis(1))
+          .until(
+              () -> {
+                writer.call(
+                    node,
+                    Stream.generate(
+                            () ->
+                                StoreCluster.acquire(
+                                    "x".repeat(500), StoreCluster.LIMIT, ids.incrementAndGet()))
+                        .limit(200)
+                        .toArray(Command[]::new));
+                return node.clientRejections() > 0;
+              });
+      assertThat(stalled.end().getDescription()).contains("reads too slowly");
+    }
   }
 
   @Test
