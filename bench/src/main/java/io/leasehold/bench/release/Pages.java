@@ -11,7 +11,7 @@ final class Pages {
   /** Relative to the repository's root. */
   static final List<String> ALL = List.of("README.md", "docs/benchmarks.md", "docs/sizing.md");
 
-  static final Pattern BLOCK = Pattern.compile("(?s)(<!-- results: ([\\w -]+) -->).*?<!-- end -->");
+  static final Pattern BLOCK = Pattern.compile("(?s)(<!-- results: ([^\\n>]+) -->).*?<!-- end -->");
 
   private Pages() {}
 

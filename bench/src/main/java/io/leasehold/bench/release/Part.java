@@ -19,7 +19,7 @@ record Part(String name, String command, int maxExitCode) {
           of(
               "comparison",
               "compare.Compare --warm-up 2m --chart docs/comparison.png --rows leader-64,leader-256,leader-1,new-names-64,spread-64,spread-256,handover,remote-64,dc-64,dc-1,dc-handover,tls-64"),
-          of("new-cluster", "compare.Compare --rows first-minute"),
+          of("new-cluster", "compare.Compare --rows first-minute --cold-rounds 2"),
           of(
               "kill-loopback",
               "faults.Faults kill --round-trip 0ms --rounds 8 --subjects current,etcd"),
@@ -27,14 +27,13 @@ record Part(String name, String command, int maxExitCode) {
               "tls-300",
               "--tls --clients 300 --scenarios rest,kill,freeze,restart --stores leasehold,zookeeper"),
           fleet("tls-1000", "--tls --clients 1000 --scenarios kill,kill,kill --limit 300"),
-          fleet("tls-2500", "--tls --clients 2500 --scenarios kill --limit 600"),
           fleet(
               "tls-300-balancer", "--tls --clients 300 --scenarios kill,freeze,restart --balancer"),
-          fleet("tls-300-newcomers", "--tls --clients 300 --scenarios newcomers --limit 240"),
           fleet("tls-300-busy", "--tls --clients 300 --scenarios kill --busy 8 --settle 0"),
           fleet(
               "tls-1000-busy",
               "--tls --clients 1000 --scenarios kill --busy 4 --settle 0 --limit 300"),
+          fleet("tls-2500-busy", "--tls --clients 2500 --scenarios kill --busy 1 --limit 600"),
           fleet("plain-3000", "--clients 3000 --scenarios rest,kill --limit 240"),
           fleet("plain-4400", "--clients 4400 --scenarios kill --limit 240"),
           fleet("plain-5800", "--clients 5800 --scenarios kill --limit 240"),

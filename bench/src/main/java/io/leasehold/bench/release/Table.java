@@ -53,11 +53,11 @@ record Table(String title, List<String> header, List<List<String>> rows) {
     return row.get(header.indexOf(column));
   }
 
-  /** Aligns a column to the right if all its cells start with a digit. */
+  /** Aligns a column to the right if all its cells with a value start with a digit. */
   String markdown() {
     List<String> rule =
         IntStream.range(0, header.size())
-            .mapToObj(i -> rows.stream().allMatch(row -> row.get(i).matches("(\\d.*)?")))
+            .mapToObj(i -> rows.stream().allMatch(row -> row.get(i).matches("\\d.*|–?")))
             .map(isNumeric -> isNumeric ? "--:" : "---")
             .toList();
     return Stream.concat(Stream.of(header, rule), rows.stream())

@@ -28,7 +28,7 @@ record Views(Map<String, Result> results) {
     return new Views(results);
   }
 
-  /** Renders a summary by its name, or else all tables of the named parts. */
+  /** Renders a named summary, a figure ({@code PART; ROW; COLUMN}), or the named parts' tables. */
   String render(String view) {
     return switch (view) {
       case "conditions" -> conditions();
@@ -36,7 +36,10 @@ record Views(Map<String, Result> results) {
       case "throughput" -> throughput();
       case "latency" -> latency();
       case "fleets" -> fleets();
-      default -> tablesOf(List.of(view.split(" ", -1)));
+      default ->
+          view.contains("; ")
+              ? figure(List.of(view.split("; ", -1)))
+              : tablesOf(List.of(view.split(" ", -1)));
     };
   }
 
@@ -46,6 +49,21 @@ record Views(Map<String, Result> results) {
       throw new IllegalArgumentException("No saved result of '" + part + "'; measure that part");
     }
     return result;
+  }
+
+  /** Reads the first row that starts with the given text, in a table that has the column. */
+  private String figure(List<String> address) {
+    if (address.size() != 3) {
+      throw new IllegalArgumentException(address + " is not PART; ROW; COLUMN");
+    }
+    for (Table table : result(address.get(0)).tables()) {
+      for (List<String> row : table.rows()) {
+        if (row.get(0).startsWith(address.get(1)) && table.header().contains(address.get(2))) {
+          return median(table.cell(row, address.get(2)));
+        }
+      }
+    }
+    throw new IllegalArgumentException("No saved figure at " + address);
   }
 
   /** One line, unless the parts differ in their commit or machine. */

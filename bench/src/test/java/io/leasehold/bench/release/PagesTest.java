@@ -23,4 +23,14 @@ final class PagesTest {
           .isEqualTo(Pages.fill(page, views::render));
     }
   }
+
+  @Test
+  void readmeHasOnlyGeneratedPerformanceFigures() throws IOException {
+    String readme = Files.readString(TOP.resolve("README.md"));
+    int start = readme.indexOf("\n## Performance\n");
+    String section = readme.substring(start, readme.indexOf("\n## ", start + 1));
+
+    assertThat(section).contains("<!-- results: headline -->");
+    assertThat(Pages.BLOCK.matcher(section).replaceAll("")).doesNotContainPattern("\\d");
+  }
 }

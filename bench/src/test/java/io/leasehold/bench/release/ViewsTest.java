@@ -65,6 +65,17 @@ final class ViewsTest {
   }
 
   @Test
+  void figureStaysInItsSentence() {
+    Views views = new Views(Map.of("recipes", result("c1", TWO_TABLES)));
+
+    assertThat(
+            Pages.fill("In <!-- results: recipes; a; Wait, ms -->9<!-- end --> ms", views::render))
+        .isEqualTo("In <!-- results: recipes; a; Wait, ms -->1.5<!-- end --> ms");
+    assertThatThrownBy(() -> views.render("recipes; b; Wait, ms"))
+        .hasMessageContaining("No saved figure");
+  }
+
+  @Test
   void conditionsNameThePartsIfTheirCommitsDiffer() {
     assertThat(new Views(Map.of("a", result("c1", ""), "b", result("c1", ""))).render("conditions"))
         .isEqualTo("commit `c1`, on m");
