@@ -1,7 +1,10 @@
 package io.leasehold.harness.check;
 
+import static java.util.stream.Collectors.toSet;
+
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The calls and holds of one lease. Tokens increase, so they order the holds without a search. */
@@ -60,6 +63,14 @@ final class LeaseHistory {
   long supersededAt(int index) {
     Hold successor = successors[index];
     return successor == null ? Call.NEVER : successor.provenAt();
+  }
+
+  /** Returns the revocations that may have hit a grant whose token no call returned. */
+  List<Call> revocationsOfHiddenGrants() {
+    Set<Long> returned = calls.stream().filter(Call::isGrant).map(Call::token).collect(toSet());
+    return revocations.stream()
+        .filter(revoke -> revoke.mayHaveRevoked() && !returned.contains(revoke.invoke().token()))
+        .toList();
   }
 
   /** Returns the first revocation of this hold that may have taken effect, or null. */

@@ -1,6 +1,7 @@
 package io.leasehold.harness.check;
 
 import io.leasehold.harness.check.history.Handle;
+import io.leasehold.harness.check.history.HttpOwners;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -100,11 +101,10 @@ final class PromptTurnover implements Check {
      * is released after the call, or expires.
      */
     private Tenure boundOfCall(Call call) {
-      long abandonedAt = Math.min(call.returnedAt(), history.nodeOf(call.handle()).endedAt());
       return new Tenure(
           call.handle(),
           call.invokedAt(),
-          dueAfter(abandonedAt, call),
+          dueAfter(endOf(call), call),
           0,
           () -> Evidence.of("possible hold", call),
           null);
@@ -175,9 +175,28 @@ final class PromptTurnover implements Check {
       Rule rule = rule(last);
       findings.checked(rule, 1);
       long free = Math.max(last.to(), acquire.invokedAt());
-      if (history.faultFree().after(free, answerNanos) < acquire.returnedAt()) {
+      if (isLate(acquire, free) && !mayHaveAwaitedOwnGrant(acquire)) {
         violated(rule, last, "granted late", acquire);
       }
+    }
+
+    private boolean isLate(Call acquire, long free) {
+      return history.faultFree().after(free, answerNanos) < acquire.returnedAt();
+    }
+
+    /**
+     * A repeated HTTP acquire queues behind its own grant if that is revoked before a response has
+     * reported it. No caller can release that grant, so it expires.
+     */
+    private boolean mayHaveAwaitedOwnGrant(Call acquire) {
+      return HttpOwners.includes(acquire.handle())
+          && lease.revocationsOfHiddenGrants().stream()
+              .filter(revoke -> revoke.invoke().token() < acquire.token())
+              .anyMatch(revoke -> !isLate(acquire, dueAfter(endOf(revoke), acquire)));
+    }
+
+    private long endOf(Call call) {
+      return Math.min(call.returnedAt(), history.nodeOf(call.handle()).endedAt());
     }
 
     private Rule rule(Tenure last) {

@@ -96,15 +96,9 @@ final class QueueOrder implements Check {
   /** Whether a grant that no call returned, and so may have been the waiter's, was revoked. */
   private static boolean mayHaveQueuedAgain(LeaseHistory lease, Call waiter, Call later) {
     return later.token() < waiter.token()
-        && lease.calls().stream()
-            .filter(Call::mayHaveRevoked)
+        && lease.revocationsOfHiddenGrants().stream()
             .filter(revoke -> revoke.invokedAt() > waiter.invokedAt())
-            .mapToLong(revoke -> revoke.invoke().token())
-            .filter(token -> token < later.token())
-            .anyMatch(
-                token ->
-                    lease.calls().stream()
-                        .noneMatch(call -> call.isGrant() && call.token() == token));
+            .anyMatch(revoke -> revoke.invoke().token() < later.token());
   }
 
   /** One node's calls that got a response from the store, in invocation order. */

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.harness.check.history.Handle;
 import io.leasehold.harness.check.history.HistoryEvent.Life;
+import io.leasehold.harness.check.history.HttpOwners;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
@@ -184,6 +185,27 @@ class OrderRulesTest {
                 .granted(B, 35, 1_039, 8, 5_000)
                 .violatedRulesAt(2_000))
         .isEmpty();
+  }
+
+  @Test
+  @DisplayName("S15 HTTP acquire may wait until its own revoked grant expires")
+  void httpAcquireMayWaitUntilItsOwnRevokedGrantExpires() {
+    // Revoked at 210 ms and expired by 1310 ms; a response may take one more second.
+    assertThat(repeatedAcquire(2_309).revoked(C, 200, 210, 8, false).violatedRulesAt(3_000))
+        .isEmpty();
+    assertThat(repeatedAcquire(2_311).revoked(C, 200, 210, 8, false).violatedRulesAt(3_000))
+        .containsExactly(Rule.S15);
+    assertThat(repeatedAcquire(2_309).violatedRulesAt(3_000)).containsExactly(Rule.S15);
+  }
+
+  /** The first request stays queued, and so may have been granted token 8 after A's release. */
+  private static HistoryBuilder repeatedAcquire(long grantedAt) {
+    Handle caller = new Handle("n2", 1, HttpOwners.name("n2", 4), "printer");
+    return new HistoryBuilder()
+        .granted(A, 10, 20, 7)
+        .failed(caller, 25, 300, false)
+        .released(A, 30, 40)
+        .granted(caller, 25, grantedAt, 9, 5_000);
   }
 
   @Test

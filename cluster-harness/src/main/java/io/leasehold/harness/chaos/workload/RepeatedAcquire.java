@@ -13,9 +13,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An HTTP acquire with a {@code requestId}, over a network that duplicates requests and drops
- * responses. The history has one call for the whole acquire. Each request whose response the holder
- * does not get is a further call with an unknown outcome, because it may have had a grant of its
- * own. Confined to the workload's timer.
+ * responses. The history has one call for the whole acquire. Each request that may have had a grant
+ * of its own is a further call with an unknown outcome: one whose response the holder does not get,
+ * and one that stays queued, because that position can be granted, and that grant can end, before
+ * the next request. Confined to the workload's timer.
  */
 final class RepeatedAcquire {
 
@@ -72,9 +73,7 @@ final class RepeatedAcquire {
     boolean dropped = mix.oneOf(5) == 0;
     Runnable unanswered =
         () -> {
-          long call = recorder.nextCall();
-          recorder.write(Invoke.acquire(sent, call, handle, ttl.toNanos(), wait.toNanos()));
-          recorder.write(unknown(call));
+          recordPossibleGrant(sent, wait);
           if (++failures < FAILURES_MAX) {
             request(waitEnd, onEnd);
           } else {
@@ -90,12 +89,19 @@ final class RepeatedAcquire {
           } else if (response.required("acquired").asBoolean()) {
             onEnd.accept(sent, response);
           } else if (response.required("queued").asBoolean()) {
+            recordPossibleGrant(sent, wait);
             request(waitEnd, onEnd);
           } else {
             onEnd.accept(sent, null);
           }
         },
         failure -> unanswered.run());
+  }
+
+  private void recordPossibleGrant(long sent, Duration wait) {
+    long call = recorder.nextCall();
+    recorder.write(Invoke.acquire(sent, call, handle, ttl.toNanos(), wait.toNanos()));
+    recorder.write(unknown(call));
   }
 
   /**
