@@ -17,8 +17,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.ServiceLoader;
-import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -65,6 +65,10 @@ public final class ManyPartitions implements Callable<Integer> {
   int late;
 
   private final Map<Row, Map<String, Spread>> table = new LinkedHashMap<>();
+
+  /** Has every column, because a column whose cold starts all timed out has no other cell. */
+  private final Map<String, Integer> timeouts = new LinkedHashMap<>();
+
   private String column = "";
   private int workers;
   private boolean failed;
@@ -124,6 +128,7 @@ public final class ManyPartitions implements Callable<Integer> {
   private void selectColumn(int size, String suffix) {
     workers = size;
     column = String.format(Locale.ROOT, "%,d on %d%s", size * PARTITIONS_PER_WORKER, size, suffix);
+    timeouts.putIfAbsent(column, 0);
   }
 
   private void compareColdStarts() throws IOException {
@@ -163,6 +168,10 @@ public final class ManyPartitions implements Callable<Integer> {
       add("Lost leases", 0, lost);
       add("Overlapping tasks", 0, overlaps);
       failed |= lost > 0 || overlaps > 0;
+    } catch (ChildProcess.NoResponseException timeout) {
+      System.err.println(column + ": " + timeout.getMessage());
+      timeouts.merge(column, 1, Integer::sum);
+      failed = true;
     }
   }
 
@@ -266,14 +275,27 @@ public final class ManyPartitions implements Callable<Integer> {
   }
 
   private void printTable() {
-    Set<String> columns = table.values().iterator().next().keySet();
-    System.out.print("| Partitions on workers | " + String.join(" | ", columns) + " |");
-    System.out.printf("%n| --- |%s%n", " --: |".repeat(columns.size()));
+    printRow("Partitions on workers", name -> name);
+    System.out.println("| --- |" + " --: |".repeat(timeouts.size()));
+    if (coldStart) {
+      printRow(
+          "Rounds that did not finish in " + MemberProcess.LIMIT.toSeconds() + " s",
+          name -> timeouts.get(name) + " of " + rounds);
+    }
     table.forEach(
         (row, cells) ->
-            System.out.println(
-                cells.values().stream()
-                    .map(spread -> spread.format(row.decimals()))
-                    .collect(Collectors.joining(" | ", "| " + row.measure() + " | ", " |"))));
+            printRow(
+                row.measure(),
+                name -> {
+                  Spread spread = cells.get(name);
+                  return spread == null ? "" : spread.format(row.decimals());
+                }));
+  }
+
+  private void printRow(String label, UnaryOperator<String> cellOfColumn) {
+    System.out.println(
+        timeouts.keySet().stream()
+            .map(cellOfColumn)
+            .collect(Collectors.joining(" | ", "| " + label + " | ", " |")));
   }
 }

@@ -51,14 +51,18 @@ public final class ChildProcess implements AutoCloseable {
     responses.add(Optional.empty());
   }
 
-  /** Returns the response. A child that does not respond in time is killed. */
+  /**
+   * Returns the response.
+   *
+   * @throws NoResponseException if the child does not respond in time; it is then killed
+   */
   public String ask(String command) {
     commands.println(command);
     try {
       Optional<String> response = responses.poll(timeout.toNanos(), TimeUnit.NANOSECONDS);
       if (response == null) {
         close();
-        throw new IllegalStateException(
+        throw new NoResponseException(
             name + " did not respond within " + timeout.toSeconds() + " s to: " + command);
       }
       return response.orElseThrow(
@@ -66,6 +70,15 @@ public final class ChildProcess implements AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IllegalStateException("Interrupted while waiting for " + name, e);
+    }
+  }
+
+  /** A command took longer than the timeout. */
+  public static final class NoResponseException extends IllegalStateException {
+    private static final long serialVersionUID = 1L;
+
+    NoResponseException(String message) {
+      super(message);
     }
   }
 
