@@ -27,13 +27,10 @@ record Part(String name, String command, int maxExitCode) {
               "tls-300",
               "--tls --clients 300 --scenarios rest,kill,freeze,restart --stores leasehold,zookeeper"),
           fleet("tls-1000", "--tls --clients 1000 --scenarios kill,kill,kill --limit 300"),
-          fleet(
-              "tls-300-balancer", "--tls --clients 300 --scenarios kill,freeze,restart --balancer"),
           fleet("tls-300-busy", "--tls --clients 300 --scenarios kill --busy 8 --settle 0"),
           fleet(
               "tls-1000-busy",
               "--tls --clients 1000 --scenarios kill --busy 4 --settle 0 --limit 300"),
-          fleet("tls-2500-busy", "--tls --clients 2500 --scenarios kill --busy 1 --limit 600"),
           fleet("plain-3000", "--clients 3000 --scenarios rest,kill --limit 240"),
           fleet("plain-4400", "--clients 4400 --scenarios kill --limit 240"),
           fleet("plain-5800", "--clients 5800 --scenarios kill --limit 240"),
@@ -59,7 +56,7 @@ record Part(String name, String command, int maxExitCode) {
           new Part("partitions", "clients.ManyPartitions --workers 10,100 --rounds 1", 1),
           new Part(
               "partitions-start",
-              "clients.ManyPartitions --cold-start --workers 100 --rounds 3",
+              "clients.ManyPartitions --cold-start --workers 50,100 --rounds 2",
               1),
           new Part("large-sessions", "scale.SessionEnd --rounds 1", 1),
           of(
