@@ -31,6 +31,7 @@ record Part(String name, String command, int maxExitCode) {
           fleet(
               "tls-1000-busy",
               "--tls --clients 1000 --scenarios kill --busy 4 --settle 0 --limit 300"),
+          fleet("tls-2500-busy", "--tls --clients 2500 --scenarios kill --busy 1 --limit 600"),
           fleet("plain-3000", "--clients 3000 --scenarios rest,kill --limit 240"),
           fleet("plain-4400", "--clients 4400 --scenarios kill --limit 240"),
           fleet("plain-5800", "--clients 5800 --scenarios kill --limit 240"),
