@@ -59,6 +59,10 @@ record Part(String name, String command, int maxExitCode) {
               "partitions-start",
               "clients.ManyPartitions --cold-start --workers 50,100 --rounds 2",
               1),
+          new Part(
+              "partitions-late",
+              "clients.ManyPartitions --cold-start --workers 100 --late 50 --rounds 1",
+              1),
           new Part("large-sessions", "scale.SessionEnd --rounds 1", 1),
           of(
               "memory",
@@ -68,7 +72,7 @@ record Part(String name, String command, int maxExitCode) {
               "startup",
               LOAD
                   + "--idle 0 --starts 1 --recoveries 1000000 --snapshots 1000000 --node-options=-Xmx2g"),
-          of("soak", LOAD + "--idle 0 --soak 5m --settle 10s"));
+          of("soak", LOAD + "--idle 0 --soak 1h --settle 10s"));
 
   private static Part of(String name, String command) {
     return new Part(name, command, 0);
