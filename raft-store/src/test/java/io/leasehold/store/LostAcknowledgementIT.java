@@ -21,15 +21,15 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** A follower stores the leader's first entry, and the stream breaks before the response. */
 @ResourceLock(LostAcknowledgementIT.RECEIVED)
+@ResourceLock(RaftPort.WITHIN_APPEND)
 final class LostAcknowledgementIT {
 
   static final String RECEIVED = "RaftServerImpl.appendEntries";
-  private static final String APPENDED = RECEIVED + ".logComplete";
 
   @AfterEach
   void removeHooks() {
     CodeInjectionForTesting.remove(RECEIVED);
-    CodeInjectionForTesting.remove(APPENDED);
+    CodeInjectionForTesting.remove(RaftPort.WITHIN_APPEND);
   }
 
   @Test
@@ -45,7 +45,7 @@ final class LostAcknowledgementIT {
           return true;
         });
     CodeInjectionForTesting.put(
-        APPENDED,
+        RaftPort.WITHIN_APPEND,
         (local, remote, args) -> {
           if (hasEntries.get() && !lost.get()) {
             resetCurrentStream();
