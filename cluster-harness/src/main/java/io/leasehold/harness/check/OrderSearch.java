@@ -141,8 +141,7 @@ final class OrderSearch {
     for (Call call : lease.calls()) {
       boolean hasResult = call.isRefusal() || (call.isGrant() && call.token() != 0);
       if (hasResult) {
-        long from =
-            call.isRefusal() ? JustifiedRejections.refusedFrom(call, drift) : call.invokedAt();
+        long from = call.isRefusal() ? refusedFrom(call) : call.invokedAt();
         steps.add(new Step(Math.min(from, call.returnedAt()), false, call));
       }
       if (hasResult || (call.isRelease() && call.isOk() && endedBy.containsKey(call))) {
@@ -151,6 +150,16 @@ final class OrderSearch {
     }
     steps.sort(Comparator.comparingLong(Step::at).thenComparing(Step::returns));
     return steps;
+  }
+
+  /**
+   * A waiter times out unless it has learned of its grant, so the last owner may have handed the
+   * lease over as much as a response time earlier.
+   */
+  private long refusedFrom(Call refusal) {
+    long answerNanos = history.header().parameters().answerNanos();
+    return Math.max(
+        refusal.invokedAt(), JustifiedRejections.refusedFrom(refusal, drift) - answerNanos);
   }
 
   private boolean takeSlot(Call call) {

@@ -275,4 +275,23 @@ class OrderRulesTest {
                 .violatedRulesAt(80))
         .isEmpty();
   }
+
+  /** A's unanswered acquire satisfies S8 forever, but LIN only until it must have expired. */
+  @Test
+  @DisplayName("LIN a wait may time out while its grant is on the way, within the response time")
+  void waitMayTimeOutWhileItsGrantIsOnTheWay() {
+    assertThat(handedOverAt(10_000).refused(B, 9_900, 10_500, 400).violatedRulesAt(11_000))
+        .isEmpty();
+    assertThat(handedOverAt(10_000).refused(B, 9_900, 12_000, 2_000).violatedRulesAt(13_000))
+        .contains(Rule.LIN);
+    assertThat(handedOverAt(10_000).refused(B, 10_100, 10_600, 400).violatedRulesAt(11_000))
+        .contains(Rule.LIN);
+  }
+
+  private static HistoryBuilder handedOverAt(long time) {
+    return new HistoryBuilder()
+        .failed(A, 10, 20, false)
+        .granted(C, time - 500, time - 490, 7)
+        .released(C, time - 10, time);
+  }
 }
