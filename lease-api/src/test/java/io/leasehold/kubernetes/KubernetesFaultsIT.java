@@ -117,9 +117,13 @@ final class KubernetesFaultsIT {
         LeaseProvider leases = KubernetesLeases.on(client, NAMESPACE);
         Singleton singleton =
             Singleton.builder(leases, LeaseSettings.of("forbidden-poller", "a", TTL))
+                .retryInterval(Duration.ofHours(1))
                 .timer(
-                    (pause, retry) -> {
-                      retries.add(retry);
+                    (pause, task) -> {
+                      // The shorter pauses are the singleton's checks of its lease.
+                      if (pause.compareTo(TTL) > 0) {
+                        retries.add(task);
+                      }
                       return () -> {};
                     })
                 .start(context -> {})) {
