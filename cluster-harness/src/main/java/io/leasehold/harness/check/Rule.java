@@ -54,4 +54,12 @@ public enum Rule {
   public String promise() {
     return promise;
   }
+
+  /** Whether a slow machine alone can violate the rule. All others are rules of safety. */
+  public boolean isTimeBound() {
+    return switch (this) {
+      case S13, S14, S15, L1, L2, L3, L4, L5, L6, L7, L8, L9 -> true;
+      default -> false;
+    };
+  }
 }
