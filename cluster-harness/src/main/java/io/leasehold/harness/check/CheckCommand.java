@@ -49,15 +49,20 @@ public final class CheckCommand implements ExtraCommand {
       description = "Also write a self-contained HTML report.")
   private @Nullable Path report;
 
+  @Option(
+      names = "--safety-only",
+      description = "Fail only for a rule of safety. Exceeded time bounds are still printed.")
+  private boolean safetyOnly;
+
   @Override
   public Integer call() {
     try {
       Judgement judgement = HistoryChecker.check(history);
-      judgement.print(spec.commandLine().getOut());
+      judgement.print(spec.commandLine().getOut(), safetyOnly);
       if (report != null) {
         judgement.writeReport(report);
       }
-      return judgement.verdict().holds() ? HELD : BROKEN;
+      return judgement.passes(safetyOnly) ? HELD : BROKEN;
     } catch (UnreadableHistoryException e) {
       return refuse(e.getMessage());
     } catch (NoSuchFileException e) {

@@ -75,6 +75,15 @@ final class FaultFreeTime {
     return i == starts.length || starts[i] > to;
   }
 
+  /** The amount of fault-free time in an interval. */
+  long nanosBetween(long from, long to) {
+    long free = to - from;
+    for (int i = firstEndingAfter(from); i < starts.length && starts[i] < to; i++) {
+      free -= Math.min(ends[i], to) - Math.max(starts[i], from);
+    }
+    return Math.max(0, free);
+  }
+
   private int firstEndingAfter(long instant) {
     int i = Arrays.binarySearch(ends, instant);
     return i < 0 ? -i - 1 : i + 1;

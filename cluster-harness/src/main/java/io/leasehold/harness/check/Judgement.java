@@ -19,9 +19,31 @@ public final class Judgement {
     return verdict;
   }
 
-  /** Prints a human-readable summary. */
+  /**
+   * Whether the history violates no rule.
+   *
+   * @param safetyOnly whether to disregard the {@linkplain Rule#isTimeBound() time bounds}
+   */
+  public boolean passes(boolean safetyOnly) {
+    return verdict.violations().stream()
+        .allMatch(violation -> safetyOnly && violation.rule().isTimeBound());
+  }
+
+  /** Prints the verdict on all rules. */
   public void print(PrintWriter out) {
-    new VerdictText(history, verdict).print(out);
+    print(out, false);
+  }
+
+  /**
+   * Prints the verdict, with the evidence of its violations.
+   *
+   * @param safetyOnly whether exceeded time bounds are printed without failing the verdict
+   */
+  public void print(PrintWriter out, boolean safetyOnly) {
+    VerdictText text = new VerdictText(history, verdict);
+    text.print(out);
+    text.printConclusion(out, passes(safetyOnly));
+    out.flush();
   }
 
   /** Writes a self-contained HTML report. */

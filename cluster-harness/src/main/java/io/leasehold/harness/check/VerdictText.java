@@ -10,7 +10,9 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Formats a verdict as text. */
 final class VerdictText {
@@ -44,18 +46,49 @@ final class VerdictText {
         out.printf(Locale.ROOT, "%nand %,d more violations of %s%n", more, rule);
       }
     }
+  }
+
+  /** Prints the last lines, which tell the rules of safety from the time bounds. */
+  void printConclusion(PrintWriter out, boolean passes) {
     out.println();
+    String unchecked = names(rule -> !isExercised(rule));
+    if (!unchecked.isEmpty()) {
+      out.println("not exercised, so not shown to hold: " + unchecked);
+    }
+    String unsafe = names(rule -> isBroken(rule) && !rule.isTimeBound());
+    String late = names(rule -> isBroken(rule) && rule.isTimeBound());
+    if (!unsafe.isEmpty()) {
+      out.println("a rule of safety was violated: " + unsafe);
+      if (!late.isEmpty()) {
+        out.println("a time bound was also exceeded: " + late);
+      }
+    } else if (!late.isEmpty()) {
+      out.println(
+          "only a time bound was exceeded, which a slow machine can cause: "
+              + late
+              + (passes ? " (does not count with --safety-only)" : ""));
+    }
     out.println(
-        verdict.holds()
-            ? "all checks passed: " + summary()
-            : "FAILED: "
-                + verdict.violations().stream()
-                    .map(violation -> violation.rule().name())
-                    .distinct()
-                    .collect(Collectors.joining(", "))
-                + " in "
-                + summary());
-    out.flush();
+        (passes ? success() + ": " : "FAILED: " + names(this::isBroken) + " in ") + summary());
+  }
+
+  private String success() {
+    if (names(this::isExercised).isEmpty()) {
+      return "no rule was exercised";
+    }
+    return verdict.holds() ? "all checks passed" : "no rule of safety was violated";
+  }
+
+  private boolean isBroken(Rule rule) {
+    return score(rule).broken() > 0;
+  }
+
+  private boolean isExercised(Rule rule) {
+    return score(rule).judged() > 0 || isBroken(rule);
+  }
+
+  private static String names(Predicate<Rule> which) {
+    return Stream.of(Rule.values()).filter(which).map(Rule::name).collect(Collectors.joining(", "));
   }
 
   private String summary() {
@@ -124,6 +157,7 @@ final class VerdictText {
           totals.taskRuns(),
           totals.struckTasks().isEmpty() ? "none" : numbers(totals.struckTasks()));
     }
+    TimeBetweenFaults.summary(history).forEach(out::println);
     WritePauses.summary(history).forEach(out::println);
     out.printf(
         Locale.ROOT,
