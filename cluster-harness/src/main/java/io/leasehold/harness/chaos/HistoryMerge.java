@@ -8,6 +8,7 @@ import io.leasehold.harness.check.history.HistoryEvent.Invoke;
 import io.leasehold.harness.check.history.HistoryEvent.Life;
 import io.leasehold.harness.check.history.HistoryEvent.Lost;
 import io.leasehold.harness.check.history.HistoryEvent.Mark;
+import io.leasehold.harness.check.history.HistoryEvent.Read;
 import io.leasehold.harness.check.history.HistoryEvent.Return;
 import io.leasehold.harness.check.history.HistoryEvent.Sample;
 import io.leasehold.harness.check.history.HistoryEvent.Task;
@@ -112,6 +113,9 @@ final class HistoryMerge {
           seen.owner(),
           seen.holder(),
           seen.token());
+    } else if (event instanceof Read read) {
+      return new Read(
+          late(clock, read.at()), early(clock, read.before()), read.handle(), read.token());
     } else if (event instanceof Guarded write) {
       return new Guarded(
           late(clock, write.at()),

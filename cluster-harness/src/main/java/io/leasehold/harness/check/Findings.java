@@ -18,6 +18,7 @@ final class Findings {
   private final Map<Rule, Long> checked = new EnumMap<>(Rule.class);
   private final Map<Rule, Long> broken = new EnumMap<>(Rule.class);
   private final List<Violation> violations = new ArrayList<>();
+  private final List<String> abandoned = new ArrayList<>();
 
   /** Adds to the number of checks made for a rule. */
   void checked(Rule rule, long count) {
@@ -28,6 +29,15 @@ final class Findings {
     if (broken.merge(rule, 1L, Long::sum) <= KEPT_PER_RULE) {
       violations.add(new Violation(rule, lease, at, what, evidence));
     }
+  }
+
+  /** Records, in one sentence, results that the history has too little evidence to check. */
+  void abandon(String what) {
+    abandoned.add(what);
+  }
+
+  List<String> abandoned() {
+    return List.copyOf(abandoned);
   }
 
   long checked(Rule rule) {

@@ -13,6 +13,7 @@ import io.leasehold.harness.check.history.HistoryEvent.Life;
 import io.leasehold.harness.check.history.HistoryEvent.Life.Step;
 import io.leasehold.harness.check.history.HistoryEvent.Lost;
 import io.leasehold.harness.check.history.HistoryEvent.Mark;
+import io.leasehold.harness.check.history.HistoryEvent.Read;
 import io.leasehold.harness.check.history.HistoryEvent.Return;
 import io.leasehold.harness.check.history.HistoryEvent.Sample;
 import io.leasehold.harness.check.history.HistoryEvent.Task;
@@ -47,6 +48,7 @@ final class HistoryIndex {
   private final List<Life> lives = new ArrayList<>();
   private final List<Fault> faults = new ArrayList<>();
   private final List<Watched> watched = new ArrayList<>();
+  private final Map<String, List<Read>> reads = new HashMap<>();
   private final List<Guarded> guarded = new ArrayList<>();
   private final List<Digest> digests = new ArrayList<>();
   private final Map<Long, TaskRun> tasks = new TreeMap<>();
@@ -94,6 +96,8 @@ final class HistoryIndex {
       faults.add(fault);
     } else if (event instanceof Watched seen) {
       watched.add(seen);
+    } else if (event instanceof Read read) {
+      reads.computeIfAbsent(read.handle().lease(), name -> new ArrayList<>()).add(read);
     } else if (event instanceof Guarded write) {
       guarded.add(write);
     } else if (event instanceof Digest digest) {

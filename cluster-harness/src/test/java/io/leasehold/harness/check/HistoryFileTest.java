@@ -100,11 +100,11 @@ class HistoryFileTest {
   @Test
   void unknownFormatIsRejected() throws Exception {
     Path file = folder.resolve("history.jsonl");
-    Files.writeString(file, "{\"format\":3,\"seed\":1,\"command\":\"x\",\"nodes\":[]}\n");
+    Files.writeString(file, "{\"format\":4,\"seed\":1,\"command\":\"x\",\"nodes\":[]}\n");
 
     assertThatThrownBy(() -> HistoryReader.read(file, event -> {}))
         .isInstanceOf(UnreadableHistoryException.class)
-        .hasMessageContaining("(unknown format 3; this version reads formats 1 to 2)");
+        .hasMessageContaining("(unknown format 4; this version reads formats 1 to 3)");
   }
 
   @Test

@@ -5,6 +5,7 @@ import io.leasehold.LeaseInspector;
 import io.leasehold.LeaseStatus;
 import io.leasehold.harness.check.history.Handle;
 import io.leasehold.harness.check.history.HistoryEvent.Invoke;
+import io.leasehold.harness.check.history.HistoryEvent.Read;
 import io.leasehold.harness.check.history.HistoryEvent.Return;
 import io.leasehold.harness.check.history.HistoryEvent.Watched;
 import io.leasehold.harness.check.history.HttpOwners;
@@ -12,14 +13,15 @@ import io.leasehold.harness.check.history.Recipe;
 import io.leasehold.time.Timer;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records lease events from a watch, and occasionally revokes a lease. Confined to the workload's
- * timer.
+ * Records lease events from a watch, reads leases, and occasionally revokes the grant that it has
+ * read. Confined to the workload's timer.
  */
 final class Operator {
+
+  private static final Duration READ_PAUSE = Duration.ofMillis(400);
 
   private final String node;
   private final int run;
@@ -28,6 +30,7 @@ final class Operator {
   private final Recorder recorder;
   private final Timer timer;
   private final Mix mix;
+  private long revocationDue;
   private boolean stopped;
 
   Operator(
@@ -49,7 +52,8 @@ final class Operator {
 
   void start() {
     var unused = inspector.watchAll(this::observe); // Stays subscribed until the process exits.
-    later();
+    planRevocation();
+    readLater();
   }
 
   void stop() {
@@ -78,41 +82,43 @@ final class Operator {
     return holder == null ? null : holder.substring(holder.indexOf('/') + 1);
   }
 
-  private void later() {
-    var unused = timer.schedule(mix.untilRevocation(), this::find);
+  private void readLater() {
+    var unused = timer.schedule(READ_PAUSE, this::read);
   }
 
-  private void find() {
+  private void read() {
     if (stopped) {
       return;
     }
-    String lease = leases.get(mix.oneOf(leases.size()));
+    Handle operator = new Handle(node, run, "operator", leases.get(mix.oneOf(leases.size())));
+    long before = recorder.now();
     var unused =
         inspector
-            .find(lease)
-            .whenComplete(
-                (found, failure) ->
-                    timer.schedule(
-                        Duration.ZERO,
-                        () -> {
-                          if (failure == null) {
-                            revoke(lease, found);
-                          }
-                          later();
-                        }));
+            .find(operator.lease())
+            .thenAccept(
+                found -> {
+                  long token = found.map(LeaseStatus::fencingToken).orElse(0L);
+                  recorder.write(new Read(recorder.now(), before, operator, token));
+                  var unusedTask =
+                      timer.schedule(Duration.ZERO, () -> revokeIfDue(operator, token));
+                })
+            .whenComplete((done, failure) -> readLater());
   }
 
-  private void revoke(String lease, Optional<LeaseStatus> found) {
-    if (found.isEmpty() || stopped) {
+  private void planRevocation() {
+    revocationDue = recorder.now() + mix.untilRevocation().toNanos();
+  }
+
+  private void revokeIfDue(Handle operator, long token) {
+    if (token == 0 || stopped || recorder.now() - revocationDue < 0) {
       return;
     }
-    long token = found.get().fencingToken();
+    planRevocation();
     long call = recorder.nextCall();
-    Handle operator = new Handle(node, run, "operator", lease);
     recorder.write(Invoke.revoke(recorder.now(), call, operator, token));
     var unused =
         inspector
-            .revoke(lease, token, "revoked by the chaos workload")
+            .revoke(operator.lease(), token, "revoked by the chaos workload")
             .whenComplete((done, failure) -> recorder.write(returnEvent(call, done, failure)));
   }
 

@@ -32,6 +32,7 @@ import org.jspecify.annotations.Nullable;
   @JsonSubTypes.Type(value = HistoryEvent.Fault.class, name = "fault"),
   @JsonSubTypes.Type(value = HistoryEvent.Mark.class, name = "mark"),
   @JsonSubTypes.Type(value = HistoryEvent.Watched.class, name = "watched"),
+  @JsonSubTypes.Type(value = HistoryEvent.Read.class, name = "read"),
   @JsonSubTypes.Type(value = HistoryEvent.Guarded.class, name = "guarded"),
   @JsonSubTypes.Type(value = HistoryEvent.Digest.class, name = "digest"),
   @JsonSubTypes.Type(value = HistoryEvent.Task.class, name = "task")
@@ -363,6 +364,21 @@ public sealed interface HistoryEvent {
       requireNonNull(node, "node");
       requireNonNull(kind, "kind");
       requireNonNull(lease, "lease");
+    }
+  }
+
+  /**
+   * A successful {@code find} of one lease. Since format 3.
+   *
+   * @param at a timestamp taken after the call
+   * @param before a timestamp taken before the call
+   * @param handle the reader and the lease
+   * @param token the token that was read; 0 if the lease was free
+   */
+  record Read(long at, long before, Handle handle, long token) implements HistoryEvent {
+
+    public Read {
+      requireNonNull(handle, "handle");
     }
   }
 

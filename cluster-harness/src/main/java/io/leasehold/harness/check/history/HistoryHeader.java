@@ -9,7 +9,8 @@ import java.util.Map;
 /**
  * The first line of a history, which identifies the run and configures the checker.
  *
- * @param format version of the format; this code writes {@value #FORMAT}, and also reads 1
+ * @param format version of the format; this code writes {@value #FORMAT}, and also reads the
+ *     earlier ones
  * @param seed the run's random seed
  * @param command the command line that repeats the run
  * @param started wall-clock time of the start, for display
@@ -26,8 +27,8 @@ public record HistoryHeader(
     Parameters parameters,
     Map<String, String> notes) {
 
-  /** The version of the format. Version 2 added the {@linkplain Recipe recipes}. */
-  public static final int FORMAT = 2;
+  /** The version of the format. Version 2 added the {@linkplain Recipe recipes}, and 3 reads. */
+  public static final int FORMAT = 3;
 
   /** Key of the note that lists, separated by commas, the nodes that are remote clients. */
   public static final String CLIENTS_NOTE = "clients";
