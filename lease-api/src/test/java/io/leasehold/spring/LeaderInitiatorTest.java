@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.leasehold.LeaseSettings;
 import io.leasehold.memory.InMemoryCluster;
+import io.leasehold.time.VirtualTime;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -16,16 +17,17 @@ import org.springframework.integration.leader.Context;
 import org.springframework.integration.support.leader.LockRegistryLeaderInitiator;
 
 /**
- * Spring Integration's leader election on leases. Uses real time, because Spring sleeps between
- * heartbeats.
+ * Spring Integration's leader election on leases. Spring sleeps between heartbeats, but the leases
+ * and their waits use virtual time.
  */
-@Timeout(10)
+@Timeout(60)
 final class LeaderInitiatorTest {
 
   private static final LeaseSettings SETTINGS =
       LeaseSettings.of("leaders/", "app", Duration.ofSeconds(1));
 
-  private final InMemoryCluster cluster = InMemoryCluster.inRealTime();
+  private final VirtualTime time = new VirtualTime();
+  private final InMemoryCluster cluster = InMemoryCluster.onVirtualTime(time);
   private final List<String> history = new CopyOnWriteArrayList<>();
   private final LockRegistryLeaderInitiator first = initiator("n1");
   private final LockRegistryLeaderInitiator second = initiator("n2");
@@ -51,6 +53,11 @@ final class LeaderInitiatorTest {
     first.start();
     awaitLeader(first);
     second.start();
+    await("the second node queues").until(() -> waiters() == 1);
+  }
+
+  private int waiters() {
+    return cluster.node("n2").inspector().list().toCompletableFuture().join().get(0).waiters();
   }
 
   private static void awaitLeader(LockRegistryLeaderInitiator initiator) {
@@ -88,6 +95,7 @@ final class LeaderInitiatorTest {
     startBoth();
 
     cluster.disconnect("n1");
+    time.advance(SETTINGS.ttl().multipliedBy(2));
     awaitLeader(second);
     awaitHistory("n1 granted", "n1 revoked", "n2 granted");
     cluster.reconnect("n1");

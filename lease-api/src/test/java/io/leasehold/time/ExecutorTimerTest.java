@@ -71,11 +71,15 @@ final class ExecutorTimerTest {
   void cancelledTaskDoesNotRun() {
     CompletableFuture<Boolean> later = new CompletableFuture<>();
     CompletableFuture<Boolean> cancelled = new CompletableFuture<>();
+    CompletableFuture<Void> gate = new CompletableFuture<>();
+    // Occupies the timer's only thread, so that the task cannot start before it is cancelled.
+    Timer.Cancellable unusedBlocker = timer.schedule(Duration.ZERO, gate::join);
     Timer.Cancellable task = timer.schedule(Duration.ofMillis(50), () -> cancelled.complete(true));
     Timer.Cancellable unusedTask =
         timer.schedule(Duration.ofMillis(100), () -> later.complete(true));
 
     task.cancel();
+    gate.complete(null);
     later.orTimeout(10, TimeUnit.SECONDS).join();
 
     assertThat(cancelled).isNotDone();

@@ -45,7 +45,14 @@ final class StoreNodeIT {
 
   @BeforeAll
   static void start() {
-    cluster = StoreCluster.start(root, config -> config.withReadTimeout(Duration.ofSeconds(5)));
+    // On a busy machine, the default timeouts would cause elections, which write log entries.
+    cluster =
+        StoreCluster.start(
+            root,
+            config ->
+                config
+                    .withElectionTimeout(Duration.ofSeconds(5), Duration.ofSeconds(7))
+                    .withReadTimeout(Duration.ofSeconds(5)));
     cluster.leader();
   }
 
@@ -61,7 +68,7 @@ final class StoreNodeIT {
       Client client = new Client(name.hashCode());
 
       assertThat(client.open(node, TTL).status()).isEqualTo(BatchReply.Status.APPLIED);
-      BatchReply reply = client.call(node, acquire(name, TTL, 1));
+      BatchReply reply = get(node.propose(client.batch(acquire(name, TTL, 1)), 0), LIMIT);
 
       assertThat(reply.replies()).singleElement().isInstanceOf(Reply.Granted.class);
       LeaseStore.Reading reading = get(node.readAt(reply.index()), LIMIT);
@@ -127,21 +134,23 @@ final class StoreNodeIT {
   }
 
   @Test
-  void aLeaseExpiresWhenDueAndNotBefore() {
+  void aLeaseExpiresAfterItsOwnTtlAndNotBefore() {
     Duration ttl = Duration.ofMillis(400);
     Client client = new Client(5);
     client.open(cluster.leader(), TTL);
-    client.call(cluster.leader(), acquire("short", ttl, 1));
-    long grantedAt = cluster.leader().status().leaseTimeNanos();
+    StoreNode leader = cluster.leader();
+    long requestedAt = leader.status().leaseTimeNanos();
+    assertThat(client.call(leader, acquire("short", ttl, 1)).replies())
+        .hasExactlyElementsOfTypes(Reply.Granted.class);
 
     await("the lease is free")
         .atMost(LIMIT)
         .pollInterval(Duration.ofMillis(5))
         .until(() -> find("short").isEmpty());
 
-    // The leader stamped the expiry when it was due. The margin allows for a busy machine.
+    // ExpiryProposerTest checks the exact time.
     long expiredAt = cluster.leader().status().leaseTimeNanos();
-    assertThat(Duration.ofNanos(expiredAt - grantedAt)).isBetween(ttl, ttl.plusMillis(2_000));
+    assertThat(Duration.ofNanos(expiredAt - requestedAt)).isBetween(ttl, TTL.dividedBy(2));
   }
 
   @Test

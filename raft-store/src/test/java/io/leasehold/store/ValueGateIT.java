@@ -41,6 +41,7 @@ final class ValueGateIT {
 
   private static void awaitSaved(StoreCluster cluster, String node) {
     await()
+        .atMost(StoreCluster.LIMIT)
         .until(
             () ->
                 Files.exists(file(cluster, node))

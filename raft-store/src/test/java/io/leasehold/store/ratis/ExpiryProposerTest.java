@@ -50,6 +50,19 @@ final class ExpiryProposerTest {
   }
 
   @Test
+  void leaseExpiresWhenDueAndNotBefore() {
+    Duration ttl = Duration.ofMillis(400);
+    acquire(1, ttl);
+
+    time.advance(ttl.minusNanos(1));
+    assertThat(proposedAtMillis).isEmpty();
+    assertThat(table.state().leases()).isEqualTo(1);
+
+    time.advance(COMMIT.plusMillis(1));
+    assertThat(table.state().leases()).isZero();
+  }
+
+  @Test
   void deadHoldersTtlKeepsRunningAcrossIdleRestarts() {
     acquire(1, Duration.ofSeconds(45));
 

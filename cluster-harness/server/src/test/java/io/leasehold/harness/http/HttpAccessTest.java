@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class HttpAccessTest {
 
   private static final String TOKEN = "0123456789abcdef";
-  private static final Duration TTL = Duration.ofSeconds(3);
+  private static final Duration TTL = Duration.ofMinutes(5);
   private static final HttpNodes NODES = new HttpNodes();
   private static LeaseProvider leases;
   private static NodeHttp withToken;

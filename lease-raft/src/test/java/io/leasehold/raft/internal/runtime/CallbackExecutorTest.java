@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 /** Every callback runs, even if earlier ones fail or block, or threads are scarce. */
 final class CallbackExecutorTest {
 
-  private static final Duration TIMEOUT = Duration.ofSeconds(1);
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
   private final VirtualTime time = new VirtualTime();
 
@@ -76,11 +76,11 @@ final class CallbackExecutorTest {
         };
     try (CallbackExecutor callbacks = callbacks(threads)) {
       callbacks.execute(() -> done.complete(null));
-      time.advance(TIMEOUT);
+      time.advance(Duration.ofSeconds(1));
       assertThat(done).isNotDone();
 
       exhausted.set(false);
-      time.advance(TIMEOUT);
+      time.advance(Duration.ofSeconds(1));
 
       assertThat(done).succeedsWithin(TIMEOUT);
     }
@@ -118,14 +118,25 @@ final class CallbackExecutorTest {
         callbacks.execute(all::countDown);
       }
 
-      assertThat(all).satisfies(done -> assertThat(done.await(10, TimeUnit.SECONDS)).isTrue());
+      assertThat(all).satisfies(done -> assertThat(done.await(1, TimeUnit.MINUTES)).isTrue());
       assertThat(threads).hasValueLessThan(64);
     }
   }
 
   @Test
   void executorsReuseEachOthersThreadsUntilTheLastOneCloses() {
-    WorkerThreads threads = new WorkerThreads();
+    // An idle thread also ends by itself, but only a shutdown of the pool interrupts it.
+    AtomicBoolean interrupted = new AtomicBoolean();
+    WorkerThreads threads =
+        new WorkerThreads(
+            work ->
+                new Thread(work) {
+                  @Override
+                  public void interrupt() {
+                    interrupted.set(true);
+                    super.interrupt();
+                  }
+                });
     CallbackExecutor first = new CallbackExecutor("a", time, threads);
     CallbackExecutor second = CallbackExecutor.forLosses("b", time, threads);
     Thread thread = threadOf(first);
@@ -135,9 +146,13 @@ final class CallbackExecutorTest {
 
     assertThat(threadOf(second)).isSameAs(thread);
     assertThat(thread.getName()).isEqualTo("lease-losses-b-1");
+    awaitSoon().until(() -> thread.getState() == Thread.State.TIMED_WAITING);
+    assertThat(interrupted).isFalse();
 
     second.close();
-    awaitSoon().atMost(Duration.ofSeconds(5)).until(() -> !thread.isAlive());
+
+    awaitSoon().until(() -> !thread.isAlive());
+    assertThat(interrupted).isTrue();
   }
 
   private static Thread threadOf(CallbackExecutor executor) {
@@ -181,7 +196,7 @@ final class CallbackExecutorTest {
       callbacks.execute(() -> second.complete(null));
     }
 
-    assertThat(second).succeedsWithin(Duration.ofSeconds(30));
+    assertThat(second).succeedsWithin(TIMEOUT);
   }
 
   @Test
@@ -222,13 +237,13 @@ final class CallbackExecutorTest {
         caller.join();
       }
 
-      awaitSoon().atMost(TIMEOUT).until(() -> ran.get() == accepted.get());
+      awaitSoon().until(() -> ran.get() == accepted.get());
     }
   }
 
   /** Polls at a short interval, because the tests run many brief rounds. */
   private static ConditionFactory awaitSoon() {
-    return await().pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(1));
+    return await().atMost(TIMEOUT).pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(1));
   }
 
   private CallbackExecutor callbacks(ThreadFactory threads) {

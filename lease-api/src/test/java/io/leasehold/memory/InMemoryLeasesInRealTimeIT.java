@@ -9,7 +9,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  * The contract on leases in memory, in real time. The rules mostly wait, so they run concurrently.
  */
 @Execution(ExecutionMode.CONCURRENT)
-final class InMemoryLeasesInRealTimeTest extends LeaseContract {
+final class InMemoryLeasesInRealTimeIT extends LeaseContract {
 
   @Override
   protected ContractCluster newCluster() {

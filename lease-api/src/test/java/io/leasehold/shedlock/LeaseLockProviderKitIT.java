@@ -17,7 +17,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  * concurrently.
  */
 @Execution(ExecutionMode.CONCURRENT)
-final class LeaseLockProviderKitTest extends AbstractExtensibleLockProviderIntegrationTest {
+final class LeaseLockProviderKitIT extends AbstractExtensibleLockProviderIntegrationTest {
 
   private final InMemoryLeases leases = InMemoryLeases.create();
   private final LeaseLockProvider locks =
