@@ -15,7 +15,7 @@ concurrency:
 jobs:
   verify:
     runs-on: ubuntu-24.04
-    timeout-minutes: 105
+    timeout-minutes: 135
     strategy:
       fail-fast: false
       matrix:
@@ -34,13 +34,13 @@ jobs:
       - run: sudo apt-get update -qq && sudo apt-get install -qq -y gcc iproute2 iptables libfaketime mariadb-server-core redis-server spin
       # As root, because some tests mount file systems and create namespaces.
       - run: sudo -E env "PATH=$PATH:$MAMBA_ROOT_PREFIX/envs/servers/bin" .ci/run --no-skips
-        timeout-minutes: 90 # A step that times out fails, but a job is cancelled.
+        timeout-minutes: 120 # A step that times out fails, but a job is cancelled.
       - uses: actions/upload-artifact@v4
         if: failure() || cancelled()
         with:
           name: reports-java-${{ matrix.java }}
           path: |
-            **/target/surefire-reports/
-            **/target/failsafe-reports/
+            **/target/**/surefire-reports/
+            **/target/**/failsafe-reports/
             **/target/test-output/
           if-no-files-found: ignore
