@@ -22,7 +22,7 @@ import picocli.CommandLine.Spec;
     },
     exitCodeListHeading = "Exit codes:%n",
     exitCodeList = {
-      "0:All checks passed.",
+      "0:No rule was violated; with --safety-only, no rule of safety.",
       "1:A rule was violated; the operations involved are printed.",
       "2:The history cannot be read."
     })
@@ -40,7 +40,11 @@ public final class CheckCommand implements ExtraCommand {
 
   @Spec private CommandSpec spec;
 
-  @Parameters(paramLabel = "HISTORY", description = "A history.jsonl written by chaos.")
+  @Parameters(
+      paramLabel = "HISTORY",
+      description =
+          "A history.jsonl written by chaos, plain or gzipped, or a log that contains the"
+              + " compressed history of a violation.")
   private Path history;
 
   @Option(

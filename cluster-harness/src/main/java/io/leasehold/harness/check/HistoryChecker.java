@@ -2,6 +2,7 @@ package io.leasehold.harness.check;
 
 import io.leasehold.harness.check.history.HistoryEvent;
 import io.leasehold.harness.check.history.HistoryHeader;
+import io.leasehold.harness.check.history.HistoryReader;
 import io.leasehold.harness.check.history.UnreadableHistoryException;
 import java.nio.file.Path;
 import java.util.List;
@@ -45,21 +46,22 @@ public final class HistoryChecker {
 
   private HistoryChecker() {}
 
-  /** Checks a history file. */
+  /** Checks a history file, which may be compressed or a log with a compressed history. */
   public static Judgement check(Path file) throws UnreadableHistoryException {
-    return check(HistoryIndex.read(file));
+    return check(HistoryIndex.read(file), action -> HistoryReader.read(file, action));
   }
 
   /** Checks a history in memory. */
   public static Judgement check(HistoryHeader header, List<HistoryEvent> events) {
-    return check(HistoryIndex.of(header, events));
+    return check(HistoryIndex.of(header, events), List.copyOf(events)::forEach);
   }
 
-  private static Judgement check(History history) {
+  private static Judgement check(History history, EventSource events) {
     Findings findings = new Findings();
     for (Check check : CHECKS) {
       check.check(history, findings);
     }
-    return new Judgement(history, Verdict.of(history, findings));
+    Verdict verdict = Excerpt.restrict(Verdict.of(history, findings), history.header());
+    return new Judgement(history, verdict, findings.abandoned(), events);
   }
 }

@@ -15,18 +15,18 @@ final class HtmlReport {
 
   private HtmlReport() {}
 
-  static void write(Path file, History history, Verdict verdict) throws IOException {
+  static void write(Path file, ReportData report) throws IOException {
     String page =
         resource("report.html")
             .replace("/*STYLE*/", resource("report.css"))
             .replace("/*SCRIPT*/", resource("report.js"))
-            .replace("/*DATA*/", data(history, verdict));
+            .replace("/*DATA*/", data(report));
     Files.writeString(file, page);
   }
 
   /** Escapes the JSON, so that it cannot close the enclosing script element. */
-  private static String data(History history, Verdict verdict) throws IOException {
-    return JSON.writeValueAsString(ReportData.of(history, verdict)).replace("<", "\\u003c");
+  private static String data(ReportData report) throws IOException {
+    return JSON.writeValueAsString(report).replace("<", "\\u003c");
   }
 
   private static String resource(String name) throws IOException {

@@ -3,16 +3,21 @@ package io.leasehold.harness.check;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.util.List;
 
 /** A history with its verdict, which can be rendered as text or HTML. */
 public final class Judgement {
 
   private final History history;
   private final Verdict verdict;
+  private final List<String> abandoned;
+  private final EventSource events;
 
-  Judgement(History history, Verdict verdict) {
+  Judgement(History history, Verdict verdict, List<String> abandoned, EventSource events) {
     this.history = history;
     this.verdict = verdict;
+    this.abandoned = List.copyOf(abandoned);
+    this.events = events;
   }
 
   public Verdict verdict() {
@@ -35,19 +40,22 @@ public final class Judgement {
   }
 
   /**
-   * Prints the verdict, with the evidence of its violations.
+   * Prints the verdict, with the evidence of its violations, for which it reads the history again.
+   * A failed verdict includes a compressed history that reproduces a violation.
    *
    * @param safetyOnly whether exceeded time bounds are printed without failing the verdict
    */
   public void print(PrintWriter out, boolean safetyOnly) {
-    VerdictText text = new VerdictText(history, verdict);
+    VerdictText text = new VerdictText(history, verdict, abandoned);
     text.print(out);
+    boolean isExcerpt = history.header().notes().containsKey(Excerpt.CONTENT_NOTE);
+    new ViolationText(history, verdict, events).print(out, !passes(safetyOnly) && !isExcerpt);
     text.printConclusion(out, passes(safetyOnly));
     out.flush();
   }
 
   /** Writes a self-contained HTML report. */
   public void writeReport(Path file) throws IOException {
-    HtmlReport.write(file, history, verdict);
+    HtmlReport.write(file, ReportData.of(history, verdict, abandoned));
   }
 }

@@ -19,6 +19,8 @@ record ReportData(
     long faultsOverAt,
     Verdict.Totals totals,
     boolean holds,
+    List<String> abandoned,
+    TimeBetweenFaults betweenFaults,
     List<RuleLine> rules,
     List<LeaseLine> leases,
     List<NodeSpan> lives,
@@ -32,7 +34,7 @@ record ReportData(
   /** A hold with no alive sample for this long, as in a pause, is drawn only up to its last one. */
   private static final long UNSEEN_NANOS = 60_000_000L;
 
-  record RuleLine(String rule, String promise, long judged, long broken) {}
+  record RuleLine(String rule, String promise, boolean timeBound, long judged, long broken) {}
 
   record LeaseLine(String name, List<HoldBar> holds, List<LossMark> losses) {}
 
@@ -67,7 +69,7 @@ record ReportData(
 
   record CallBar(String handle, String text, String kind, long from, long to) {}
 
-  static ReportData of(History history, Verdict verdict) {
+  static ReportData of(History history, Verdict verdict, List<String> abandoned) {
     List<String> nodes = history.header().nodes();
     List<LeaseLine> leases =
         history.leases().stream().map(lease -> line(history, lease, nodes)).toList();
@@ -77,7 +79,12 @@ record ReportData(
         .forEach(
             (Rule rule, Score score) ->
                 rules.add(
-                    new RuleLine(rule.name(), rule.promise(), score.judged(), score.broken())));
+                    new RuleLine(
+                        rule.name(),
+                        rule.promise(),
+                        rule.isTimeBound(),
+                        score.judged(),
+                        score.broken())));
     return new ReportData(
         history.header().seed(),
         history.header().command(),
@@ -88,6 +95,8 @@ record ReportData(
         history.faultsOverAt(),
         verdict.totals(),
         verdict.holds(),
+        abandoned,
+        TimeBetweenFaults.of(history),
         rules,
         leases,
         lives(history, nodes),

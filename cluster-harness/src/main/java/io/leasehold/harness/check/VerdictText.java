@@ -3,23 +3,20 @@ package io.leasehold.harness.check;
 import io.leasehold.harness.check.Verdict.Score;
 import io.leasehold.harness.check.Verdict.Totals;
 import io.leasehold.harness.check.history.HistoryHeader;
+import io.leasehold.harness.check.history.HistoryReader;
 import java.io.PrintWriter;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Formats a verdict as text. */
+/** Formats a verdict as text, except for its violations. */
 final class VerdictText {
 
-  private static final int SHOWN_PER_RULE = 5;
-  private static final int CALLS_AROUND = 12;
-  private static final long AROUND_NANOS = 100_000_000L;
+  private static final int ABANDONED_MAX = 10;
 
   private static final String NO_RULE_16 =
       "S16  wall-clock independence has no separate check: all rules above apply"
@@ -27,8 +24,10 @@ final class VerdictText {
 
   private final History history;
   private final Verdict verdict;
+  private final List<String> abandoned;
 
-  VerdictText(History history, Verdict verdict) {
+  VerdictText(History history, Verdict verdict, List<String> abandoned) {
+    this.abandoned = abandoned;
     this.history = history;
     this.verdict = verdict;
   }
@@ -37,20 +36,25 @@ final class VerdictText {
     printTotals(out);
     verdict.rules().forEach((rule, score) -> out.println(line(rule, score)));
     out.println(NO_RULE_16);
-    for (Rule rule : Rule.values()) {
-      List<Violation> broken =
-          verdict.violations().stream().filter(violation -> violation.rule() == rule).toList();
-      broken.stream().limit(SHOWN_PER_RULE).forEach(violation -> print(out, violation));
-      long more = score(rule).broken() - Math.min(broken.size(), SHOWN_PER_RULE);
-      if (more > 0) {
-        out.printf(Locale.ROOT, "%nand %,d more violations of %s%n", more, rule);
-      }
-    }
   }
 
   /** Prints the last lines, which tell the rules of safety from the time bounds. */
   void printConclusion(PrintWriter out, boolean passes) {
     out.println();
+    Map<String, String> notes = history.header().notes();
+    if (notes.containsKey(HistoryReader.BLOCKS_NOTE)) {
+      out.printf(
+          "only the first of the file's %s compressed histories was checked; save another in a file"
+              + " of its own to check it%n",
+          notes.get(HistoryReader.BLOCKS_NOTE));
+    }
+    if (notes.containsKey(Excerpt.CONTENT_NOTE)) {
+      out.println("this verdict covers only an excerpt: " + notes.get(Excerpt.CONTENT_NOTE));
+    }
+    abandoned.stream().limit(ABANDONED_MAX).forEach(search -> out.println("INCOMPLETE: " + search));
+    if (abandoned.size() > ABANDONED_MAX) {
+      out.printf("and %s more abandoned checks%n", abandoned.size() - ABANDONED_MAX);
+    }
     String unchecked = names(rule -> !isExercised(rule));
     if (!unchecked.isEmpty()) {
       out.println("not exercised, so not shown to hold: " + unchecked);
@@ -73,6 +77,10 @@ final class VerdictText {
   }
 
   private String success() {
+    if (!abandoned.isEmpty()) {
+      return (verdict.holds() ? "no rule" : "no rule of safety")
+          + " was found violated, but the check is incomplete";
+    }
     if (names(this::isExercised).isEmpty()) {
       return "no rule was exercised";
     }
@@ -170,43 +178,14 @@ final class VerdictText {
     return Objects.requireNonNull(verdict.rules().get(rule));
   }
 
-  private static String line(Rule rule, Score score) {
+  private String line(Rule rule, Score score) {
+    String unchecked =
+        Excerpt.applies(rule, history.header()) ? "not exercised" : "needs the whole history";
     String result =
         score.broken() > 0
             ? String.format(Locale.ROOT, "FAILED %,d times", score.broken())
-            : score.judged() == 0 ? "not exercised" : "passed";
+            : score.judged() == 0 ? unchecked : "passed";
     return String.format(
         Locale.ROOT, "%-4s %-80s %,10d  %s", rule, rule.promise(), score.judged(), result);
-  }
-
-  private void print(PrintWriter out, Violation violation) {
-    out.println();
-    out.printf(
-        "%s%s at %s: %s%n",
-        violation.rule(),
-        violation.lease().isEmpty() ? "" : " " + violation.lease(),
-        CallText.seconds(violation.at()),
-        violation.what());
-    out.println("  (" + violation.rule().promise() + ")");
-    Set<String> shown = new HashSet<>();
-    for (Evidence evidence : violation.evidence()) {
-      out.printf("  %-18s %s%n", evidence.role(), evidence.text());
-      shown.add(evidence.text());
-    }
-    around(violation).stream()
-        .filter(call -> !shown.contains(call.toString()))
-        .forEach(call -> out.printf("  %-18s %s%n", "context", call));
-  }
-
-  private List<Call> around(Violation violation) {
-    return history.leases().stream()
-        .filter(lease -> lease.name().equals(violation.lease()))
-        .flatMap(
-            lease ->
-                lease
-                    .callsBetween(
-                        violation.at() - AROUND_NANOS, violation.at() + AROUND_NANOS, CALLS_AROUND)
-                    .stream())
-        .toList();
   }
 }

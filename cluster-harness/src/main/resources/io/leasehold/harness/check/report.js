@@ -31,8 +31,16 @@
   byId("subtitle").textContent =
     `${data.nodes.length} nodes, ${totals.leases} leases, ${seconds(data.endedAt, 1)}${data.started ? ", started " + data.started : ""}`;
   const brokenRules = data.rules.filter((rule) => rule.broken > 0);
-  byId("badge").textContent = data.holds ? "all checks passed" : `failed: ${brokenRules.map((rule) => rule.rule).join(", ")}`;
-  byId("badge").classList.add(data.holds ? "good" : "bad");
+  const unsafe = brokenRules.some((rule) => !rule.timeBound);
+  const complete = data.abandoned.length === 0 && data.rules.some((rule) => rule.judged > 0);
+  byId("badge").textContent = data.holds
+    ? complete ? "all checks passed" : "no violation found, but the check is incomplete"
+    : `${unsafe ? "safety violated" : "only time bounds exceeded"}; failed: ${brokenRules.map((rule) => rule.rule).join(", ")}`;
+  byId("badge").classList.add(data.holds ? (complete ? "good" : "warn") : "bad");
+  byId("abandoned-card").hidden = data.abandoned.length === 0;
+  for (const search of data.abandoned) byId("abandoned").append(element("li", search));
+  const { freeNanos, settlingNanos, stalledNanos } = data.betweenFaults;
+  const betweenNanos = freeNanos + settlingNanos + stalledNanos;
 
   const violated = brokenRules.reduce((sum, rule) => sum + rule.broken, 0);
   const missed = Object.values(totals.missed).reduce((sum, times) => sum + times, 0);
@@ -45,6 +53,7 @@
     [seconds(totals.outageNanos, 1), `longest outage, from ${seconds(totals.outageFrom, 1)}`],
     [count(totals.unknown), "calls with an unknown outcome"],
     [count(violated), "violations", violated ? "bad" : ""],
+    ...(betweenNanos ? [[seconds(freeNanos, 1), `free of faults, of ${seconds(betweenNanos, 1)} between faults`]] : []),
     ...(totals.taskRuns ? [[count(totals.taskRuns), "singleton task runs"]] : []),
     ...(totals.stalls ? [[count(totals.stalls), "host stalls", "warn"]] : []),
     ...(missed ? [[count(missed), "faults that could not be injected", "warn"]] : []),

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.harness.check.history.HistoryEvent;
 import io.leasehold.harness.check.history.HistoryEvent.Lost;
+import io.leasehold.harness.check.history.HistoryEvent.Mark;
 import io.leasehold.harness.check.history.HistoryWriter;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -11,6 +12,7 @@ import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -50,6 +52,16 @@ class CheckCommandTest {
   }
 
   @Test
+  void exceededTimeBoundExitsWithZeroOnlyWithSafetyOnly() throws Exception {
+    Path file =
+        write(
+            List.of(new Mark(1, Mark.What.FAULTS_OVER), new Mark(60_000_000_000L, Mark.What.END)));
+
+    assertThat(check(file)).isEqualTo(1);
+    assertThat(execute("--safety-only", file.toString())).isZero();
+  }
+
+  @Test
   void unreadableHistoryExitsWithTwoAndAOneLineError() throws Exception {
     Path file = Files.writeString(folder.resolve("notes.txt"), "no history\n");
 
@@ -64,13 +76,13 @@ class CheckCommandTest {
   }
 
   private int check(Path... files) {
+    return execute(Stream.of(files).map(Path::toString).toArray(String[]::new));
+  }
+
+  private int execute(String... arguments) {
     CommandLine command = new CommandLine(new CheckCommand());
     command.setOut(new PrintWriter(out, true));
     command.setErr(new PrintWriter(err, true));
-    String[] arguments = new String[files.length];
-    for (int i = 0; i < files.length; i++) {
-      arguments[i] = files[i].toString();
-    }
     return command.execute(arguments);
   }
 

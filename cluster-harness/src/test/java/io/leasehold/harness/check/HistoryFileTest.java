@@ -14,6 +14,7 @@ import io.leasehold.harness.check.history.HistoryEvent.Invoke;
 import io.leasehold.harness.check.history.HistoryEvent.Life;
 import io.leasehold.harness.check.history.HistoryEvent.Lost;
 import io.leasehold.harness.check.history.HistoryEvent.Mark;
+import io.leasehold.harness.check.history.HistoryEvent.Read;
 import io.leasehold.harness.check.history.HistoryEvent.Return;
 import io.leasehold.harness.check.history.HistoryEvent.Sample;
 import io.leasehold.harness.check.history.HistoryEvent.Task;
@@ -23,14 +24,17 @@ import io.leasehold.harness.check.history.HistoryReader;
 import io.leasehold.harness.check.history.HistoryWriter;
 import io.leasehold.harness.check.history.UnreadableHistoryException;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -52,6 +56,7 @@ class HistoryFileTest {
           new Fault(
               13, 1, true, "pause", List.of("n1"), Map.of("for", "12s"), true, false, "no such"),
           new Watched(14, "n2", 1, LeaseEvent.Kind.GRANTED, "printer", "a", "n1", 77),
+          new Read(15, 14, A, 77),
           new Guarded(16, 15, "n1", 2, "counter", 77, true, 5),
           new Digest(17, 16, "n3", 1, 1_000, 15, 77, "c0ffee"),
           new Task(17, 18, 100, A, 77, Task.Moment.NOT_ALIVE),
@@ -95,6 +100,30 @@ class HistoryFileTest {
     assertThatThrownBy(() -> HistoryReader.read(file, event -> {}))
         .isInstanceOf(UnreadableHistoryException.class)
         .hasMessage(file + ":" + (ONE_OF_EACH.size() + 2) + ": truncated line");
+  }
+
+  @Test
+  void gzippedHistoryIsReadUnlessItIsTruncated() throws Exception {
+    Path file = folder.resolve("history.jsonl.gz");
+    try (OutputStream out = new GZIPOutputStream(Files.newOutputStream(file))) {
+      Files.copy(write(HEADER, ONE_OF_EACH), out);
+    }
+    List<HistoryEvent> read = new ArrayList<>();
+
+    assertThat(HistoryReader.read(file, read::add)).isEqualTo(HEADER);
+    assertThat(read).isEqualTo(ONE_OF_EACH);
+
+    Files.write(file, Arrays.copyOf(Files.readAllBytes(file), 300));
+    assertThatThrownBy(() -> HistoryReader.read(file, event -> {}))
+        .hasMessage(file + " is a truncated gzip file: copy it again");
+  }
+
+  @Test
+  void parametersOfZeroSurviveARoundTrip() throws Exception {
+    HistoryHeader header =
+        HistoryHeader.of(0, "", List.of(), new HistoryHeader.Parameters(0, 0, 0, 0, 0));
+
+    assertThat(HistoryReader.read(write(header, List.of()), event -> {})).isEqualTo(header);
   }
 
   @Test

@@ -1,22 +1,35 @@
 package io.leasehold.harness.check.history;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.fasterxml.jackson.core.JsonProcessingException;
+import java.io.BufferedInputStream;
 import java.io.BufferedReader;
+import java.io.EOFException;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
 import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.function.Consumer;
+import java.util.zip.GZIPInputStream;
 
 /** Reads a history line by line, so that its size does not matter. */
 public final class HistoryReader {
+
+  /** Key of the note that counts a log's different compressed histories, if it has several. */
+  public static final String BLOCKS_NOTE = "compressed histories in the file";
 
   private static final String REMEDY = "pass the history.jsonl of a chaos run";
 
   private HistoryReader() {}
 
   /**
-   * Reads a whole history.
+   * Reads a whole history: a file of JSON lines, or the first complete {@link HistoryBlock} in a
+   * log. Either may be gzipped.
    *
    * @param events receives each event in file order
    * @return the header
@@ -27,14 +40,23 @@ public final class HistoryReader {
     if (!Files.isRegularFile(file)) {
       throw new UnreadableHistoryException(file + " is not a file: " + REMEDY);
     }
-    try (BufferedReader lines = Files.newBufferedReader(file)) {
-      String first = lines.readLine();
-      if (first == null) {
-        throw new UnreadableHistoryException(file + " is empty: " + REMEDY);
+    try {
+      List<String> blocks = blocks(file);
+      try (InputStream in = blocks.isEmpty() ? open(file) : HistoryBlock.open(file, blocks.get(0));
+          BufferedReader lines =
+              new BufferedReader(new InputStreamReader(in, UTF_8.newDecoder()))) {
+        String first = lines.readLine();
+        if (first == null) {
+          throw new UnreadableHistoryException(file + " is empty: " + REMEDY);
+        }
+        HistoryHeader header = header(file, first);
+        readEvents(file, lines, 1, events);
+        return blocks.size() > 1
+            ? HistoryBlock.withNote(header, BLOCKS_NOTE, Integer.toString(blocks.size()))
+            : header;
       }
-      HistoryHeader header = header(file, first);
-      readEvents(file, lines, 1, events);
-      return header;
+    } catch (EOFException e) {
+      throw new UnreadableHistoryException(file + " is a truncated gzip file: copy it again", e);
     } catch (CharacterCodingException e) {
       throw new UnreadableHistoryException(file + " is not a text file: " + REMEDY, e);
     } catch (IOException e) {
@@ -52,6 +74,45 @@ public final class HistoryReader {
       readEvents(file, lines, 0, events);
     } catch (IOException e) {
       throw new UnreadableHistoryException("cannot read " + file + ": " + e.getMessage(), e);
+    }
+  }
+
+  /** Returns the compressed histories in a log, and none for a file that begins with a header. */
+  private static List<String> blocks(Path file) throws IOException, UnreadableHistoryException {
+    try (BufferedReader log = openLog(file)) {
+      String first = log.readLine();
+      if (first == null || isHeader(first)) {
+        return List.of();
+      }
+    }
+    try (BufferedReader log = openLog(file)) {
+      return HistoryBlock.find(file, log);
+    }
+  }
+
+  private static boolean isHeader(String line) {
+    try {
+      return HistoryJson.HEADER_READER.readValue(line) != null;
+    } catch (JsonProcessingException e) {
+      return false;
+    }
+  }
+
+  /** A log can have any encoding, and this one accepts all bytes. */
+  private static BufferedReader openLog(Path file) throws IOException {
+    return new BufferedReader(new InputStreamReader(open(file), ISO_8859_1));
+  }
+
+  private static InputStream open(Path file) throws IOException {
+    InputStream in = new BufferedInputStream(Files.newInputStream(file));
+    try {
+      in.mark(2);
+      int magic = in.read() | (in.read() << 8);
+      in.reset();
+      return magic == GZIPInputStream.GZIP_MAGIC ? new GZIPInputStream(in) : in;
+    } catch (IOException e) {
+      in.close();
+      throw e;
     }
   }
 

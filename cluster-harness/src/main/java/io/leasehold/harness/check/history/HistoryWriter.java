@@ -1,5 +1,7 @@
 package io.leasehold.harness.check.history;
 
+import com.fasterxml.jackson.databind.ObjectWriter;
+import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.leasehold.harness.check.history.HistoryEvent.Sample;
 import java.io.IOException;
@@ -16,6 +18,10 @@ import java.util.Arrays;
  */
 public final class HistoryWriter implements AutoCloseable {
 
+  /** Unlike the writer of events, it keeps zeros, because every parameter is required. */
+  private static final ObjectWriter HEADER_WRITER =
+      JsonMapper.builder().build().writerFor(HistoryHeader.class);
+
   private final Object lock = new Object();
 
   @GuardedBy("lock")
@@ -27,8 +33,12 @@ public final class HistoryWriter implements AutoCloseable {
 
   /** Begins a history in a new file, with its header. */
   public static HistoryWriter create(Path file, HistoryHeader header) throws IOException {
-    HistoryWriter writer = fragment(file);
-    writer.write(HistoryJson.HEADER_WRITER.writeValueAsBytes(header));
+    return create(Files.newOutputStream(file), header);
+  }
+
+  static HistoryWriter create(OutputStream out, HistoryHeader header) throws IOException {
+    HistoryWriter writer = new HistoryWriter(out);
+    writer.write(HEADER_WRITER.writeValueAsBytes(header));
     return writer;
   }
 
