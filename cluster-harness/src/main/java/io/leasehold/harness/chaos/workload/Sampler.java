@@ -44,15 +44,22 @@ final class Sampler {
     all.add(new Sampled(handle, lease));
   }
 
-  /** Samples each handle once. */
+  /**
+   * Samples each handle once. All samples share two clock readings, because libfaketime makes a
+   * reading cost microseconds, under a lock that the node's other threads need too.
+   */
   void round() {
-    long now = recorder.now();
-    if (now - lastRound > STALL_NANOS) {
-      noteStall(lastRound, now);
+    long before = recorder.now();
+    if (before - lastRound > STALL_NANOS) {
+      noteStall(lastRound, before);
     }
-    lastRound = now;
+    lastRound = before;
     for (Sampled sampled : all) {
-      sampled.takeSample();
+      sampled.reading = Reading.of(sampled.lease);
+    }
+    long after = recorder.now();
+    for (Sampled sampled : all) {
+      sampled.record(before, after);
     }
   }
 
@@ -69,22 +76,36 @@ final class Sampler {
    * cannot be attributed to one hold.
    */
   static @Nullable Sample takeSample(Recorder recorder, Handle handle, Lease lease) {
-    OptionalLong tokenBefore = lease.fencingToken();
     long before = recorder.now();
-    boolean alive = lease.checkAlive();
-    long after = recorder.now();
-    OptionalLong tokenAfter = lease.fencingToken();
-    if (alive && !(tokenBefore.isPresent() && tokenBefore.equals(tokenAfter))) {
-      return null;
+    Reading reading = Reading.of(lease);
+    return reading == null ? null : reading.toSample(handle, before, recorder.now());
+  }
+
+  private record Reading(boolean alive, long token) {
+
+    /** Has no token: it is not specific to one hold, whose token may be cleared at any time. */
+    private static final Reading NOT_ALIVE = new Reading(false, 0);
+
+    /** Returns null if the result cannot be attributed to one hold. */
+    static @Nullable Reading of(Lease lease) {
+      OptionalLong token = lease.fencingToken();
+      if (!lease.checkAlive()) {
+        return NOT_ALIVE;
+      }
+      return token.isPresent() && token.equals(lease.fencingToken())
+          ? new Reading(true, token.getAsLong())
+          : null;
     }
-    // Record "not alive" without a token: it is not specific to one hold, and the token may be
-    // cleared before or after the check.
-    return Sample.of(handle, alive ? tokenBefore.orElse(0) : 0, alive, before, after);
+
+    Sample toSample(Handle handle, long before, long after) {
+      return Sample.of(handle, token, alive, before, after);
+    }
   }
 
   private final class Sampled {
     private final Handle handle;
     private final Lease lease;
+    private @Nullable Reading reading;
     private @Nullable Sample line;
 
     Sampled(Handle handle, Lease lease) {
@@ -92,11 +113,11 @@ final class Sampler {
       this.lease = lease;
     }
 
-    void takeSample() {
-      Sample sample = Sampler.takeSample(recorder, handle, lease);
-      if (sample == null) {
+    void record(long before, long after) {
+      if (reading == null) {
         return;
       }
+      Sample sample = reading.toSample(handle, before, after);
       Sample open = line;
       long lineNanosMax = sample.alive() ? ALIVE_LINE_NANOS_MAX : OTHER_LINE_NANOS_MAX;
       if (open != null && open.isLike(sample) && sample.before() - open.before() < lineNanosMax) {
