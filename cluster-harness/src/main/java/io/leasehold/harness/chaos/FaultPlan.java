@@ -21,7 +21,17 @@ import java.util.TreeMap;
 record FaultPlan(List<Planned> faults, Duration end) {
 
   private static final Duration FIRST = Duration.ofSeconds(5);
-  private static final int BURST_SIZE = 6;
+  private static final int BURST_SIZE = 12;
+
+  /** Client faults come in sets of one of each kind; a set accompanies this many member faults. */
+  private static final int FAULTS_PER_CLIENT_SET = 6;
+
+  /**
+   * The shortest pause after a burst. On a slow machine, restarts and the checker's settle time
+   * take up to half of it, and time bounds are checked only in the rest.
+   */
+  private static final Duration PAUSE_AFTER_BURST = Duration.ofSeconds(27);
+
   private static final String AT = "at";
   private static final String TASK = "task";
   private static final String LEADER = "leader";
@@ -152,7 +162,7 @@ record FaultPlan(List<Planned> faults, Duration end) {
         boolean endsBurst = faults.size() % BURST_SIZE == 0;
         at =
             endsBurst
-                ? latestEnd(faults).plusMillis(7_000 + random.nextInt(3_000))
+                ? latestEnd(faults).plus(PAUSE_AFTER_BURST).plusMillis(random.nextInt(3_000))
                 : at.plusMillis(400 + random.nextInt(2_600));
       }
       return new FaultPlan(faults, end);
@@ -184,14 +194,15 @@ record FaultPlan(List<Planned> faults, Duration end) {
       return new Planned(kind, Duration.ZERO, Duration.ofSeconds(2), victim, parameters);
     }
 
-    /** Adds one fault of each kind to every burst of a plan. */
+    /** Adds one fault of each kind to each half of a burst. */
     FaultPlan addTo(FaultPlan plan) {
       List<Planned> faults = new ArrayList<>(plan.faults());
       int count = faults.size();
-      for (int first = 0; first < count; first += BURST_SIZE) {
-        List<Planned> burst = plan.faults().subList(first, Math.min(first + BURST_SIZE, count));
-        Duration from = burst.get(0).at();
-        Duration until = latestEnd(burst);
+      for (int first = 0; first < count; first += FAULTS_PER_CLIENT_SET) {
+        List<Planned> half =
+            plan.faults().subList(first, Math.min(first + FAULTS_PER_CLIENT_SET, count));
+        Duration from = half.get(0).at();
+        Duration until = latestEnd(half);
         for (int i = 0; i < kinds.size(); i++) {
           Duration at = from.plus(until.minus(from).multipliedBy(i).dividedBy(kinds.size() + 1));
           faults.add(fault(at, until.minus(at)));
