@@ -40,7 +40,7 @@ import picocli.CommandLine.Spec;
     },
     exitCodeListHeading = "Exit codes:%n",
     exitCodeList = {
-      "0:All checks passed.",
+      "0:All checks passed; with --safety-only, those of the rules of safety.",
       "1:A rule was violated or a replacement was missed; the details are printed.",
       "2:The run could not be completed."
     })
@@ -59,7 +59,7 @@ public final class ChaosCommand implements ExtraCommand {
       names = "--duration",
       defaultValue = "60s",
       paramLabel = "DURATION",
-      description = "Run length, such as 60s or 30m (default: ${DEFAULT-VALUE}).")
+      description = "Run length after the warm-up, such as 60s or 30m (default: ${DEFAULT-VALUE}).")
   private String duration;
 
   @Option(
@@ -163,9 +163,16 @@ public final class ChaosCommand implements ExtraCommand {
       names = "--think-time",
       paramLabel = "DURATION",
       description =
-          "Mean additional pause before each acquire, for a machine that the workload would"
-              + " saturate (default: none).")
+          "Mean pause before each acquire, in addition to the one that a high latency causes"
+              + " (default: none).")
   private @Nullable String thinkTime;
+
+  @Option(
+      names = "--safety-only",
+      description =
+          "Fail only for a rule of safety. Exceeded time bounds and overdue replacements are"
+              + " still printed.")
+  private boolean safetyOnly;
 
   @Option(
       names = "--report",
@@ -180,6 +187,7 @@ public final class ChaosCommand implements ExtraCommand {
     PrintWriter out = spec.commandLine().getOut();
     try {
       ChaosSettings settings = settings();
+      Files.createDirectories(settings.folder());
       ReplacementTally replacements = new ReplacementTally();
       Optional<Path> recorded = record(settings, replacements, out);
       if (recorded.isEmpty()) {
@@ -190,7 +198,7 @@ public final class ChaosCommand implements ExtraCommand {
       Path report = settings.folder().resolve("report.html");
       judgement.writeReport(report);
       out.println();
-      judgement.print(out);
+      judgement.print(out, safetyOnly);
       if (autoReplace) {
         out.println("replaced " + replacements.summary());
       }
@@ -198,7 +206,7 @@ public final class ChaosCommand implements ExtraCommand {
       out.println("history  " + history);
       out.println("rerun    " + settings.command());
       out.flush();
-      return judgement.verdict().holds() && !replacements.hasMissed()
+      return judgement.passes(safetyOnly) && (safetyOnly || !replacements.hasMissed())
           ? CheckCommand.HELD
           : CheckCommand.BROKEN;
     } catch (IOException | UnreadableHistoryException e) {
@@ -228,6 +236,10 @@ public final class ChaosCommand implements ExtraCommand {
   }
 
   private ChaosSettings settings() throws IOException {
+    Path report =
+        folder == null
+            ? Files.createTempDirectory("leasehold-chaos-report-")
+            : folder.toAbsolutePath();
     try {
       NetworkKind kind = choice("--network", network, NetworkKind.class);
       Schedule usual = kind == NetworkKind.LOCAL ? Schedule.BURSTS : Schedule.MIXED;
@@ -249,10 +261,11 @@ public final class ChaosCommand implements ExtraCommand {
           thinkTime == null ? Duration.ZERO : duration("--think-time", thinkTime),
           SNAPSHOT_LOG_BYTES,
           rerunCommand(),
-          folder == null
-              ? Files.createTempDirectory("leasehold-chaos-report-")
-              : Files.createDirectories(folder.toAbsolutePath()));
+          report);
     } catch (IllegalArgumentException e) {
+      if (folder == null) {
+        Files.delete(report);
+      }
       throw new ParameterException(spec.commandLine(), e.getMessage());
     }
   }
@@ -322,6 +335,7 @@ public final class ChaosCommand implements ExtraCommand {
         + (balancer ? " --balancer" : "")
         + (noDiscovery ? " --no-discovery" : "")
         + (tls ? " --tls" : "")
-        + (autoReplace ? " --auto-replace" : "");
+        + (autoReplace ? " --auto-replace" : "")
+        + (safetyOnly ? " --safety-only" : "");
   }
 }

@@ -9,6 +9,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -255,6 +256,16 @@ final class ChaosNode {
   private long statusNumber(int position) {
     List<String> status = status();
     return status.size() > position ? Long.parseLong(status.get(position)) : 0;
+  }
+
+  /** The latency of its recent calls; empty if it has measured none or does not respond. */
+  Optional<Duration> latency() {
+    try {
+      long nanos = isReady() ? Long.parseLong(ask("latency", RESPONSE_LIMIT)) : -1;
+      return nanos < 0 ? Optional.empty() : Optional.of(Duration.ofNanos(nanos));
+    } catch (IOException e) {
+      return Optional.empty();
+    }
   }
 
   boolean leads() {

@@ -28,7 +28,9 @@ import java.util.function.BooleanSupplier;
  */
 final class ChaosRun implements AutoCloseable {
 
-  private static final Duration START_LIMIT = Duration.ofSeconds(90);
+  /** Guards only against a hang: a busy machine can take minutes to start all JVMs. */
+  private static final Duration START_LIMIT = Duration.ofMinutes(5);
+
   private static final Duration RECOVER_LIMIT = Duration.ofSeconds(60);
   private static final Duration RESTART_PAUSE = Duration.ofMillis(1_500);
   private static final Duration ABORT_LIMIT = Duration.ofMinutes(1);
@@ -36,9 +38,7 @@ final class ChaosRun implements AutoCloseable {
   private static final Duration STEP = Duration.ofMillis(50);
   private static final Duration POSTPONE_STEP = Duration.ofMillis(500);
   private static final Duration POSTPONE_LIMIT = Duration.ofSeconds(15);
-
-  /** On new JVMs, the ordinary workload alone saturates two cores for about this long. */
-  private static final Duration WARM_UP = Duration.ofSeconds(20);
+  private static final Duration WARM_UP_STEP = Duration.ofSeconds(1);
 
   private final ChaosSettings settings;
   private final ReplacementTally replacements;
@@ -98,6 +98,7 @@ final class ChaosRun implements AutoCloseable {
       try {
         FaultRunner faults = cluster.build(log);
         startAll(log);
+        warmUp(log);
         if (settings.kinds().contains(FaultKind.LARGE_SESSION)) {
           largeSession(log, faults);
         }
@@ -180,12 +181,37 @@ final class ChaosRun implements AutoCloseable {
     return cluster.members().stream().filter(ChaosNode::leads).map(ChaosNode::id).findFirst();
   }
 
+  /** Runs the workload without faults until its latency has settled, or for the longest warm-up. */
+  private void warmUp(RunLog log) throws IOException {
+    WarmUp warmUp = new WarmUp(settings.targetLatency());
+    long begin = log.now();
+    Duration elapsed = Duration.ZERO;
+    while (elapsed.compareTo(WarmUp.LIMIT) < 0) {
+      workUntil(log, log.now(), WARM_UP_STEP);
+      Optional<Duration> latency = highestLatency();
+      elapsed = Duration.ofNanos(log.now() - begin);
+      if (latency.isPresent() && warmUp.hasSettled(elapsed, latency.get())) {
+        log.say(
+            "warmed up in %s s; a call takes %s ms", elapsed.toSeconds(), latency.get().toMillis());
+        return;
+      }
+    }
+    log.say("the latency has not settled within %s s; continuing", WarmUp.LIMIT.toSeconds());
+  }
+
+  /** The latency of the slowest process; empty unless all have reported theirs. */
+  private Optional<Duration> highestLatency() {
+    List<Duration> all = cluster.nodes().stream().flatMap(node -> node.latency().stream()).toList();
+    return all.size() < cluster.nodes().size()
+        ? Optional.empty()
+        : Optional.of(Collections.max(all));
+  }
+
   /**
    * Builds a large session, then runs without faults for three TTLs (at most {@link
    * #RECOVER_LIMIT}), so that the checker cannot attribute a lost lease to a fault.
    */
   private void largeSession(RunLog log, FaultRunner faults) throws IOException {
-    workUntil(log, log.now(), WARM_UP);
     Optional<ChaosNode> holder = faults.buildLargeSession();
     if (holder.isPresent()) {
       Duration faultFree = Collections.min(List.of(settings.ttl().multipliedBy(3), RECOVER_LIMIT));

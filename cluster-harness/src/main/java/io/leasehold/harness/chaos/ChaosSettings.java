@@ -70,4 +70,12 @@ record ChaosSettings(
           "duration must be at least 10 s: " + DurationText.of(duration));
     }
   }
+
+  /**
+   * The latency of a call above which the workload slows down. Across regions, a remote client's
+   * call takes three round trips even on an idle machine.
+   */
+  Duration targetLatency() {
+    return Duration.ofMillis(network == NetworkKind.REGIONS ? 450 : 25);
+  }
 }

@@ -41,6 +41,7 @@ record NodeLaunch(String id, int place, double rate, @Nullable NodeDisk disk, Ru
             "--leases", String.valueOf(env.settings().leases()),
             "--ttl-millis", String.valueOf(env.settings().ttl().toMillis()),
             "--think-millis", String.valueOf(env.settings().thinkTime().toMillis()),
+            "--target-latency-millis", String.valueOf(env.settings().targetLatency().toMillis()),
             "--seed", String.valueOf(env.settings().seed() * 1_000 + place * 100L + run)));
     if (env.settings().tls()) {
       command.add("--certificates=" + env.work());

@@ -43,6 +43,7 @@ final class HttpHolder {
       Recorder recorder,
       Timer timer,
       Mix mix,
+      Throttle throttle,
       GuardedCounter counter) {}
 
   private final String lease;
@@ -64,7 +65,7 @@ final class HttpHolder {
   }
 
   void start() {
-    later(context.mix().think(), this::acquire);
+    context.throttle().schedule(context.timer(), context.mix().think(), this::acquire);
   }
 
   void stop() {

@@ -19,6 +19,7 @@ final class LockClient {
   private final RecordedGrant.Holder holder;
   private final Duration ttl;
   private final Mix mix;
+  private final Throttle throttle;
   private final Function<Duration, CompletionStage<Acquired>> recipe;
   private boolean waitsLong;
   private volatile boolean stopped;
@@ -40,15 +41,17 @@ final class LockClient {
       RecordedGrant.Holder holder,
       Duration ttl,
       Mix mix,
+      Throttle throttle,
       Function<Duration, CompletionStage<Acquired>> recipe) {
     this.holder = holder;
     this.ttl = ttl;
     this.mix = mix;
+    this.throttle = throttle;
     this.recipe = recipe;
   }
 
   void start() {
-    later(mix.thinkBetweenGrants(), this::acquire);
+    throttle.schedule(holder.timer(), mix.thinkBetweenGrants(), this::acquire);
   }
 
   /** Makes no further requests. Thread-safe. */

@@ -33,6 +33,7 @@ final class RecipeWork {
   private final LeaseProvider leases;
   private final Duration ttl;
   private final Mix mix;
+  private final Throttle throttle;
   private final LeaseSemaphore semaphore;
   private final ReadWriteLease readWrite;
   private final PartitionWork tasks;
@@ -41,10 +42,18 @@ final class RecipeWork {
   private volatile @Nullable Partitions partitions;
   private volatile List<LockClient> clients = List.of();
 
-  RecipeWork(String node, int run, LeaseProvider leases, Duration ttl, Recorder recorder, Mix mix) {
+  RecipeWork(
+      String node,
+      int run,
+      LeaseProvider leases,
+      Duration ttl,
+      Recorder recorder,
+      Mix mix,
+      Throttle throttle) {
     this.leases = leases;
     this.ttl = ttl;
     this.mix = mix;
+    this.throttle = throttle;
     holder = new RecordedGrant.Holder(node, run, recorder, timer);
     semaphore = LeaseSemaphore.of(leases, settings("exports", node, ttl), Recipe.PERMITS);
     readWrite = ReadWriteLease.of(leases, settings("catalog", node, ttl));
@@ -59,10 +68,10 @@ final class RecipeWork {
             .startAsync(tasks);
     clients =
         List.of(
-            new LockClient(holder, ttl, mix, this::permit),
-            new LockClient(holder, ttl, mix, this::read),
-            new LockClient(holder, ttl, mix, this::write),
-            new LockClient(holder, ttl, mix, this::scope));
+            new LockClient(holder, ttl, mix, throttle, this::permit),
+            new LockClient(holder, ttl, mix, throttle, this::read),
+            new LockClient(holder, ttl, mix, throttle, this::write),
+            new LockClient(holder, ttl, mix, throttle, this::scope));
     List<LockClient> started = clients;
     var unused = timer.schedule(Duration.ZERO, () -> started.forEach(LockClient::start));
   }

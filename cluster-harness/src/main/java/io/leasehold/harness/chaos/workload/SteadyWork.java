@@ -8,7 +8,8 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * Uses a process' two {@link SteadyLeases}: holds one until the end of the run, and acquires and
- * releases the other in a loop. Confined to the workload's timer.
+ * releases the other in a loop. That loop is never throttled, and measures the latency for the
+ * {@link Throttle}. Confined to the workload's timer.
  */
 final class SteadyWork {
 
@@ -17,12 +18,20 @@ final class SteadyWork {
   private final RecordedLease held;
   private final RecordedLease probe;
   private final Timer timer;
+  private final Throttle throttle;
   private boolean stopped;
 
-  SteadyWork(String node, int run, RecordedLeases leases, Sampler sampler, Timer timer) {
+  SteadyWork(
+      String node,
+      int run,
+      RecordedLeases leases,
+      Sampler sampler,
+      Timer timer,
+      Throttle throttle) {
     this.held = leases.lease(settings(SteadyLeases.held(node, run), node));
     this.probe = leases.lease(settings(SteadyLeases.probe(node, run), node));
     this.timer = timer;
+    this.throttle = throttle;
     sampler.add(held.handle(), held);
     sampler.add(probe.handle(), probe);
   }
@@ -46,19 +55,20 @@ final class SteadyWork {
   }
 
   private void hold() {
-    acquire(held, () -> {}, this::hold);
+    onResult(held.acquire(), () -> {}, this::hold);
   }
 
   private void probe() {
-    acquire(probe, () -> after(probe.release(), this::probe), this::probe);
+    onResult(
+        throttle.measure(probe::acquire),
+        () -> after(throttle.measure(probe::release), this::probe),
+        this::probe);
   }
 
-  private void acquire(RecordedLease lease, Runnable onGrant, Runnable otherwise) {
+  private void onResult(CompletionStage<Boolean> acquire, Runnable onGrant, Runnable otherwise) {
     var unused =
-        lease
-            .acquire()
-            .whenComplete(
-                (granted, failure) -> later(failure == null && granted ? onGrant : otherwise));
+        acquire.whenComplete(
+            (granted, failure) -> later(failure == null && granted ? onGrant : otherwise));
   }
 
   private void after(CompletionStage<?> call, Runnable action) {

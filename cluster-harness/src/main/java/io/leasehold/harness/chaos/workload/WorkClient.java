@@ -26,6 +26,7 @@ final class WorkClient {
   private final Recorder recorder;
   private final Timer timer;
   private final Mix mix;
+  private final Throttle throttle;
   private final GuardedCounter counter;
   private State state = State.IDLE;
   private boolean stopped;
@@ -35,18 +36,25 @@ final class WorkClient {
    */
   private int epoch;
 
-  WorkClient(RecordedLease lease, Recorder recorder, Timer timer, Mix mix, GuardedCounter counter) {
+  WorkClient(
+      RecordedLease lease,
+      Recorder recorder,
+      Timer timer,
+      Mix mix,
+      Throttle throttle,
+      GuardedCounter counter) {
     this.lease = lease;
     this.ttl = lease.settings().ttl();
     this.recorder = recorder;
     this.timer = timer;
     this.mix = mix;
+    this.throttle = throttle;
     this.counter = counter;
   }
 
   void start() {
     var unused = lease.onLost(loss -> lost()); // Stays subscribed until the process exits.
-    later(mix.think(), this::acquire);
+    think();
   }
 
   /** Stops acquiring and releases the lease if it is held. */
@@ -86,7 +94,7 @@ final class WorkClient {
   private void acquired(boolean granted) {
     epoch++;
     if (!granted) {
-      think(mix.think());
+      think();
       return;
     }
     state = State.HOLDING;
@@ -113,7 +121,7 @@ final class WorkClient {
       state = State.HOLDING;
     } else {
       epoch++;
-      think(mix.think());
+      think();
     }
   }
 
@@ -130,13 +138,12 @@ final class WorkClient {
     sample();
     CompletionStage<Void> stage = lease.release();
     sample();
-    var unused =
-        stage.whenComplete((done, failure) -> later(Duration.ZERO, () -> think(mix.think())));
+    var unused = stage.whenComplete((done, failure) -> later(Duration.ZERO, this::think));
   }
 
-  private void think(Duration pause) {
+  private void think() {
     state = State.IDLE;
-    later(pause, this::acquire);
+    throttle.schedule(timer, mix.think(), this::acquire);
   }
 
   /** Records an extra sample around a release or loss, which the periodic sampler could miss. */
@@ -156,7 +163,8 @@ final class WorkClient {
   private void resumeAfterLoss() {
     if (state == State.HOLDING) {
       epoch++;
-      think(mix.thinkAfterLoss());
+      state = State.IDLE;
+      later(mix.thinkAfterLoss(), this::acquire);
     }
   }
 

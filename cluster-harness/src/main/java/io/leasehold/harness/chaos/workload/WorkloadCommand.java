@@ -106,6 +106,9 @@ public final class WorkloadCommand implements Callable<Integer> {
   @Option(names = "--think-millis")
   private long thinkMillis;
 
+  @Option(names = "--target-latency-millis", required = true)
+  private long targetLatencyMillis;
+
   @Option(names = "--snapshot-log-bytes")
   private long snapshotLogBytes;
 
@@ -180,6 +183,9 @@ public final class WorkloadCommand implements Callable<Integer> {
   private Work startWork(LeaseProvider leases, Recorder recorder) throws IOException {
     List<WorkClient> clients = new ArrayList<>();
     Mix mix = mix(seed);
+    Throttle throttle =
+        new Throttle(
+            Duration.ofMillis(targetLatencyMillis), System::nanoTime, new SplittableRandom(~seed));
     Duration ttl = Duration.ofMillis(ttlMillis);
     RecordedLeases recorded = new RecordedLeases(id, run, leases, recorder);
     Sampler sampler = new Sampler(id, recorder);
@@ -188,14 +194,15 @@ public final class WorkloadCommand implements Callable<Integer> {
     for (LeaseSettings contender : contenders(names, ttl)) {
       RecordedLease lease = recorded.lease(contender.withAcquireRetries(1));
       sampler.add(lease.handle(), lease);
-      clients.add(new WorkClient(lease, recorder, timer, mix, counter));
+      clients.add(new WorkClient(lease, recorder, timer, mix, throttle, counter));
     }
     List<HttpHolder> httpHolders = new ArrayList<>();
     if (httpBackends != null) {
       LeaseEndpoint balancer =
           WorkloadHttp.connect(
               Member.parseAll(httpBackends), certificates().map(RunCertificates::caFile));
-      var context = new HttpHolder.Context(id, run, ttl, balancer, recorder, timer, mix, counter);
+      var context =
+          new HttpHolder.Context(id, run, ttl, balancer, recorder, timer, mix, throttle, counter);
       names.stream()
           .limit(HTTP_HOLDERS_MAX)
           .forEach(name -> httpHolders.add(new HttpHolder(name, context)));
@@ -208,10 +215,10 @@ public final class WorkloadCommand implements Callable<Integer> {
         new SingletonWork(recorded, settings, task, new SplittableRandom(seed), timer, mix);
     List<String> all = Stream.concat(names.stream(), Stream.of(SINGLETON)).toList();
     Operator operator = new Operator(id, run, all, leases.inspector(), recorder, timer, mix);
-    SteadyWork steady = new SteadyWork(id, run, recorded, sampler, timer);
+    SteadyWork steady = new SteadyWork(id, run, recorded, sampler, timer, throttle);
     new WorkTimer("sampler").repeat(SAMPLE_PAUSE, sampler::round);
-    RecipeWork recipes = new RecipeWork(id, run, leases, ttl, recorder, mix(-seed * 31));
-    Work work = new Work(clients, httpHolders, singleton, recipes, steady, operator);
+    RecipeWork recipes = new RecipeWork(id, run, leases, ttl, recorder, mix(-seed * 31), throttle);
+    Work work = new Work(clients, httpHolders, singleton, recipes, steady, operator, throttle);
     var unused = timer.schedule(Duration.ZERO, work::start);
     return work;
   }
@@ -247,6 +254,9 @@ public final class WorkloadCommand implements Callable<Integer> {
         case "status" ->
             responses.println(
                 "@status " + role.status() + (work.singleton().isRunning() ? " task" : " idle"));
+        case "latency" ->
+            responses.println(
+                "@latency " + work.throttle().latency().map(Duration::toNanos).orElse(-1L));
         case "calm" -> {
           faultFreeSince = System.nanoTime();
           work.recipes().forgetGrants();
@@ -288,7 +298,8 @@ public final class WorkloadCommand implements Callable<Integer> {
       SingletonWork singleton,
       RecipeWork recipes,
       SteadyWork steady,
-      Operator operator) {
+      Operator operator,
+      Throttle throttle) {
 
     void start() {
       operator.start();

@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
@@ -81,11 +82,21 @@ final class HttpHolderTest {
       Recorder recorder = new Recorder(writer, () -> time.nanos() - origin, 1);
       Server server = new Server(defect);
       Mix mix = new Mix(1, Duration.ZERO);
+      Throttle throttle = new Throttle(TTL, time, new SplittableRandom(1));
+      var unused = throttle.measure(() -> CompletableFuture.completedFuture(true));
       for (String client : CLIENTS) {
         new HttpHolder(
                 "printer",
                 new HttpHolder.Context(
-                    client, 1, TTL, server, recorder, time, mix, new GuardedCounter(directory)))
+                    client,
+                    1,
+                    TTL,
+                    server,
+                    recorder,
+                    time,
+                    mix,
+                    throttle,
+                    new GuardedCounter(directory)))
             .start();
       }
       writer.append(new Mark(0, Mark.What.FAULTS_OVER));
