@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.harness.Main;
 import io.leasehold.harness.check.HistoryChecker;
-import io.leasehold.harness.check.Verdict;
+import io.leasehold.harness.check.Judgement;
 import io.leasehold.harness.process.Program;
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,6 +39,7 @@ class ChaosAbortIT {
       // Read until EOF, because the assertions need the output that follows the signal.
       for (String line = out.readLine(); line != null; line = out.readLine()) {
         output.add(line);
+        System.out.println(line);
         if (line.contains("  kill n") && !line.endsWith("ended") && hasConnected(report)) {
           chaos.toHandle().destroy(); // Process.destroy would close its output, too.
         }
@@ -52,9 +55,11 @@ class ChaosAbortIT {
     assertThat(output).anyMatch(line -> line.contains("clients are behind a balancer"));
     assertThat(hasConnected(report)).isTrue();
     assertThat(report.resolve("n1.log")).exists();
-    Verdict verdict = HistoryChecker.check(report.resolve("history.jsonl")).verdict();
-    assertThat(verdict.violations()).isEmpty();
-    assertThat(verdict.totals().granted()).isPositive();
+    Judgement judgement = HistoryChecker.check(report.resolve("history.jsonl"));
+    StringWriter verdict = new StringWriter();
+    judgement.print(new PrintWriter(verdict));
+    assertThat(judgement.verdict().violations()).withFailMessage("%s", verdict).isEmpty();
+    assertThat(judgement.verdict().totals().granted()).isPositive();
     assertThat(leftIn(temporary)).isEmpty();
   }
 

@@ -2,81 +2,67 @@ package io.leasehold.harness.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leasehold.LeaseLost.Reason;
 import io.leasehold.harness.check.HistoryChecker;
-import io.leasehold.harness.check.Judgement;
 import io.leasehold.harness.check.Rule;
-import io.leasehold.harness.check.history.HistoryEvent.Sample;
+import io.leasehold.harness.check.Verdict;
+import io.leasehold.harness.check.history.HistoryEvent.Lost;
 import io.leasehold.harness.check.history.HistoryReader;
 import io.leasehold.harness.check.history.HttpOwners;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.file.Path;
-import java.util.HashSet;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
-import picocli.CommandLine;
 
 /**
- * A short chaos run on real processes violates no rule. Faults that the host does not support are
- * reported in the output.
+ * A light chaos run on real processes violates no rule of safety. Nothing here depends on the
+ * machine's speed; {@link ChaosTimeBoundsIT} checks the time bounds.
  */
 @Tag("chaos")
 @Isolated
 class ChaosSmokeIT {
 
+  /** Its schedule begins with a partition that outlasts the TTL, a pause and a kill. */
+  private static final int SEED = 560;
+
   @TempDir Path folder;
 
   @Test
-  void shortRunUnderFaultsViolatesNoRule() throws Exception {
-    StringWriter out = new StringWriter();
-    CommandLine command = new CommandLine(new ChaosCommand());
-    command.setOut(new PrintWriter(out, true));
-    command.setErr(new PrintWriter(out, true));
-
-    // The default workload saturates two slow cores, and then misses the rules' time limits.
-    int code =
-        command.execute(
-            "--duration=40s",
-            "--ttl=3s",
-            "--leases=6",
-            "--think-time=1500ms",
+  void shortRunUnderFaultsViolatesNoRuleOfSafety() throws Exception {
+    String output =
+        ChaosOutput.ofPassingRun(
+            "--safety-only",
+            "--seed=" + SEED,
+            "--faults=kill,pause,partition",
+            "--duration=27s",
+            "--ttl=8s",
+            "--clients=1",
             "--report=" + folder);
 
-    System.out.println(out);
-    assertThat(code).as("%s", out).isZero();
-    Judgement judgement = HistoryChecker.check(folder.resolve("history.jsonl"));
-    assertThat(judgement.verdict().totals().granted()).isPositive();
-    assertThat(judgement.verdict().totals().injectedFaults()).isPositive();
-    assertThat(judgement.verdict().rules())
-        .as("replica digests, lease time, durability and singleton tasks were checked")
+    Path history = folder.resolve("history.jsonl");
+    Verdict verdict = HistoryChecker.check(history).verdict();
+    assertThat(output).contains("--safety-only");
+    assertThat(verdict.totals().byKind()).containsKeys("kill", "pause", "partition");
+    assertThat(lossesOfJavaHolders(history)).contains(Reason.UNREACHABLE);
+    assertThat(List.of(Rule.S1, Rule.S2, Rule.S3, Rule.S5, Rule.S6, Rule.S7, Rule.S12, Rule.LIN))
         .allSatisfy(
-            (rule, score) -> {
-              if (Set.of(Rule.S11, Rule.S12, Rule.S14, Rule.S18).contains(rule)) {
-                assertThat(score.judged()).as("%s", rule).isPositive();
-              }
-            });
-    assertThat(List.of(Rule.S19, Rule.S20, Rule.S21, Rule.S22, Rule.L4, Rule.L5))
-        .as("the recipes were checked")
-        .allMatch(rule -> judgement.verdict().rules().get(rule).judged() > 0);
-    assertThat(judgement.verdict().totals().byKind())
-        .containsKeys("client-kill", "client-pause", "client-partition", "client-link");
-    assertThat(out.toString()).containsPattern("HTTP holders: [1-9][0-9,]* grants, [1-9]");
-    assertThat(out.toString()).contains("holds were reclaimed");
-    Set<String> holders = new HashSet<>();
+            rule -> assertThat(verdict.rules().get(rule).judged()).as("%s", rule).isPositive());
+    assertThat(folder.resolve("report.html")).isNotEmptyFile();
+  }
+
+  private static Set<Reason> lossesOfJavaHolders(Path history) throws Exception {
+    Set<Reason> reasons = EnumSet.noneOf(Reason.class);
     HistoryReader.read(
-        folder.resolve("history.jsonl"),
+        history,
         event -> {
-          if (event instanceof Sample sample
-              && sample.alive()
-              && !HttpOwners.includes(sample.handle())) {
-            holders.add(sample.handle().node());
+          if (event instanceof Lost lost && !HttpOwners.includes(lost.handle())) {
+            reasons.add(lost.reason());
           }
         });
-    assertThat(holders).contains("c1", "c2");
-    assertThat(folder.resolve("report.html")).isNotEmptyFile();
+    return reasons;
   }
 }
