@@ -72,6 +72,11 @@ public record Call(Invoke invoke, @Nullable Return end) {
     return isAcquire() && isOk() && !isYes();
   }
 
+  /** Whether this acquire was rejected after waiting in the queue. */
+  boolean isTimedOutWait() {
+    return isRefusal() && invoke.waitNanos() > 0;
+  }
+
   private boolean isYes() {
     return end != null && end.yes();
   }

@@ -10,6 +10,18 @@ final class EarliestEnd {
 
   private EarliestEnd() {}
 
+  /** Returns the earliest end of a hold, unless it {@linkplain UnsafeEnds ended unsafely}. */
+  static long of(History history, LeaseHistory lease, Hold hold) {
+    if (hold.acquire() == null) {
+      return hold.lastAliveAt();
+    }
+    Call renewal = lastRenewal(hold.acquire(), hold.confirms(), Call.NEVER);
+    long expiry = byExpiry(renewal, history.header().parameters().drift());
+    return Math.max(
+        Math.min(byIntent(history, lease, hold), expiry),
+        Math.max(hold.lastAliveAt(), renewal.invokedAt()));
+  }
+
   /**
    * Returns the time of the first event that may have ended a hold before its expiry, or {@link
    * Call#NEVER}. These are a release, a revocation, a node shutdown, a loss after which the holder
@@ -19,10 +31,11 @@ final class EarliestEnd {
     long first = hold.releaseInvokedAt();
     first = Math.min(first, history.nodeOf(hold.handle()).closedAt());
     first = Math.min(first, history.unknownAcquireAfter(hold.handle(), hold.grantedAt()));
-    Call revocation = lease.revocationOf(hold);
+    Call revocation = lease.revocationOf(hold.token());
     first = revocation == null ? first : Math.min(first, revocation.invokedAt());
     for (Lost lost : hold.losses()) {
-      first = releasesAfter(lost) ? Math.min(first, lost.from()) : first;
+      // The release may be sent before the handler runs.
+      first = releasesAfter(lost) ? Math.min(first, hold.lastAliveAt()) : first;
     }
     return first;
   }

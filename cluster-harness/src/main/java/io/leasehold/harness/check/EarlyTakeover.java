@@ -1,11 +1,15 @@
 package io.leasehold.harness.check;
 
+import static java.util.Objects.requireNonNull;
+
+import io.leasehold.LeaseEvent.Kind;
+import io.leasehold.harness.check.history.HistoryEvent.Watched;
 import java.util.List;
 
 /**
- * S5: unless a hold may have been released, revoked or reclaimed, the next grant comes at least one
- * TTL, less the drift, after its session's last known renewal. The grant and every confirming
- * acquire count as renewals at their invocation time, because they reached the store after it.
+ * S5: unless a hold may have been released, revoked or reclaimed, it ends at least one TTL, less
+ * the drift, after its session's last known renewal. The grant and every confirming acquire count
+ * as renewals at their invocation time, because they reached the store after it.
  */
 final class EarlyTakeover implements Check {
 
@@ -16,30 +20,30 @@ final class EarlyTakeover implements Check {
       UnsafeEnds unsafe = new UnsafeEnds(history, lease);
       for (int i = 0; i < lease.holds().size(); i++) {
         Hold hold = lease.holds().get(i);
-        Hold successor = lease.successor(i);
-        if (hold.acquire() == null || successor == null) {
-          continue;
-        }
-        long taken = successor.provenAt();
-        if (EarliestEnd.byIntent(history, lease, hold) <= taken || unsafe.includes(i)) {
+        Grant grant = lease.grantOf(hold);
+        Watched ending = grant.ending();
+        long ended = Math.min(lease.supersededAt(i), ending == null ? Call.NEVER : ending.at());
+        boolean intended =
+            !grant.endedAs(Kind.EXPIRED) && EarliestEnd.byIntent(history, lease, hold) <= ended;
+        if (hold.acquire() == null || ended == Call.NEVER || intended || unsafe.includes(i)) {
           continue;
         }
         findings.checked(Rule.S5, 1);
-        Call renewal = EarliestEnd.lastRenewal(hold.acquire(), hold.confirms(), taken);
+        Call renewal = EarliestEnd.lastRenewal(hold.acquire(), hold.confirms(), ended);
         long earliest = EarliestEnd.byExpiry(renewal, drift);
-        if (taken < earliest) {
+        if (ended < earliest) {
           findings.violated(
               Rule.S5,
               lease.name(),
-              taken,
-              "token %s was followed by token %s by %s, %s before it could have expired"
+              ended,
+              "token %s had ended by %s, %s before it could have expired"
                   .formatted(
-                      hold.token(),
-                      successor.token(),
-                      CallText.seconds(taken),
-                      CallText.duration(earliest - taken)),
+                      hold.token(), CallText.seconds(ended), CallText.duration(earliest - ended)),
               List.of(
-                  Evidence.of("last renewal", renewal), Evidence.grantOf("taken over", successor)));
+                  Evidence.of("last renewal", renewal),
+                  ending != null && ending.at() == ended
+                      ? ObservedOrder.evidence("ended", ending)
+                      : Evidence.grantOf("taken over", requireNonNull(lease.successor(i)))));
         }
       }
     }

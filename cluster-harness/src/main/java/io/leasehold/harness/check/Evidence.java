@@ -1,6 +1,7 @@
 package io.leasehold.harness.check;
 
 import io.leasehold.harness.check.history.HistoryEvent.Lost;
+import io.leasehold.harness.check.history.HistoryEvent.Read;
 import io.leasehold.harness.check.history.HistoryEvent.Sample;
 import io.leasehold.harness.check.history.HistoryEvent.Task;
 
@@ -32,6 +33,16 @@ public record Evidence(String role, String node, String text, long from, long to
         "%s onLost(token %s, %s) at %s"
             .formatted(lost.handle(), lost.token(), lost.reason(), CallText.seconds(lost.at()));
     return new Evidence(role, lost.handle().node(), text, lost.from(), lost.at());
+  }
+
+  static Evidence of(String role, Read read) {
+    String text =
+        "%s find() = %s %s"
+            .formatted(
+                read.handle(),
+                read.token() == 0 ? "free" : "token " + read.token(),
+                CallText.span(read.before(), read.at()));
+    return new Evidence(role, read.handle().node(), text, read.before(), read.at());
   }
 
   static Evidence of(String role, Task task) {

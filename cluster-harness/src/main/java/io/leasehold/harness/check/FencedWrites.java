@@ -25,7 +25,7 @@ final class FencedWrites implements Check {
   }
 
   private static void check(List<Guarded> writes, Findings findings) {
-    findings.checked(Rule.S17, writes.size());
+    findings.checked(Rule.S17, writes.size() - 1L);
     writes.sort(Comparator.comparingLong(Guarded::value));
     Guarded before = null;
     for (Guarded write : writes) {

@@ -20,7 +20,7 @@ final class Findings {
   private final List<Violation> violations = new ArrayList<>();
   private final List<String> abandoned = new ArrayList<>();
 
-  /** Adds to the number of checks made for a rule. */
+  /** Adds to the number of checks made for a rule. Count only those that could have failed. */
   void checked(Rule rule, long count) {
     checked.merge(rule, count, Long::sum);
   }

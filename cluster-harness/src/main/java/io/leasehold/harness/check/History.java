@@ -6,8 +6,8 @@ import io.leasehold.harness.check.history.HistoryEvent.Guarded;
 import io.leasehold.harness.check.history.HistoryEvent.Life;
 import io.leasehold.harness.check.history.HistoryEvent.Lost;
 import io.leasehold.harness.check.history.HistoryEvent.Sample;
-import io.leasehold.harness.check.history.HistoryEvent.Watched;
 import io.leasehold.harness.check.history.HistoryHeader;
+import io.leasehold.harness.check.history.HttpOwners;
 import io.leasehold.harness.check.history.Recipe;
 import io.leasehold.harness.check.history.SteadyLeases;
 import java.util.Arrays;
@@ -45,7 +45,7 @@ record History(
     List<Life> lives,
     Map<NodeRun, NodeHistory> nodes,
     List<FaultSpan> faults,
-    List<Watched> watched,
+    Watches watches,
     List<Guarded> guarded,
     List<Digest> digests,
     List<TaskRun> tasks,
@@ -91,6 +91,23 @@ record History(
     int i = Arrays.binarySearch(invoked, instant);
     int first = i < 0 ? -i - 1 : i;
     return first == invoked.length ? Call.NEVER : invoked[first];
+  }
+
+  /** The earliest time at which an acquire may be rejected: the end of its wait, less the drift. */
+  long earliestTimeout(Call acquire) {
+    return acquire.invokedAt()
+        + (long) (acquire.invoke().waitNanos() * (1 - header.parameters().drift()));
+  }
+
+  /**
+   * When nobody waited for a call any more: at its return or the end of its process. A member may
+   * not notice that an HTTP caller is gone, and then continues until the end of the wait.
+   */
+  long abandonedAt(Call call) {
+    long ended = Math.min(call.returnedAt(), nodeOf(call.handle()).endedAt());
+    return call.isUnknown() && HttpOwners.includes(call.handle())
+        ? Math.max(ended, call.invokedAt() + call.invoke().waitNanos())
+        : ended;
   }
 
   List<TaskRun> grantsOf(Recipe recipe) {

@@ -34,6 +34,8 @@ public final class HistoryChecker {
           new FencedWrites(),
           new SingletonTasks(),
           new RecipeExclusion(),
+          new FreshReads(),
+          new Revocations(),
           new QueueOrder(),
           new Linearizability(),
           new Recovery(),

@@ -1,5 +1,6 @@
 package io.leasehold.harness.check;
 
+import io.leasehold.LeaseEvent.Kind;
 import io.leasehold.harness.check.FaultFreeTime.Disturbance;
 import io.leasehold.harness.check.History.Malformed;
 import io.leasehold.harness.check.History.NodeRun;
@@ -32,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * Builds a {@link History} from its events. Each process writes its own events in order, and no
@@ -136,14 +138,23 @@ final class HistoryIndex {
           unknownAcquires.put(handle, index.unknownAcquires());
           callsByLease.computeIfAbsent(handle.lease(), name -> new ArrayList<>());
         });
+    watched.sort(Comparator.comparingLong(Watched::at));
+    Watches watches = new Watches(watched);
+    Stream.concat(
+            reads.keySet().stream(),
+            watched.stream().filter(event -> event.kind() == Kind.GRANTED).map(Watched::lease))
+        .forEach(name -> callsByLease.computeIfAbsent(name, none -> new ArrayList<>()));
+    TokenClock clock =
+        new TokenClock(holdsByLease.values().stream().flatMap(List::stream).toList(), watches);
     List<LeaseHistory> leases = new ArrayList<>();
     callsByLease.forEach(
         (name, calls) -> {
           List<Hold> holds = holdsByLease.getOrDefault(name, new ArrayList<>());
           holds.sort(Comparator.comparingLong(Hold::token).thenComparingLong(Hold::provenAt));
-          leases.add(new LeaseHistory(name, calls, holds));
+          List<Grant> grants = Grant.of(name, holds, watches, clock);
+          leases.add(
+              new LeaseHistory(name, calls, holds, grants, reads.getOrDefault(name, List.of())));
         });
-    watched.sort(Comparator.comparingLong(Watched::at));
     List<FaultSpan> spans = spans();
     List<TaskRun> ofSingleton = new ArrayList<>();
     Map<Recipe, List<TaskRun>> grants = new EnumMap<>(Recipe.class);
@@ -163,7 +174,7 @@ final class HistoryIndex {
         List.copyOf(lives),
         nodes(),
         spans,
-        List.copyOf(watched),
+        watches,
         List.copyOf(guarded),
         List.copyOf(digests),
         List.copyOf(ofSingleton),

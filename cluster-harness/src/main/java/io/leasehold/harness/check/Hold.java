@@ -49,6 +49,15 @@ record Hold(
     return release == null ? Call.NEVER : release.invokedAt();
   }
 
+  /**
+   * Returns the release whose response proves that the grant has left the store, or null. Releasing
+   * a lost hold sends nothing (R14).
+   */
+  @Nullable Call confirmedRelease() {
+    boolean held = losses.isEmpty() && firstFalseAt() > releaseInvokedAt();
+    return release != null && release.isOk() && held ? release : null;
+  }
+
   /** The end of the first not-alive sample, or {@link Call#NEVER}. */
   long firstFalseAt() {
     return firstFalse == null ? Call.NEVER : firstFalse.after();

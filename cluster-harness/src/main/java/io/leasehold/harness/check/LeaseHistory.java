@@ -1,26 +1,37 @@
 package io.leasehold.harness.check;
 
-import static java.util.stream.Collectors.toSet;
+import static java.util.Objects.requireNonNull;
 
+import io.leasehold.harness.check.history.HistoryEvent.Read;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The calls and holds of one lease. Tokens increase, so they order the holds without a search. */
+/** The calls, holds and grants of one lease. Tokens increase, so they order holds and grants. */
 final class LeaseHistory {
 
   private final String name;
   private final List<Call> calls;
   private final List<Hold> holds;
+  private final List<Grant> grants;
+  private final NavigableMap<Long, Grant> grantsByToken = new TreeMap<>();
+  private final List<Read> reads;
   private final List<Call> revocations;
   private final @Nullable Hold[] successors;
 
-  /** Takes the calls in invocation order and the holds in token order. */
-  LeaseHistory(String name, List<Call> calls, List<Hold> holds) {
+  /** Takes the calls in invocation order and the holds and grants in token order. */
+  LeaseHistory(
+      String name, List<Call> calls, List<Hold> holds, List<Grant> grants, List<Read> reads) {
     this.name = name;
     this.calls = List.copyOf(calls);
     this.holds = List.copyOf(holds);
+    this.grants = List.copyOf(grants);
+    grants.forEach(grant -> grantsByToken.put(grant.token(), grant));
+    this.reads = List.copyOf(reads);
     this.revocations = this.calls.stream().filter(Call::isRevoke).toList();
     this.successors = successors(this.holds);
   }
@@ -51,6 +62,29 @@ final class LeaseHistory {
     return holds;
   }
 
+  /** The grants of all holds, and those that only a watch has reported. */
+  List<Grant> grants() {
+    return grants;
+  }
+
+  @Nullable Grant grantOf(long token) {
+    return grantsByToken.get(token);
+  }
+
+  Grant grantOf(Hold hold) {
+    return requireNonNull(grantOf(hold.token()));
+  }
+
+  /** Returns the next known grant after a token, or null. */
+  @Nullable Grant grantAfter(long token) {
+    Map.Entry<Long, Grant> next = grantsByToken.higherEntry(token);
+    return next == null ? null : next.getValue();
+  }
+
+  List<Read> reads() {
+    return reads;
+  }
+
   /**
    * Returns the hold with a greater token that is first known to have started, or null. The hold at
    * {@code index} had ended by then.
@@ -65,22 +99,22 @@ final class LeaseHistory {
     return successor == null ? Call.NEVER : successor.provenAt();
   }
 
-  /** Returns the revocations that may have hit a grant whose token no call returned. */
-  List<Call> revocationsOfHiddenGrants() {
-    Set<Long> returned = calls.stream().filter(Call::isGrant).map(Call::token).collect(toSet());
-    return revocations.stream()
-        .filter(revoke -> revoke.mayHaveRevoked() && !returned.contains(revoke.invoke().token()))
-        .toList();
+  /** Returns the first revocation of this token that did not fail, or null. */
+  @Nullable Call revocationOf(long token) {
+    return revocationsOf(token).filter(call -> !call.isFailed()).findFirst().orElse(null);
   }
 
-  /** Returns the first revocation of this hold that may have taken effect, or null. */
-  @Nullable Call revocationOf(Hold hold) {
-    for (Call call : revocations) {
-      if (!call.isFailed() && call.invoke().token() == hold.token()) {
-        return call;
-      }
-    }
-    return null;
+  /** When a revocation of this token first returned true, or {@link Call#NEVER}. */
+  long revokedBy(long token) {
+    return revocationsOf(token)
+        .filter(call -> call.isOk() && call.mayHaveRevoked())
+        .mapToLong(Call::returnedAt)
+        .min()
+        .orElse(Call.NEVER);
+  }
+
+  private Stream<Call> revocationsOf(long token) {
+    return revocations.stream().filter(call -> call.invoke().token() == token);
   }
 
   /**

@@ -2,18 +2,20 @@ package io.leasehold.harness.check;
 
 import io.leasehold.harness.check.history.HistoryEvent.Lost;
 import io.leasehold.harness.check.history.HistoryEvent.Sample;
+import io.leasehold.harness.check.history.HistoryHeader.Parameters;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * S13: a hold that ends without a release is reported as lost, within the callback time limit after
- * its first not-alive sample. No loss is reported for a hold that never existed or was released. S6
- * checks for duplicate reports.
+ * S13: a hold that ends without a release is reported as lost, and no loss is reported for a hold
+ * that never existed. L10: the report comes within the callback time limit after the first
+ * not-alive sample or the release. S6 checks for duplicate reports.
  *
  * <p>Three events prove a loss if they precede the release: a not-alive sample, a grant to another
  * holder, and a new token for the same holder. A process that died or closed within the time limit
- * is exempt, and time spent paused does not count.
+ * is exempt. If it ended within the times to settle and respond, a missing report may only be late.
+ * Time spent paused does not count.
  */
 final class LossNotifications implements Check {
 
@@ -52,7 +54,12 @@ final class LossNotifications implements Check {
     if (excused) {
       return;
     }
-    findings.checked(Rule.S13, 1);
+    Parameters limits = history.header().parameters();
+    boolean mayBeLate =
+        Math.min(node.endedAt(), history.endedAt())
+            <= node.runningFor(proof.at(), limits.settleNanos() + limits.answerNanos());
+    Rule rule = mayBeLate ? Rule.L10 : Rule.S13;
+    findings.checked(rule, 1);
     List<Evidence> evidence = new ArrayList<>();
     evidence.add(Evidence.grantOf("hold", hold));
     evidence.add(proof.evidence());
@@ -60,7 +67,7 @@ final class LossNotifications implements Check {
       evidence.add(Evidence.of("release", hold.release()));
     }
     findings.violated(
-        Rule.S13,
+        rule,
         hold.handle().lease(),
         proof.at(),
         "the loss of token %s was never reported".formatted(hold.token()),
@@ -122,9 +129,10 @@ final class LossNotifications implements Check {
         history
             .faultFreeOf(hold.handle().node())
             .after(over, history.header().parameters().callbackNanos());
+    findings.checked(Rule.L10, 1);
     if (lost.from() - latest > node.pausedBetween(over, lost.from())) {
       findings.violated(
-          Rule.S13,
+          Rule.L10,
           hold.handle().lease(),
           lost.at(),
           "the loss of token %s was reported late".formatted(hold.token()),
@@ -141,9 +149,10 @@ final class LossNotifications implements Check {
         history
             .nodeOf(hold.handle())
             .runningFor(release.invokedAt(), history.header().parameters().callbackNanos());
+    findings.checked(Rule.L10, 1);
     if (lost.from() > latest) {
       findings.violated(
-          Rule.S13,
+          Rule.L10,
           hold.handle().lease(),
           lost.at(),
           "a loss of token %s was reported after it had been released".formatted(hold.token()),

@@ -40,7 +40,7 @@ final class LossesHaveCauses implements Check {
   private static boolean hasCause(
       History history, LeaseHistory lease, UnsafeEnds unsafe, int index, Call acquire, Lost lost) {
     Hold hold = lease.holds().get(index);
-    Call revocation = lease.revocationOf(hold);
+    Call revocation = lease.revocationOf(hold.token());
     boolean revoked = revocation != null && revocation.invokedAt() <= lost.at();
     if (lost.reason() == Reason.REVOKED) {
       return revoked;
@@ -52,7 +52,7 @@ final class LossesHaveCauses implements Check {
     if (lost.reason() == Reason.CLOSED) {
       return history.nodeOf(hold.handle()).endedAt() <= lost.at();
     }
-    if (unsafe.mayExplain(index, lost)) {
+    if (unsafe.includes(index)) {
       return true;
     }
     long since = lost.from() - acquire.invoke().ttlNanos();

@@ -46,10 +46,10 @@ final class MinorityFaults implements Check {
 
   private static boolean hasOtherCause(
       LeaseHistory lease, UnsafeEnds unsafe, int index, Lost lost) {
-    Call revocation = lease.revocationOf(lease.holds().get(index));
+    Call revocation = lease.revocationOf(lease.holds().get(index).token());
     return lost.reason() == Reason.CLOSED
         || (revocation != null && revocation.invokedAt() <= lost.at())
-        || unsafe.mayExplain(index, lost);
+        || unsafe.includes(index);
   }
 
   private static void checkLoss(

@@ -12,8 +12,9 @@ final class NoRevival implements Check {
   @Override
   public void check(History history, Findings findings) {
     for (LeaseHistory lease : history.leases()) {
-      findings.checked(Rule.S6, lease.holds().size());
       for (Hold hold : lease.holds()) {
+        boolean ended = hold.firstFalse() != null && hold.lastTrue() != null;
+        findings.checked(Rule.S6, ended || !hold.losses().isEmpty() ? 1 : 0);
         check(hold, findings);
       }
     }

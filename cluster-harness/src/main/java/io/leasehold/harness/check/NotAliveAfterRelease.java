@@ -13,13 +13,13 @@ final class NotAliveAfterRelease implements Check {
     for (LeaseHistory lease : history.leases()) {
       for (Hold hold : lease.holds()) {
         Call release = hold.release();
-        if (release == null) {
+        if (release == null || hold.lastTrue() == null) {
           continue;
         }
         findings.checked(Rule.S7, 1);
         boolean wasGranted = hold.grantedAt() < release.invokedAt();
         long silentFrom = wasGranted ? release.handedAt() : release.returnedAt();
-        if (hold.lastTrue() != null && hold.lastAliveAt() > silentFrom) {
+        if (hold.lastAliveAt() > silentFrom) {
           findings.violated(
               Rule.S7,
               lease.name(),

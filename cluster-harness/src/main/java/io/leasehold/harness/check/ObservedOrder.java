@@ -3,12 +3,15 @@ package io.leasehold.harness.check;
 import io.leasehold.LeaseEvent.Kind;
 import io.leasehold.harness.check.history.HistoryEvent.Watched;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * S13 for watches: every observer sees the holds of a lease in token order, and each grant at most
- * once. An event's lease and holder match those that the history records for its token.
+ * once. It skips no grant without restarting. An event's lease and holder match those that the
+ * history records for its token.
  */
 final class ObservedOrder implements Check {
 
@@ -21,14 +24,14 @@ final class ObservedOrder implements Check {
         .leases()
         .forEach(lease -> lease.holds().forEach(hold -> holds.putIfAbsent(hold.token(), hold)));
     Map<Observer, Watched> last = new HashMap<>();
-    for (Watched event : history.watched()) {
-      findings.checked(Rule.S13, 1);
+    for (Watched event : history.watches().events()) {
       checkHolder(event, holds, findings);
       if (event.kind() == Kind.FREE) {
         continue;
       }
       Observer observer = new Observer(event.node(), event.run(), event.lease());
       Watched before = last.put(observer, event);
+      findings.checked(Rule.S13, before == null ? 0 : 1);
       if (before != null && !mayFollow(before, event)) {
         findings.violated(
             Rule.S13,
@@ -37,6 +40,29 @@ final class ObservedOrder implements Check {
             "an observer on %s saw token %s after token %s"
                 .formatted(event.node(), event.token(), before.token()),
             List.of(evidence("reported", before), evidence("reported next", event)));
+      }
+    }
+    for (LeaseHistory lease : history.leases()) {
+      history.watches().segmentsOf(lease.name()).forEach(it -> checkComplete(it, lease, findings));
+    }
+  }
+
+  private static void checkComplete(
+      Watches.Segment segment, LeaseHistory lease, Findings findings) {
+    List<Watched> events = segment.eventsOf(lease.name());
+    Set<Long> reported = new HashSet<>();
+    events.stream().filter(it -> it.kind() == Kind.GRANTED).forEach(it -> reported.add(it.token()));
+    Watched first = events.get(0);
+    for (Grant grant = lease.grantAfter(first.token());
+        grant != null && grant.token() <= segment.lastToken();
+        grant = lease.grantAfter(grant.token())) {
+      if (!reported.contains(grant.token())) {
+        findings.violated(
+            Rule.S13,
+            lease.name(),
+            grant.startedBy(),
+            "an observer on %s missed the grant of token %s".formatted(first.node(), grant.token()),
+            List.of(grant.evidence("grant")));
       }
     }
   }

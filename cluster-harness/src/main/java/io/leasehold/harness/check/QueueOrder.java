@@ -18,7 +18,8 @@ import java.util.PriorityQueue;
  * <p>The time of entry is not observable, but a node sends its calls in order. The waiter is
  * therefore in the queue once the store has responded to a call that the same node submitted later.
  * HTTP requests have no such order, so they are checked only for overtaking others. A waiter is not
- * checked if it may have been skipped during a fault, or may have queued again after a revocation.
+ * checked if it may have been skipped during a fault, or if a watch shows a grant that it never
+ * received (R36).
  */
 final class QueueOrder implements Check {
 
@@ -79,7 +80,7 @@ final class QueueOrder implements Check {
     long from = Math.min(waiter.invokedAt(), later.invokedAt());
     long to = Math.max(waiter.returnedAt(), later.returnedAt());
     if (!history.faultFreeOf(waiter.handle().node()).between(from, to)
-        || mayHaveQueuedAgain(lease, waiter, later)) {
+        || (later.token() < waiter.token() && hadEarlierGrant(history, lease, waiter, later))) {
       return;
     }
     findings.checked(Rule.FIFO, 1);
@@ -93,12 +94,11 @@ final class QueueOrder implements Check {
     }
   }
 
-  /** Whether a grant that no call returned, and so may have been the waiter's, was revoked. */
-  private static boolean mayHaveQueuedAgain(LeaseHistory lease, Call waiter, Call later) {
-    return later.token() < waiter.token()
-        && lease.revocationsOfHiddenGrants().stream()
-            .filter(revoke -> revoke.invokedAt() > waiter.invokedAt())
-            .anyMatch(revoke -> revoke.invoke().token() < later.token());
+  private static boolean hadEarlierGrant(
+      History history, LeaseHistory lease, Call waiter, Call later) {
+    Origins origins = new Origins(history, lease);
+    return lease.grants().stream()
+        .anyMatch(grant -> grant.token() < later.token() && origins.of(grant).contains(waiter));
   }
 
   /** One node's calls that got a response from the store, in invocation order. */

@@ -1,11 +1,12 @@
 package io.leasehold.harness.check;
 
 /**
- * A property that a history can violate. S rules cover safety, and L rules liveness. The numbers
- * are those of correctness.md, which describes each check.
+ * A property that a history can violate. S rules cover safety, and L rules liveness; S14 and S15
+ * are also {@linkplain #isTimeBound time bounds}. The numbers are those of correctness.md, which
+ * describes each check.
  *
  * <p>S16, independence of the wall clock, has no separate check. A clock jump excuses nothing, so
- * the rules that count fault-free time (S13, S14, S15, FIFO, L1, L2) apply across it, and lease
+ * the rules that count fault-free time (S14, S15, FIFO, L1, L2, L10) apply across it, and lease
  * time that followed the jump would violate S12. In every build, the store's {@code
  * ArchitectureTest} checks that the replicated code reads no clock.
  */
@@ -32,8 +33,11 @@ public enum Rule {
   S20("a semaphore never has more valid permits than its count"),
   S21("a writer is valid alone, and writers follow in token order"),
   S22("a valid scope holds all of its names alone, in token order"),
+  S23("a wait is not rejected before its end"),
+  S24("a read returns a state that the lease had during the call"),
+  S25("a revocation reports its effect, and ends the hold within its TTL"),
   FIFO("waiters are served in arrival order"),
-  LIN("acquire, release and revoke are linearizable"),
+  LIN("acquire, release, revoke and find are linearizable"),
   L1("a dead holder is replaced in time"),
   L2("no lease is lost without a cause"),
   L3("after the last fault every node acquires and releases again"),
@@ -42,7 +46,8 @@ public enum Rule {
   L6("after the last fault HTTP holders acquire, renew and release again"),
   L7("a fault in a minority costs no other node a lease with a TTL of 10 s"),
   L8("a fault in a minority pauses the other members' writes for under 4.7 s"),
-  L9("most kills of the leader need one election");
+  L9("most kills of the leader need one election"),
+  L10("a loss is reported in time");
 
   private final String promise;
 
@@ -58,7 +63,7 @@ public enum Rule {
   /** Whether a slow machine alone can violate the rule. All others are rules of safety. */
   public boolean isTimeBound() {
     return switch (this) {
-      case S13, S14, S15, L1, L2, L3, L4, L5, L6, L7, L8, L9 -> true;
+      case S14, S15, L1, L2, L3, L4, L5, L6, L7, L8, L9, L10 -> true;
       default -> false;
     };
   }

@@ -7,7 +7,7 @@ import java.util.List;
  * L9: most kills of the leader need one election, if all other members are on the {@link
  * MajoritySide}. A lost packet can split any single vote, so the rule is statistical: it is
  * violated if at least three kills, and more than half, needed further elections. One check is one
- * such kill.
+ * such kill, if there are enough to fail.
  */
 final class SplitVotes implements Check {
 
@@ -17,7 +17,7 @@ final class SplitVotes implements Check {
   public void check(History history, Findings findings) {
     List<FaultSpan> kills = kills(history);
     List<FaultSpan> splits = kills.stream().filter(kill -> elections(kill) > 1).toList();
-    findings.checked(Rule.L9, kills.size());
+    findings.checked(Rule.L9, kills.size() < SPLITS_MIN ? 0 : kills.size());
     if (splits.size() >= SPLITS_MIN && splits.size() > kills.size() / 2) {
       findings.violated(
           Rule.L9,

@@ -27,7 +27,6 @@ final class TokenOrder implements Check {
     List<Hold> byInvocation = new ArrayList<>(byGrant);
     byGrant.sort(Comparator.comparingLong(Hold::grantedAt));
     byInvocation.sort(Comparator.comparingLong(hold -> acquireOf(hold).invokedAt()));
-    findings.checked(Rule.S2, byGrant.size());
     int granted = 0;
     Hold greatest = null;
     for (Hold hold : byInvocation) {
@@ -40,7 +39,7 @@ final class TokenOrder implements Check {
         continue;
       }
       boolean restarted = anyBetween(starts, greatest.grantedAt(), invoked);
-      findings.checked(Rule.S4, restarted ? 1 : 0);
+      findings.checked(restarted ? Rule.S4 : Rule.S2, 1);
       if (greatest.token() >= hold.token()) {
         findings.violated(
             restarted ? Rule.S4 : Rule.S2,

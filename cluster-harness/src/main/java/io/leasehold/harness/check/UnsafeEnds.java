@@ -2,7 +2,7 @@ package io.leasehold.harness.check;
 
 import io.leasehold.LeaseLost.Reason;
 import io.leasehold.harness.check.history.Handle;
-import io.leasehold.harness.check.history.HistoryEvent.Lost;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -13,40 +13,27 @@ import org.jspecify.annotations.Nullable;
  */
 final class UnsafeEnds {
 
-  /** A call that may have ended a hold, between its invocation and {@code until}. */
-  private record Attempt(Call call, long until) {}
-
   private final LeaseHistory lease;
+  private final Origins origins;
   private final List<Call> revocations;
-  private final List<Attempt> hiddenReclaims;
+
+  /** The reclaims that may have had a grant that they did not return. */
+  private final List<Call> hiddenReclaims;
 
   /** Null if no call of this lease reclaims. */
   private final @Nullable SessionAges sessions;
 
   UnsafeEnds(History history, LeaseHistory lease) {
     this.lease = lease;
+    origins = new Origins(history, lease);
     revocations =
         lease.calls().stream()
             .filter(call -> call.mayHaveRevoked() && call.invoke().unsafe())
             .toList();
     List<Call> reclaims = lease.calls().stream().filter(call -> call.invoke().reclaim()).toList();
-    // A waiter that times out may have been granted the lease at the last moment.
     hiddenReclaims =
-        reclaims.stream()
-            .filter(
-                call -> call.mayHideAGrant() || (call.isRefusal() && call.invoke().waitNanos() > 0))
-            .map(call -> new Attempt(call, settledAt(history, call)))
-            .toList();
+        reclaims.stream().filter(call -> call.mayHideAGrant() || call.isTimedOutWait()).toList();
     sessions = reclaims.isEmpty() ? null : new SessionAges(history);
-  }
-
-  /** When a call can no longer take effect. Without a response, it may still be in transit. */
-  private static long settledAt(History history, Call call) {
-    if (!call.isUnknown()) {
-      return call.returnedAt();
-    }
-    long abandonedAt = Math.min(call.returnedAt(), history.nodeOf(call.handle()).endedAt());
-    return history.faultFree().after(abandonedAt, history.header().parameters().answerNanos());
   }
 
   /** Whether the hold at {@code index} may have ended unsafely. */
@@ -63,37 +50,25 @@ final class UnsafeEnds {
         first = Math.min(first, call.invokedAt());
       }
     }
-    for (Attempt attempt : hiddenReclaims) {
-      if (attempt.until() >= requestedAt(hold) && mayReclaim(attempt.call(), hold.handle())) {
-        first = Math.min(first, attempt.call().invokedAt());
+    for (Call call : sessions == null ? List.<Call>of() : successorsOf(lease.grantOf(hold))) {
+      if (mayReclaim(call, hold.handle())) {
+        first = Math.min(first, call.invokedAt());
       }
-    }
-    Call next = index + 1 < lease.holds().size() ? lease.holds().get(index + 1).acquire() : null;
-    if (next != null && mayReclaim(next, hold.handle())) {
-      first = Math.min(first, next.invokedAt());
     }
     return first <= lease.supersededAt(index) ? first : Call.NEVER;
   }
 
-  /** Whether an unsafe end may be the cause of a loss of the hold at {@code index}. */
-  boolean mayExplain(int index, Lost lost) {
-    return includes(index)
-        || (lost.reason() == Reason.TAKEN_OVER
-            && rejectedReclaimMayExplain(lease.holds().get(index), lost.at()));
-  }
-
-  /**
-   * Whether a rejected reclaim may have ended the hold by this time. A client whose grant ends
-   * before its response arrives asks again, and reports only the second result.
-   */
-  private boolean rejectedReclaimMayExplain(Hold hold, long lostAt) {
-    return lease.calls().stream()
-        .filter(call -> call.invokedAt() <= lostAt && call.returnedAt() >= requestedAt(hold))
-        .anyMatch(call -> call.isRefusal() && mayReclaim(call, hold.handle()));
-  }
-
-  private static long requestedAt(Hold hold) {
-    return hold.acquire() == null ? Long.MIN_VALUE : hold.acquire().invokedAt();
+  /** The acquires that may have taken a grant over. */
+  private List<Call> successorsOf(Grant grant) {
+    if (grant.endedSafely()) {
+      return List.of();
+    }
+    Grant next = lease.grantAfter(grant.token());
+    List<Call> calls = new ArrayList<>(next == null ? List.of() : origins.of(next));
+    hiddenReclaims.stream()
+        .filter(call -> grant.gapFrom() != Call.NEVER && origins.settledAt(call) >= grant.gapFrom())
+        .forEach(calls::add);
+    return calls;
   }
 
   private boolean mayReclaim(Call call, Handle holder) {

@@ -134,8 +134,8 @@ class ForgedHistoryTest {
       }
       Judgement judgement = check(seed, events.stream().filter(event -> event != lost).toList());
 
-      assertThat(rules(judgement)).as("%s", lost).contains(Rule.S13);
-      assertThat(reports(judgement, Rule.S13)).anyMatch(text -> mentionsToken(text, lost.token()));
+      assertThat(rules(judgement)).as("%s", lost).containsAnyOf(Rule.S13, Rule.L10);
+      assertThat(reports(judgement, null)).anyMatch(text -> mentionsToken(text, lost.token()));
     }
   }
 

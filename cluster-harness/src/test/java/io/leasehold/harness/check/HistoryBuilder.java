@@ -16,6 +16,7 @@ import io.leasehold.harness.check.history.HistoryEvent.Watched;
 import io.leasehold.harness.check.history.HistoryHeader;
 import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -34,6 +35,7 @@ final class HistoryBuilder {
   private static final long TTL = 1_000;
 
   private final List<HistoryEvent> events = new ArrayList<>();
+  private final Map<Long, Watched> returnedGrants = new HashMap<>();
   private Map<String, String> notes = Map.of();
   private long calls;
   private int faults;
@@ -50,6 +52,7 @@ final class HistoryBuilder {
   HistoryBuilder granted(Handle by, long from, long to, long token, long wait) {
     events.add(Invoke.acquire(nanos(from), ++calls, by, nanos(TTL), nanos(wait)));
     events.add(Return.granted(nanos(to), calls, token).handedAt(nanos(from + 1)));
+    returnedGrants.putIfAbsent(token, event(C, to, LeaseEvent.Kind.GRANTED, by, token));
     return this;
   }
 
@@ -128,16 +131,32 @@ final class HistoryBuilder {
 
   HistoryBuilder observed(
       Handle observer, long at, LeaseEvent.Kind kind, Handle holder, long token) {
-    events.add(
-        new Watched(
-            nanos(at),
-            observer.node(),
-            observer.run(),
-            kind,
-            holder.lease(),
-            holder.owner(),
-            holder.node(),
-            token));
+    return and(event(observer, at, kind, holder, token));
+  }
+
+  private static Watched event(
+      Handle observer, long at, LeaseEvent.Kind kind, Handle holder, long token) {
+    return new Watched(
+        nanos(at),
+        observer.node(),
+        observer.run(),
+        kind,
+        holder.lease(),
+        holder.owner(),
+        holder.node(),
+        token);
+  }
+
+  /** Adds a grant that only C's watch reports, with its end. */
+  HistoryBuilder unreported(Handle holder, long token, long from, long to, LeaseEvent.Kind end) {
+    return observed(C, from, LeaseEvent.Kind.GRANTED, holder, token)
+        .observed(C, to, end, holder, token);
+  }
+
+  /** Lets C's watch report all grants so far, and finally one of another lease. */
+  HistoryBuilder watchedUntil(long at) {
+    granted(new Handle("n3", 1, "c", "last"), at, at + 1, 999);
+    events.addAll(returnedGrants.values());
     return this;
   }
 

@@ -31,7 +31,7 @@ class LossRulesTest {
   }
 
   @Test
-  @DisplayName("S13 unreported loss is allowed if the process died within the time limit")
+  @DisplayName("L10 unreported loss is allowed if the process died within the time limit")
   void unreportedLossIsAllowedIfTheProcessDiedWithinTheTimeLimit() {
     assertThat(
             heldDuringFault()
@@ -44,7 +44,7 @@ class LossRulesTest {
                 .notAlive(A, 900)
                 .life("n1", 1, 1_001, Life.Step.KILL)
                 .violatedRulesAt(4_000))
-        .containsExactly(Rule.S13);
+        .containsExactly(Rule.L10);
   }
 
   @Test
@@ -118,7 +118,7 @@ class LossRulesTest {
   }
 
   @Test
-  @DisplayName("S13 loss before a release may be reported after it")
+  @DisplayName("L10 loss before a release may be reported after it")
   void lossBeforeAReleaseMayBeReportedAfterIt() {
     assertThat(
             heldDuringFault()
@@ -132,16 +132,16 @@ class LossRulesTest {
                 .released(A, 901, 910)
                 .lost(A, 7, 2_100, Reason.UNREACHABLE)
                 .violatedRulesAt(4_000))
-        .containsExactly(Rule.S13);
+        .containsExactly(Rule.L10);
   }
 
   @Test
-  @DisplayName("S13 late loss notification is a violation even after a release")
+  @DisplayName("L10 late loss notification is a violation even after a release")
   void lateLossNotificationIsAViolationEvenAfterARelease() {
     // The fault ends at 905 ms, and the handler must be called within 100 ms of that.
     assertThat(
             lostJustBeforeFaultEnds().lost(A, 7, 1_006, Reason.UNREACHABLE).violatedRulesAt(4_000))
-        .containsExactly(Rule.S13);
+        .containsExactly(Rule.L10);
     assertThat(
             lostJustBeforeFaultEnds().lost(A, 7, 1_005, Reason.UNREACHABLE).violatedRulesAt(4_000))
         .isEmpty();
@@ -150,7 +150,7 @@ class LossRulesTest {
                 .released(A, 902, 910)
                 .lost(A, 7, 1_006, Reason.UNREACHABLE)
                 .violatedRulesAt(4_000))
-        .containsExactly(Rule.S13);
+        .containsExactly(Rule.L10);
     assertThat(
             lostJustBeforeFaultEnds()
                 .released(A, 902, 910)
@@ -164,7 +164,7 @@ class LossRulesTest {
   }
 
   @Test
-  @DisplayName("S13 sample after the release does not prove an earlier loss")
+  @DisplayName("L10 sample after the release does not prove an earlier loss")
   void sampleAfterTheReleaseDoesNotProveAnEarlierLoss() {
     assertThat(
             heldDuringFault()
@@ -172,18 +172,18 @@ class LossRulesTest {
                 .notAlive(A, 901)
                 .lost(A, 7, 2_100, Reason.UNREACHABLE)
                 .violatedRulesAt(4_000))
-        .containsExactly(Rule.S13);
+        .containsExactly(Rule.L10);
   }
 
   @Test
-  @DisplayName("S13 loss reported long after a release is a violation")
+  @DisplayName("L10 loss reported long after a release is a violation")
   void lossReportedLongAfterAReleaseIsAViolation() {
     assertThat(
             heldDuringFault()
                 .released(A, 100, 110)
                 .lost(A, 7, 201, Reason.UNREACHABLE)
                 .violatedRulesAt(4_000))
-        .containsExactly(Rule.S13);
+        .containsExactly(Rule.L10);
     // The loss may have preceded the release, with the handler called slightly later.
     assertThat(
             heldDuringFault()
@@ -262,6 +262,7 @@ class LossRulesTest {
     assertThat(
             new HistoryBuilder()
                 .granted(A, 10, 20, 7)
+                .released(A, 50, 60)
                 .observed(C, 70, Kind.RELEASED, B, 7)
                 .violatedRulesAt(100))
         .containsExactly(Rule.S13);

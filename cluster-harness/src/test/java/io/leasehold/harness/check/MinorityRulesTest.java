@@ -154,14 +154,14 @@ final class MinorityRulesTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"2 1 3 2, 1", "2 2, 0", "2 1 2 1 2 1, 0", "1 1 1, 0"})
-  void mostLeaderKillsMustNeedOneElection(String elections, long violations) {
+  @CsvSource({"2 1 3 2, 4, 1", "2 2, 0, 0", "2 1 2 1 2 1, 6, 0", "1 1 1, 3, 0"})
+  void mostLeaderKillsMustNeedOneElection(String elections, long checks, long violations) {
     List<String> counts = List.of(elections.split(" ", -1));
     for (int i = 0; i < counts.size(); i++) {
       fault("kill", "n2", 5_000L * i, 5_000L * i + 2_000, Map.of(Fault.ELECTIONS, counts.get(i)));
     }
 
-    assertThat(score(Rule.L9)).isEqualTo(new Score(counts.size(), violations));
+    assertThat(score(Rule.L9)).isEqualTo(new Score(checks, violations));
   }
 
   @Test

@@ -3,10 +3,13 @@ package io.leasehold.harness.check;
 import static io.leasehold.harness.check.HistoryBuilder.A;
 import static io.leasehold.harness.check.HistoryBuilder.B;
 import static io.leasehold.harness.check.HistoryBuilder.C;
+import static io.leasehold.harness.check.HistoryBuilder.nanos;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leasehold.LeaseEvent.Kind;
 import io.leasehold.harness.check.history.Handle;
 import io.leasehold.harness.check.history.HistoryEvent.Life;
+import io.leasehold.harness.check.history.HistoryEvent.Read;
 import io.leasehold.harness.check.history.HttpOwners;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -35,15 +38,16 @@ class OrderRulesTest {
   }
 
   @Test
-  @DisplayName("FIFO only a waiter whose own grant may have been revoked may be overtaken")
+  @DisplayName("FIFO only a waiter whose own grant was revoked may be overtaken")
   void waiterWhoseGrantWasRevokedBeforeItArrivedMayBeOvertaken() {
-    assertThat(overtakenAfterRevocationOf(7)).doesNotContain(Rule.FIFO);
-    assertThat(overtakenAfterRevocationOf(5)).contains(Rule.FIFO);
+    assertThat(overtakenAfterRevokedGrantOf(B)).doesNotContain(Rule.FIFO);
+    assertThat(overtakenAfterRevokedGrantOf(C)).contains(Rule.FIFO);
   }
 
-  private static Iterable<Rule> overtakenAfterRevocationOf(long token) {
+  private static Iterable<Rule> overtakenAfterRevokedGrantOf(Handle holder) {
     return queued()
-        .revoked(new Handle("n3", 1, "operator", A.lease()), 95, 102, token, false)
+        .revoked(new Handle("n3", 1, "operator", A.lease()), 95, 102, 7, false)
+        .unreported(holder, 7, 100, 104, Kind.RELEASED)
         .released(A, 90, 100)
         .granted(C, 51, 105, 8, 500)
         .released(C, 106, 110)
@@ -134,7 +138,7 @@ class OrderRulesTest {
   }
 
   @Test
-  @DisplayName("S15 two waiters timing out on a free lease is a violation")
+  @DisplayName("S9 two waiters timing out on a free lease is a violation")
   void twoWaitersTimingOutOnAFreeLeaseIsAViolation() {
     assertThat(
             new HistoryBuilder()
@@ -142,8 +146,9 @@ class OrderRulesTest {
                 .released(B, 30, 40)
                 .refused(A, 600, 2_600, 2_000)
                 .refused(C, 601, 2_601, 2_000)
+                .watchedUntil(2_900)
                 .violatedRulesAt(3_000))
-        .contains(Rule.S15);
+        .containsExactly(Rule.S9);
     // Valid: B releases just before both waits end, so each waiter may have held the lease briefly.
     assertThat(
             new HistoryBuilder()
@@ -156,7 +161,7 @@ class OrderRulesTest {
   }
 
   @Test
-  @DisplayName("S15 waiter timing out on a free lease explains no rejection")
+  @DisplayName("S9 waiter timing out on a free lease explains no rejection")
   void waiterTimingOutOnAFreeLeaseExplainsNoRejection() {
     assertThat(
             new HistoryBuilder()
@@ -164,8 +169,12 @@ class OrderRulesTest {
                 .released(A, 30, 40)
                 .refused(C, 600, 2_600, 2_000)
                 .refused(B, 2_599, 2_605)
-                .violatedRulesAt(3_000))
-        .contains(Rule.S15);
+                .watchedUntil(2_900)
+                .checkAt(3_000)
+                .verdict()
+                .rules()
+                .get(Rule.S9))
+        .isEqualTo(new Verdict.Score(2, 2));
   }
 
   @Test
@@ -191,21 +200,25 @@ class OrderRulesTest {
   @DisplayName("S15 HTTP acquire may wait until its own revoked grant expires")
   void httpAcquireMayWaitUntilItsOwnRevokedGrantExpires() {
     // Revoked at 210 ms and expired by 1310 ms; a response may take one more second.
-    assertThat(repeatedAcquire(2_309).revoked(C, 200, 210, 8, false).violatedRulesAt(3_000))
-        .isEmpty();
-    assertThat(repeatedAcquire(2_311).revoked(C, 200, 210, 8, false).violatedRulesAt(3_000))
-        .containsExactly(Rule.S15);
-    assertThat(repeatedAcquire(2_309).violatedRulesAt(3_000)).containsExactly(Rule.S15);
+    assertThat(repeatedAcquire(2_309, true)).isEmpty();
+    assertThat(repeatedAcquire(2_311, true)).containsExactly(Rule.S15);
+    assertThat(repeatedAcquire(2_309, false)).containsExactly(Rule.S15);
   }
 
-  /** The first request stays queued, and so may have been granted token 8 after A's release. */
-  private static HistoryBuilder repeatedAcquire(long grantedAt) {
+  /** The acquire stays queued after A's release, unless it is granted token 8, which is revoked. */
+  private static Iterable<Rule> repeatedAcquire(long grantedAt, boolean revoked) {
     Handle caller = new Handle("n2", 1, HttpOwners.name("n2", 4), "printer");
-    return new HistoryBuilder()
-        .granted(A, 10, 20, 7)
-        .failed(caller, 25, 300, false)
-        .released(A, 30, 40)
-        .granted(caller, 25, grantedAt, 9, 5_000);
+    HistoryBuilder builder = new HistoryBuilder().granted(A, 10, 20, 7).released(A, 30, 40);
+    if (revoked) {
+      builder
+          .unreported(caller, 8, 40, grantedAt - 1, Kind.EXPIRED)
+          .revoked(C, 200, 210, 8, false)
+          .observed(C, 210, Kind.REVOKED, caller, 8);
+    }
+    return builder
+        .granted(caller, 25, grantedAt, 9, 5_000)
+        .watchedUntil(2_900)
+        .violatedRulesAt(3_000);
   }
 
   @Test
@@ -254,8 +267,8 @@ class OrderRulesTest {
   }
 
   @Test
-  @DisplayName("LIN individually possible results without a linearization are a violation")
-  void individuallyPossibleResultsWithoutALinearizationAreAViolation() {
+  @DisplayName("S8 a grant that cannot have begun yet explains no rejection")
+  void grantThatCannotHaveBegunYetExplainsNoRejection() {
     // A's grant cannot explain B's rejection, because B itself held the lease at that time.
     assertThat(
             new HistoryBuilder()
@@ -265,7 +278,7 @@ class OrderRulesTest {
                 .released(B, 16, 17)
                 .granted(A, 10, 20, 7)
                 .violatedRulesAt(80))
-        .containsExactly(Rule.LIN);
+        .containsExactly(Rule.S8);
     assertThat(
             new HistoryBuilder()
                 .granted(B, 1, 2, 6)
@@ -276,22 +289,20 @@ class OrderRulesTest {
         .isEmpty();
   }
 
-  /** A's unanswered acquire satisfies S8 forever, but LIN only until it must have expired. */
   @Test
-  @DisplayName("LIN a wait may time out while its grant is on the way, within the response time")
-  void waitMayTimeOutWhileItsGrantIsOnTheWay() {
-    assertThat(handedOverAt(10_000).refused(B, 9_900, 10_500, 400).violatedRulesAt(11_000))
-        .isEmpty();
-    assertThat(handedOverAt(10_000).refused(B, 9_900, 12_000, 2_000).violatedRulesAt(13_000))
-        .contains(Rule.LIN);
-    assertThat(handedOverAt(10_000).refused(B, 10_100, 10_600, 400).violatedRulesAt(11_000))
-        .contains(Rule.LIN);
+  @DisplayName("LIN individually possible results without a linearization are a violation")
+  void individuallyPossibleResultsWithoutALinearizationAreAViolation() {
+    assertThat(rejectedBesideAFreeRead(50)).containsExactly(Rule.LIN);
+    assertThat(rejectedBesideAFreeRead(49)).isEmpty();
   }
 
-  private static HistoryBuilder handedOverAt(long time) {
+  /** During A's release, a read finds the lease free by 49 ms, and B is rejected. */
+  private static Iterable<Rule> rejectedBesideAFreeRead(long rejectedFrom) {
     return new HistoryBuilder()
-        .failed(A, 10, 20, false)
-        .granted(C, time - 500, time - 490, 7)
-        .released(C, time - 10, time);
+        .granted(A, 10, 20, 7)
+        .released(A, 30, 100)
+        .and(new Read(nanos(49), nanos(40), C, 0))
+        .refused(B, rejectedFrom, 60)
+        .violatedRulesAt(200);
   }
 }

@@ -285,7 +285,8 @@ class SafetyRulesTest {
   void rejectionOfAWaiterIsCheckedAtTheEndOfItsWait() {
     HistoryBuilder builder = new HistoryBuilder().granted(A, 10, 20, 7).released(A, 30, 40);
 
-    assertThat(builder.refused(B, 35, 140, 100).violatedRulesAt(150)).contains(Rule.S9);
+    assertThat(builder.refused(B, 35, 140, 100).watchedUntil(145).violatedRulesAt(150))
+        .contains(Rule.S9);
   }
 
   @Test

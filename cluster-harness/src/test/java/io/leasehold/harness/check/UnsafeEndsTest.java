@@ -43,7 +43,7 @@ final class UnsafeEndsTest {
 
   /** B is granted the lease at 130 ms, beside the given call. */
   private static Set<Rule> overlapWith(Invoke call, Return end) {
-    return holding(A, 0).granted(B, 120, 130, 8).and(call).and(end).violatedRulesAt(400);
+    return holding(A, 0).granted(B, 120, 130, 9).and(call).and(end).violatedRulesAt(400);
   }
 
   private static Invoke unsafeRevocation(long at) {
@@ -68,10 +68,10 @@ final class UnsafeEndsTest {
   /** A's acquire is granted token 7 but returns false at 50 ms, and a rival reclaims. */
   private static Set<Rule> rejectedBeside(Handle rival, long at, long token, boolean reclaims) {
     return new HistoryBuilder()
-        .and(reclaim(A, 10).withReclaim(reclaims))
+        .and(reclaim(A, 10))
         .observed(C, 20, LeaseEvent.Kind.GRANTED, A, 7)
         .and(Return.answered(nanos(50), CALL, false))
-        .and(Invoke.acquire(nanos(at), CALL + 1, rival, nanos(1_000), 0).withReclaim(true))
+        .and(Invoke.acquire(nanos(at), CALL + 1, rival, nanos(1_000), 0).withReclaim(reclaims))
         .and(Return.granted(nanos(at + 10), CALL + 1, token))
         .violatedRulesAt(400);
   }
@@ -106,6 +106,17 @@ final class UnsafeEndsTest {
     assertThat(overlapWith(call, Return.failed(nanos(110), CALL, true, "closed")))
         .contains(Rule.S1);
     assertThat(overlapWith(call, Return.answered(nanos(110), CALL, false))).contains(Rule.S1);
+  }
+
+  @Test
+  void reclaimExcusesNoOverlapIfTheWatchShowsThatItHadNoGrant() {
+    HistoryBuilder history =
+        holding(A, 0)
+            .granted(B, 120, 130, 9)
+            .and(reclaim(A_RESTARTED, 100))
+            .and(Return.failed(nanos(110), CALL, false, "timeout"));
+
+    assertThat(history.watchedUntil(300).violatedRulesAt(400)).contains(Rule.S1);
   }
 
   @Test

@@ -13,10 +13,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An HTTP acquire with a {@code requestId}, over a network that duplicates requests and drops
- * responses. The history has one call for the whole acquire. Each request that may have had a grant
- * of its own is a further call with an unknown outcome: one whose response the holder does not get,
- * and one that stays queued, because that position can be granted, and that grant can end, before
- * the next request. Confined to the workload's timer.
+ * responses. The history has one call for the whole acquire. Each request whose response the holder
+ * does not get may have had a grant of its own, and is a further call with an unknown outcome.
+ * Confined to the workload's timer.
  */
 final class RepeatedAcquire {
 
@@ -89,7 +88,6 @@ final class RepeatedAcquire {
           } else if (response.required("acquired").asBoolean()) {
             onEnd.accept(sent, response);
           } else if (response.required("queued").asBoolean()) {
-            recordPossibleGrant(sent, wait);
             request(waitEnd, onEnd);
           } else {
             onEnd.accept(sent, null);

@@ -23,7 +23,6 @@ final class HistoryJson {
 
   static final ObjectReader HEADER_READER = MAPPER.readerFor(HistoryHeader.class);
   static final ObjectReader EVENT_READER = MAPPER.readerFor(HistoryEvent.class);
-  static final ObjectWriter HEADER_WRITER = MAPPER.writerFor(HistoryHeader.class);
   static final ObjectWriter EVENT_WRITER = MAPPER.writerFor(HistoryEvent.class);
 
   private HistoryJson() {}

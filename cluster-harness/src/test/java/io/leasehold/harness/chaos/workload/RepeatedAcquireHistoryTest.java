@@ -8,6 +8,7 @@ import io.leasehold.harness.check.HistoryChecker;
 import io.leasehold.harness.check.Rule;
 import io.leasehold.harness.check.Violation;
 import io.leasehold.harness.check.history.Handle;
+import io.leasehold.harness.check.history.HistoryEvent.Invoke;
 import io.leasehold.harness.check.history.HistoryEvent.Watched;
 import io.leasehold.harness.check.history.HistoryHeader;
 import io.leasehold.harness.check.history.HistoryWriter;
@@ -38,17 +39,23 @@ final class RepeatedAcquireHistoryTest {
   @TempDir Path directory;
 
   @Test
-  void queuePositionExplainsAGrantThatEndsBeforeTheNextRequest() throws Exception {
-    assertThat(violationsWithUnreportedGrant(List.of(QUEUED, GRANTED))).doesNotContain(Rule.S10);
+  void queuePositionExplainsAGrantThatIsRevokedBeforeTheNextRequest() throws Exception {
+    assertThat(violationsWithUnreportedGrant(List.of(QUEUED, GRANTED), true))
+        .doesNotContain(Rule.S10);
+  }
+
+  @Test
+  void queuePositionExplainsNoGrantThatEndsWithoutACause() throws Exception {
+    assertThat(violationsWithUnreportedGrant(List.of(QUEUED, GRANTED), false)).contains(Rule.S10);
   }
 
   @Test
   void singleGrantedRequestExplainsNoOtherToken() throws Exception {
-    assertThat(violationsWithUnreportedGrant(List.of(GRANTED))).contains(Rule.S10);
+    assertThat(violationsWithUnreportedGrant(List.of(GRANTED), false)).contains(Rule.S10);
   }
 
-  private List<Rule> violationsWithUnreportedGrant(List<Map<String, Object>> responses)
-      throws Exception {
+  private List<Rule> violationsWithUnreportedGrant(
+      List<Map<String, Object>> responses, boolean revoked) throws Exception {
     Path file = directory.resolve("history.jsonl");
     HistoryHeader header =
         new HistoryHeader(
@@ -74,6 +81,9 @@ final class RepeatedAcquireHistoryTest {
       time.advance(Duration.ofSeconds(1));
       recorder.write(
           new Watched(recorder.now(), "c1", 1, Kind.GRANTED, "printer", HANDLE.owner(), "c1", 7));
+      if (revoked) {
+        recorder.write(Invoke.revoke(recorder.now(), recorder.nextCall(), HANDLE, 7));
+      }
       for (Map<String, Object> response : responses) {
         time.advance(Duration.ofMillis(100));
         requests.remove().accept(Wire.read(Wire.text(response), JsonNode.class));
