@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 /** Identifies the measured code and the machine. Needs Linux, git and etcd. */
 final class Conditions {
 
-  /** A commit that changes only tests, benchmarks or docs leaves the saved results current. */
+  /** A commit that changes only tests, benchmarks or docs does not restart an interrupted run. */
   private static final List<String> MEASURED_CODE =
       List.of(
           "pom.xml",

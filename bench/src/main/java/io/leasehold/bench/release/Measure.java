@@ -14,6 +14,7 @@ import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine;
@@ -25,8 +26,9 @@ import picocli.CommandLine.Option;
     name = "bench/measure",
     mixinStandardHelpOptions = true,
     description = {
-      "Runs each part that has no result of this commit on this machine, saves its output in"
-          + " bench/results, and rewrites the manual's tables. Run it again to resume.",
+      "Runs the default parts, in about an hour on two slow cores, saves their output in"
+          + " bench/results, and rewrites the manual's tables. Other parts keep their results.",
+      "Skips the parts that have a result of this commit on this machine, so run it again to resume.",
       "Exits with 1 if a part failed."
     })
 public final class Measure implements Callable<Integer> {
@@ -35,6 +37,9 @@ public final class Measure implements Callable<Integer> {
 
   @Option(names = "--parts", split = ",", description = "Only these parts, even if they are saved.")
   private List<String> selected = new ArrayList<>();
+
+  @Option(names = "--all", description = "All parts instead of the default ones. Takes hours.")
+  private boolean all;
 
   @Option(names = "--list", description = "Show each part and its state, and measure nothing.")
   private boolean list;
@@ -62,12 +67,15 @@ public final class Measure implements Callable<Integer> {
       System.err.println("Unknown part in " + selected + "; choose from " + names);
       return CommandLine.ExitCode.USAGE;
     }
+    if (all && !selected.isEmpty()) {
+      System.err.println("--all contradicts --parts " + selected + "; remove one of them");
+      return CommandLine.ExitCode.USAGE;
+    }
     List<String> failed = writeOnly ? List.of() : measureAll();
     if (!list) {
       Views views = Views.read(Path.of(RESULTS));
       for (String page : Pages.ALL) {
-        Files.writeString(
-            Path.of(page), Pages.fill(Files.readString(Path.of(page)), views::render));
+        Files.writeString(Path.of(page), views.fill(Files.readString(Path.of(page))));
       }
     }
     failed.forEach(name -> System.err.println("Failed: " + name));
@@ -78,23 +86,33 @@ public final class Measure implements Callable<Integer> {
   private List<String> measureAll() throws IOException, InterruptedException {
     String commit = Conditions.commit();
     String machine = Conditions.machine();
+    Map<String, Result> saved = Views.read(Path.of(RESULTS)).results();
+    List<Part> pending = new Selection(selected, all).pending(saved, commit, machine);
+    if (list) {
+      printParts(pending, saved);
+      return List.of();
+    }
     List<String> failed = new ArrayList<>();
-    for (Part part : Part.ALL) {
-      boolean saved =
-          Result.read(Path.of(RESULTS), part.name())
-              .filter(result -> result.isOf(part, commit, machine))
-              .isPresent();
-      if (list) {
-        System.out.printf(
-            "%-22s %-8s %s%n", part.name(), saved ? "saved" : "pending", part.command());
-      } else if (selected.isEmpty() ? !saved : selected.contains(part.name())) {
-        System.err.println("Measuring " + part.name() + ": " + part.command());
-        if (!measure(part, commit, machine)) {
-          failed.add(part.name());
-        }
+    for (Part part : pending) {
+      System.err.println("Measuring " + part.name() + ": " + part.command());
+      if (!measure(part, commit, machine)) {
+        failed.add(part.name());
       }
     }
     return failed;
+  }
+
+  private static void printParts(List<Part> pending, Map<String, Result> saved) {
+    for (Part part : Part.ALL) {
+      Result result = saved.get(part.name());
+      String idle = result == null ? "missing" : "saved";
+      System.out.printf(
+          "%-22s %-8s %-8s %s%n",
+          part.name(),
+          pending.contains(part) ? "pending" : idle,
+          result == null ? "-" : result.commit(),
+          part.command());
+    }
   }
 
   /** Saves only a complete result, so an interrupted or failed part keeps its earlier one. */

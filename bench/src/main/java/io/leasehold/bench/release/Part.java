@@ -13,16 +13,30 @@ record Part(String name, String command, int maxExitCode) {
 
   private static final String LOAD = "load.Main --no-cycles --no-floor --place follower ";
 
+  /** About an hour on two slow cores. Includes every part that the README quotes. */
+  private static final List<String> DEFAULT =
+      List.of(
+          "comparison-short",
+          "new-cluster",
+          "kill-loopback",
+          "jmh",
+          "tls-300",
+          "tls-1000",
+          "plain-3000",
+          "rollout",
+          "memory");
+
   /** In the order of a run. The README's figures come first. */
   static final List<Part> ALL =
       List.of(
           of(
-              "comparison",
-              "compare.Compare --warm-up 2m --chart docs/comparison.png --rows leader-64,leader-256,leader-1,new-names-64,spread-64,spread-256,handover,remote-64,dc-64,dc-1,dc-handover,tls-64"),
+              "comparison-short",
+              "compare.Compare --warm-up 2m --chart bench/results/comparison-short.png --rows leader-64,leader-1,spread-64,remote-64 --stores leasehold,jgroups,zookeeper,etcd"),
           of("new-cluster", "compare.Compare --rows first-minute --cold-rounds 2"),
           of(
               "kill-loopback",
               "faults.Faults kill --round-trip 0ms --rounds 8 --subjects current,etcd"),
+          of("jmh", "jmh.Throughput checkAlive acquireAndRelease -wi 10 -w 3s -i 5 -r 3s"),
           fleet(
               "tls-300",
               "--tls --clients 300 --scenarios rest,kill,freeze,restart --stores leasehold,zookeeper"),
@@ -38,6 +52,9 @@ record Part(String name, String command, int maxExitCode) {
           fleet("full-1450", "--clients 1450 --max-connections 500 --scenarios outage"),
           fleet(
               "full-2900", "--clients 2900 --max-connections 1000 --scenarios outage --limit 180"),
+          of(
+              "comparison",
+              "compare.Compare --warm-up 2m --chart docs/comparison.png --rows leader-64,leader-256,leader-1,new-names-64,spread-64,spread-256,handover,remote-64,dc-64,dc-1,dc-handover,tls-64"),
           of("round-trips", "compare.RoundTrips"),
           of("recipes", "compare.Compare --recipes --warm-up 2m"),
           of(
@@ -80,6 +97,10 @@ record Part(String name, String command, int maxExitCode) {
 
   private static Part fleet(String name, String options) {
     return new Part(name, "clients.ManyClients " + options, 2);
+  }
+
+  boolean isDefault() {
+    return DEFAULT.contains(name);
   }
 
   boolean isFleet() {

@@ -47,6 +47,10 @@ record Result(String command, String commit, String machine, String run, String 
         && machine.equals(currentMachine);
   }
 
+  String origin() {
+    return "commit `%s`, on %s".formatted(commit, machine);
+  }
+
   List<Table> tables() {
     return Table.parseAll(output);
   }

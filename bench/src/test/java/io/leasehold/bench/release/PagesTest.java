@@ -1,13 +1,17 @@
 package io.leasehold.bench.release;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Holds the manual's figures to the saved results. */
+/** Holds the manual's figures to the saved results, whichever commits those are from. */
 final class PagesTest {
 
   private static final Path TOP = Path.of(System.getProperty("basedir", "."), "..");
@@ -20,8 +24,24 @@ final class PagesTest {
       String page = Files.readString(TOP.resolve(name));
       assertThat(page)
           .as("%s; run bench/measure --write", name)
-          .isEqualTo(Pages.fill(page, views::render));
+          .isEqualTo(views.fill(page))
+          .contains("<!-- results: conditions -->");
     }
+  }
+
+  @Test
+  void defaultRunRenewsEveryFigureOfTheReadme() throws IOException {
+    Map<String, Result> results = new HashMap<>(Views.read(TOP.resolve(Measure.RESULTS)).results());
+    List<String> defaults = Part.ALL.stream().filter(Part::isDefault).map(Part::name).toList();
+    results.putIfAbsent("comparison-short", requireNonNull(results.get("comparison")));
+    results.replaceAll(
+        (part, old) ->
+            defaults.contains(part)
+                ? new Result(old.command(), "new", "m", old.run(), old.output())
+                : old);
+
+    assertThat(new Views(results).fill(Files.readString(TOP.resolve("README.md"))))
+        .contains("<!-- results: conditions -->commit `new`, on m<!-- end -->");
   }
 
   @Test

@@ -1,0 +1,63 @@
+package io.leasehold.bench.release;
+
+import static java.util.stream.Collectors.toMap;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+final class SelectionTest {
+
+  private static final Selection DEFAULT = new Selection(List.of(), false);
+  private static final Selection ALL = new Selection(List.of(), true);
+
+  private final Map<String, Result> saved = new HashMap<>(resultsOf(Part.ALL, "old"));
+
+  @Test
+  void laterCommitMeasuresOnlyTheDefaultParts() {
+    assertThat(DEFAULT.pending(saved, "new", "m"))
+        .extracting(Part::name)
+        .containsExactly(
+            "comparison-short",
+            "new-cluster",
+            "kill-loopback",
+            "jmh",
+            "tls-300",
+            "tls-1000",
+            "plain-3000",
+            "rollout",
+            "memory");
+  }
+
+  @Test
+  void interruptedRunContinuesAfterItsLastSavedPart() {
+    List<Part> run = DEFAULT.pending(saved, "new", "m");
+    saved.putAll(resultsOf(run.subList(0, 3), "new"));
+
+    assertThat(DEFAULT.pending(saved, "new", "m")).isEqualTo(run.subList(3, run.size()));
+  }
+
+  @Test
+  void allSelectsEveryPartThatThisCommitHasNotMeasured() {
+    assertThat(ALL.pending(saved, "new", "m")).isEqualTo(Part.ALL);
+
+    saved.remove("soak");
+
+    assertThat(ALL.pending(saved, "old", "m")).extracting(Part::name).containsExactly("soak");
+    assertThat(DEFAULT.pending(saved, "old", "m")).isEmpty();
+  }
+
+  @Test
+  void namedPartsRunEvenIfTheyAreSaved() {
+    assertThat(new Selection(List.of("soak", "jmh"), false).pending(saved, "old", "m"))
+        .extracting(Part::name)
+        .containsExactly("jmh", "soak");
+  }
+
+  private static Map<String, Result> resultsOf(List<Part> parts, String commit) {
+    return parts.stream()
+        .collect(toMap(Part::name, part -> new Result(part.command(), commit, "m", "today", "")));
+  }
+}
