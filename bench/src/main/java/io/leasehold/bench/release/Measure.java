@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
@@ -125,6 +126,10 @@ public final class Measure implements Callable<Integer> {
         new ArrayList<>(
             List.of(Jvm.EXECUTABLE, "-Djava.io.tmpdir=" + work.path(), "-cp", ClassPaths.OWN));
     command.addAll(List.of(("io.leasehold.bench." + part.command()).split(" ", -1)));
+    // A failed part must not replace the chart of the saved result.
+    int chartOption = command.indexOf("--chart");
+    Path newChart = work.path().resolve("chart.png");
+    String chart = chartOption < 0 ? null : command.set(chartOption + 1, newChart.toString());
     long start = System.nanoTime();
     int exitCode =
         run(
@@ -150,6 +155,9 @@ public final class Measure implements Callable<Integer> {
         || result.tables().stream().allMatch(table -> table.rows().isEmpty())) {
       System.err.println(part.name() + " exited with " + exitCode + "; see " + output);
       return false;
+    }
+    if (chart != null) {
+      Files.copy(newChart, Path.of(chart), StandardCopyOption.REPLACE_EXISTING);
     }
     result.write(Path.of(RESULTS), part.name());
     work.close();
