@@ -77,6 +77,11 @@ public record Call(Invoke invoke, @Nullable Return end) {
     return isRefusal() && invoke.waitNanos() > 0;
   }
 
+  /** Whether a release ended this wait, which the store has confirmed. */
+  boolean wasWithdrawn() {
+    return end != null && Return.WITHDRAWN.equals(end.error());
+  }
+
   private boolean isYes() {
     return end != null && end.yes();
   }

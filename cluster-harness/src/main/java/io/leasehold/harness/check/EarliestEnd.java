@@ -1,5 +1,6 @@
 package io.leasehold.harness.check;
 
+import io.leasehold.LeaseEvent.Kind;
 import io.leasehold.LeaseLost.Reason;
 import io.leasehold.harness.check.history.HistoryEvent.Lost;
 import io.leasehold.harness.check.history.HttpOwners;
@@ -33,9 +34,12 @@ final class EarliestEnd {
     first = Math.min(first, history.unknownAcquireAfter(hold.handle(), hold.grantedAt()));
     Call revocation = lease.revocationOf(hold.token());
     first = revocation == null ? first : Math.min(first, revocation.invokedAt());
+    // The release may reach the store before the handler runs.
+    boolean released = lease.grantOf(hold).endedAs(Kind.RELEASED);
     for (Lost lost : hold.losses()) {
-      // The release may be sent before the handler runs.
-      first = releasesAfter(lost) ? Math.min(first, hold.lastAliveAt()) : first;
+      if (releasesAfter(lost)) {
+        first = Math.min(first, released ? hold.lastAliveAt() : lost.from());
+      }
     }
     return first;
   }

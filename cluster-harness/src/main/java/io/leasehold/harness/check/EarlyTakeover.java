@@ -24,7 +24,8 @@ final class EarlyTakeover implements Check {
         Watched ending = grant.ending();
         long ended = Math.min(lease.supersededAt(i), ending == null ? Call.NEVER : ending.at());
         boolean intended =
-            !grant.endedAs(Kind.EXPIRED) && EarliestEnd.byIntent(history, lease, hold) <= ended;
+            (ending == null || grant.endedAs(Kind.RELEASED))
+                && EarliestEnd.byIntent(history, lease, hold) <= ended;
         if (hold.acquire() == null || ended == Call.NEVER || intended || unsafe.includes(i)) {
           continue;
         }

@@ -1,6 +1,5 @@
 package io.leasehold.harness.check;
 
-import io.leasehold.harness.check.history.HttpOwners;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -154,13 +153,8 @@ final class LeaseStates {
         .filter(
             tenure ->
                 tenure.acquire().id() == rejection.id()
-                    || (tenure.to() >= since && excludes(tenure.acquire(), rejection)))
+                    || (tenure.to() >= since && tenure.excludes(rejection)))
         .toList();
-  }
-
-  /** Each HTTP acquire is a separate holder, whatever its owner. */
-  private static boolean excludes(Call holder, Call other) {
-    return !holder.handle().equals(other.handle()) || HttpOwners.includes(other.handle());
   }
 
   /** The positions in the interval at which the lease may have had this token, or 0 for none. */

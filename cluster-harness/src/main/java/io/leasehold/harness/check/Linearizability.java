@@ -11,10 +11,9 @@ import java.util.PriorityQueue;
 /**
  * LIN: the calls on a lease have a total order that explains every result, with each call taking
  * effect between its invocation and its return. The {@link LeaseStates} fix the order of grants and
- * releases, and the other rules check each call against them alone. This rule checks that the
- * rejections, reads and revocations also fit together: none needs an earlier position than a call
- * that had returned before. The earliest possible position is always the best choice, so there is
- * no search. One check is one call whose positions an earlier call narrows.
+ * releases, which S1 to S5 check. This rule places the rejections, reads and revocations in that
+ * order: none may need an earlier position than a call that had returned before. The earliest
+ * possible position is always the best choice, so there is no search.
  */
 final class Linearizability implements Check {
 
@@ -27,7 +26,6 @@ final class Linearizability implements Check {
   public void check(History history, Findings findings) {
     for (LeaseHistory lease : history.leases()) {
       List<Observation> observations = observations(history, lease);
-      observations.removeIf(observation -> observation.positions().isEmpty());
       observations.sort(Comparator.comparingLong(Observation::from));
       place(lease.name(), observations, findings);
     }
@@ -41,7 +39,9 @@ final class Linearizability implements Check {
         List<Tenure> tenures = states.explaining(call);
         boolean wasGranted = tenures.stream().anyMatch(it -> it.acquire().id() == call.id());
         long from = wasGranted ? call.invokedAt() : history.earliestTimeout(call);
-        observations.add(of(call, from, tenures.stream().map(Tenure::position).toList()));
+        if (tenures.stream().allMatch(tenure -> tenure.grant() != null)) {
+          observations.add(of(call, from, tenures.stream().map(Tenure::position).toList()));
+        }
       } else if (call.isRevoke() && call.isOk()) {
         observations.add(of(call, call.invokedAt(), Revocations.positionsOf(call, states)));
       }
@@ -70,10 +70,13 @@ final class Linearizability implements Check {
             furthest == null || returned.position() > furthest.position() ? returned : furthest;
       }
       int reached = furthest == null ? 0 : furthest.position();
-      findings.checked(Rule.LIN, next.positions().get(0) < reached ? 1 : 0);
+      findings.checked(Rule.LIN, 1);
       int position = next.positions().stream().filter(it -> it >= reached).findFirst().orElse(-1);
       if (position >= 0) {
         inFlight.add(new Placed(next, position));
+      } else if (next.positions().isEmpty()) {
+        String what = "no state of the lease during the call fits its result";
+        findings.violated(Rule.LIN, lease, next.to(), what, List.of(next.evidence()));
       } else {
         findings.violated(
             Rule.LIN,

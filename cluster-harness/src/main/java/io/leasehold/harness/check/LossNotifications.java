@@ -14,8 +14,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Three events prove a loss if they precede the release: a not-alive sample, a grant to another
  * holder, and a new token for the same holder. A process that died or closed within the time limit
- * is exempt. If it ended within the times to settle and respond, a missing report may only be late.
- * Time spent paused does not count.
+ * is exempt, and time spent paused does not count.
  */
 final class LossNotifications implements Check {
 
@@ -54,11 +53,7 @@ final class LossNotifications implements Check {
     if (excused) {
       return;
     }
-    Parameters limits = history.header().parameters();
-    boolean mayBeLate =
-        Math.min(node.endedAt(), history.endedAt())
-            <= node.runningFor(proof.at(), limits.settleNanos() + limits.answerNanos());
-    Rule rule = mayBeLate ? Rule.L10 : Rule.S13;
+    Rule rule = mayBeLate(history, hold, proof.at(), reportDeadline) ? Rule.L10 : Rule.S13;
     findings.checked(rule, 1);
     List<Evidence> evidence = new ArrayList<>();
     evidence.add(Evidence.grantOf("hold", hold));
@@ -72,6 +67,16 @@ final class LossNotifications implements Check {
         proof.at(),
         "the loss of token %s was never reported".formatted(hold.token()),
         evidence);
+  }
+
+  /** Whether a slow process may have ended before it could call the handler. */
+  private static boolean mayBeLate(History history, Hold hold, long lostAt, long reportDeadline) {
+    NodeHistory node = history.nodeOf(hold.handle());
+    Parameters limits = history.header().parameters();
+    return Math.min(node.endedAt(), history.endedAt())
+            <= node.runningFor(lostAt, limits.settleNanos() + limits.answerNanos())
+        && history.callsOf(hold.handle()).stream()
+            .noneMatch(call -> call.isOk() && call.invokedAt() > reportDeadline);
   }
 
   private static @Nullable Proof proofOfLoss(History history, Hold hold, @Nullable Hold successor) {

@@ -60,12 +60,14 @@ final class Origins {
   }
 
   /**
-   * The request of a process that has ended may still be granted, and then expires. A release from
-   * that process arrives before its successor has had a response.
+   * The request of a killed process may still be granted, and then expires. A release from that
+   * process arrives before its successor has had a response. After a graceful shutdown, the
+   * successor itself completes the releases.
    */
   private boolean mayHaveReleased(Call call, Grant grant) {
     Handle caller = call.handle();
     return HttpOwners.includes(caller)
+        || history.nodeOf(caller).closedAt() != Call.NEVER
         || lease.calls().stream()
             .filter(next -> next.handle().run() > caller.run() && isByHolder(next, grant))
             .noneMatch(
@@ -100,7 +102,7 @@ final class Origins {
    * in transit or queued until its wait, its TTL and the time for recovery have passed.
    */
   long settledAt(Call call) {
-    if (!call.isUnknown()) {
+    if (!call.isUnknown() || call.wasWithdrawn()) {
       return call.returnedAt();
     }
     long settled =
@@ -113,16 +115,9 @@ final class Origins {
       return settled;
     }
     return history.callsOf(call.handle()).stream()
-        .filter(next -> next.isOk() && settles(next, call))
+        .filter(next -> next.isAcquire() && next.isOk() && next.invokedAt() > call.returnedAt())
         .findFirst()
         .map(Call::returnedAt)
         .orElse(settled);
-  }
-
-  /** A release sends nothing for an acquire that has already returned. */
-  private static boolean settles(Call next, Call acquire) {
-    return next.isAcquire()
-        ? next.invokedAt() > acquire.returnedAt()
-        : next.invokedAt() > acquire.invokedAt() && next.invokedAt() < acquire.returnedAt();
   }
 }

@@ -32,12 +32,17 @@ final class PromptTurnover implements Check {
         Call acquire = lease.grants().get(i).acquire();
         if (acquire != null) {
           List<Tenure> earlier =
-              states.before(i).stream()
-                  .filter(tenure -> tenure.grant() != null || !tenure.acquire().equals(acquire))
-                  .toList();
+              states.before(i).stream().filter(tenure -> mayBlock(tenure, acquire)).toList();
           check(acquire, acquire.returnedAt(), earlier, "granted late");
         }
       }
+    }
+
+    /**
+     * An acquire replaces its holder's earlier grant, but may wait for a revoked one of its own.
+     */
+    private static boolean mayBlock(Tenure tenure, Call acquire) {
+      return tenure.acquire().equals(acquire) ? tenure.grant() != null : tenure.excludes(acquire);
     }
 
     /** Checks that one of the tenures may have blocked the call until shortly before an instant. */

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class UnsafeEnds {
 
+  private final History history;
   private final LeaseHistory lease;
   private final Origins origins;
   private final List<Call> revocations;
@@ -24,6 +25,7 @@ final class UnsafeEnds {
   private final @Nullable SessionAges sessions;
 
   UnsafeEnds(History history, LeaseHistory lease) {
+    this.history = history;
     this.lease = lease;
     origins = new Origins(history, lease);
     revocations =
@@ -66,9 +68,17 @@ final class UnsafeEnds {
     Grant next = lease.grantAfter(grant.token());
     List<Call> calls = new ArrayList<>(next == null ? List.of() : origins.of(next));
     hiddenReclaims.stream()
-        .filter(call -> grant.gapFrom() != Call.NEVER && origins.settledAt(call) >= grant.gapFrom())
+        .filter(call -> grant.gapFrom() != Call.NEVER && arrivedBy(call) >= grant.gapFrom())
         .forEach(calls::add);
     return calls;
+  }
+
+  /** A reclaim takes effect on arrival. Without a response, it may still be in transit. */
+  private long arrivedBy(Call call) {
+    long answerNanos = history.header().parameters().answerNanos();
+    return call.isUnknown()
+        ? history.faultFree().after(history.abandonedAt(call), answerNanos)
+        : call.returnedAt();
   }
 
   private boolean mayReclaim(Call call, Handle holder) {

@@ -148,7 +148,7 @@ class OrderRulesTest {
                 .refused(C, 601, 2_601, 2_000)
                 .watchedUntil(2_900)
                 .violatedRulesAt(3_000))
-        .containsExactly(Rule.S9);
+        .containsExactly(Rule.S9, Rule.LIN);
     // Valid: B releases just before both waits end, so each waiter may have held the lease briefly.
     assertThat(
             new HistoryBuilder()
@@ -278,7 +278,7 @@ class OrderRulesTest {
                 .released(B, 16, 17)
                 .granted(A, 10, 20, 7)
                 .violatedRulesAt(80))
-        .containsExactly(Rule.S8);
+        .containsExactly(Rule.S8, Rule.LIN);
     assertThat(
             new HistoryBuilder()
                 .granted(B, 1, 2, 6)

@@ -32,14 +32,14 @@ final class RemoteClientRulesTest {
   }
 
   @Test
-  void rejectionsAreStillCheckedAfterManyConcurrentRefusals() {
+  void linearizabilityIsStillCheckedAfterManyConcurrentRefusals() {
     HistoryBuilder builder = new HistoryBuilder().granted(A, 10, 20, 7);
     for (int owner = 0; owner < 30; owner++) {
       builder.refused(new Handle(B.node(), 1, "owner" + owner, B.lease()), 30, 40 + owner);
     }
 
     assertThat(builder.released(A, 100, 110).refused(C, 200, 210).violatedRulesAt(300))
-        .contains(Rule.S9);
+        .contains(Rule.LIN);
   }
 
   private static HistoryBuilder lossOf(Handle holder) {

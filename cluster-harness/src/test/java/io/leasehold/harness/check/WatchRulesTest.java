@@ -35,7 +35,8 @@ final class WatchRulesTest {
 
   @Test
   void waitMayTimeOutWhileItsGrantIsOnTheWay() {
-    assertThat(violated(released().refused(B, 50, 3_060, 3_000))).containsExactly(Rule.S9);
+    assertThat(violated(released().refused(B, 50, 3_060, 3_000)))
+        .containsExactly(Rule.S9, Rule.LIN);
     assertThat(
             violated(
                 released()
@@ -105,7 +106,7 @@ final class WatchRulesTest {
 
   @Test
   void unknownCallExcusesARejectionOnlyInAGapOfTheWatches() {
-    assertThat(violated(rejectedAfterAnUnknownCall())).containsExactly(Rule.S9);
+    assertThat(violated(rejectedAfterAnUnknownCall())).containsExactly(Rule.S9, Rule.LIN);
 
     Judgement restarted =
         rejectedAfterAnUnknownCall()
@@ -151,6 +152,29 @@ final class WatchRulesTest {
     assertThat(violated(released().observed(C, 105, Kind.RELEASED, A, 7))).isEmpty();
   }
 
+  @Test
+  void lateLossExcusesNoTakeoverBeforeTheTtl() {
+    assertThat(violated(lostAfterItEndedAs(Kind.TAKEN_OVER))).containsExactly(Rule.S5);
+    assertThat(violated(lostAfterItEndedAs(Kind.RELEASED))).isEmpty();
+  }
+
+  private static HistoryBuilder lostAfterItEndedAs(Kind ending) {
+    return new HistoryBuilder()
+        .fault(100, 2_000)
+        .granted(A, 10, 20, 7)
+        .alive(A, 7, 90)
+        .observed(C, 850, ending, A, 7)
+        .lost(A, 7, 1_510, Reason.UNREACHABLE);
+  }
+
+  @Test
+  void missingLossViolatesSafetyOnceTheProcessHasCompletedALaterCall() {
+    HistoryBuilder lost = new HistoryBuilder().granted(A, 10, 20, 7).notAlive(A, 100);
+
+    assertThat(lost.violatedRulesAt(400)).containsExactly(Rule.L10);
+    assertThat(lost.released(A, 300, 310).violatedRulesAt(400)).containsExactly(Rule.S13);
+  }
+
   private static HistoryBuilder expiredAt(long at) {
     return new HistoryBuilder()
         .fault(100, 2_000)
@@ -171,11 +195,13 @@ final class WatchRulesTest {
   @Test
   void readMustReturnAStateFromWithinTheCall() {
     assertThat(read(110, 120, 7)).isEmpty();
-    assertThat(read(111, 120, 7)).as("a released token").containsExactly(Rule.S24);
-    assertThat(read(5, 9, 7)).as("a future token").containsExactly(Rule.S24);
-    assertThat(read(200, 210, 8)).as("a token that no watch saw").containsExactly(Rule.S24);
+    assertThat(read(111, 120, 7)).as("a released token").containsExactly(Rule.S24, Rule.LIN);
+    assertThat(read(5, 9, 7)).as("a future token").containsExactly(Rule.S24, Rule.LIN);
+    assertThat(read(200, 210, 8))
+        .as("a token that no watch saw")
+        .containsExactly(Rule.S24, Rule.LIN);
     assertThat(read(21, 100, 0)).isEmpty();
-    assertThat(read(21, 99, 0)).as("free while held").containsExactly(Rule.S24);
+    assertThat(read(21, 99, 0)).as("free while held").containsExactly(Rule.S24, Rule.LIN);
   }
 
   private static Set<Rule> read(long from, long to, long token) {
@@ -212,8 +238,8 @@ final class WatchRulesTest {
 
   @Test
   void revocationMustReturnWhetherTheGrantExisted() {
-    assertThat(revocationAt(40, false)).containsExactly(Rule.S25);
-    assertThat(revocationAt(111, true)).containsExactly(Rule.S25);
+    assertThat(revocationAt(40, false)).containsExactly(Rule.S25, Rule.LIN);
+    assertThat(revocationAt(111, true)).containsExactly(Rule.S25, Rule.LIN);
     assertThat(revocationAt(95, false)).isEmpty();
     assertThat(revocationAt(95, true)).isEmpty();
   }

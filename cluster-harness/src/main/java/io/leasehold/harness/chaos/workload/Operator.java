@@ -61,13 +61,14 @@ final class Operator {
   }
 
   private void observe(LeaseEvent event) {
+    long at = recorder.now(); // First, because this waits while the heap is exhausted.
     if (LargeSession.contains(event.name()) || event.name().startsWith(Recipe.PREFIX)) {
       // Skip these leases' events, because the history does not record their calls either.
       return;
     }
     recorder.write(
         new Watched(
-            recorder.now(),
+            at,
             node,
             run,
             event.kind(),
@@ -97,8 +98,9 @@ final class Operator {
             .find(operator.lease())
             .thenAccept(
                 found -> {
+                  long at = recorder.now();
                   long token = found.map(LeaseStatus::fencingToken).orElse(0L);
-                  recorder.write(new Read(recorder.now(), before, operator, token));
+                  recorder.write(new Read(at, before, operator, token));
                   var unusedTask =
                       timer.schedule(Duration.ZERO, () -> revokeIfDue(operator, token));
                 })

@@ -83,7 +83,7 @@ final class RecordedLease implements Lease {
       return Return.granted(recorder.now(), call, lease.fencingToken().orElse(0));
     } else if (withdrawn) {
       // Not a rejection: the waiter left the queue early, and a grant may have been released.
-      return Return.failed(recorder.now(), call, false, "withdrawn by a release");
+      return Return.failed(recorder.now(), call, false, Return.WITHDRAWN);
     }
     return Return.answered(recorder.now(), call, false);
   }

@@ -132,6 +132,9 @@ public sealed interface HistoryEvent {
       @Nullable String error)
       implements HistoryEvent {
 
+    /** The error of a wait that a release has ended. It may have had a grant, which is released. */
+    public static final String WITHDRAWN = "withdrawn by a release";
+
     public Return {
       requireNonNull(outcome, "outcome");
     }
