@@ -9,13 +9,16 @@ import java.time.Duration;
 final class WarmUp {
 
   /** The longest warm-up. */
-  static final Duration LIMIT = Duration.ofSeconds(60);
+  static final Duration LIMIT = Duration.ofMinutes(2);
 
   private static final Duration ON_TARGET = Duration.ofSeconds(3);
   private static final Duration WITHOUT_PROGRESS = Duration.ofSeconds(10);
 
   /** A latency is progress if it is below this share of the last one that was. */
   private static final double PROGRESS = 0.8;
+
+  /** Further above the target, the machine is still overloaded, however steady the latency is. */
+  private static final Duration EXCESS_MAX = Duration.ofMillis(250);
 
   private final Duration target;
   private long lowestNanos = Long.MAX_VALUE;
@@ -36,6 +39,7 @@ final class WarmUp {
       offTargetAt = at;
     }
     return at.minus(offTargetAt).compareTo(ON_TARGET) >= 0
-        || at.minus(progressAt).compareTo(WITHOUT_PROGRESS) >= 0;
+        || (at.minus(progressAt).compareTo(WITHOUT_PROGRESS) >= 0
+            && latency.minus(target).compareTo(EXCESS_MAX) <= 0);
   }
 }

@@ -26,6 +26,11 @@ final class WarmUpTest {
     assertThat(secondsUntilSettled(second -> second % 2 == 0 ? 24 : 28)).isEqualTo(11);
   }
 
+  @Test
+  void steadyOverloadHasNotSettled() {
+    assertThat(secondsUntilSettled(second -> second < 30 ? 4_000 : 100)).isEqualTo(40);
+  }
+
   private int secondsUntilSettled(IntUnaryOperator millisAt) {
     return IntStream.rangeClosed(1, 60)
         .filter(

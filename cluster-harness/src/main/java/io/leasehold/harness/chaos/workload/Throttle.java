@@ -13,7 +13,7 @@ import java.util.random.RandomGenerator;
 /**
  * Limits a process' rate of acquires by the latency that it measures. Up to a target latency, it
  * delays nothing. Beyond it, callers pause in proportion to the excess, so the load settles at what
- * the machine can serve.
+ * the machine can serve. Callers also wait for the first measurement.
  *
  * <p>The latency is the median of the latest calls of one sequential caller. An outage delays only
  * one of them, and so does not lower the rate. Thread-safe.
@@ -23,8 +23,8 @@ final class Throttle {
   /** The mean pause, as a multiple of the excess latency. */
   private static final int GAIN = 40;
 
-  /** Keeps a recipe's pauses well below the gaps that rule L5 allows. */
-  private static final long MEAN_PAUSE_NANOS_MAX = Duration.ofSeconds(4).toNanos();
+  /** Keeps a recipe's pauses below the gaps that rule L5 allows. */
+  private static final long MEAN_PAUSE_NANOS_MAX = Duration.ofSeconds(10).toNanos();
 
   /** How often a pause is compared with the latency, so that it ends when the overload does. */
   private static final long REVIEW_NANOS = Duration.ofMillis(250).toNanos();
@@ -81,7 +81,11 @@ final class Throttle {
   }
 
   private void runWhenDue(Timer timer, long since, double spread, Runnable call) {
-    long left = (long) (spread * meanPauseNanos()) - (clock.nanos() - since);
+    // Calls that queue up before the cluster can serve any would delay its start, and time out.
+    long left =
+        latency()
+            .map(latency -> (long) (spread * meanPauseNanos(latency)) - (clock.nanos() - since))
+            .orElse(REVIEW_NANOS);
     if (left <= 0) {
       call.run();
     } else {
@@ -92,10 +96,7 @@ final class Throttle {
     }
   }
 
-  /** A new JVM is slow, so the pause is longest until there is a measurement. */
-  private long meanPauseNanos() {
-    return latency()
-        .map(latency -> Math.min(GAIN * (latency.toNanos() - targetNanos), MEAN_PAUSE_NANOS_MAX))
-        .orElse(MEAN_PAUSE_NANOS_MAX);
+  private long meanPauseNanos(Duration latency) {
+    return Math.min(GAIN * (latency.toNanos() - targetNanos), MEAN_PAUSE_NANOS_MAX);
   }
 }

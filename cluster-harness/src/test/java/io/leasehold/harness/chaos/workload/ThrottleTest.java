@@ -34,20 +34,23 @@ final class ThrottleTest {
   }
 
   @Test
-  void callersStartGraduallyBeforeTheFirstMeasurement() {
+  void callersWaitForTheFirstMeasurement() {
     scheduleCallers(Duration.ZERO);
 
-    time.advance(ofSeconds(1));
-    assertThat(throttle.latency()).isEmpty();
-    assertThat(calls).isBetween(1, CALLERS / 4);
+    time.advance(ofSeconds(60));
+    assertThat(calls).isZero();
+
+    measure(1, FAST);
+    time.advance(ofMillis(250));
+    assertThat(calls).isEqualTo(CALLERS);
   }
 
   @Test
-  void noCallerPausesForMoreThanEightSeconds() {
+  void noCallerPausesForMoreThanTwentySeconds() {
     measure(20, ofSeconds(30));
     scheduleCallers(Duration.ZERO);
 
-    time.advance(ofSeconds(8));
+    time.advance(ofSeconds(20));
     assertThat(calls).isEqualTo(CALLERS);
   }
 
