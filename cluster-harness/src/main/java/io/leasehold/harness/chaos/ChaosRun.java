@@ -21,6 +21,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /**
  * One chaos run, from the cluster's setup to the merged history. Confined to the thread that opens
@@ -39,6 +40,11 @@ final class ChaosRun implements AutoCloseable {
   private static final Duration POSTPONE_STEP = Duration.ofMillis(500);
   private static final Duration POSTPONE_LIMIT = Duration.ofSeconds(15);
   private static final Duration WARM_UP_STEP = Duration.ofSeconds(1);
+
+  /**
+   * Keeps two thirds of the pause after a burst free of faults, however long the recovery takes.
+   */
+  private static final int PAUSE_PER_RECOVERY_TIME = 3;
 
   private final ChaosSettings settings;
   private final ReplacementTally replacements;
@@ -233,9 +239,7 @@ final class ChaosRun implements AutoCloseable {
         settings.schedule() == Schedule.BURSTS
             ? Duration.ZERO
             : Duration.ofNanos(log.now() - begin);
-    for (Planned fault : plan.faultsFrom(burstsFrom)) {
-      due.add(new Scheduled(fault.at(), () -> begin(fault, faults, log, begin, plan.end())));
-    }
+    injectBursts(log, faults, begin, plan.burstsFrom(burstsFrom), plan.end());
     workUntil(log, begin, plan.end());
     faults.endAll();
     if (!await(log, begin, RECOVER_LIMIT, this::allAreReady)) {
@@ -249,6 +253,37 @@ final class ChaosRun implements AutoCloseable {
     if (!await(
         log, begin, RECOVER_LIMIT.plus(settings.ttl().multipliedBy(2)), recipes::isComplete)) {
       log.say("not every recipe or HTTP holder recovered; see the results below");
+    }
+  }
+
+  /**
+   * Injects bursts until {@code end} after {@code begin}. The planned pause after each grows with
+   * the time until all nodes are ready again.
+   */
+  private void injectBursts(
+      RunLog log, FaultRunner faults, long begin, List<List<Planned>> bursts, Duration end)
+      throws IOException {
+    Supplier<Duration> now = () -> Duration.ofNanos(log.now() - begin);
+    Duration delay = Duration.ZERO;
+    for (List<Planned> burst : bursts) {
+      for (Planned planned : burst) {
+        Planned fault = planned.delayedBy(delay);
+        if (fault.at().compareTo(end) < 0) {
+          due.add(new Scheduled(fault.at(), () -> begin(fault, faults, log, begin, end)));
+        }
+      }
+      if (due.isEmpty() || !await(log, begin, end.minus(now.get()), due::isEmpty)) {
+        return;
+      }
+      Duration ended = now.get();
+      if (!await(log, begin, end.minus(ended), this::allAreReady)) {
+        return;
+      }
+      Duration recovery = now.get().minus(ended);
+      delay =
+          ended
+              .plus(recovery.multipliedBy(PAUSE_PER_RECOVERY_TIME))
+              .minus(FaultPlan.latestEnd(burst));
     }
   }
 

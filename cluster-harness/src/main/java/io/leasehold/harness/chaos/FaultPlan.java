@@ -14,6 +14,7 @@ import java.util.TreeMap;
  * The fault schedule, derived from a seed before the run starts. Only targets that depend on a role
  * (leader, holder, or the singleton's node) are resolved at injection time. Faults come in bursts,
  * so that they overlap. A fault-free period follows each burst, so that time bounds can be checked.
+ * The run delays later bursts if the cluster recovers slowly.
  *
  * @param faults sorted by start time
  * @param end the time after which no fault is active
@@ -27,10 +28,10 @@ record FaultPlan(List<Planned> faults, Duration end) {
   private static final int FAULTS_PER_CLIENT_SET = 6;
 
   /**
-   * The shortest pause after a burst. On a slow machine, restarts and the checker's settle time
-   * take up to half of it, and time bounds are checked only in the rest.
+   * The shortest pause after a burst: three times the checker's settle time. Time bounds are
+   * checked only in the rest of it.
    */
-  private static final Duration PAUSE_AFTER_BURST = Duration.ofSeconds(27);
+  private static final Duration PAUSE_AFTER_BURST = Duration.ofSeconds(18);
 
   private static final String AT = "at";
   private static final String TASK = "task";
@@ -78,6 +79,10 @@ record FaultPlan(List<Planned> faults, Duration end) {
       return parameters.containsKey(PREPARATION);
     }
 
+    Planned delayedBy(Duration delay) {
+      return new Planned(kind, at.plus(delay), length, victim, parameters);
+    }
+
     Duration until() {
       return at.plus(length);
     }
@@ -122,9 +127,25 @@ record FaultPlan(List<Planned> faults, Duration end) {
     return new Generator(seed, duration, single, nodes).serial(moves);
   }
 
-  /** The faults that begin at or after the given time. */
-  List<Planned> faultsFrom(Duration time) {
-    return faults.stream().filter(fault -> fault.at().compareTo(time) >= 0).toList();
+  /** The faults that begin at or after the given time, grouped by burst. */
+  List<List<Planned>> burstsFrom(Duration time) {
+    List<List<Planned>> bursts = new ArrayList<>();
+    List<Planned> burst = new ArrayList<>();
+    for (Planned fault : faults) {
+      if (fault.at().compareTo(time) < 0) {
+        continue;
+      }
+      if (burst.isEmpty() || fault.at().compareTo(latestEnd(burst).plus(PAUSE_AFTER_BURST)) >= 0) {
+        burst = new ArrayList<>();
+        bursts.add(burst);
+      }
+      burst.add(fault);
+    }
+    return bursts;
+  }
+
+  static Duration latestEnd(List<Planned> faults) {
+    return faults.stream().map(Planned::until).max(Duration::compareTo).orElse(FIRST);
   }
 
   /** Returns the length of the fault-free period at the end of a run. */
@@ -210,10 +231,6 @@ record FaultPlan(List<Planned> faults, Duration end) {
       }
       faults.sort(Comparator.comparing(Planned::at));
       return new FaultPlan(faults, plan.end());
-    }
-
-    private static Duration latestEnd(List<Planned> faults) {
-      return faults.stream().map(Planned::until).max(Duration::compareTo).orElse(FIRST);
     }
 
     /** Draws kinds without replacement, so that a short run covers many. */

@@ -75,6 +75,22 @@ class FaultPlanTest {
         .allSatisfy(fault -> assertThat(fault.until()).isLessThanOrEqualTo(plan.end()));
   }
 
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2, 3, 4, 5})
+  void burstsHaveTwelveMemberFaultsAndAPauseBetweenThem(long seed) {
+    FaultPlan plan = FaultPlan.of(seed, Duration.ofMinutes(10), ALL, 3);
+    List<List<Planned>> bursts = plan.burstsFrom(Duration.ZERO);
+
+    assertThat(bursts.stream().flatMap(List::stream)).containsExactlyElementsOf(plan.faults());
+    assertThat(bursts).hasSizeGreaterThan(5);
+    for (int i = 1; i < bursts.size(); i++) {
+      List<Planned> previous = bursts.get(i - 1);
+      assertThat(previous).filteredOn(fault -> !fault.kind().targetsClient()).hasSize(12);
+      assertThat(bursts.get(i).get(0).at().minus(FaultPlan.latestEnd(previous)))
+          .isBetween(Duration.ofSeconds(18), Duration.ofSeconds(21));
+    }
+  }
+
   @Test
   void clientFaultsLeaveTheMembersScheduleUnchanged() {
     Set<FaultKind> ofMembers = EnumSet.copyOf(ALL);

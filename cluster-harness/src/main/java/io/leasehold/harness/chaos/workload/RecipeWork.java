@@ -41,6 +41,7 @@ final class RecipeWork {
   private final Set<Future<?>> pending = ConcurrentHashMap.newKeySet();
   private volatile @Nullable Partitions partitions;
   private volatile List<LockClient> clients = List.of();
+  private boolean stopped;
 
   RecipeWork(
       String node,
@@ -60,8 +61,11 @@ final class RecipeWork {
     tasks = new PartitionWork(holder, ttl, mix);
   }
 
-  /** Joins the partitions' group and starts the clients. */
+  /** Joins the partitions' group and starts the clients, unless it has been stopped. */
   synchronized void start() {
+    if (stopped) {
+      return;
+    }
     partitions =
         Partitions.builder(leases, settings("orders", holder.node(), ttl), Recipe.PARTITIONS)
             .retryInterval(RETRY_INTERVAL)
@@ -78,6 +82,7 @@ final class RecipeWork {
 
   /** Leaves the group and withdraws all acquires. Grants are released at their usual time. */
   synchronized void stop() {
+    stopped = true;
     clients.forEach(LockClient::stop);
     Partitions worker = partitions;
     partitions = null;
@@ -119,7 +124,9 @@ final class RecipeWork {
    * grant since {@link #forgetGrants}.
    */
   int recoveredLoad() {
-    return clients.stream().allMatch(LockClient::hadGrant) ? tasks.lasting() : -1;
+    return !clients.isEmpty() && clients.stream().allMatch(LockClient::hadGrant)
+        ? tasks.lasting()
+        : -1;
   }
 
   private static LeaseSettings settings(String name, String node, Duration ttl) {

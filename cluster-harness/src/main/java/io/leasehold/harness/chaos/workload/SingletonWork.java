@@ -7,7 +7,9 @@ import io.leasehold.singleton.Singleton.State;
 import io.leasehold.singleton.SingletonTask;
 import io.leasehold.time.Timer;
 import java.time.Duration;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * This node's singleton candidate, which steps down at random times. Confined to the workload's
@@ -18,12 +20,12 @@ final class SingletonWork {
   /** Short, to produce many task runs. */
   private static final Duration RETRY_INTERVAL = Duration.ofMillis(500);
 
-  private final Singleton singleton;
+  private final Supplier<Singleton> candidacy;
   private final Timer timer;
   private final Mix mix;
+  private volatile @Nullable Singleton singleton;
   private boolean stopped;
 
-  /** Starts competing for the singleton's lease. */
   SingletonWork(
       LeaseProvider leases,
       LeaseSettings settings,
@@ -33,33 +35,47 @@ final class SingletonWork {
       Mix mix) {
     this.timer = timer;
     this.mix = mix;
-    this.singleton =
-        Singleton.builder(leases, settings)
-            .retryInterval(RETRY_INTERVAL)
-            .timer(timer)
-            .random(random)
-            .start(task);
+    this.candidacy =
+        () ->
+            Singleton.builder(leases, settings)
+                .retryInterval(RETRY_INTERVAL)
+                .timer(timer)
+                .random(random)
+                .start(task);
   }
 
+  /** Starts competing for the singleton's lease, unless it has been stopped. */
   void start() {
-    var unused = timer.schedule(mix.untilStepDown(), this::stepDown);
+    if (!stopped) {
+      Singleton started = candidacy.get();
+      singleton = started;
+      stepDownLater(started);
+    }
   }
 
   /** Whether this node considers the task running locally. Thread-safe. */
   boolean isRunning() {
-    return singleton.state() == State.RUNNING;
+    Singleton started = singleton;
+    return started != null && started.state() == State.RUNNING;
   }
 
   /** Stops the task and releases the lease. */
   void stop() {
     stopped = true;
-    var unused = singleton.shutdown();
+    Singleton started = singleton;
+    if (started != null) {
+      var unused = started.shutdown();
+    }
   }
 
-  private void stepDown() {
+  private void stepDownLater(Singleton started) {
+    var unused = timer.schedule(mix.untilStepDown(), () -> stepDown(started));
+  }
+
+  private void stepDown(Singleton started) {
     if (!stopped) {
-      var unused = singleton.stepDown(mix.cooldown());
-      start();
+      var unused = started.stepDown(mix.cooldown());
+      stepDownLater(started);
     }
   }
 }

@@ -13,7 +13,8 @@ import java.util.random.RandomGenerator;
 /**
  * Limits a process' rate of acquires by the latency that it measures. Up to a target latency, it
  * delays nothing. Beyond it, callers pause in proportion to the excess, so the load settles at what
- * the machine can serve. Callers also wait for the first measurement.
+ * the machine can serve. In a new process, callers first wait until the latency is low enough for
+ * short leases to be renewed.
  *
  * <p>The latency is the median of the latest calls of one sequential caller. An outage delays only
  * one of them, and so does not lower the rate. Thread-safe.
@@ -29,6 +30,9 @@ final class Throttle {
   /** How often a pause is compared with the latency, so that it ends when the overload does. */
   private static final long REVIEW_NANOS = Duration.ofMillis(250).toNanos();
 
+  /** How long after the first measurement callers start, even at a high latency. */
+  private static final long START_NANOS_MAX = Duration.ofSeconds(20).toNanos();
+
   private static final int CALLS_MEASURED = 11;
 
   private final long targetNanos;
@@ -36,6 +40,8 @@ final class Throttle {
   private final RandomGenerator random;
   private final Deque<Long> latencies = new ArrayDeque<>();
   private Optional<Duration> median = Optional.empty();
+  private long firstMeasuredAt;
+  private boolean started;
 
   Throttle(Duration target, Ticker clock, RandomGenerator random) {
     this.targetNanos = target.toNanos();
@@ -55,6 +61,9 @@ final class Throttle {
   }
 
   private synchronized void add(long nanos) {
+    if (latencies.isEmpty()) {
+      firstMeasuredAt = clock.nanos();
+    }
     latencies.addLast(nanos);
     if (latencies.size() > CALLS_MEASURED) {
       latencies.removeFirst();
@@ -81,11 +90,7 @@ final class Throttle {
   }
 
   private void runWhenDue(Timer timer, long since, double spread, Runnable call) {
-    // Calls that queue up before the cluster can serve any would delay its start, and time out.
-    long left =
-        latency()
-            .map(latency -> (long) (spread * meanPauseNanos(latency)) - (clock.nanos() - since))
-            .orElse(REVIEW_NANOS);
+    long left = nanosLeft(since, spread);
     if (left <= 0) {
       call.run();
     } else {
@@ -96,7 +101,17 @@ final class Throttle {
     }
   }
 
-  private long meanPauseNanos(Duration latency) {
-    return Math.min(GAIN * (latency.toNanos() - targetNanos), MEAN_PAUSE_NANOS_MAX);
+  private synchronized long nanosLeft(long since, double spread) {
+    if (median.isEmpty()) {
+      // Calls that queue up before the cluster can serve any would delay its start, and time out.
+      return REVIEW_NANOS;
+    }
+    long now = clock.nanos();
+    long meanPause = GAIN * (median.get().toNanos() - targetNanos);
+    started =
+        started || meanPause <= MEAN_PAUSE_NANOS_MAX || now - firstMeasuredAt >= START_NANOS_MAX;
+    return started
+        ? (long) (spread * Math.min(meanPause, MEAN_PAUSE_NANOS_MAX)) - (now - since)
+        : REVIEW_NANOS;
   }
 }

@@ -219,7 +219,7 @@ public final class WorkloadCommand implements Callable<Integer> {
     new WorkTimer("sampler").repeat(SAMPLE_PAUSE, sampler::round);
     RecipeWork recipes = new RecipeWork(id, run, leases, ttl, recorder, mix(-seed * 31), throttle);
     Work work = new Work(clients, httpHolders, singleton, recipes, steady, operator, throttle);
-    var unused = timer.schedule(Duration.ZERO, work::start);
+    var unused = timer.schedule(Duration.ZERO, () -> work.start(timer));
     return work;
   }
 
@@ -301,13 +301,22 @@ public final class WorkloadCommand implements Callable<Integer> {
       Operator operator,
       Throttle throttle) {
 
-    void start() {
+    void start(WorkTimer timer) {
       operator.start();
       clients.forEach(WorkClient::start);
       httpHolders.forEach(HttpHolder::start);
-      singleton.start();
-      recipes.start();
+      throttle.schedule(timer, Duration.ZERO, () -> startUnlessClosed(singleton::start));
+      throttle.schedule(timer, Duration.ZERO, () -> startUnlessClosed(recipes::start));
       steady.start();
+    }
+
+    private static void startUnlessClosed(Runnable start) {
+      try {
+        start.run();
+      } catch (IllegalStateException e) {
+        // A graceful restart has closed the provider meanwhile. Rules L4 and L5 report other
+        // causes.
+      }
     }
 
     /**

@@ -46,6 +46,16 @@ final class ThrottleTest {
   }
 
   @Test
+  void callersOfANewProcessWaitUpToTwentySecondsForALowLatency() {
+    scheduleCallers(Duration.ZERO);
+    measure(10, ofSeconds(2));
+    assertThat(calls).isZero();
+
+    time.advance(ofSeconds(3));
+    assertThat(calls).isEqualTo(CALLERS);
+  }
+
+  @Test
   void noCallerPausesForMoreThanTwentySeconds() {
     measure(20, ofSeconds(30));
     scheduleCallers(Duration.ZERO);
@@ -72,7 +82,7 @@ final class ThrottleTest {
 
   @Test
   void pausesEndWithTheOverload() {
-    measure(20, ofSeconds(1));
+    measure(30, ofSeconds(1));
     scheduleCallers(Duration.ZERO);
     measure(6, FAST);
     assertThat(calls).isLessThan(CALLERS / 4);
