@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -41,7 +42,7 @@ final class Throttle {
   private final Deque<Long> latencies = new ArrayDeque<>();
   private Optional<Duration> median = Optional.empty();
   private long firstMeasuredAt;
-  private boolean started;
+  private OptionalLong startedAt = OptionalLong.empty();
 
   Throttle(Duration target, Ticker clock, RandomGenerator random) {
     this.targetNanos = target.toNanos();
@@ -108,10 +109,14 @@ final class Throttle {
     }
     long now = clock.nanos();
     long meanPause = GAIN * (median.get().toNanos() - targetNanos);
-    started =
-        started || meanPause <= MEAN_PAUSE_NANOS_MAX || now - firstMeasuredAt >= START_NANOS_MAX;
-    return started
-        ? (long) (spread * Math.min(meanPause, MEAN_PAUSE_NANOS_MAX)) - (now - since)
-        : REVIEW_NANOS;
+    if (startedAt.isEmpty()) {
+      if (meanPause > MEAN_PAUSE_NANOS_MAX && now - firstMeasuredAt < START_NANOS_MAX) {
+        return REVIEW_NANOS;
+      }
+      startedAt = OptionalLong.of(now);
+    }
+    // The wait for the start is not part of the pause, or all callers would begin at once.
+    long paused = Math.min(now - since, now - startedAt.getAsLong());
+    return (long) (spread * Math.min(meanPause, MEAN_PAUSE_NANOS_MAX)) - paused;
   }
 }

@@ -51,7 +51,9 @@ final class ThrottleTest {
     measure(10, ofSeconds(2));
     assertThat(calls).isZero();
 
-    time.advance(ofSeconds(3));
+    time.advance(ofSeconds(7));
+    assertThat(calls).as("they start gradually").isBetween(1, CALLERS / 2);
+    time.advance(ofSeconds(16));
     assertThat(calls).isEqualTo(CALLERS);
   }
 
