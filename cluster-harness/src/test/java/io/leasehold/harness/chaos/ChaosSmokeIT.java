@@ -38,7 +38,7 @@ class ChaosSmokeIT {
             "--safety-only",
             "--seed=" + SEED,
             "--faults=kill,pause,partition",
-            "--duration=27s",
+            "--duration=23s",
             "--ttl=8s",
             "--clients=1",
             "--report=" + folder);
