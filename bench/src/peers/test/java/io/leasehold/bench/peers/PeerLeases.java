@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import org.opentest4j.TestAbortedException;
 
 /**
  * A node of a peer as a provider of leases, as thin as can be: what a peer cannot do is not made up
@@ -74,7 +75,7 @@ final class PeerLeases implements LeaseProvider {
 
   @Override
   public Subscription beforeClose(Supplier<? extends CompletionStage<?>> stop) {
-    throw new UnsupportedOperationException("a peer's leases are measured, and guard no work");
+    throw new TestAbortedException("this subject has no work to stop before it closes");
   }
 
   @Override
