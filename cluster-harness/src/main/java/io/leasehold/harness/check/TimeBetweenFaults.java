@@ -7,6 +7,7 @@ import io.leasehold.harness.check.history.HistoryEvent.Mark;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 
 /**
  * The time from the first injected fault to the end of the faults in which none was active. Only
@@ -17,13 +18,19 @@ import java.util.Locale;
  */
 record TimeBetweenFaults(long freeNanos, long settlingNanos, long stalledNanos) {
 
+  /** These kinds set up a condition for the whole run. */
+  private static final Set<String> CONDITIONS = Set.of("drift", "large-session");
+
   static TimeBetweenFaults of(History history) {
     List<FaultSpan> injected =
         history.faults().stream()
             .filter(span -> !span.isStall() && span.fault().injected())
             .toList();
     List<Disturbance> active =
-        injected.stream().map(span -> new Disturbance(span.beganAt(), span.endedAt())).toList();
+        injected.stream()
+            .filter(span -> !CONDITIONS.contains(span.fault().kind()))
+            .map(span -> new Disturbance(span.beganAt(), span.endedAt()))
+            .toList();
     long to = history.faultsOverAt();
     long from = active.stream().mapToLong(Disturbance::from).min().orElse(to);
     long between = new FaultFreeTime(active, 0).nanosBetween(from, to);

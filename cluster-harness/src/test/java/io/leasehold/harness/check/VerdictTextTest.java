@@ -82,6 +82,7 @@ final class VerdictTextTest {
   @Test
   void timeBetweenFaultsIsSplitIntoFreeTimeSettlingAndStalls() {
     List<HistoryEvent> events = new ArrayList<>();
+    events.add(new Fault(0, 99, true, "drift", List.of("n1"), Map.of(), false, true, ""));
     addFault(events, "pause", 10_000, 15_000);
     addFault(events, Fault.STALL, 16_000, 17_000);
     addFault(events, Fault.STALL, 33_000, 35_000);
