@@ -120,7 +120,7 @@
     <unit.test.jvms>1</unit.test.jvms>
 
     <!-- The default build runs every *Test and no *IT, with these exceptions. The profile "long" runs the rest. -->
-    <long.unit.tests>*SimulationTest,PlantedFaultsTest,ChurnTest,ForgedHistoryTest</long.unit.tests>
+    <long.unit.tests>*SimulationTest,PlantedFaultsTest,ChurnTest,ForgedHistoryTest,ForgedRealHistoryTest</long.unit.tests>
     <quick.integration.tests>OldFolderIT,StoreNodeIT,SingleNodeIT,PublicOptionsIT</quick.integration.tests>
     <surefire.included>*Test</surefire.included>
     <surefire.excluded>${long.unit.tests}</surefire.excluded>

@@ -62,16 +62,20 @@ final class Origins {
   /**
    * The request of a killed process may still be granted, and then expires. A release from that
    * process arrives before its successor has had a response. After a graceful shutdown, the
-   * successor itself completes the releases.
+   * successor itself completes the releases, within a response time.
    */
   private boolean mayHaveReleased(Call call, Grant grant) {
     Handle caller = call.handle();
+    boolean closed = history.nodeOf(caller).closedAt() != Call.NEVER;
+    long delay = closed ? history.header().parameters().answerNanos() : 0;
     return HttpOwners.includes(caller)
-        || history.nodeOf(caller).closedAt() != Call.NEVER
         || lease.calls().stream()
             .filter(next -> next.handle().run() > caller.run() && isByHolder(next, grant))
             .noneMatch(
-                next -> next.isAcquire() && next.isOk() && next.returnedAt() < grant.startsAfter());
+                next ->
+                    next.isAcquire()
+                        && next.isOk()
+                        && next.returnedAt() + delay < grant.startsAfter());
   }
 
   private boolean mayHaveEndedDuring(Call call, Grant grant) {

@@ -12,13 +12,17 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * A history gets the verdict and totals that its release printed: b6c38a8 for format 1, and f9b15d6
- * for format 2.
+ * A history gets the verdict and totals that its release printed: b6c38a8 for format 1, f9b15d6 for
+ * format 2, and the commit that added the file for format 3.
  */
 final class OldHistoryTest {
 
   @ParameterizedTest(name = "format {0}")
-  @CsvSource({"1, 203, 37084, 3, 0, 0, 0, 0", "2, 605, 130387, 7, 43, 83, 25, 63"})
+  @CsvSource({
+    "1, 203, 37084, 3, 0, 0, 0, 0",
+    "2, 605, 130387, 7, 43, 83, 25, 63",
+    "3, 7867, 924325, 14, 93, 245, 160, 358"
+  })
   void historyInAReleasedFormatKeepsItsVerdictAndTotals(
       int format,
       long calls,
