@@ -52,7 +52,8 @@ final class ChaosNetworksIT {
   void leaderIsKilledAcrossRegions() throws Exception {
     assumeTrue(Files.exists(Path.of("/dev/net/tun")), "needs /dev/net/tun");
 
-    Verdict verdict = run("--network regions --faults kill,drift --duration 50s");
+    // Long enough for four kills, because L9 cannot fail with fewer than three.
+    Verdict verdict = run("--network regions --faults kill,drift --duration 80s");
 
     assertThat(output).contains("measured round trips");
     assertExercised(verdict, Rule.L7, Rule.L8, Rule.L9);
