@@ -8,6 +8,7 @@ import io.leasehold.raft.FakeMembers.Fault;
 import io.leasehold.time.VirtualTime;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -117,6 +118,54 @@ final class ClusterIdentityTest {
 
     assertThat(lease.checkAlive()).isFalse();
     assertThat(members.result(client.inspector().list())).isEmpty();
+  }
+
+  /** The cluster stops, and another of its name starts at the IP addresses that it had. */
+  private Lease heldUntilAnotherClusterTakesTheAddresses(Consumer<String> updateName) {
+    for (String id : FakeMembers.IDS) {
+      members.ips.put(id, "192.0.2." + id.substring(1));
+      members.names.put(id, List.of(members.ips.get(id)));
+    }
+    RemoteLeases client = members.connect("n1:1,n2:1,n3:1");
+    Lease lease = held(client);
+    members.foreign.addAll(members.ips.values());
+    members.ips.clear();
+    FakeMembers.IDS.forEach(updateName);
+    members.setAll(Fault.DOWN);
+    time.advance(Duration.ofMinutes(2));
+    return lease;
+  }
+
+  private void moveToNewAddress(String id) {
+    members.ips.put(id, "198.51.100." + id.substring(1));
+    members.names.put(id, List.of(members.ips.get(id)));
+  }
+
+  @ParameterizedTest(name = "the names resolve meanwhile: {0}")
+  @ValueSource(booleans = {true, false})
+  void formerIpAddressesProveNoReplacement(boolean resolve) {
+    Lease lease =
+        heldUntilAnotherClusterTakesTheAddresses(
+            resolve ? this::moveToNewAddress : id -> members.names.put(id, List.of()));
+
+    FakeMembers.IDS.forEach(this::moveToNewAddress);
+    members.setAll(Fault.NONE);
+    time.advance(Duration.ofSeconds(10));
+
+    assertNothingReachedTheOtherCluster();
+    assertThat(lease.checkAlive()).isTrue();
+    assertThat(members.stream().member).isIn(FakeMembers.IDS);
+  }
+
+  @Test
+  void reportedIpAddressesExpire() {
+    heldUntilAnotherClusterTakesTheAddresses(this::moveToNewAddress);
+    members.streams.clear();
+    time.advance(Duration.ofMinutes(1));
+
+    assertThat(members.streams)
+        .isNotEmpty()
+        .allMatch(each -> FakeMembers.IDS.contains(each.member));
   }
 
   @Test

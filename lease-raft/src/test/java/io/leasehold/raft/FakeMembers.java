@@ -187,7 +187,7 @@ final class FakeMembers implements Network {
 
   @Override
   public Connection open(Address address, List<Request> first, Listener listener) {
-    FakeStream stream = new FakeStream(memberAt(address.host()), listener);
+    FakeStream stream = new FakeStream(address.host(), listener);
     streams.add(stream);
     first.forEach(stream::send);
     return stream;
@@ -208,6 +208,7 @@ final class FakeMembers implements Network {
   }
 
   final class FakeStream implements Connection, LeaseStore.Watcher {
+    final String host;
     final String member;
     final long openedNanos = time.nanos();
     final Set<Watch> watches = new HashSet<>();
@@ -218,8 +219,9 @@ final class FakeMembers implements Network {
     boolean open = true;
     boolean standby;
 
-    FakeStream(String member, Listener listener) {
-      this.member = member;
+    FakeStream(String host, Listener listener) {
+      this.host = host;
+      this.member = memberAt(host);
       this.listener = listener;
       this.isForeign = foreign.contains(member);
     }

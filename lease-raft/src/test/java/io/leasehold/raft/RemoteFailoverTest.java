@@ -361,6 +361,28 @@ final class RemoteFailoverTest {
   }
 
   @Test
+  void aClientAtAReportedAddressReturnsToTheNameOnceItsMemberRespondsThere() {
+    members.ips.put("n2", "192.0.2.2");
+    members.ips.put("n3", "192.0.2.3");
+    members.names.put("n3", List.of("192.0.2.3"));
+    members.names.put("n2", List.of("192.0.2.2"));
+    members.names.put("seed", List.of("192.0.2.2"));
+    Lease lease = held(members.connect("seed:1"), TTL);
+    members.set("n2", Fault.DOWN);
+    time.advance(TTL);
+    members.ips.put("n2", "198.51.100.2");
+    members.setAll(Fault.NONE);
+    time.advance(Duration.ofMinutes(2));
+    assertThat(members.stream().host).isEqualTo("198.51.100.2");
+
+    members.names.remove("n2");
+    time.advance(Duration.ofMinutes(5));
+
+    assertThat(members.stream().host).isEqualTo("n2");
+    assertThat(lease.checkAlive()).isTrue();
+  }
+
+  @Test
   void reportedIpAddressesOfAnotherNetworkAreNotTried() {
     for (String id : List.of("n2", "n3")) {
       members.ips.put(id, "192.0.2." + id.substring(1));

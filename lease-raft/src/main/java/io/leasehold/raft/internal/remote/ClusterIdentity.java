@@ -7,7 +7,6 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -17,7 +16,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps a client with the first cluster that it reaches. Another cluster of that name is accepted
- * only if it has taken the first one's place. Confined to the strand.
+ * only if it has taken the first one's place, which only a current name lookup can show: an IP
+ * address may have been reused. Confined to the strand.
  */
 final class ClusterIdentity {
 
@@ -37,15 +37,15 @@ final class ClusterIdentity {
   /** The seeds that have led to the cluster, each with the IP address that did so last. */
   private final Map<Address, Address> ownSeeds = new HashMap<>();
 
-  /**
-   * Maps a member's id to the id of a different cluster that now responds at that member's address.
-   */
-  private final Map<String, String> replacements = new HashMap<>();
+  /** By member id, the other cluster that has last responded at that member's address. */
+  private final Map<String, Replacement> replacements = new HashMap<>();
 
   private final Set<String> reported = new HashSet<>();
   private String id = "";
   private boolean reachable;
   private long absentSinceNanos;
+
+  private record Replacement(Address address, String cluster) {}
 
   ClusterIdentity(String client, MemberAddresses addresses, Ticker ticker) {
     this.ticker = ticker;
@@ -94,19 +94,27 @@ final class ClusterIdentity {
   }
 
   private boolean hasReplaced(Address address, String other, MemberStream own) {
-    String member = addresses.memberAt(address);
-    if (!member.isEmpty()) {
-      replacements.put(member, other);
-    }
-    boolean atOwnAddress = !member.isEmpty();
-    for (Map.Entry<Address, List<Address>> seed : addresses.bySeed().entrySet()) {
-      Address known = ownSeeds.get(seed.getKey());
-      List<Address> now = seed.getValue();
+    Optional<String> member = addresses.memberResolvingTo(address);
+    member.ifPresent(each -> replacements.put(each, new Replacement(address, other)));
+    boolean atOwnAddress = member.isPresent();
+    for (Address seed : addresses.bySeed().keySet()) {
+      Address known = ownSeeds.get(seed);
       atOwnAddress |=
-          known != null && now.contains(address) && (known.equals(address) || !now.contains(known));
+          known != null
+              && addresses.isCurrent(seed, address)
+              && (known.equals(address) || !addresses.isCurrent(seed, known));
     }
+    long replaced =
+        replacements.entrySet().stream()
+            .filter(each -> each.getValue().cluster().equals(other))
+            .filter(
+                each ->
+                    addresses
+                        .memberResolvingTo(each.getValue().address())
+                        .equals(Optional.of(each.getKey())))
+            .count();
     int members = Math.max(own.topology().getVoters(), own.topology().getMembersCount());
-    return Collections.frequency(replacements.values(), other) > members / 2
+    return replaced > members / 2
         || (atOwnAddress && !reachable && ticker.nanos() - absentSinceNanos >= ABSENCE.toNanos());
   }
 

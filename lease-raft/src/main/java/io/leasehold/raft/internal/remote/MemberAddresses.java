@@ -11,6 +11,7 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
@@ -27,11 +28,19 @@ import org.slf4j.LoggerFactory;
  *
  * <p>After a member has restarted at a new IP address, DNS and the JVM's cache keep the old one for
  * tens of seconds. Members report the new one sooner. Their reports are used once one of them has
- * matched a lookup, which shows that this client reaches the members at the same IP addresses.
+ * matched a lookup, which shows that this client reaches the members at the same IP addresses. A
+ * report only says where to look for the client's own cluster. It never {@linkplain #isCurrent
+ * proves} whose address it is.
  */
 final class MemberAddresses {
 
   private static final Logger LOG = LoggerFactory.getLogger(MemberAddresses.class);
+
+  /** How long the reports outlast the stream that kept them up to date. */
+  private static final long REPORT_NANOS = 30_000_000_000L;
+
+  /** How long a lookup counts as current. Each round of a search repeats the lookups. */
+  private static final long LOOKUP_NANOS = 10_000_000_000L;
 
   private final Network network;
   private final ClientRuntime runtime;
@@ -39,12 +48,14 @@ final class MemberAddresses {
   private final Random random;
   private final Map<String, Address> advertised = new TreeMap<>();
   private final Map<Address, List<Address>> resolved = new HashMap<>();
+  private final Map<Address, Long> resolvedNanos = new HashMap<>();
   private final Set<Address> resolving = new HashSet<>();
   private final Map<String, Address> reported = new TreeMap<>();
 
   /** The members whose reported address has once been the result of a lookup. */
   private final Set<String> matched = new HashSet<>();
 
+  private @Nullable MemberStream reporter;
   private Runnable onResolved = () -> {};
 
   MemberAddresses(
@@ -62,6 +73,8 @@ final class MemberAddresses {
       // know only part of the cluster.
       advertised.clear();
     }
+    reporter = source;
+    reported.keySet().retainAll(Set.of(source.member())); // No member reports its own address.
     for (Endpoint endpoint : source.topology().getMembersList()) {
       try {
         Address name = Address.parse(endpoint.getAddress());
@@ -74,7 +87,7 @@ final class MemberAddresses {
       }
     }
     resolved.keySet().retainAll(names());
-    reported.keySet().retainAll(advertised.keySet());
+    resolvedNanos.keySet().retainAll(resolved.keySet());
     matched.retainAll(advertised.keySet());
     compareReports();
   }
@@ -94,7 +107,34 @@ final class MemberAddresses {
   }
 
   private Map<String, Address> usableReports() {
-    return matched.isEmpty() ? Map.of() : reported;
+    boolean expired =
+        reporter == null || (!reporter.isResponsive() && reporter.quietNanos() > REPORT_NANOS);
+    return expired || matched.isEmpty() ? Map.of() : reported;
+  }
+
+  /** Whether a seed or advertised name leads to this address, as far as this client knows. */
+  boolean isResolved(Address address) {
+    return resolved.values().stream().anyMatch(found -> found.contains(address));
+  }
+
+  /** Whether the latest lookup of a name is recent, was successful and had this result. */
+  boolean isCurrent(Address name, Address address) {
+    Long nanos = resolvedNanos.get(name);
+    return nanos != null
+        && runtime.nowNanos() - nanos < LOOKUP_NANOS
+        && resolved.getOrDefault(name, List.of()).contains(address);
+  }
+
+  /**
+   * Returns the only member whose advertised name {@linkplain #isCurrent now} leads to an address.
+   */
+  Optional<String> memberResolvingTo(Address address) {
+    List<String> members =
+        advertised.entrySet().stream()
+            .filter(each -> each.getValue().equals(address) || isCurrent(each.getValue(), address))
+            .map(Map.Entry::getKey)
+            .toList();
+    return members.size() == 1 ? Optional.of(members.get(0)) : Optional.empty();
   }
 
   /** Whether only a lookup leads to this address, and its member is reported to be elsewhere. */
@@ -141,9 +181,11 @@ final class MemberAddresses {
   private void lookupEnded(
       Address name, @Nullable List<Address> found, BiConsumer<Address, String> onFailure) {
     if (found == null) {
+      resolvedNanos.remove(name);
       onFailure.accept(name, Network.UNKNOWN_HOST);
     } else {
       resolved.put(name, found);
+      resolvedNanos.put(name, runtime.nowNanos());
       compareReports();
     }
     resolving.remove(name);

@@ -48,6 +48,10 @@ final class MemberSelector implements MemberSearch.Owner, MemberStream.Owner {
   private Goal goal = Goal.STAY;
   private long verifiedNanos;
   private boolean verifying;
+
+  /** Whether only a member's report leads to the address of the selected stream. */
+  private boolean hinted;
+
   private boolean closed;
   private volatile @Nullable ConnectionStatus status;
 
@@ -168,7 +172,9 @@ final class MemberSelector implements MemberSearch.Owner, MemberStream.Owner {
       verify(index);
     }
     boolean mayFollowLeader = settings.discovery() && !listener.isWatching();
-    if ((!budget.isSlow() && placement.committed(Objects.requireNonNull(latest), mayFollowLeader))
+    MemberStream member = Objects.requireNonNull(latest);
+    hinted = hinted && !addresses.isResolved(member.address());
+    if ((!budget.isSlow() && placement.committed(member, mayFollowLeader, hinted))
         || goal != Goal.STAY) {
       review();
     }
@@ -270,6 +276,11 @@ final class MemberSelector implements MemberSearch.Owner, MemberStream.Owner {
     List<Address> all = addresses.inOrder(latest);
     if (goal == Goal.RELOCATE) {
       String target = target();
+      if (latest != null && latest.member().equals(target)) {
+        return addresses.isResolved(latest.address())
+            ? List.of()
+            : addresses.select(all, target::equals).filter(addresses::isResolved).toList();
+      }
       return target.isEmpty()
           ? List.of()
           : Stream.concat(
@@ -285,7 +296,9 @@ final class MemberSelector implements MemberSearch.Owner, MemberStream.Owner {
 
   @Override
   public String avoided() {
-    return latest != null && isResponsive() ? latest.member() : "";
+    return latest != null && isResponsive() && !latest.member().equals(target())
+        ? latest.member()
+        : "";
   }
 
   @Override
@@ -375,6 +388,7 @@ final class MemberSelector implements MemberSearch.Owner, MemberStream.Owner {
       commits.end();
     }
     latest = stream;
+    hinted = !addresses.isResolved(stream.address());
     reads.end();
     addresses.update(stream);
     placement.connected(stream.member());

@@ -6,7 +6,8 @@ import java.util.random.RandomGenerator;
 /**
  * Decides when a client leaves a healthy member. A busy client moves to the leader, which saves a
  * hop per batch. After a failover, any other client returns to the member that it used before, so
- * that clients spread out again after a restart. Not thread-safe.
+ * that clients spread out again after a restart. A client at an address that was only reported
+ * returns to its member's name in the same way. Not thread-safe.
  */
 final class Placement {
 
@@ -63,8 +64,12 @@ final class Placement {
     postponeReturn();
   }
 
-  /** Counts a batch, and returns whether a move begins. */
-  boolean committed(MemberStream stream, boolean mayFollowLeader) {
+  /**
+   * Counts a batch, and returns whether a move begins.
+   *
+   * @param hinted whether no name leads to the stream's address
+   */
+  boolean committed(MemberStream stream, boolean mayFollowLeader, boolean hinted) {
     long now = ticker.nanos();
     if (now - secondStartNanos >= SECOND_NANOS) {
       secondStartNanos = now;
@@ -76,7 +81,7 @@ final class Placement {
           && now - moveStartNanos >= LEADER_RETRY_NANOS
           && begin(stream.topology().getLeader());
     }
-    if (now - returnNanos >= 0 && !stream.member().equals(home)) {
+    if (now - returnNanos >= 0 && (hinted || !stream.member().equals(home))) {
       returns++;
       postponeReturn();
       return begin(home);
