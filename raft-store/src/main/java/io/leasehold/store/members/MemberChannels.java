@@ -5,7 +5,9 @@ import io.leasehold.store.guard.CallerGuard;
 import io.leasehold.store.workaround.HostResolverProvider;
 import io.leasehold.text.Quoted;
 import java.net.InetAddress;
+import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.apache.ratis.grpc.GrpcUtil;
 import org.apache.ratis.thirdparty.io.grpc.CallOptions;
@@ -37,7 +39,7 @@ public record MemberChannels(
 
   /** Creates channels for a caller that is no member. */
   public MemberChannels(String from, Optional<SslContext> tls) {
-    this(from, Optional.empty(), tls, new Routes());
+    this(from, Optional.empty(), tls, new Routes(System::nanoTime));
   }
 
   /** Returns a channel that connects on first use, by the member's current route. */
@@ -61,6 +63,17 @@ public record MemberChannels(
             .intercept(new Calls(onResponse));
     tls.ifPresentOrElse(builder::sslContext, builder::usePlaintext);
     return builder.build();
+  }
+
+  /**
+   * Asks a member over a channel of its current route. Fails if another process has taken over a
+   * pinned address, so that no decision rests on that process.
+   */
+  CompletableFuture<PeerInfo> ask(
+      Member member, Channel channel, PeerQuestion question, Duration limit) {
+    Optional<Routes.Pin> pin = routes.pin(member);
+    CompletableFuture<PeerInfo> response = PeerInfoService.ask(channel, question, limit);
+    return pin.isEmpty() ? response : response.thenApply(pin.get()::require);
   }
 
   /**

@@ -229,7 +229,7 @@ public final class MemberLink implements AutoCloseable {
 
   CompletableFuture<PeerInfo> fetchInfo(PeerQuestion question, Duration limit) {
     return channel()
-        .map(current -> PeerInfoService.ask(current, question, limit))
+        .map(current -> channels.ask(member, current, question, limit))
         .orElseGet(() -> CompletableFuture.failedFuture(new IllegalStateException(CLOSED)));
   }
 

@@ -9,16 +9,19 @@ import io.leasehold.store.StoreOptions;
 import io.leasehold.store.codec.EntryCodec;
 import io.leasehold.store.folder.DataDirectory;
 import io.leasehold.store.folder.FormatsFile;
+import io.leasehold.store.folder.PeerIdentity;
 import io.leasehold.store.folder.Peers;
 import io.leasehold.store.workaround.PeerTimers;
 import io.leasehold.store.workaround.ServerView;
 import io.leasehold.time.Ticker;
 import io.leasehold.time.Timer;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
@@ -50,6 +53,10 @@ public final class Membership implements AutoCloseable {
   private final Routes routes;
   private final Listener listener;
   private final Callers callers;
+  private final DuplicateCallers duplicates;
+  private final Ticker ticker;
+  private final long startNanos;
+  private final long runId = UUID.randomUUID().getLeastSignificantBits();
   private final PeerDiscovery search;
   private final MemberWatch watch;
   private final Supplier<ReplicaCondition> condition;
@@ -71,6 +78,9 @@ public final class Membership implements AutoCloseable {
 
     /** Returns the last log index, flushed or not; -1 if the log is empty. */
     long lastIndex();
+
+    /** Returns the last log index that is on disk. Takes no lock. */
+    long flushedIndex();
   }
 
   public interface Listener {
@@ -113,6 +123,9 @@ public final class Membership implements AutoCloseable {
     this.advice = new ReplacementAdvice(options.autoReplaceAfter(), replacementLimit);
     this.watch = new MemberWatch(pauses, ticker, roster::peer, this::otherDirectory);
     this.callers = new Callers(directory.identity().peer(), ticker);
+    this.duplicates = new DuplicateCallers(config.nodeId(), ticker);
+    this.ticker = ticker;
+    this.startNanos = ticker.nanos();
     this.search = new PeerDiscovery(config, options, directory.identity(), callers, roster, timer);
     this.polls =
         new PeerPolls(
@@ -138,6 +151,11 @@ public final class Membership implements AutoCloseable {
     return callers;
   }
 
+  /** Returns a warning while another cluster, or a second process of one member, calls. */
+  public Optional<String> callerWarning() {
+    return callers.warning().or(duplicates::warning);
+  }
+
   PeerInfo peerInfo() {
     if (!local.isBound()) {
       return peerInfo(-1, Optional.empty());
@@ -157,7 +175,22 @@ public final class Membership implements AutoCloseable {
           question.caller().ifPresent(polls::recordAddresses);
           return own;
         },
-        (caller, ip) -> routes.hint(caller.id(), caller, ip));
+        this::called);
+  }
+
+  private void called(PeerInfo caller, Member listed, InetAddress source) {
+    if (!local.isBound() || !caller.groupId().equals(Optional.of(groupId()))) {
+      return;
+    }
+    roster
+        .configured(PeerIdentity.nameOf(caller.peer()))
+        .ifPresent(
+            member -> {
+              duplicates.called(caller, source);
+              if (member.peer().equals(caller.peer()) && member.member().equals(listed)) {
+                routes.hint(listed.id(), listed, source);
+              }
+            });
   }
 
   RaftGroupId groupId() {
@@ -182,7 +215,12 @@ public final class Membership implements AutoCloseable {
         replacementLimit.ages(),
         Optional.of(directory.identity().proposed().map(id -> id.getUuid().toString()).orElse("")),
         Optional.of(condition.get()),
-        Optional.of(routes.connected()));
+        Optional.of(routes.connected()),
+        Optional.of(
+            new PeerInfo.Run(
+                runId,
+                Duration.ofNanos(ticker.nanos() - startNanos),
+                group.isPresent() ? local.flushedIndex() : -1)));
   }
 
   /**

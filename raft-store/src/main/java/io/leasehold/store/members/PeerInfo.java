@@ -26,6 +26,7 @@ import org.apache.ratis.protocol.RaftPeerId;
  *     absent from older versions
  * @param condition empty from older versions
  * @param connected its {@link Routes#connected}; empty up to release 4
+ * @param run empty up to release 5
  */
 record PeerInfo(
     RaftPeerId peer,
@@ -40,7 +41,16 @@ record PeerInfo(
     Map<String, Duration> replacements,
     Optional<String> proposal,
     Optional<ReplicaCondition> condition,
-    Optional<Map<Member, InetAddress>> connected) {
+    Optional<Map<Member, InetAddress>> connected,
+    Optional<Run> run) {
+
+  /**
+   * The time from a node's start to its stop.
+   *
+   * @param id chosen at random at the start
+   * @param flushedIndex the last entry that the node's log has on disk
+   */
+  record Run(long id, Duration uptime, long flushedIndex) {}
 
   PeerInfo(
       RaftPeerId peer,
@@ -61,7 +71,12 @@ record PeerInfo(
         Map.of(),
         Optional.empty(),
         Optional.empty(),
+        Optional.empty(),
         Optional.empty());
+  }
+
+  Optional<Long> runId() {
+    return run.map(Run::id);
   }
 
   Optional<RaftGroupId> groupId() {

@@ -7,6 +7,7 @@ import io.leasehold.store.codec.proto.ConnectionsProto;
 import io.leasehold.store.codec.proto.IntroductionProto;
 import io.leasehold.store.codec.proto.IntroductionQuestionProto;
 import io.leasehold.store.codec.proto.MemberProto;
+import io.leasehold.store.codec.proto.RunProto;
 import io.leasehold.store.folder.PeerIdentity;
 import io.leasehold.store.guard.CallerGuard;
 import io.leasehold.text.Quoted;
@@ -23,7 +24,6 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
@@ -38,7 +38,6 @@ import org.apache.ratis.thirdparty.io.grpc.Channel;
 import org.apache.ratis.thirdparty.io.grpc.Grpc;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
-import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
 import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.apache.ratis.thirdparty.io.grpc.stub.ClientCalls;
@@ -84,26 +83,41 @@ final class PeerInfoService {
     }
   }
 
-  static ServerServiceDefinition service(Function<PeerQuestion, PeerInfo> self) {
-    return service(self, (caller, ip) -> {});
+  /** Receives the calls in which a node describes itself. */
+  interface CallListener {
+
+    /**
+     * Notes one call.
+     *
+     * @param listed the caller's entry in its own member list
+     */
+    void called(PeerInfo caller, Member listed, InetAddress source);
   }
 
-  /**
-   * @param calledFrom receives each caller's entry in its own member list, and its source address
-   */
+  static ServerServiceDefinition service(Function<PeerQuestion, PeerInfo> self) {
+    return service(self, (caller, listed, source) -> {});
+  }
+
   static ServerServiceDefinition service(
-      Function<PeerQuestion, PeerInfo> self, BiConsumer<Member, InetAddress> calledFrom) {
-    ServerCallHandler<IntroductionQuestionProto, IntroductionProto> handler =
-        ServerCalls.asyncUnaryCall((question, answer) -> respond(question, self, answer));
+      Function<PeerQuestion, PeerInfo> self, CallListener listener) {
     return ServerServiceDefinition.builder(SERVICE)
         .addMethod(
             INTRODUCE,
             (call, headers) -> {
               Optional<InetAddress> source = remoteIp(call.getAttributes());
-              Optional.ofNullable(headers.get(CALLER))
-                  .flatMap(text -> member(new String(text, UTF_8)))
-                  .ifPresent(caller -> source.ifPresent(ip -> calledFrom.accept(caller, ip)));
-              return handler.startCall(call, headers);
+              Optional<Member> listed =
+                  Optional.ofNullable(headers.get(CALLER))
+                      .flatMap(text -> member(new String(text, UTF_8)));
+              Function<PeerQuestion, PeerInfo> notifying =
+                  question -> {
+                    if (question.caller().isPresent() && listed.isPresent() && source.isPresent()) {
+                      listener.called(question.caller().get(), listed.get(), source.get());
+                    }
+                    return self.apply(question);
+                  };
+              return ServerCalls.<IntroductionQuestionProto, IntroductionProto>asyncUnaryCall(
+                      (question, answer) -> respond(question, notifying, answer))
+                  .startCall(call, headers);
             })
         .build();
   }
@@ -219,7 +233,21 @@ final class PeerInfoService {
         .map(ReplicaCondition::avoidsLeadership)
         .ifPresent(proto::setAvoidsLeadership);
     peerInfo.connected().map(PeerInfoService::proto).ifPresent(proto::setConnections);
+    peerInfo.run().map(PeerInfoService::proto).ifPresent(proto::setRun);
     return proto.build();
+  }
+
+  private static RunProto proto(PeerInfo.Run run) {
+    return RunProto.newBuilder()
+        .setId(run.id())
+        .setUptimeMillis(run.uptime().toMillis())
+        .setFlushedIndex(run.flushedIndex())
+        .build();
+  }
+
+  private static PeerInfo.Run run(RunProto proto) {
+    return new PeerInfo.Run(
+        proto.getId(), Duration.ofMillis(proto.getUptimeMillis()), proto.getFlushedIndex());
   }
 
   private static ConnectionsProto proto(Map<Member, InetAddress> connected) {
@@ -289,7 +317,8 @@ final class PeerInfoService {
         ages(proto.getReplacementAgesMap()),
         proto.hasProposal() ? Optional.of(proto.getProposal()) : Optional.empty(),
         proto.hasAppliedIndex() ? Optional.of(condition(proto)) : Optional.empty(),
-        proto.hasConnections() ? Optional.of(connected(proto.getConnections())) : Optional.empty());
+        proto.hasConnections() ? Optional.of(connected(proto.getConnections())) : Optional.empty(),
+        proto.hasRun() ? Optional.of(run(proto.getRun())) : Optional.empty());
   }
 
   private static ReplicaCondition condition(IntroductionProto proto) {

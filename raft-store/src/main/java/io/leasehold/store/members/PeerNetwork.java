@@ -4,6 +4,7 @@ import io.leasehold.concurrent.Threads;
 import io.leasehold.store.Member;
 import io.leasehold.store.folder.PeerIdentity;
 import io.leasehold.store.members.Reconnector.Connection;
+import io.leasehold.store.members.Reconnector.Found;
 import io.leasehold.store.members.Reconnector.Search;
 import io.leasehold.store.members.Reconnector.State;
 import io.leasehold.store.workaround.LogAppenders;
@@ -21,6 +22,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
+import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -75,14 +78,16 @@ public record PeerNetwork(
     Optional<CompletableFuture<Optional<PeerInfo>>> response =
         connection == Connection.REQUESTS
             ? roster.link(member.id()).map(link -> polls.poll(link, limit))
-            : channel(member, connection).map(channel -> ask(channel, limit));
+            : channel(member, connection).map(channel -> ask(member, channel, limit));
     return response
         .map(info -> info.thenApply(answer -> isFrom(member, answer)))
         .orElseGet(() -> CompletableFuture.completedFuture(false));
   }
 
-  private static CompletableFuture<Optional<PeerInfo>> ask(ManagedChannel channel, Duration limit) {
-    return PeerInfoService.ask(channel, PeerQuestion.PLAIN, limit)
+  private CompletableFuture<Optional<PeerInfo>> ask(
+      Member member, ManagedChannel channel, Duration limit) {
+    return channels
+        .ask(member, channel, PeerQuestion.PLAIN, limit)
         .handle((answer, failure) -> Optional.ofNullable(answer));
   }
 
@@ -92,7 +97,9 @@ public record PeerNetwork(
    */
   private boolean isFrom(Member member, Optional<PeerInfo> answer) {
     PeerIdentity self = PeerIdentity.of(roster.peer(node));
+    RaftGroupId group = local.division().getMemberId().getGroupId();
     return answer
+        .filter(info -> info.groupId().orElse(group).equals(group))
         .map(info -> PeerIdentity.of(info.peer()))
         .filter(peer -> peer.name().equals(member.id()) && peer.isNear(self))
         .isPresent();
@@ -105,43 +112,48 @@ public record PeerNetwork(
 
   /** Uses its own thread, because name lookups and connecting block. */
   @Override
-  public CompletableFuture<Search> search(Member member, List<Optional<InetAddress>> candidates) {
+  public CompletableFuture<Search> search(
+      Member member, List<Optional<InetAddress>> candidates, Predicate<Found> accepts) {
     return CompletableFuture.supplyAsync(
-            () -> searchNow(member, candidates),
+            () -> searchNow(member, candidates, accepts),
             task -> Threads.daemon("leasehold-" + node + "-reconnect", task).start())
         .exceptionally(
             failure -> {
               LOG.debug("node {} cannot search for {}", node, member.id(), failure);
-              return Search.failed(false);
+              return new Search(false, Optional.empty());
             });
   }
 
-  private Search searchNow(Member member, List<Optional<InetAddress>> candidates) {
+  private Search searchNow(
+      Member member, List<Optional<InetAddress>> candidates, Predicate<Found> accepts) {
     boolean listens = false;
     for (Optional<InetAddress> ip : candidates) {
       // The port probe is much cheaper than a channel, and has a much shorter timeout.
       if (PortProbe.of(member, ip, timers.portProbe()) == PortProbe.OPEN) {
         listens = true;
-        Optional<InetAddress> reached = reach(member, ip);
-        if (reached.isPresent()) {
-          return new Search(true, reached, ip);
+        Optional<Found> found = reach(member, ip).filter(accepts);
+        if (found.isPresent()) {
+          return new Search(true, found);
         }
       }
     }
-    return Search.failed(listens);
+    return new Search(listens, Optional.empty());
   }
 
-  /** Returns the address at which the member responded by a route, if it did. */
-  private Optional<InetAddress> reach(Member member, Optional<InetAddress> route) {
+  /** Returns the response by a route, if it comes from a node of the member's name. */
+  private Optional<Found> reach(Member member, Optional<InetAddress> route) {
     AtomicReference<InetAddress> reached = new AtomicReference<>();
     ManagedChannel channel = channels.open(member, route, reached::set);
     try {
-      // With this node's description, which tells an empty node that the cluster exists.
+      // This node's description makes an empty node enter the group, which only a name may cause.
+      PeerQuestion question = route.isEmpty() ? polls.question() : PeerQuestion.PLAIN;
       Optional<PeerInfo> answer =
-          PeerInfoService.ask(channel, polls.question(), timers.response().multipliedBy(2))
+          PeerInfoService.ask(channel, question, timers.response().multipliedBy(2))
               .handle((info, failure) -> Optional.ofNullable(info))
               .join();
-      return Optional.ofNullable(reached.get()).filter(ip -> isFrom(member, answer));
+      return Optional.ofNullable(reached.get())
+          .filter(ip -> isFrom(member, answer))
+          .map(ip -> new Found(route, ip, answer.orElseThrow()));
     } finally {
       channel.shutdownNow();
     }

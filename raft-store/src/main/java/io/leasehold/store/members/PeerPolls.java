@@ -228,6 +228,7 @@ public final class PeerPolls implements AutoCloseable {
   private CompletableFuture<Void> poll(
       MemberLink link, PeerQuestion question, Duration limit, Map<String, PeerInfo> answers) {
     String member = link.member().id();
+    long sentNanos = ticker.nanos();
     return link.fetchInfo(question, limit)
         .handle(
             (answer, failure) -> {
@@ -239,6 +240,7 @@ public final class PeerPolls implements AutoCloseable {
               }
               if (failure == null && answer.peer().equals(roster.peer(member))) {
                 locator.reached(member);
+                routes.sighted(link.member(), answer, sentNanos);
               } else {
                 roster.configured(member).ifPresent(locator::missed);
               }

@@ -18,6 +18,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.function.Predicate;
 
 /**
  * Keeps every connection to the other members working, including those that only an election would
@@ -27,6 +28,9 @@ import java.util.concurrent.Executor;
  * and keeps a member's old address on an idle channel. So each connection is checked with a
  * request. After a failure, this class searches for the member, and replaces the failed connections
  * once a new one has worked. A connection that works is never dropped, however slow the member is.
+ *
+ * <p>The exception is a connection to a hinted address, or to another data directory. This class
+ * keeps trying the member's name then, and moves there as soon as the member responds.
  */
 public final class Reconnector {
 
@@ -43,6 +47,8 @@ public final class Reconnector {
 
   /** Keeps a confirmation, with the poll before it, within the timeout of a member's report. */
   private static final Duration CONFIRM_LIMIT = Duration.ofSeconds(1);
+
+  private static final List<Optional<InetAddress>> BY_NAME = List.of(Optional.empty());
 
   private final Roster roster;
   private final Routes routes;
@@ -86,8 +92,12 @@ public final class Reconnector {
     /** Connects if necessary, and completes with whether that member has responded in time. */
     CompletableFuture<Boolean> check(Member member, Connection connection, Duration limit);
 
-    /** Tries a new connection on each of the {@link Routes#candidates} in turn. */
-    CompletableFuture<Search> search(Member member, List<Optional<InetAddress>> candidates);
+    /**
+     * Tries a new connection on each route in turn, until a node of the member's name responds and
+     * is accepted.
+     */
+    CompletableFuture<Search> search(
+        Member member, List<Optional<InetAddress>> candidates, Predicate<Found> accepts);
 
     boolean sendsSnapshotTo(Member member);
 
@@ -99,13 +109,19 @@ public final class Reconnector {
    * The result of a search.
    *
    * @param listens whether anything accepted a TCP connection
-   * @param reached the address at which the member responded, if it did
-   * @param route the candidate that led there
    */
-  record Search(boolean listens, Optional<InetAddress> reached, Optional<InetAddress> route) {
+  record Search(boolean listens, Optional<Found> found) {}
 
-    static Search failed(boolean listens) {
-      return new Search(listens, Optional.empty(), Optional.empty());
+  /**
+   * A response on a new connection.
+   *
+   * @param route the candidate that led to it; empty for the member's name
+   * @param ip the address from which it came
+   */
+  record Found(Optional<InetAddress> route, InetAddress ip, PeerInfo response) {
+
+    Optional<Routes.Pin> pin() {
+      return route.flatMap(hint -> response.runId().map(run -> new Routes.Pin(hint, run)));
     }
   }
 
@@ -226,6 +242,9 @@ public final class Reconnector {
     /** The address at which the connections last worked. */
     private Optional<InetAddress> ip = Optional.empty();
 
+    /** Whether the connections rest on a hint that the member's name has not confirmed. */
+    private boolean hinted;
+
     private boolean searching;
     private long searchedNanos = ticker.nanos() - CHECK_INTERVAL.toNanos();
 
@@ -235,8 +254,13 @@ public final class Reconnector {
 
     void tick(Optional<LeaderView> lead) {
       select(lead);
+      if (routes.pin(member).isPresent() && routes.isMissing(member)) {
+        hinted = false;
+        routes.setPin(member, Optional.empty());
+        drop(EnumSet.allOf(Connection.class));
+      }
       Optional<InetAddress> source = routes.callsFrom(member);
-      boolean moved = !source.equals(callsFrom);
+      boolean moved = source.isPresent() && !source.equals(callsFrom);
       callsFrom = source;
       boolean works = works();
       if (works) {
@@ -259,12 +283,37 @@ public final class Reconnector {
                   check(connection, congested, congested ? CONGESTED_LIMIT : timers.response());
             }
           });
-      if (!searching && needsSearch() && (moved || hasElapsed(pause, searchedNanos))) {
+      if (needsSearch()) {
+        search(moved ? Duration.ZERO : pause, routes.candidates(member), this::isAcceptable);
+      } else if (hinted || (works && routes.isMissing(member))) {
+        search(moved ? Duration.ZERO : CHECK_INTERVAL, BY_NAME, this::hasOwnDirectory);
+      }
+    }
+
+    private void search(
+        Duration interval, List<Optional<InetAddress>> candidates, Predicate<Found> accepts) {
+      if (!searching && hasElapsed(interval, searchedNanos)) {
         searching = true;
         searchedNanos = ticker.nanos();
         var unused =
-            network.search(member, routes.candidates(member)).thenAcceptAsync(this::found, timer);
+            network.search(member, candidates, accepts).thenAcceptAsync(this::searched, timer);
       }
+    }
+
+    /**
+     * By name, a node that has lost its data also counts, because it must be reached to be
+     * replaced.
+     */
+    private boolean isAcceptable(Found found) {
+      return found.route().isEmpty()
+          || roster
+              .configured(member.id())
+              .filter(expected -> routes.accepts(expected, found.ip(), found.response()))
+              .isPresent();
+    }
+
+    private boolean hasOwnDirectory(Found found) {
+      return found.response().peer().equals(roster.peer(member.id()));
     }
 
     /**
@@ -349,7 +398,7 @@ public final class Reconnector {
       publish();
     }
 
-    private void found(Search search) {
+    private void searched(Search search) {
       searching = false;
       if (roster.isClosed() || peers.get(member) != this) {
         return;
@@ -358,12 +407,28 @@ public final class Reconnector {
         Duration doubled = pause.multipliedBy(2);
         pause = doubled.compareTo(CHECK_INTERVAL) < 0 ? doubled : CHECK_INTERVAL;
       }
-      if (search.reached().isEmpty() || !needsSearch()) {
-        return;
+      search.found().ifPresent(this::use);
+    }
+
+    private void use(Found found) {
+      boolean moved = ip.isPresent() && !ip.get().equals(found.ip());
+      if (!needsSearch()) {
+        if (found.route().isPresent() || !hasOwnDirectory(found)) {
+          return;
+        }
+        hinted = false;
+        if (!moved) {
+          return; // DNS has caught up. A pin stays, so that no working connection is dropped.
+        }
       }
-      routes.pin(member, search.route());
-      if (ip.isPresent() && !ip.equals(search.reached())) {
-        ip = search.reached();
+      Optional<Routes.Pin> before = routes.pin(member);
+      routes.setPin(member, found.pin());
+      if (hasOwnDirectory(found)) {
+        routes.sighted(member, found.response(), found.ip(), searchedNanos);
+      }
+      hinted = found.route().isPresent();
+      ip = Optional.of(found.ip());
+      if (moved || (before.isPresent() && !before.equals(found.pin()))) {
         drop(EnumSet.allOf(Connection.class));
       } else {
         dropFailed();

@@ -2,7 +2,9 @@ package io.leasehold.store.members;
 
 import io.leasehold.store.Member;
 import io.leasehold.store.workaround.HostResolverProvider;
+import io.leasehold.time.Ticker;
 import java.net.InetAddress;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -17,34 +19,64 @@ import org.jspecify.annotations.Nullable;
 /**
  * The IP addresses behind the members' host names. Thread-safe.
  *
- * <p>After a member has restarted at a new IP address, DNS and the JVM's cache keep the old one for
- * tens of seconds. Its calls, and other members' reports, give hints sooner. If the member does not
- * respond by name but does at a hinted address, that address is pinned for all connections.
+ * <p>DNS decides who a member is. But after a member has restarted at a new IP address, DNS and the
+ * JVM's cache keep the old one for tens of seconds. Its calls, and other members' reports, give
+ * hints sooner. While the member does not respond by name, a hinted address is pinned for all
+ * connections, if the process there is one that this class {@linkplain #accepts accepts}.
  *
  * <p>Entries are keyed by id, host and port. A report about another address, such as another node's
  * proxy, therefore has no effect.
  */
 public final class Routes {
 
+  /** How long a hint, or a pinned address, outlasts the latest evidence for it. */
+  static final Duration LIFETIME = Duration.ofSeconds(30);
+
+  private final Ticker ticker;
   private final Map<Member, Route> routes = new HashMap<>();
+
+  /** A hinted address in use. It is valid only for one {@link PeerInfo.Run} of the member. */
+  record Pin(InetAddress ip, long run) {
+
+    /** Returns a response of that run, and throws for any other. */
+    PeerInfo require(PeerInfo response) {
+      if (!response.runId().equals(Optional.of(run))) {
+        throw new IllegalStateException("another process responds at " + ip.getHostAddress());
+      }
+      return response;
+    }
+  }
+
+  private record Hint(InetAddress ip, long nanos) {}
 
   private static final class Route {
 
     /** By the reporting member's name. A member reports itself by calling. */
-    final Map<String, InetAddress> hints = new LinkedHashMap<>();
+    final Map<String, Hint> hints = new LinkedHashMap<>();
 
-    @Nullable InetAddress pinned;
+    @Nullable Pin pinned;
     @Nullable InetAddress reached;
+    @Nullable Sighting sighting;
     boolean connected;
   }
 
-  /** Tracks exactly these members from now on. */
+  public Routes(Ticker ticker) {
+    this.ticker = ticker;
+  }
+
+  /** Tracks exactly these members from now on, and removes expired hints. */
   synchronized void track(Collection<Member> members) {
     routes.keySet().retainAll(members);
     List<String> names = members.stream().map(Member::id).toList();
     for (Member member : members) {
-      routes.computeIfAbsent(member, any -> new Route()).hints.keySet().retainAll(names);
+      Map<String, Hint> hints = routes.computeIfAbsent(member, any -> new Route()).hints;
+      hints.keySet().retainAll(names);
+      hints.values().removeIf(hint -> hasExpired(hint.nanos()));
     }
+  }
+
+  private boolean hasExpired(long nanos) {
+    return ticker.nanos() - nanos > LIFETIME.toNanos();
   }
 
   private Optional<Route> route(Member member) {
@@ -55,13 +87,13 @@ public final class Routes {
   synchronized void hint(String reporter, Member member, InetAddress ip) {
     // A link-local address means nothing without its interface.
     if (!InetAddresses.isInetAddress(member.host()) && !ip.isLinkLocalAddress()) {
-      route(member).ifPresent(route -> route.hints.put(reporter, ip));
+      route(member).ifPresent(route -> route.hints.put(reporter, new Hint(ip, ticker.nanos())));
     }
   }
 
   /** Returns the source address of the member's latest call. */
   synchronized Optional<InetAddress> callsFrom(Member member) {
-    return route(member).map(route -> route.hints.get(member.id()));
+    return route(member).map(route -> route.hints.get(member.id())).map(Hint::ip);
   }
 
   /** Returns the routes to try, the current one first. Empty stands for the host name. */
@@ -69,7 +101,7 @@ public final class Routes {
     Stream<InetAddress> hinted =
         Stream.concat(
             callsFrom(member).stream(),
-            route(member).stream().flatMap(route -> route.hints.values().stream()));
+            route(member).stream().flatMap(route -> route.hints.values().stream()).map(Hint::ip));
     return Stream.concat(
             Stream.of(pinned(member), Optional.<InetAddress>empty()), hinted.map(Optional::of))
         .distinct()
@@ -77,16 +109,41 @@ public final class Routes {
   }
 
   /**
-   * Sets the address for new connections.
-   *
-   * @param ip empty to resolve the name
+   * Whether the process that responds at a hinted address may be used as the member. A node that
+   * has not seen the member since its own start relies on another member's report.
    */
-  synchronized void pin(Member member, Optional<InetAddress> ip) {
-    route(member).ifPresent(route -> route.pinned = ip.orElse(null));
+  synchronized boolean accepts(ConfiguredMember expected, InetAddress ip, PeerInfo response) {
+    Member member = expected.member();
+    if (!response.peer().equals(expected.peer()) || response.run().isEmpty()) {
+      return false;
+    }
+    return sighting(member)
+        .filter(seen -> seen.info().peer().equals(expected.peer()))
+        .map(seen -> seen.isContinuedBy(response, ip, ticker.nanos()))
+        .orElseGet(() -> isReportedAt(member, ip));
   }
 
-  public synchronized Optional<InetAddress> pinned(Member member) {
+  private boolean isReportedAt(Member member, InetAddress ip) {
+    return route(member).stream()
+        .flatMap(route -> route.hints.entrySet().stream())
+        .anyMatch(hint -> !hint.getKey().equals(member.id()) && hint.getValue().ip().equals(ip));
+  }
+
+  /**
+   * Sets the address for new connections.
+   *
+   * @param pin empty to resolve the name
+   */
+  synchronized void setPin(Member member, Optional<Pin> pin) {
+    route(member).ifPresent(route -> route.pinned = pin.orElse(null));
+  }
+
+  synchronized Optional<Pin> pin(Member member) {
     return route(member).map(route -> route.pinned);
+  }
+
+  public Optional<InetAddress> pinned(Member member) {
+    return pin(member).map(Pin::ip);
   }
 
   /** Returns the gRPC target for new connections. */
@@ -99,11 +156,38 @@ public final class Routes {
     route(member).ifPresent(route -> route.reached = ip);
   }
 
-  /** Returns the address at which a member last responded, unless it is listed by IP address. */
+  /**
+   * Records a response from the member's own data directory.
+   *
+   * @param askedNanos when the request was sent
+   */
+  synchronized void sighted(Member member, PeerInfo response, InetAddress ip, long askedNanos) {
+    route(member)
+        .filter(route -> route.sighting == null || askedNanos - route.sighting.askedNanos() >= 0)
+        .ifPresent(route -> route.sighting = new Sighting(response, ip, askedNanos));
+  }
+
+  /** Records such a response at the address that was {@linkplain #reached reached} last. */
+  synchronized void sighted(Member member, PeerInfo response, long askedNanos) {
+    route(member)
+        .map(route -> route.reached)
+        .ifPresent(ip -> sighted(member, response, ip, askedNanos));
+  }
+
+  private Optional<Sighting> sighting(Member member) {
+    return route(member).map(route -> route.sighting);
+  }
+
+  /** Whether the member's own data directory has not responded for a {@link #LIFETIME}. */
+  synchronized boolean isMissing(Member member) {
+    return sighting(member).map(seen -> hasExpired(seen.askedNanos())).orElse(true);
+  }
+
+  /** Returns where a member last responded, unless it is missing or listed by IP address. */
   public synchronized Optional<InetAddress> lastReached(Member member) {
-    return route(member)
-        .filter(any -> !InetAddresses.isInetAddress(member.host()))
-        .map(route -> route.reached);
+    return sighting(member)
+        .filter(any -> !isMissing(member) && !InetAddresses.isInetAddress(member.host()))
+        .map(Sighting::ip);
   }
 
   /** Records the members to which all connections work. */

@@ -92,7 +92,7 @@ final class ReplicaParts {
   final NodeTimer timer;
   final MemberCalls memberCalls;
   private final Roster roster;
-  private final Routes routes = new Routes();
+  private final Routes routes;
   private final PeerTimers timers = new PeerTimers();
   private final Successors successors;
   final LocalServer local;
@@ -136,6 +136,7 @@ final class ReplicaParts {
     this.options = options;
     this.directory = directory;
     this.supervisor = supervisor;
+    this.routes = new Routes(ticker);
     this.timer = new NodeTimer("leasehold-" + config.nodeId(), supervisor::abort);
     opened.push(timer::close);
     SnapshotSchedule snapshotSchedule =

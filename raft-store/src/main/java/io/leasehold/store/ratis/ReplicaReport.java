@@ -109,8 +109,7 @@ record ReplicaReport(
     long behind = entriesBehind();
     var unused = diskMeasure.use(true);
     return membership
-        .callers()
-        .warning()
+        .callerWarning()
         .or(snapshots::warning)
         .or(diskStalls::warning)
         .or(snapshots::lastFailure)

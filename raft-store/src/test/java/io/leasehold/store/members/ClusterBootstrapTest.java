@@ -416,6 +416,7 @@ final class ClusterBootstrapTest {
                 Map.of(),
                 Optional.of(proposal),
                 Optional.empty(),
+                Optional.empty(),
                 Optional.empty()));
       }
     }

@@ -87,6 +87,7 @@ final class EntryFormatsTest {
             Map.of(),
             Optional.empty(),
             Optional.empty(),
+            Optional.empty(),
             Optional.empty());
     formats.record(relaying);
     assertThat(formats.shared()).isEqualTo(2);

@@ -47,6 +47,7 @@ final class MemberProblemsTest {
               Map.of(),
               Optional.empty(),
               condition,
+              Optional.empty(),
               Optional.empty()),
           GROUP);
     }

@@ -47,6 +47,7 @@ final class PeerInfoServiceTest {
         Optional.of(
             new ReplicaCondition(
                 7, Optional.of("has a stalled disk"), Optional.of(Duration.ofMillis(3)), true)),
+        Optional.empty(),
         Optional.empty());
   }
 

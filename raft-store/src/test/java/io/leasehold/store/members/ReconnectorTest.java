@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.leasehold.store.Member;
 import io.leasehold.store.StoreConfig;
 import io.leasehold.store.members.Reconnector.Connection;
+import io.leasehold.store.members.Reconnector.Found;
 import io.leasehold.store.members.Reconnector.Search;
 import io.leasehold.store.members.Reconnector.State;
 import io.leasehold.store.workaround.PeerTimers;
@@ -18,11 +19,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.thirdparty.com.google.common.net.InetAddresses;
@@ -36,10 +40,12 @@ final class ReconnectorTest {
   private static final Member N2 = Member.parse("n2=pod2:1");
   private static final InetAddress OLD = InetAddresses.forString("192.0.2.1");
   private static final InetAddress NEW = InetAddresses.forString("192.0.2.2");
+  private static final InetAddress OTHER = InetAddresses.forString("192.0.2.3");
+  private static final RaftPeerId EMPTY = RaftPeerId.valueOf("n2@00000000000000000001");
   private static final Duration TICK = Duration.ofMillis(200);
 
   private final VirtualTime time = new VirtualTime();
-  private final Routes routes = new Routes();
+  private final Routes routes = new Routes(time);
   private final PeerTimers timers = new PeerTimers();
   private final Fake net = new Fake();
   private final Roster roster =
@@ -93,7 +99,8 @@ final class ReconnectorTest {
 
   @Test
   void memberThatCallsIsReachedBeforeItsNameIsUpdated() {
-    net.ip = NEW; // The old host vanishes, so its connections still seem established.
+    net.processes.clear(); // The old host vanishes, so its connections still seem established.
+    net.start(NEW, 10);
     routes.hint("n2", N2, NEW);
     pass(2);
 
@@ -121,6 +128,127 @@ final class ReconnectorTest {
 
     assertThat(net.searches).isZero();
     assertThat(routes.pinned(N2)).isEmpty();
+  }
+
+  @Test
+  void copyThatRanBesideTheMemberIsNotUsedDuringAPartition() {
+    net.start(OTHER, 10);
+    callFrom(OTHER, 2);
+
+    net.processes.remove(OLD);
+    callFrom(OTHER, 120);
+
+    assertThat(net.used).containsExactly(OLD);
+  }
+
+  @Test
+  void olderCopyThatStartsDuringAPartitionIsNotUsed() {
+    net.processes.remove(OLD);
+    pass(10);
+
+    net.start(OTHER, 9);
+    callFrom(OTHER, 120);
+
+    assertThat(net.used).containsExactly(OLD);
+  }
+
+  @Test
+  void copyOfTheRunningProcessIsNotUsed() {
+    net.processes.put(OTHER, net.processes.remove(OLD));
+    callFrom(OTHER, 20);
+
+    assertThat(net.used).containsExactly(OLD);
+  }
+
+  @Test
+  void restartedMemberIsUsedAndNotAnEmptyDirectoryThatCalledMeanwhile() {
+    net.processes.clear();
+    net.established.clear();
+    net.processes.put(OTHER, new FakeProcess(EMPTY, 99, 10, time));
+    callFrom(OTHER, 5);
+
+    net.start(OLD, 10);
+    callFrom(OTHER, 6);
+
+    assertThat(routes.connected()).containsExactly(Map.entry(N2, OLD));
+    assertThat(net.used).containsExactly(OLD);
+  }
+
+  @Test
+  void workingHintIsLeftOnceTheMemberRespondsByName() {
+    FakeProcess partitioned = net.processes.remove(OLD);
+    net.start(OTHER, 10);
+    callFrom(OTHER, 8);
+    assertThat(routes.connected()).containsExactly(Map.entry(N2, OTHER));
+
+    net.processes.put(OLD, partitioned);
+    callFrom(OTHER, 6);
+
+    assertThat(net.connections.values()).containsExactly(OLD, OLD, OLD);
+    assertThat(routes.pinned(N2)).isEmpty();
+  }
+
+  @Test
+  void workingHintOutlastsAnEmptyDirectoryAtTheOldAddress() {
+    net.restartAt(NEW);
+    callFrom(NEW, 3);
+
+    net.processes.put(OLD, new FakeProcess(EMPTY, 99, -1, time));
+    callFrom(NEW, 120);
+
+    assertThat(net.connections.values()).containsExactly(NEW, NEW, NEW);
+  }
+
+  @Test
+  void searchesEndWithoutADropOnceTheNameConfirmsTheHint() {
+    net.restartAt(NEW);
+    callFrom(NEW, 3);
+    net.dropped.clear();
+    net.dns = NEW;
+    callFrom(NEW, 6);
+
+    net.searches = 0;
+    callFrom(NEW, 120);
+
+    assertThat(net.searches).isZero();
+    assertThat(net.dropped).isEmpty();
+  }
+
+  @Test
+  void emptyDirectoryAtAnOutdatedAddressIsLeftOnceTheNameIsUpdated() {
+    net.restartAt(NEW);
+    net.processes.put(OLD, new FakeProcess(EMPTY, 99, -1, time));
+    pass(30);
+    assertThat(net.connections.values()).containsExactly(OLD, OLD, OLD);
+
+    net.dns = NEW;
+    pass(6);
+
+    assertThat(net.connections.values()).containsExactly(NEW, NEW, NEW);
+  }
+
+  @Test
+  void pinnedAddressExpiresWhileTheMemberIsDown() {
+    net.restartAt(NEW);
+    callFrom(NEW, 3);
+    assertThat(routes.pinned(N2)).contains(NEW);
+
+    net.processes.clear();
+    pass(32);
+
+    assertThat(routes.candidates(N2)).containsExactly(Optional.empty());
+    assertThat(routes.lastReached(N2)).isEmpty();
+  }
+
+  @Test
+  void memberOfRelease5IsFoundAfterItsUpgrade() {
+    net.processes.get(OLD).reportsRun = false;
+    pass(6);
+
+    net.restartAt(NEW);
+    callFrom(NEW, 3);
+
+    assertThat(routes.connected()).containsExactly(Map.entry(N2, NEW));
   }
 
   @Test
@@ -166,12 +294,12 @@ final class ReconnectorTest {
   void leaderReconnectsAsSoonAsAPartitionEnds() {
     net.leads = true;
     net.silence = Duration.ofSeconds(5);
-    net.ip = NEW;
+    FakeProcess partitioned = net.processes.remove(OLD);
     net.dead.addAll(EnumSet.allOf(Connection.class));
     pass(8);
     assertThat(net.dropped).isEmpty();
 
-    net.ip = OLD;
+    net.processes.put(OLD, partitioned);
     pass(1);
 
     assertThat(net.dropped).containsExactlyInAnyOrder(REQUESTS, ENTRIES, HEARTBEATS);
@@ -227,6 +355,13 @@ final class ReconnectorTest {
     return confirmed.join();
   }
 
+  private void callFrom(InetAddress source, int seconds) {
+    for (int i = 0; i < seconds; i++) {
+      routes.hint("n2", N2, source);
+      pass(1);
+    }
+  }
+
   private void pass(int seconds) {
     for (long i = 0; i < Duration.ofSeconds(seconds).dividedBy(TICK); i++) {
       reconnector.tick();
@@ -242,7 +377,11 @@ final class ReconnectorTest {
     final Set<Connection> established = EnumSet.noneOf(Connection.class);
     final Set<Connection> dead = EnumSet.noneOf(Connection.class);
     final List<Connection> dropped = new ArrayList<>();
-    InetAddress ip = OLD;
+    final Map<InetAddress, FakeProcess> processes = new HashMap<>();
+
+    /** The addresses to which any of the member's connections was opened. */
+    final Set<InetAddress> used = new HashSet<>();
+
     InetAddress dns = OLD;
     Duration silence = Duration.ZERO;
     boolean leads;
@@ -250,9 +389,20 @@ final class ReconnectorTest {
     boolean sendsSnapshot;
     int checks;
     int searches;
+    int runs;
+
+    Fake() {
+      start(OLD, 10);
+    }
+
+    /** Starts a process with n2's peer id, and a log of this length. */
+    void start(InetAddress address, long index) {
+      processes.put(address, new FakeProcess(RaftPeerId.valueOf("n2"), ++runs, index, time));
+    }
 
     void restartAt(InetAddress address) {
-      ip = address;
+      processes.clear();
+      start(address, 10);
       established.clear();
     }
 
@@ -279,9 +429,14 @@ final class ReconnectorTest {
       InetAddress to =
           connections.computeIfAbsent(connection, any -> routes.pinned(N2).orElse(dns));
       CompletableFuture<Boolean> responds = new CompletableFuture<>();
-      if (to.equals(ip) && !dead.contains(connection) && !rejects) {
+      used.add(to);
+      FakeProcess process = processes.get(to);
+      if (process != null && !dead.contains(connection) && !rejects) {
         established.add(connection);
         routes.reached(member, to);
+        if (connection == REQUESTS && !process.peer.equals(EMPTY)) {
+          routes.sighted(member, process.info(), time.nanos());
+        }
         time.schedule(delays.getOrDefault(connection, roundTrip), () -> responds.complete(true));
       }
       time.schedule(limit, () -> responds.complete(false));
@@ -289,15 +444,20 @@ final class ReconnectorTest {
     }
 
     @Override
-    public CompletableFuture<Search> search(Member member, List<Optional<InetAddress>> candidates) {
+    public CompletableFuture<Search> search(
+        Member member, List<Optional<InetAddress>> candidates, Predicate<Found> accepts) {
       searches++;
+      List<Found> responses = new ArrayList<>();
+      for (Optional<InetAddress> route : candidates) {
+        FakeProcess process = processes.get(route.orElse(dns));
+        if (process != null) {
+          responses.add(new Found(route, route.orElse(dns), process.info()));
+        }
+      }
       return CompletableFuture.completedFuture(
-          candidates.stream()
-              .filter(route -> route.orElse(dns).equals(ip))
-              .findFirst()
-              .map(
-                  route -> rejects ? Search.failed(true) : new Search(true, Optional.of(ip), route))
-              .orElse(Search.failed(false)));
+          new Search(
+              !responses.isEmpty(),
+              responses.stream().filter(found -> !rejects && accepts.test(found)).findFirst()));
     }
 
     @Override

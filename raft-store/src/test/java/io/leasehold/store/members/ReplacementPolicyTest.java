@@ -78,6 +78,7 @@ final class ReplacementPolicyTest {
         Map.of(),
         Optional.empty(),
         Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 

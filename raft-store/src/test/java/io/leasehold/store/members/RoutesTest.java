@@ -1,15 +1,19 @@
 package io.leasehold.store.members;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.leasehold.store.Member;
 import io.leasehold.store.workaround.HostResolverProvider;
+import io.leasehold.time.VirtualTime;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.thirdparty.com.google.common.net.InetAddresses;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
@@ -25,7 +29,9 @@ final class RoutesTest {
   private static final Member N2 = Member.parse("n2=pod2:1");
   private static final Member N3 = Member.parse("n3=192.0.2.3:1");
 
-  private final Routes routes = new Routes();
+  private final VirtualTime time = new VirtualTime();
+  private final Routes routes = new Routes(time);
+  private final FakeProcess process = new FakeProcess(RaftPeerId.valueOf("n2"), 1, 10, time);
 
   @BeforeEach
   void track() {
@@ -36,7 +42,7 @@ final class RoutesTest {
   void currentRouteIsTriedFirstThenTheNameThenTheCallsSourceThenReports() {
     routes.hint("n3", N2, ip("192.0.2.30"));
     routes.hint("n2", N2, ip("192.0.2.20"));
-    routes.pin(N2, Optional.of(ip("192.0.2.10")));
+    routes.setPin(N2, Optional.of(new Routes.Pin(ip("192.0.2.10"), 1)));
 
     assertThat(routes.candidates(N2))
         .map(route -> route.map(InetAddress::getHostAddress).orElse("name"))
@@ -57,7 +63,7 @@ final class RoutesTest {
   @Test
   void formerMembersAndTheirReportsAreForgotten() {
     routes.hint("n3", N2, ip("192.0.2.30"));
-    routes.pin(N3, Optional.of(ip("192.0.2.10")));
+    routes.setPin(N3, Optional.of(new Routes.Pin(ip("192.0.2.10"), 1)));
 
     routes.track(List.of(N2));
 
@@ -65,32 +71,71 @@ final class RoutesTest {
     assertThat(routes.pinned(N3)).isEmpty();
   }
 
+  @Test
+  void hintsExpireUnlessTheyAreRepeated() {
+    routes.hint("n3", N2, ip("192.0.2.30"));
+    routes.hint("n2", N2, ip("192.0.2.20"));
+    time.advance(Routes.LIFETIME);
+    routes.hint("n3", N2, ip("192.0.2.30"));
+    time.advance(Duration.ofMillis(1));
+
+    routes.track(List.of(N2, N3));
+
+    assertThat(routes.candidates(N2))
+        .containsExactly(Optional.empty(), Optional.of(ip("192.0.2.30")));
+  }
+
+  @Test
+  void memberThatThisNodeHasNeverSeenIsAcceptedOnlyOnAnotherMembersReport() {
+    ConfiguredMember expected = new ConfiguredMember(N2, process.peer, true);
+    InetAddress ip = ip("192.0.2.20");
+
+    routes.hint("n2", N2, ip);
+    assertThat(routes.accepts(expected, ip, process.info())).isFalse();
+
+    routes.hint("n3", N2, ip);
+    assertThat(routes.accepts(expected, ip, process.info())).isTrue();
+
+    process.reportsRun = false;
+    assertThat(routes.accepts(expected, ip, process.info())).as("release 5").isFalse();
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"pod.invalid", "shop_app_2", "bücher.invalid", "dns"})
-  void pinnedChannelKeepsItsNameAndTellsTheSourceOfItsCalls(String host) throws Exception {
+  void pinnedChannelKeepsItsNameTellsTheSourceOfItsCallsAndServesOneRun(String host)
+      throws Exception {
     HostResolverProvider.register();
     InetAddress loopback = InetAddress.getLoopbackAddress();
-    PeerInfo info = new PeerInfo(RaftPeerId.valueOf("n2"), 1, false, 0, Optional.empty());
+    AtomicReference<PeerInfo> info = new AtomicReference<>(process.info());
     Member self = new Member("n1", host, 7);
     CompletableFuture<List<Object>> caller = new CompletableFuture<>();
     Server server =
         NettyServerBuilder.forAddress(new InetSocketAddress(loopback, 0))
             .addService(
                 PeerInfoService.service(
-                    question -> info, (member, ip) -> caller.complete(List.of(member, ip))))
+                    question -> info.get(),
+                    (any, listed, ip) -> caller.complete(List.of(listed, ip))))
             .build()
             .start();
     Member member = new Member("n2", host, server.getPort());
     routes.track(List.of(member));
-    routes.pin(member, Optional.of(loopback));
-    ManagedChannel channel =
-        new MemberChannels("n1", Optional.of(self), Optional.empty(), routes).open(member);
+    routes.setPin(member, Optional.of(new Routes.Pin(loopback, 1)));
+    MemberChannels channels = new MemberChannels("n1", Optional.of(self), Optional.empty(), routes);
+    ManagedChannel channel = channels.open(member);
+    PeerQuestion question = new PeerQuestion(true, Map.of(), Optional.of(info.get()));
+    Duration limit = Duration.ofSeconds(30);
     try {
-      PeerInfoService.ask(channel, PeerQuestion.PLAIN, Duration.ofSeconds(30)).join();
+      PeerInfo response = channels.ask(member, channel, question, limit).join();
+      routes.sighted(member, response, time.nanos());
 
+      assertThat(response).isEqualTo(info.get());
       assertThat(channel.authority()).isEqualTo(member.address());
       assertThat(caller).isCompletedWithValue(List.of(self, loopback));
       assertThat(routes.lastReached(member)).contains(loopback);
+
+      info.set(new FakeProcess(process.peer, 2, 10, time).info());
+      assertThatThrownBy(channels.ask(member, channel, question, limit)::join)
+          .hasMessageContaining("another process responds");
     } finally {
       channel.shutdownNow();
       server.shutdownNow();

@@ -62,6 +62,7 @@ final class SuccessorsTest {
         Map.of(),
         Optional.empty(),
         Optional.empty(),
-        connected);
+        connected,
+        Optional.empty());
   }
 }

@@ -63,7 +63,7 @@ final class MemberLinksTest {
 
     @SuppressWarnings("NullAway") // Probes do not use the roster.
     private static boolean refuses(String host, int port) {
-      return new MemberLinks(null, new Routes(), new PeerTimers())
+      return new MemberLinks(null, new Routes(System::nanoTime), new PeerTimers())
           .refuses(new Member("n2", host, port))
           .join();
     }

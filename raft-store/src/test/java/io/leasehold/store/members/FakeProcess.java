@@ -1,0 +1,48 @@
+package io.leasehold.store.members;
+
+import io.leasehold.time.Ticker;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.ratis.protocol.RaftPeerId;
+
+/** One run of a node, which starts when this object is created. */
+final class FakeProcess {
+
+  final RaftPeerId peer;
+  long index;
+
+  /** False for a process of release 5 or earlier. */
+  boolean reportsRun = true;
+
+  private final long run;
+  private final Ticker ticker;
+  private final long startNanos;
+
+  FakeProcess(RaftPeerId peer, long run, long index, Ticker ticker) {
+    this.peer = peer;
+    this.run = run;
+    this.index = index;
+    this.ticker = ticker;
+    this.startNanos = ticker.nanos();
+  }
+
+  PeerInfo info() {
+    Duration uptime = Duration.ofNanos(ticker.nanos() - startNanos);
+    return new PeerInfo(
+        peer,
+        2,
+        false,
+        0,
+        Optional.empty(),
+        Map.of(),
+        Optional.empty(),
+        true,
+        false,
+        Map.of(),
+        Optional.empty(),
+        Optional.of(new ReplicaCondition(index, Optional.empty(), Optional.empty(), false)),
+        Optional.empty(),
+        Optional.of(new PeerInfo.Run(run, uptime, index)).filter(any -> reportsRun));
+  }
+}
