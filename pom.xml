@@ -548,6 +548,20 @@
           <executions>
             <!-- One per release, newest first. The classes are committed, so a shallow clone is checked too. -->
             <execution>
+              <id>compatible-with-453f611</id>
+              <goals>
+                <goal>cmp</goal>
+              </goals>
+              <phase>package</phase>
+              <configuration>
+                <oldVersion>
+                  <file>
+                    <path>${project.basedir}/src/test/api/453f611.jar</path>
+                  </file>
+                </oldVersion>
+              </configuration>
+            </execution>
+            <execution>
               <id>compatible-with-60ee112</id>
               <goals>
                 <goal>cmp</goal>

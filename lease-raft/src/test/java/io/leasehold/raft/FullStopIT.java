@@ -7,6 +7,8 @@ import static org.awaitility.Awaitility.await;
 import io.leasehold.Lease;
 import io.leasehold.LeaseSettings;
 import io.leasehold.LeaseStatus;
+import io.leasehold.testing.ZipFixtures;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -23,30 +25,48 @@ final class FullStopIT {
   @Test
   void lastMemberReleasesItsFinishedLeasesWhenItStartsAgain(@TempDir Path directory) {
     try (ServingCluster cluster = new ServingCluster(directory, port -> port)) {
-      RaftLeases last = cluster.member("n3");
-      await().atMost(LIMIT).until(() -> last.health().toCompletableFuture().join().serves());
-      held(last, "finished");
-      held(last, "working").expireOnClose();
-      assertThat(last.timedLease("timed", "a").orElseThrow().acquire(TTL))
-          .succeedsWithin(LIMIT)
-          .isEqualTo(true);
-      cluster.stop("n1");
-      cluster.stop("n2");
-      // Keeps a batch in flight, so that the releases cannot reach this member's log.
-      var unused = last.lease(LeaseSettings.of("late", "a", TTL)).acquire();
-      cluster.stop("n3");
+      stopWithUncommittedReleases(cluster);
 
       MEMBERS.forEach(cluster::start);
 
-      await()
-          .atMost(LIMIT)
-          .ignoreException(CompletionException.class)
-          .untilAsserted(
-              () ->
-                  assertThat(cluster.member("n1").inspector().list().toCompletableFuture().join())
-                      .map(LeaseStatus::name)
-                      .containsExactly("timed", "working"));
+      awaitOnlyUnfinishedLeases(cluster);
     }
+  }
+
+  /** Release 5 wrote the fixture with {@link #stopWithUncommittedReleases}. */
+  @Test
+  void releasesThatRelease5RecordedAreCompleted(@TempDir Path directory) throws IOException {
+    ZipFixtures.unpack(FullStopIT.class, "full-stop-453f611.zip", directory);
+
+    try (ServingCluster cluster = new ServingCluster(directory, port -> port)) {
+      awaitOnlyUnfinishedLeases(cluster);
+    }
+  }
+
+  static void stopWithUncommittedReleases(ServingCluster cluster) {
+    RaftLeases last = cluster.member("n3");
+    await().atMost(LIMIT).until(() -> last.health().toCompletableFuture().join().serves());
+    held(last, "finished");
+    held(last, "working").expireOnClose();
+    assertThat(last.timedLease("timed", "a").orElseThrow().acquire(TTL))
+        .succeedsWithin(LIMIT)
+        .isEqualTo(true);
+    cluster.stop("n1");
+    cluster.stop("n2");
+    // Keeps a batch in flight, so that the releases cannot reach this member's log.
+    var unused = last.lease(LeaseSettings.of("late", "a", TTL)).acquire();
+    cluster.stop("n3");
+  }
+
+  private static void awaitOnlyUnfinishedLeases(ServingCluster cluster) {
+    await()
+        .atMost(LIMIT)
+        .ignoreException(CompletionException.class)
+        .untilAsserted(
+            () ->
+                assertThat(cluster.member("n1").inspector().list().toCompletableFuture().join())
+                    .map(LeaseStatus::name)
+                    .containsExactly("timed", "working"));
   }
 
   private static Lease held(RaftLeases member, String name) {

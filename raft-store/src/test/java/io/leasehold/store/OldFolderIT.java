@@ -14,14 +14,13 @@ import io.leasehold.store.core.HeldLease;
 import io.leasehold.store.core.Reply;
 import io.leasehold.store.core.Waiter;
 import io.leasehold.store.folder.BackupFile;
+import io.leasehold.testing.ZipFixtures;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.zip.ZipEntry;
-import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,7 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Data written by earlier releases still opens. {@link #writeNode} produced the fixtures: {@code
  * node-folder-1.zip} at 2b73c7e, {@code node-folder-2.zip} and {@code backup-1.zip} at b6c38a8.
  * {@link #writeCluster} produced {@code cluster-9e6e8d9.zip} and {@code backup-9e6e8d9.zip}, and
- * {@link #writeMovedCluster} produced the clusters and backups of f9b15d6 and 60ee112. Never change
+ * {@link #writeMovedCluster} produced the clusters and backups of the later releases. Never change
  * a fixture; add one for each new format.
  */
 final class OldFolderIT {
@@ -165,7 +164,7 @@ final class OldFolderIT {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"9e6e8d9", "f9b15d6", "60ee112"})
+  @ValueSource(strings = {"9e6e8d9", "f9b15d6", "60ee112", "453f611"})
   void clusterWithValuesAndCombinedEntriesStartsWithoutOneMember(String release) throws Exception {
     unpack("cluster-" + release + ".zip", root);
     StoreCluster.delete(root.resolve("n2/table")); // n2 has to replay its snapshot and log
@@ -188,7 +187,7 @@ final class OldFolderIT {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"9e6e8d9", "f9b15d6", "60ee112"})
+  @ValueSource(strings = {"9e6e8d9", "f9b15d6", "60ee112", "453f611"})
   void flushedIndexOfAnEarlierReleaseRevealsALostLog(String release) throws Exception {
     unpack("cluster-" + release + ".zip", root);
     // Only node.flushed still knows of the entries after the snapshot.
@@ -202,7 +201,7 @@ final class OldFolderIT {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"9e6e8d9", "f9b15d6", "60ee112"})
+  @ValueSource(strings = {"9e6e8d9", "f9b15d6", "60ee112", "453f611"})
   void backupWithValuesIsRestored(String release) throws Exception {
     Path backup = copy("backup-" + release + ".zip");
     StoreConfig config = restoredConfig();
@@ -285,17 +284,6 @@ final class OldFolderIT {
   }
 
   private static void unpack(String name, Path folder) throws IOException {
-    try (InputStream resource = OldFolderIT.class.getResourceAsStream(name);
-        ZipInputStream zip = new ZipInputStream(resource)) {
-      for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
-        Path target = folder.resolve(entry.getName());
-        if (entry.isDirectory()) {
-          Files.createDirectories(target);
-        } else {
-          Files.createDirectories(target.getParent());
-          Files.copy(zip, target);
-        }
-      }
-    }
+    ZipFixtures.unpack(OldFolderIT.class, name, folder);
   }
 }

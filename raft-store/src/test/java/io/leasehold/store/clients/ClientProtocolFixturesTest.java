@@ -78,7 +78,8 @@ final class ClientProtocolFixturesTest {
       ClaimCursor.newBuilder().setTtlNanos(TTL).setName("jobs/a").setAcquisitionId(3).build();
 
   @ParameterizedTest
-  @ValueSource(strings = {"schema-1.txt", "schema-f9b15d6.txt", "schema-60ee112.txt"})
+  @ValueSource(
+      strings = {"schema-1.txt", "schema-f9b15d6.txt", "schema-60ee112.txt", "schema-453f611.txt"})
   void releasedFieldsKeepTheirNamesNumbersAndTypes(String fixture) throws IOException {
     try (InputStream in = getClass().getResourceAsStream(fixture)) {
       List<String> released =

@@ -26,7 +26,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.Message;
 import org.apache.ratis.thirdparty.com.google.protobuf.TextFormat;
 import org.junit.jupiter.api.Test;
 
-/** The admin protocol and the client fields that releases 3 and 4 added, as each encoded them. */
+/** The admin protocol and the client fields that releases 3 to 5 added, as each encoded them. */
 final class ProtocolMessagesTest {
   private static final String REPORT =
       """
@@ -53,6 +53,14 @@ final class ProtocolMessagesTest {
     check("requests-60ee112.txt", standbyRequests(), ClientProtocol.CONNECT::parseRequest);
     check("responses-60ee112.txt", standbyResponses(), ClientProtocol.CONNECT::parseResponse);
     check("admin-responses-60ee112.txt", quorumResponses(), AdminProtocol.CALL::parseResponse);
+  }
+
+  @Test
+  void fieldsOfRelease5AreReadAndWrittenAsReleased() throws IOException {
+    check("requests-453f611.txt", pipelinedRequests(), ClientProtocol.CONNECT::parseRequest);
+    check("responses-453f611.txt", responsesOfRelease5(), ClientProtocol.CONNECT::parseResponse);
+    check("admin-requests-453f611.txt", usageRequests(), AdminProtocol.CALL::parseRequest);
+    check("admin-responses-453f611.txt", usageResponses(), AdminProtocol.CALL::parseResponse);
   }
 
   @Test
@@ -142,6 +150,30 @@ final class ProtocolMessagesTest {
         report { node: 'n1' release: 4
           quorum { group: 'g1' voters: ['n1', 'n2'] previous_voters: 'n1' healthy: 'n2' } }
         """);
+  }
+
+  static Map<String, Request> pipelinedRequests() throws IOException {
+    return parse(Request.class, "read { index: 42 find: 'jobs/a' after_proposal: true }");
+  }
+
+  static Map<String, Response> responsesOfRelease5() throws IOException {
+    return parse(
+        Response.class,
+        "welcome { member: 'n1' reads_after_proposals: true }",
+        "topology { members { member: 'n1' address: 'one:7201' ip: '\\x7f\\0\\0\\1' } }");
+  }
+
+  static Map<String, AdminRequest> usageRequests() throws IOException {
+    return parse(AdminRequest.class, "clients {}", "usage {}");
+  }
+
+  static Map<String, AdminResponse> usageResponses() throws IOException {
+    String billing =
+        "identities { name: 'billing' connections: 2 sessions: 3 leases: 5 watches: 7 local_leases: 1 }";
+    return parse(
+        AdminResponse.class,
+        "clients { %s warnings: 'near a quota' fleet_warning: 'would not fit' }".formatted(billing),
+        "usage { %s clients: 2 clients_max: 9 warnings: 'near a quota' }".formatted(billing));
   }
 
   /** Parses protobuf's text format, and names each message after its first field. */

@@ -12,12 +12,14 @@ import java.util.Map;
 import java.util.StringJoiner;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Compares the effect of every key, through every {@link ConfigInput}, with results recorded on
- * releases 3 (f9b15d6) and 4 (60ee112). A recorded line has a base configuration, a key, a value,
- * and then each input's change to the base, separated by bars. {@code "} repeats the previous
- * input's result.
+ * releases 3 (f9b15d6), 4 (60ee112) and 5 (453f611). A recorded line has a base configuration, a
+ * key, a value, and then each input's change to the base, separated by bars. {@code "} repeats the
+ * previous input's result.
  */
 final class ReleasedSettingsTest {
 
@@ -41,9 +43,10 @@ final class ReleasedSettingsTest {
         .containsExactlyInAnyOrderElementsOf(lines("settings-corrected.txt"));
   }
 
-  @Test
-  void keysThatRelease4AddedKeepTheirResults() throws IOException {
-    List<String> released = lines("settings-60ee112.txt");
+  @ParameterizedTest
+  @ValueSource(strings = {"60ee112", "453f611"})
+  void keysThatLaterReleasesAddedKeepTheirResults(String release) throws IOException {
+    List<String> released = lines("settings-" + release + ".txt");
 
     assertThat(released.stream().map(this::evaluate)).isNotEmpty().isEqualTo(released);
   }
