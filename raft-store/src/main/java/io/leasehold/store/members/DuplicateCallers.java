@@ -34,11 +34,12 @@ final class DuplicateCallers {
 
   private record Call(String member, Optional<Long> run, InetAddress source, long nanos) {
 
-    /** Behind NAT, one process may call from several addresses. */
+    /**
+     * Behind NAT, one process may call from several addresses. Processes up to release 5 report no
+     * run, and so count as one.
+     */
     boolean hasSameProcess(Call other) {
-      return member.equals(other.member)
-          && run.equals(other.run)
-          && (run.isPresent() || source.equals(other.source));
+      return member.equals(other.member) && run.equals(other.run);
     }
   }
 

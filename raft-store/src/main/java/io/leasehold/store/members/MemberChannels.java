@@ -44,7 +44,11 @@ public record MemberChannels(
 
   /** Returns a channel that connects on first use, by the member's current route. */
   public ManagedChannel open(Member member) {
-    return open(member, routes.pinned(member), ip -> routes.reached(member, ip));
+    return open(member, routes.pin(member));
+  }
+
+  ManagedChannel open(Member member, Optional<Routes.Pin> pin) {
+    return open(member, pin.map(Routes.Pin::ip), ip -> routes.reached(member, ip));
   }
 
   /**
@@ -66,12 +70,13 @@ public record MemberChannels(
   }
 
   /**
-   * Asks a member over a channel of its current route. Fails if another process has taken over a
-   * pinned address, so that no decision rests on that process.
+   * Asks a member for its description. Fails if another process has taken over a pinned address, so
+   * that no decision rests on that process.
+   *
+   * @param pin the one with which the channel was opened
    */
-  CompletableFuture<PeerInfo> ask(
-      Member member, Channel channel, PeerQuestion question, Duration limit) {
-    Optional<Routes.Pin> pin = routes.pin(member);
+  static CompletableFuture<PeerInfo> ask(
+      Channel channel, Optional<Routes.Pin> pin, PeerQuestion question, Duration limit) {
     CompletableFuture<PeerInfo> response = PeerInfoService.ask(channel, question, limit);
     return pin.isEmpty() ? response : response.thenApply(pin.get()::require);
   }

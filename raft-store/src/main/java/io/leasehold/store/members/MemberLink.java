@@ -58,6 +58,10 @@ public final class MemberLink implements AutoCloseable {
   @GuardedBy("lock")
   private @Nullable ManagedChannel channel;
 
+  /** The route with which the channel was opened. */
+  @GuardedBy("lock")
+  private Optional<Routes.Pin> pin = Optional.empty();
+
   @GuardedBy("lock")
   private @Nullable Stream stream;
 
@@ -135,7 +139,8 @@ public final class MemberLink implements AutoCloseable {
   private ManagedChannel connect() {
     ManagedChannel current = channel;
     if (current == null) {
-      current = channels.open(member);
+      pin = channels.routes().pin(member);
+      current = channels.open(member, pin);
       channel = current;
     } else {
       // gRPC would back off for up to two minutes and fail every call meanwhile.
@@ -228,9 +233,16 @@ public final class MemberLink implements AutoCloseable {
   }
 
   CompletableFuture<PeerInfo> fetchInfo(PeerQuestion question, Duration limit) {
-    return channel()
-        .map(current -> channels.ask(member, current, question, limit))
-        .orElseGet(() -> CompletableFuture.failedFuture(new IllegalStateException(CLOSED)));
+    ManagedChannel current;
+    Optional<Routes.Pin> route;
+    synchronized (lock) {
+      if (closed) {
+        return CompletableFuture.failedFuture(new IllegalStateException(CLOSED));
+      }
+      current = connect();
+      route = pin;
+    }
+    return MemberChannels.ask(current, route, question, limit);
   }
 
   private Optional<ManagedChannel> channel() {

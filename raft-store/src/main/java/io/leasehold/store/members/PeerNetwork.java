@@ -86,8 +86,7 @@ public record PeerNetwork(
 
   private CompletableFuture<Optional<PeerInfo>> ask(
       Member member, ManagedChannel channel, Duration limit) {
-    return channels
-        .ask(member, channel, PeerQuestion.PLAIN, limit)
+    return MemberChannels.ask(channel, channels.routes().pin(member), PeerQuestion.PLAIN, limit)
         .handle((answer, failure) -> Optional.ofNullable(answer));
   }
 
@@ -120,40 +119,39 @@ public record PeerNetwork(
         .exceptionally(
             failure -> {
               LOG.debug("node {} cannot search for {}", node, member.id(), failure);
-              return new Search(false, Optional.empty());
+              return new Search(false, false, Optional.empty());
             });
   }
 
   private Search searchNow(
       Member member, List<Optional<InetAddress>> candidates, Predicate<Found> accepts) {
     boolean listens = false;
+    boolean responds = false;
     for (Optional<InetAddress> ip : candidates) {
       // The port probe is much cheaper than a channel, and has a much shorter timeout.
       if (PortProbe.of(member, ip, timers.portProbe()) == PortProbe.OPEN) {
         listens = true;
-        Optional<Found> found = reach(member, ip).filter(accepts);
-        if (found.isPresent()) {
-          return new Search(true, found);
+        Optional<Found> found = reach(member, ip);
+        responds |= found.isPresent();
+        if (isFrom(member, found.map(Found::response)) && accepts.test(found.orElseThrow())) {
+          return new Search(true, true, found);
         }
       }
     }
-    return new Search(listens, Optional.empty());
+    return new Search(listens, responds, Optional.empty());
   }
 
-  /** Returns the response by a route, if it comes from a node of the member's name. */
   private Optional<Found> reach(Member member, Optional<InetAddress> route) {
     AtomicReference<InetAddress> reached = new AtomicReference<>();
     ManagedChannel channel = channels.open(member, route, reached::set);
     try {
-      // This node's description makes an empty node enter the group, which only a name may cause.
+      // This node's description tells an empty node that the cluster exists. A stray need not know.
       PeerQuestion question = route.isEmpty() ? polls.question() : PeerQuestion.PLAIN;
-      Optional<PeerInfo> answer =
-          PeerInfoService.ask(channel, question, timers.response().multipliedBy(2))
-              .handle((info, failure) -> Optional.ofNullable(info))
-              .join();
-      return Optional.ofNullable(reached.get())
-          .filter(ip -> isFrom(member, answer))
-          .map(ip -> new Found(route, ip, answer.orElseThrow()));
+      return PeerInfoService.ask(channel, question, timers.response().multipliedBy(2))
+          .handle((info, failure) -> Optional.ofNullable(info))
+          .join()
+          .flatMap(
+              info -> Optional.ofNullable(reached.get()).map(ip -> new Found(route, ip, info)));
     } finally {
       channel.shutdownNow();
     }

@@ -109,8 +109,15 @@ public final class Reconnector {
    * The result of a search.
    *
    * @param listens whether anything accepted a TCP connection
+   * @param responds whether any node responded, accepted or not
    */
-  record Search(boolean listens, Optional<Found> found) {}
+  record Search(boolean listens, boolean responds, Optional<Found> found) {
+
+    /** Whether the member may be at one of the addresses, but paused or slow. */
+    boolean isInconclusive() {
+      return listens && !responds;
+    }
+  }
 
   /**
    * A response on a new connection.
@@ -254,11 +261,6 @@ public final class Reconnector {
 
     void tick(Optional<LeaderView> lead) {
       select(lead);
-      if (routes.pin(member).isPresent() && routes.isMissing(member)) {
-        hinted = false;
-        routes.setPin(member, Optional.empty());
-        drop(EnumSet.allOf(Connection.class));
-      }
       Optional<InetAddress> source = routes.callsFrom(member);
       boolean moved = source.isPresent() && !source.equals(callsFrom);
       callsFrom = source;
@@ -407,11 +409,18 @@ public final class Reconnector {
         Duration doubled = pause.multipliedBy(2);
         pause = doubled.compareTo(CHECK_INTERVAL) < 0 ? doubled : CHECK_INTERVAL;
       }
-      search.found().ifPresent(this::use);
+      if (search.found().isPresent()) {
+        use(search.found().get());
+      } else if (needsSearch() && !search.isInconclusive() && routes.unpin(member)) {
+        // Ratis would connect to whatever starts at that address next.
+        hinted = false;
+        drop(EnumSet.allOf(Connection.class));
+      }
     }
 
     private void use(Found found) {
-      boolean moved = ip.isPresent() && !ip.get().equals(found.ip());
+      boolean moved =
+          routes.pinned(member).or(() -> ip).filter(used -> !used.equals(found.ip())).isPresent();
       if (!needsSearch()) {
         if (found.route().isPresent() || !hasOwnDirectory(found)) {
           return;

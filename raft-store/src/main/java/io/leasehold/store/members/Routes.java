@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Routes {
 
-  /** How long a hint, or a pinned address, outlasts the latest evidence for it. */
+  /** How long a hint outlasts the latest evidence for it. */
   static final Duration LIFETIME = Duration.ofSeconds(30);
 
   private final Ticker ticker;
@@ -96,14 +96,14 @@ public final class Routes {
     return route(member).map(route -> route.hints.get(member.id())).map(Hint::ip);
   }
 
-  /** Returns the routes to try, the current one first. Empty stands for the host name. */
+  /** Returns the routes to try. The first is empty, which stands for the host name. */
   synchronized List<Optional<InetAddress>> candidates(Member member) {
     Stream<InetAddress> hinted =
         Stream.concat(
             callsFrom(member).stream(),
             route(member).stream().flatMap(route -> route.hints.values().stream()).map(Hint::ip));
     return Stream.concat(
-            Stream.of(pinned(member), Optional.<InetAddress>empty()), hinted.map(Optional::of))
+            Stream.of(Optional.<InetAddress>empty(), pinned(member)), hinted.map(Optional::of))
         .distinct()
         .toList();
   }
@@ -136,6 +136,15 @@ public final class Routes {
    */
   synchronized void setPin(Member member, Optional<Pin> pin) {
     route(member).ifPresent(route -> route.pinned = pin.orElse(null));
+  }
+
+  /** Makes a pinned address a mere hint again, and returns whether there was one. */
+  synchronized boolean unpin(Member member) {
+    Optional<InetAddress> ip = pinned(member);
+    ip.filter(any -> callsFrom(member).isEmpty())
+        .ifPresent(last -> hint(member.id(), member, last));
+    setPin(member, Optional.empty());
+    return ip.isPresent();
   }
 
   synchronized Optional<Pin> pin(Member member) {

@@ -26,10 +26,9 @@ final class DuplicateCallersTest {
     callers.called(process.info(), InetAddresses.forString("192.0.2." + host));
   }
 
-  @ParameterizedTest(name = "with run ids: {0}")
+  @ParameterizedTest(name = "the second reports its run: {0}")
   @ValueSource(booleans = {true, false})
   void alternatingCallsCauseAWarningThatEndsAfterThem(boolean reportsRun) {
-    first.reportsRun = reportsRun;
     second.reportsRun = reportsRun;
     call(first, 1);
     call(second, 2);
@@ -55,8 +54,10 @@ final class DuplicateCallersTest {
     assertThat(callers.warning()).isEmpty();
   }
 
-  @Test
-  void oneProcessBehindSeveralAddressesCausesNoWarning() {
+  @ParameterizedTest(name = "it reports its run: {0}")
+  @ValueSource(booleans = {true, false})
+  void oneProcessBehindSeveralAddressesCausesNoWarning(boolean reportsRun) {
+    first.reportsRun = reportsRun;
     call(first, 1);
     call(first, 2);
     call(first, 1);

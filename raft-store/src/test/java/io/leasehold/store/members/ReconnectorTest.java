@@ -228,6 +228,47 @@ final class ReconnectorTest {
   }
 
   @Test
+  void olderCopyThatStartsAtAPinnedAddressIsNotUsed() {
+    net.restartAt(NEW);
+    callFrom(NEW, 3);
+    net.processes.clear();
+    net.established.clear();
+    pass(2);
+    net.used.clear();
+
+    net.start(NEW, 9);
+    callFrom(NEW, 60);
+
+    assertThat(net.used).doesNotContain(NEW);
+  }
+
+  @Test
+  void pinnedAddressIsKeptWhileItsPortAcceptsButDoesNotRespond() {
+    net.restartAt(NEW);
+    callFrom(NEW, 3);
+
+    net.rejects = true;
+    pass(60);
+
+    assertThat(routes.pinned(N2)).contains(NEW);
+  }
+
+  @Test
+  void pinnedAddressIsFoundAgainAfterAShortPartition() {
+    net.restartAt(NEW);
+    callFrom(NEW, 3);
+    pass(40);
+    FakeProcess partitioned = net.processes.remove(NEW);
+    pass(10);
+    assertThat(routes.pinned(N2)).isEmpty();
+
+    net.processes.put(NEW, partitioned);
+    pass(2);
+
+    assertThat(routes.connected()).containsExactly(Map.entry(N2, NEW));
+  }
+
+  @Test
   void pinnedAddressExpiresWhileTheMemberIsDown() {
     net.restartAt(NEW);
     callFrom(NEW, 3);
@@ -457,6 +498,7 @@ final class ReconnectorTest {
       return CompletableFuture.completedFuture(
           new Search(
               !responses.isEmpty(),
+              !responses.isEmpty() && !rejects,
               responses.stream().filter(found -> !rejects && accepts.test(found)).findFirst()));
     }
 

@@ -16,7 +16,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.thirdparty.com.google.common.net.InetAddresses;
-import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
 import org.apache.ratis.thirdparty.io.grpc.Server;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
 import org.junit.jupiter.api.BeforeEach;
@@ -39,14 +38,14 @@ final class RoutesTest {
   }
 
   @Test
-  void currentRouteIsTriedFirstThenTheNameThenTheCallsSourceThenReports() {
+  void nameIsTriedFirstThenThePinnedAddressThenTheCallsSourceThenReports() {
     routes.hint("n3", N2, ip("192.0.2.30"));
     routes.hint("n2", N2, ip("192.0.2.20"));
     routes.setPin(N2, Optional.of(new Routes.Pin(ip("192.0.2.10"), 1)));
 
     assertThat(routes.candidates(N2))
         .map(route -> route.map(InetAddress::getHostAddress).orElse("name"))
-        .containsExactly("192.0.2.10", "name", "192.0.2.20", "192.0.2.30");
+        .containsExactly("name", "192.0.2.10", "192.0.2.20", "192.0.2.30");
   }
 
   @Test
@@ -121,23 +120,24 @@ final class RoutesTest {
     routes.track(List.of(member));
     routes.setPin(member, Optional.of(new Routes.Pin(loopback, 1)));
     MemberChannels channels = new MemberChannels("n1", Optional.of(self), Optional.empty(), routes);
-    ManagedChannel channel = channels.open(member);
+    MemberLink link = new MemberLink(member, channels, time, Runnable::run);
     PeerQuestion question = new PeerQuestion(true, Map.of(), Optional.of(info.get()));
     Duration limit = Duration.ofSeconds(30);
     try {
-      PeerInfo response = channels.ask(member, channel, question, limit).join();
+      PeerInfo response = link.fetchInfo(question, limit).join();
       routes.sighted(member, response, time.nanos());
 
       assertThat(response).isEqualTo(info.get());
-      assertThat(channel.authority()).isEqualTo(member.address());
+      assertThat(link.currentChannel().orElseThrow().authority()).isEqualTo(member.address());
       assertThat(caller).isCompletedWithValue(List.of(self, loopback));
       assertThat(routes.lastReached(member)).contains(loopback);
 
       info.set(new FakeProcess(process.peer, 2, 10, time).info());
-      assertThatThrownBy(channels.ask(member, channel, question, limit)::join)
+      assertThat(routes.unpin(member)).as("the open channel keeps its address").isTrue();
+      assertThatThrownBy(link.fetchInfo(question, limit)::join)
           .hasMessageContaining("another process responds");
     } finally {
-      channel.shutdownNow();
+      link.close();
       server.shutdownNow();
     }
   }

@@ -36,7 +36,7 @@ final class MemberAddresses {
 
   private static final Logger LOG = LoggerFactory.getLogger(MemberAddresses.class);
 
-  /** How long the reports outlast the stream that kept them up to date. */
+  /** How long the reports outlast the last message of a stream that has failed. */
   private static final long REPORT_NANOS = 30_000_000_000L;
 
   /** How long a lookup counts as current. Each round of a search repeats the lookups. */

@@ -76,7 +76,9 @@ final class Placement {
       batches = 0;
     }
     if (++batches == BUSY_BATCHES_PER_SECOND && mayFollowLeader) {
-      postponeReturn();
+      if (!hinted) {
+        postponeReturn();
+      }
       return !stream.isLeader()
           && now - moveStartNanos >= LEADER_RETRY_NANOS
           && begin(stream.topology().getLeader());
