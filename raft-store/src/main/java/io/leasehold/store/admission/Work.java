@@ -11,29 +11,41 @@ import java.time.Duration;
  */
 public record Work(Kind kind, int units) {
 
-  /** An HTTP request that concerns one lease. */
+  /** An acquire or a revocation over HTTP. */
   public static final Work CALL = new Work(Kind.CALLS, 16);
+
+  /** A read of one lease over HTTP. */
+  public static final Work READ = new Work(Kind.READS, 16);
 
   public static final Work ADMINISTRATION = new Work(Kind.ADMINISTRATION, 256);
 
-  /** A request that reads or writes the whole table. */
-  public static final Work TABLE_SCAN = new Work(Kind.TABLE_SCANS, 4_096);
+  public static final Work TOLERANCE_CHECK = new Work(Kind.TOLERANCE_CHECKS, 256);
+
+  public static final Work DIGEST = new Work(Kind.DIGESTS, 4_096);
+
+  public static final Work SNAPSHOT = new Work(Kind.SNAPSHOTS, 4_096);
 
   public static final Work SCRAPE = new Work(Kind.SCRAPES, 4_096);
 
   private static final int ENTRY_UNITS = 128;
   private static final int ROWS_PER_UNIT = 4;
 
-  /** Each kind has a budget of its own, so that slow requests cannot crowd out quick ones. */
+  /**
+   * Each kind has a budget of its own, so that slow requests cannot crowd out quick ones. Reads may
+   * need no token, so they never share a kind with changes.
+   */
   public enum Kind {
     /** A batch also renews its session, and the client omits its commands only once rejected. */
     BATCHES("batches", 250),
     ENTRIES("closes and reconciliations of sessions", 500),
-    CALLS("acquires and reads", 2_000),
+    CALLS("acquires and revocations", 2_000),
+    READS("reads", 2_000),
     LISTINGS("listings", 2_000),
     SCRAPES("requests for metrics", 2_000),
     ADMINISTRATION("administrative requests", 2_000),
-    TABLE_SCANS("digests and snapshots", 10_000);
+    TOLERANCE_CHECKS("checks of the failure tolerance", 2_000),
+    DIGESTS("digests", 10_000),
+    SNAPSHOTS("snapshots", 10_000);
 
     final String plural;
     final Duration waitMax;
@@ -53,6 +65,6 @@ public record Work(Kind kind, int units) {
   /** Returns the cost of listing up to {@code limit} of a store's leases. */
   public static Work listing(int limit, long leases) {
     long rows = Math.max(0, Math.min(limit, leases));
-    return new Work(Kind.LISTINGS, CALL.units + (int) (rows / ROWS_PER_UNIT));
+    return new Work(Kind.LISTINGS, READ.units + (int) (rows / ROWS_PER_UNIT));
   }
 }

@@ -218,7 +218,7 @@ final class LeaseRoutes {
     }
     admission.run(
         exchange,
-        Work.CALL,
+        Work.READ,
         () ->
             exchange.onSuccess(
                 inspector.find(name),
@@ -264,7 +264,7 @@ final class LeaseRoutes {
         return;
       }
     }
-    admission.run(exchange, Work.CALL, () -> findHolder(exchange, name));
+    admission.run(exchange, Work.READ, () -> findHolder(exchange, name));
   }
 
   private void findHolder(Exchange exchange, String name) {

@@ -32,7 +32,7 @@ final class MemberRoutes {
       case "true" ->
           admission.run(
               exchange,
-              Work.ADMINISTRATION,
+              Work.TOLERANCE_CHECK,
               () ->
                   exchange.onSuccess(
                       member.failureTolerance(),

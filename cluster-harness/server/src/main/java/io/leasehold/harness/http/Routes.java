@@ -58,11 +58,11 @@ final class Routes {
     add("/live", getOrHead(monitoring::live));
     add("/", getOrHead(onMember(MemberRoutes::status)));
     add("/status", getOrHead(onMember(MemberRoutes::status)));
-    add("/digest", getOrHead(forAdmins(Work.TABLE_SCAN, MemberRoutes::digest)));
+    add("/digest", getOrHead(forAdmins(Work.DIGEST, MemberRoutes::digest)));
     add("/transfer", Map.of(POST, forAdmins(Work.ADMINISTRATION, MemberRoutes::transfer)));
     add("/members", Map.of(POST, forAdmins(Work.ADMINISTRATION, MemberRoutes::addMember)));
     add("/members/{}", Map.of(DELETE, forAdmins(Work.ADMINISTRATION, MemberRoutes::removeMember)));
-    add("/snapshot", Map.of(POST, forAdmins(Work.TABLE_SCAN, MemberRoutes::snapshot)));
+    add("/snapshot", Map.of(POST, forAdmins(Work.SNAPSHOT, MemberRoutes::snapshot)));
     // These routes reject HEAD, which would open a stream or write a backup that nobody reads.
     add("/events", Map.of(GET, events::open));
     add("/backup", Map.of(GET, forAdmins(onMember(MemberRoutes::backup))));
