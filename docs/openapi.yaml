@@ -23,6 +23,7 @@ paths:
         With `"renewal": "caller"`, each request or `requestId` is a separate holder, and the lease expires unless the caller renews it.
         Otherwise this node renews the lease until it is released, even after the caller has gone.
         A caller that disconnects leaves the queue, unless it has sent a `requestId`.
+        With node renewal, a later release by the same owner ends the acquire.
       requestBody:
         required: true
         content:
@@ -30,7 +31,7 @@ paths:
             schema: {$ref: "#/components/schemas/AcquireRequest"}
       responses:
         "200":
-          description: The lease was granted, or another holder has it.
+          description: The lease was granted, another holder has it, or a release by the same owner has ended the acquire.
           content:
             application/json:
               schema: {$ref: "#/components/schemas/AcquireResult"}
@@ -67,6 +68,10 @@ paths:
     post:
       operationId: release
       summary: Release a lease
+      description: >-
+        A release by `owner` also ends the acquires with node renewal that this node has read before it,
+        from the same owner and identity. Requests on different connections can arrive in any order,
+        so close the connection of an acquire that you give up.
       requestBody:
         required: true
         content:
@@ -483,7 +488,7 @@ components:
     Rejected:
       description: |
         - 400: bad input, which `field` names.
-        - 401: the token is missing or wrong.
+        - 401: the token is missing or wrong, or was removed while the request waited.
         - 403: a cross-origin request, or a foreign `Host` on loopback. With the field `name`, the caller's identity or a node in the client role lacks a right.
         - 404, 405: an unknown path, or a wrong method.
         - 413: the body exceeds 16 KB.

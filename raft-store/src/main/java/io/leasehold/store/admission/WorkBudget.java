@@ -5,6 +5,7 @@ import io.leasehold.time.Timer;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -46,6 +47,23 @@ public final class WorkBudget {
   }
 
   /**
+   * Makes a request start after the earlier ones of its kind with an equal key.
+   *
+   * @param cancelled runs instead of the request after {@link WorkBudget#cancel}
+   */
+  public record Ordering(Object key, Runnable cancelled) {}
+
+  /** Admits a request that may start in any order. */
+  public Subscription admit(
+      Work work,
+      String identity,
+      Demand demand,
+      Consumer<Subscription> start,
+      Consumer<String> reject) {
+    return admit(work, identity, demand, Optional.empty(), start, reject);
+  }
+
+  /**
    * Starts or rejects a request, now or later.
    *
    * @param start must close its argument when the work has ended, unless it throws
@@ -56,6 +74,7 @@ public final class WorkBudget {
       Work work,
       String identity,
       Demand demand,
+      Optional<Ordering> ordering,
       Consumer<Subscription> start,
       Consumer<String> reject) {
     Lane lane = lanes.computeIfAbsent(work.kind(), Lane::new);
@@ -64,12 +83,12 @@ public final class WorkBudget {
       lane.start(work, start);
       return () -> {};
     }
-    if (lane.passesLargeWork(work)) {
+    if (ordering.isEmpty() && lane.passesLargeWork(work)) {
       lane.start(work, start);
       return () -> {};
     }
     long demanded = demand.units.merge(work.kind(), (long) work.units(), Long::sum);
-    Waiting request = new Waiting(work, identity, demanded, start, reject);
+    Waiting request = new Waiting(work, identity, demanded, ordering, start, reject);
     request.timeout = timer.schedule(work.kind().waitMax, () -> lane.reject(request));
     lane.queue.add(request);
     if (lane.queue.size() > WAITING_MAX) {
@@ -78,8 +97,20 @@ public final class WorkBudget {
     return () -> lane.withdraw(request);
   }
 
+  /** Cancels the waiting requests with this ordering key. */
+  public void cancel(Object key) {
+    for (Lane lane : lanes.values()) {
+      for (Waiting request : lane.queue.withKey(key)) {
+        if (lane.withdraw(request)) {
+          request.ordering.orElseThrow().cancelled().run();
+        }
+      }
+    }
+  }
+
   private static final class Waiting implements FairQueue.Request {
     final Work work;
+    final Optional<Ordering> ordering;
     final Consumer<Subscription> start;
     final Consumer<String> reject;
     private final String identity;
@@ -90,11 +121,13 @@ public final class WorkBudget {
         Work work,
         String identity,
         long demand,
+        Optional<Ordering> ordering,
         Consumer<Subscription> start,
         Consumer<String> reject) {
       this.work = work;
       this.identity = identity;
       this.demand = demand;
+      this.ordering = ordering;
       this.start = start;
       this.reject = reject;
     }
@@ -107,6 +140,11 @@ public final class WorkBudget {
     @Override
     public long demand() {
       return demand;
+    }
+
+    @Override
+    public Optional<?> orderingKey() {
+      return ordering.map(Ordering::key);
     }
   }
 

@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import io.leasehold.Subscription;
 import io.leasehold.store.admission.WorkBudget.Demand;
+import io.leasehold.store.admission.WorkBudget.Ordering;
 import io.leasehold.time.VirtualTime;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import org.junit.jupiter.api.Test;
 
@@ -20,6 +22,7 @@ final class WorkBudgetTest {
   private WorkBudget budget = new WorkBudget(Work.CALL.units(), time);
   private final Queue<Subscription> running = new ArrayDeque<>();
   private final List<String> started = new ArrayList<>();
+  private final List<String> cancelled = new ArrayList<>();
   private final Map<String, String> rejected = new LinkedHashMap<>();
 
   @Test
@@ -122,18 +125,64 @@ final class WorkBudgetTest {
     assertThat(started).containsExactly("a1");
   }
 
+  @Test
+  void requestsWithOneKeyStartInOrderWhoeverHasTheTurn() {
+    call("a1", "a2", "a3");
+    admitInOrder(Work.CALL, "a4", "key");
+    admitInOrder(Work.CALL, "b1", "key");
+    finish(4);
+
+    assertThat(started).containsExactly("a1", "a2", "a4", "a3", "b1");
+  }
+
+  @Test
+  void smallRequestDoesNotPassALargeOneWithItsKey() {
+    budget = new WorkBudget(WorkBudget.DEFAULT_UNITS, time);
+    admitInOrder(Work.listing(20_000, 20_000), "a1", "key");
+    admitInOrder(Work.listing(20_000, 20_000), "a2", "key");
+    admitInOrder(Work.listing(1, 20_000), "a3", "key");
+    finish(2);
+
+    assertThat(started).containsExactly("a1", "a2", "a3");
+  }
+
+  @Test
+  void cancellationAffectsOnlyTheWaitingRequestsWithItsKey() {
+    for (String name : List.of("a1", "a2", "a3")) {
+      admitInOrder(Work.CALL, name, "key");
+    }
+    admitInOrder(Work.CALL, "a4", "other");
+    budget.cancel("key");
+    admitInOrder(Work.CALL, "a5", "key");
+    finish(3);
+    time.advance(Work.Kind.CALLS.waitMax);
+
+    assertThat(cancelled).containsExactly("a2", "a3");
+    assertThat(started).containsExactly("a1", "a4", "a5");
+    assertThat(rejected).isEmpty();
+  }
+
   private void call(String... names) {
     for (String name : names) {
       admit(Work.CALL, name, new Demand());
     }
   }
 
-  /** The name's first letter is the identity. */
+  private void admitInOrder(Work work, String name, String key) {
+    admit(work, name, new Demand(), Optional.of(new Ordering(key, () -> cancelled.add(name))));
+  }
+
   private Subscription admit(Work work, String name, Demand demand) {
+    return admit(work, name, demand, Optional.empty());
+  }
+
+  /** The name's first letter is the identity. */
+  private Subscription admit(Work work, String name, Demand demand, Optional<Ordering> ordering) {
     return budget.admit(
         work,
         name.substring(0, 1),
         demand,
+        ordering,
         place -> {
           started.add(name);
           running.add(place);

@@ -4,15 +4,20 @@ import static io.leasehold.store.clients.Requests.acquire;
 import static io.leasehold.store.clients.Requests.propose;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leasehold.Subscription;
 import io.leasehold.store.StoreOptions;
 import io.leasehold.store.admission.Work;
 import io.leasehold.store.admission.WorkBudget;
 import io.leasehold.store.codec.proto.ClientProtos.Failure;
 import io.leasehold.store.codec.proto.ClientProtos.Read;
+import io.leasehold.store.core.Batch;
+import io.leasehold.store.core.BatchReply;
 import io.leasehold.store.core.Command;
 import io.leasehold.store.core.Reply;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** A port whose budget is spent still serves renewals, releases and probes. */
@@ -38,6 +43,26 @@ final class ClientWorkTest {
 
     member.time.advance(ClientProposals.TIMEOUT);
     assertThat(holder.call(large)).hasOnlyElementsOfType(Reply.Granted.class);
+  }
+
+  @Test
+  void acquiresThatALaterBatchOfTheirSessionHasPassedHaveNoEffect() {
+    Command[] large = new Command[ClientWork.EXEMPT_ACQUIRE_UNITS_MAX];
+    Arrays.setAll(large, i -> acquire("b" + i));
+    Batch acquires = holder.batch(large);
+    List<Subscription> busy = new ArrayList<>();
+    var unused =
+        member.hub.budget.admit(
+            Work.of(acquires), "other", new WorkBudget.Demand(), busy::add, message -> {});
+    holder.send(propose(acquires));
+
+    long next = acquires.origin().orElseThrow().sequence() + 1;
+    holder.propose(Batch.of(holder.session, next, List.of(new Command.Leave("b0", 1))));
+    busy.forEach(Subscription::close);
+    member.time.advance(Duration.ofSeconds(1));
+
+    assertThat(Requests.reply(holder.last()).status()).isEqualTo(BatchReply.Status.STALE);
+    assertThat(member.table.leases()).isEmpty();
   }
 
   @Test

@@ -14,8 +14,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One acquire request. If the client disconnects before the response, the attempt is cancelled. A
- * grant that still arrives is released, unless another client has received its token or is waiting
- * for it. Confined to the event loop.
+ * grant that still arrives, or that arrives after the client's bearer token was withdrawn, is
+ * released, unless another client has received its fencing token or is waiting for it. Confined to
+ * the event loop.
  */
 final class AcquireRequest {
 
@@ -26,6 +27,7 @@ final class AcquireRequest {
   private final Handles handles;
   private final LeaseInspector inspector;
   private final HttpMeters meters;
+  private long releasesBefore;
 
   AcquireRequest(Exchange exchange, Handles handles, LeaseInspector inspector, HttpMeters meters) {
     this.exchange = exchange;
@@ -37,12 +39,13 @@ final class AcquireRequest {
   void start(LeaseSettings settings, Duration wait, boolean releaseOnShutdown) {
     Handle handle = handles.retain(settings, exchange);
     handle.lastAcquire = Math.max(handle.lastAcquire, exchange.arrival());
+    releasesBefore = handle.releases;
     handle.protect(releaseOnShutdown);
     CompletableFuture<Boolean> attempt;
     try {
       attempt = handle.lease.acquire(wait).toCompletableFuture();
     } catch (RuntimeException e) {
-      handles.release(handle);
+      handles.release(handle, exchange);
       throw e;
     }
     exchange.watchForDisconnect();
@@ -70,8 +73,7 @@ final class AcquireRequest {
       @Nullable Boolean granted,
       @Nullable Throwable failure) {
     if (failure != null || granted == null) {
-      releaseIfAbandoned(handle); // another request may have left its grant to this one
-      handles.release(handle);
+      handles.release(handle, exchange);
       meters.acquireEnded(exchange.isDisconnected() ? "cancelled" : "failed");
       exchange.refuse(failure != null ? failure : new IllegalStateException("no response"));
     } else if (granted) {
@@ -80,11 +82,10 @@ final class AcquireRequest {
           lookUp(settings.name()).thenCompose(AcquireRequest::afterPendingInput),
           (stored, none) -> {
             granted(handle, Objects.requireNonNullElse(stored, Optional.empty()));
-            handles.release(handle);
+            handles.release(handle, exchange);
           });
     } else {
-      releaseIfAbandoned(handle);
-      handles.release(handle);
+      handles.release(handle, exchange);
       meters.acquireEnded("refused");
       deny(exchange, inspector);
     }
@@ -105,8 +106,11 @@ final class AcquireRequest {
     OptionalLong token = handle.lease.fencingToken();
     if (exchange.isDisconnected()) {
       meters.acquireEnded("cancelled");
-      releaseIfAbandoned(handle);
-    } else if (token.isEmpty()) {
+    } else if (exchange.caller().hasWithdrawnToken()) { // It could never release the lease.
+      meters.acquireEnded("failed");
+      exchange.refuse(HttpAccess.unauthorized(exchange.response()));
+    } else if (token.isEmpty() || handle.releases > releasesBefore) {
+      // After a release, the token is that of a later acquire, whose caller may have gone.
       meters.acquireEnded("failed");
       exchange.refuse(
           Refusal.indeterminate(
@@ -119,14 +123,6 @@ final class AcquireRequest {
               .filter(lease -> lease.fencingToken() == token.getAsLong())
               .map(lease -> lease.ttl().toMillis());
       exchange.answer(new AcquireAnswer(true, token.getAsLong(), null, ttlMillis.orElse(null)));
-    }
-  }
-
-  private void releaseIfAbandoned(Handle handle) {
-    OptionalLong token = handle.lease.fencingToken();
-    if (handle.requests == 1 && token.isPresent() && handle.reportedToken != token.getAsLong()) {
-      handles.retain(handle);
-      exchange.then(handle.lease.release(), (done, failure) -> handles.release(handle));
     }
   }
 

@@ -182,7 +182,7 @@ final class EventFeed {
    */
   void sendHeartbeats() {
     List.copyOf(subscribers.keySet()).stream()
-        .filter(exchange -> !exchange.caller().stillKnown().getAsBoolean())
+        .filter(exchange -> exchange.caller().hasWithdrawnToken())
         .forEach(Exchange::abort);
     subscribers.values().forEach(subscriber -> subscriber.stream.offerHeartbeat());
   }

@@ -26,6 +26,9 @@ final class Handle {
   /** The latest {@link Exchange#arrival} of the acquires that have started. */
   long lastAcquire;
 
+  /** The number of callers' releases that have started. */
+  long releases;
+
   /** The number of successful acquires. */
   long grants;
 

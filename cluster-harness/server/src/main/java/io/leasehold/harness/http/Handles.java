@@ -9,6 +9,7 @@ import io.leasehold.store.admission.Resource;
 import io.leasehold.text.Quoted;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -66,8 +67,16 @@ final class Handles {
     handle.requests++;
   }
 
-  /** Ends a request's use of the handle. Does not release the lease. */
-  void release(Handle handle) {
+  /**
+   * Ends a request's use of the handle. The last request first releases a grant whose token no
+   * caller has received, which would otherwise be renewed forever.
+   */
+  void release(Handle handle, Exchange exchange) {
+    OptionalLong token = handle.lease.fencingToken();
+    if (handle.requests == 1 && token.isPresent() && handle.reportedToken != token.getAsLong()) {
+      exchange.then(handle.lease.release(), (done, failure) -> release(handle, exchange));
+      return;
+    }
     handle.requests--;
     dropIfIdle(handle);
   }

@@ -4,6 +4,7 @@ import io.leasehold.harness.HostPort;
 import io.leasehold.store.guard.HttpsCertificate;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.net.HostAndPort;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -175,13 +176,18 @@ public final class HttpAccess {
         && needsToken(request)
         && identity.isEmpty()
         && bearerToken(request).filter(this::isSharedToken).isEmpty()) {
-      request.response().putHeader("WWW-Authenticate", "Bearer");
-      throw Refusal.invalid(
-          401,
-          "Authorization",
-          "missing or wrong bearer token; send the header 'Authorization: Bearer TOKEN', or pass --token-file");
+      throw unauthorized(request.response());
     }
     return identity;
+  }
+
+  /** Returns the error for a request without a valid token, and sets its header. */
+  static Refusal unauthorized(HttpServerResponse response) {
+    response.putHeader("WWW-Authenticate", "Bearer");
+    return Refusal.invalid(
+        401,
+        "Authorization",
+        "missing or wrong bearer token; send the header 'Authorization: Bearer TOKEN', or pass --token-file");
   }
 
   /** Returns the identity that the request's token has now. */

@@ -54,10 +54,16 @@ final class HttpAdmission {
    *
    * @param reserve takes whatever else the acquire needs until the store has seen it
    */
-  void acquire(Exchange exchange, Duration wait, Supplier<Subscription> reserve, Runnable acquire) {
+  void acquire(
+      Exchange exchange,
+      Optional<WorkBudget.Ordering> ordering,
+      Duration wait,
+      Supplier<Subscription> reserve,
+      Runnable acquire) {
     admit(
         exchange,
         Work.CALL,
+        ordering,
         place -> {
           Subscription reservation = reserve.get();
           CompletableFuture<Void> seen = seenByStore(exchange, wait);
@@ -67,6 +73,11 @@ final class HttpAdmission {
           }
           acquire.run();
         });
+  }
+
+  /** Cancels an owner's acquires that have not started. */
+  void cancelAcquires(Owner owner) {
+    budget.cancel(owner);
   }
 
   /** Reserves a hold's session and lease for an admitted acquire. Thread-safe. */
@@ -91,10 +102,14 @@ final class HttpAdmission {
   }
 
   void run(Exchange exchange, Work work, Runnable request) {
-    admit(exchange, work, place -> request.run());
+    admit(exchange, work, Optional.empty(), place -> request.run());
   }
 
-  private void admit(Exchange exchange, Work work, Consumer<Subscription> start) {
+  private void admit(
+      Exchange exchange,
+      Work work,
+      Optional<WorkBudget.Ordering> ordering,
+      Consumer<Subscription> start) {
     Optional<String> rejection = usage.connect(exchange);
     if (rejection.isPresent()) {
       exchange.response().putHeader("Connection", "close");
@@ -110,10 +125,17 @@ final class HttpAdmission {
             work,
             exchange.caller().identity().orElseGet(exchange::remoteHost),
             connection.attr(DEMAND).get(),
+            ordering,
             place -> {
               port.connections().setQueued(connection, false);
               exchange.whenDone(place::close);
-              exchange.run(() -> start.accept(place));
+              exchange.run(
+                  () -> {
+                    if (exchange.caller().hasWithdrawnToken()) {
+                      throw HttpAccess.unauthorized(exchange.response());
+                    }
+                    start.accept(place);
+                  });
             },
             message -> exchange.refuse(exchange.overLimit(message)));
     exchange.whenGone(waiting::close);

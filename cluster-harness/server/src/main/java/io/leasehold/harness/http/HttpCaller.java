@@ -27,6 +27,10 @@ record HttpCaller(Rights rights, BooleanSupplier stillKnown) {
     return Optional.of(rights.identity()).filter(identity -> !identity.isEmpty());
   }
 
+  boolean hasWithdrawnToken() {
+    return !stillKnown.getAsBoolean();
+  }
+
   boolean mayUse(String name) {
     return rights.names().contains(name);
   }

@@ -107,6 +107,16 @@ public final class HttpPort implements Executor, AutoCloseable {
     default String groupOf(HttpServerRequest request) {
       return "";
     }
+
+    /**
+     * Returns a key if the request must be served after the earlier ones with an equal key. May
+     * throw a {@link Refusal} for a request that {@link #admit} or {@link #serve} will reject.
+     *
+     * @hidden
+     */
+    default Optional<?> orderingKeyOf(HttpServerRequest request, Supplier<byte[]> body) {
+      return Optional.empty();
+    }
   }
 
   /** Serves HTTPS instead of HTTP. Call it before {@link #listen}. */
@@ -286,11 +296,21 @@ public final class HttpPort implements Executor, AutoCloseable {
             long arrival = ++arrivals;
             turns.run(
                 () -> service.groupOf(request),
+                () -> orderingKeyOf(request, body, service),
                 connection.attr(DEMAND).get(),
                 () -> serve(request, arrival, body, service));
           }
         });
     request.exceptionHandler(failure -> rejectMalformed(request));
+  }
+
+  private static Optional<?> orderingKeyOf(
+      HttpServerRequest request, Exchange.Body body, Service service) {
+    try {
+      return service.orderingKeyOf(request, body::bytes);
+    } catch (RuntimeException rejectedInItsTurn) {
+      return Optional.empty();
+    }
   }
 
   private void serve(HttpServerRequest request, long arrival, Exchange.Body body, Service service) {

@@ -5,6 +5,7 @@ import io.leasehold.LeaseLimits;
 import io.leasehold.LeaseSettings;
 import io.leasehold.LeaseStatus;
 import io.leasehold.harness.DurationNotation;
+import io.leasehold.harness.wire.AcquireAnswer;
 import io.leasehold.harness.wire.HandleView;
 import io.leasehold.harness.wire.HolderView;
 import io.leasehold.harness.wire.LeaseRow;
@@ -13,6 +14,7 @@ import io.leasehold.harness.wire.RevokeAnswer;
 import io.leasehold.raft.internal.hold.RepeatableRequest;
 import io.leasehold.store.admin.AuditLog;
 import io.leasehold.store.admission.Work;
+import io.leasehold.store.admission.WorkBudget;
 import io.leasehold.store.core.Command;
 import io.leasehold.text.Quoted;
 import java.time.Duration;
@@ -104,6 +106,8 @@ final class LeaseRoutes {
     }
     admission.acquire(
         exchange,
+        Owner.of(exchange.caller().identity(), settings.name(), fields)
+            .map(owner -> new WorkBudget.Ordering(owner, () -> cancelledByRelease(exchange))),
         wait,
         () ->
             callerRenews && requestId.isEmpty()
@@ -123,6 +127,12 @@ final class LeaseRoutes {
                 .start(settings, wait, releaseOnShutdown);
           }
         });
+  }
+
+  /** Responds as to a waiter that a release takes out of the queue. A 503 would invite a retry. */
+  private void cancelledByRelease(Exchange acquire) {
+    meters.acquireEnded("refused");
+    acquire.answer(new AcquireAnswer(false, null, null));
   }
 
   private static Optional<String> requestIdOf(RequestFields fields, boolean callerRenews) {
@@ -179,18 +189,21 @@ final class LeaseRoutes {
   }
 
   private void releaseForOwner(Exchange exchange, String name, String owner) {
+    admission.cancelAcquires(new Owner(exchange.caller().identity(), name, owner));
     Handle handle = handles.find(name, owner, exchange.caller());
     if (handle == null) {
       exchange.answer(new ReleaseAnswer(false));
       return;
     }
     if (handle.lastAcquire > exchange.arrival()) {
+      // The shared token can release an identity's grant, but is not ordered with its requests.
       // The caller may have given up on this release, and be working under the later acquire.
       throw Refusal.unavailable(
           "a later acquire by this owner has overtaken the release; repeat the release if it is still wanted");
     }
     boolean held = handle.lease.checkAlive();
     long grantsBefore = handle.grants;
+    handle.releases++;
     handles.retain(handle);
     exchange.then(
         handle.lease.release(),
@@ -198,7 +211,7 @@ final class LeaseRoutes {
           if (held && handle.lease.fencingToken().isEmpty()) {
             handle.reportedToken = 0;
           }
-          handles.release(handle);
+          handles.release(handle, exchange);
           if (failure != null) {
             exchange.refuse(failure);
           } else {

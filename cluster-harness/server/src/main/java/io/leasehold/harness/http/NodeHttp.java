@@ -176,6 +176,18 @@ public final class NodeHttp implements AutoCloseable {
       return kind + " of " + access.identityOf(request).orElseGet(() -> Exchange.hostOf(request));
     }
 
+    /** Checks access first, so that nobody can delay an owner by sending requests in its name. */
+    @Override
+    public Optional<Owner> orderingKeyOf(HttpServerRequest request, Supplier<byte[]> body) {
+      return routes
+          .leaseToAcquireOrRelease(request.method(), UrlText.path(String.valueOf(request.path())))
+          .flatMap(
+              lease -> {
+                access.require(request);
+                return Owner.of(access.identityOf(request), lease, RequestFields.of(body.get()));
+              });
+    }
+
     private HttpCaller caller(HttpServerRequest request) {
       Optional<String> identity = access.authenticate(request);
       return identity.isEmpty()

@@ -22,8 +22,8 @@ public final class RequestFields {
     this.object = object;
   }
 
-  /** Parses a body that may contain only the known fields. */
-  static RequestFields of(byte[] body, Set<String> known) {
+  /** Parses a body with any fields. */
+  static RequestFields of(byte[] body) {
     JsonNode tree;
     try {
       tree = Wire.tree(body);
@@ -33,13 +33,19 @@ public final class RequestFields {
     if (!tree.isObject()) {
       throw Refusal.invalid("body", "body must be a JSON object");
     }
-    for (Iterator<String> names = tree.fieldNames(); names.hasNext(); ) {
+    return new RequestFields(tree);
+  }
+
+  /** Parses a body that may contain only the known fields. */
+  static RequestFields of(byte[] body, Set<String> known) {
+    RequestFields fields = of(body);
+    for (Iterator<String> names = fields.object.fieldNames(); names.hasNext(); ) {
       String name = names.next();
       if (!known.contains(name)) {
         throw Refusal.invalid(name, "unknown field; expected one of " + new TreeSet<>(known));
       }
     }
-    return new RequestFields(tree);
+    return fields;
   }
 
   boolean has(String field) {

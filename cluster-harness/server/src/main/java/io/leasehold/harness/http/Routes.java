@@ -100,6 +100,17 @@ final class Routes {
     endpoint.serve(exchange);
   }
 
+  /** Returns the lease's name if the request is an acquire or a release. */
+  Optional<String> leaseToAcquireOrRelease(HttpMethod method, List<String> segments) {
+    List<String> path = withWholeName(method, segments);
+    boolean matches =
+        method.equals(POST)
+            && path.size() == 3
+            && path.get(0).equals("leases")
+            && (path.get(2).equals("acquire") || path.get(2).equals("release"));
+    return matches ? Optional.of(path.get(1)) : Optional.empty();
+  }
+
   /** Joins the segments of a lease name, because some proxies decode {@code %2F}. */
   private List<String> withWholeName(HttpMethod method, List<String> path) {
     if (path.size() < 3 || !path.get(0).equals("leases") || path.contains("")) {

@@ -3,6 +3,7 @@ package io.leasehold.harness.http;
 import io.leasehold.store.admission.FairQueue;
 import io.leasehold.time.Ticker;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
@@ -40,7 +41,7 @@ final class Turns {
     private long requests;
   }
 
-  private record Waiting(String identity, long demand, Runnable request)
+  private record Waiting(String identity, long demand, Optional<?> orderingKey, Runnable request)
       implements FairQueue.Request {}
 
   /**
@@ -55,10 +56,12 @@ final class Turns {
    * Runs a request now or in its turn.
    *
    * @param group requests of different groups take turns
+   * @param orderingKey requests with equal keys run in the order of these calls, in any groups
    */
-  void run(Supplier<String> group, Demand demand, Runnable request) {
+  void run(
+      Supplier<String> group, Supplier<Optional<?>> orderingKey, Demand demand, Runnable request) {
     if (yielding) {
-      queue.add(new Waiting(group.get(), ++demand.requests, request));
+      queue.add(new Waiting(group.get(), ++demand.requests, orderingKey.get(), request));
       if (queue.size() > WAITING_MAX) {
         timed(queue.take().request());
       }

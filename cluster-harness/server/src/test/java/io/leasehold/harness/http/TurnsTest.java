@@ -6,6 +6,7 @@ import io.leasehold.time.VirtualTime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 final class TurnsTest {
@@ -80,10 +81,41 @@ final class TurnsTest {
     assertThat(served).containsExactly("a0", "a1");
   }
 
-  /** The name's first letter is the group. */
+  @Test
+  void requestGivesItsTurnToAnEarlierOneWithItsKeyAndWaitsForNoOthers() {
+    for (int i = 0; i < 100; i++) {
+      request("a" + i, Turns.SLICE);
+    }
+    request("a-acquire", Optional.of("owner"), Turns.SLICE);
+    request("b-release", Optional.of("owner"), Turns.SLICE);
+
+    time.advance(ITERATION.multipliedBy(4));
+
+    assertThat(served).containsExactly("a0", "a1", "a-acquire", "a2", "b-release");
+  }
+
+  @Test
+  void requestThatWaitsForItsKeyHoldsUpNoOtherOfItsGroup() {
+    for (int i = 0; i < 100; i++) {
+      request("a" + i, Optional.of("owner"), Turns.SLICE);
+    }
+    request("b-release", Optional.of("owner"), Turns.SLICE);
+    request("b-renewal", Turns.SLICE);
+
+    time.advance(ITERATION.multipliedBy(4));
+
+    assertThat(served).containsExactly("a0", "a1", "a2", "a3", "b-renewal");
+  }
+
   private void request(String name, Duration cost) {
+    request(name, Optional.empty(), cost);
+  }
+
+  /** The name's first letter is the group. */
+  private void request(String name, Optional<String> orderingKey, Duration cost) {
     turns.run(
         () -> name.substring(0, 1),
+        () -> orderingKey,
         new Turns.Demand(),
         () -> {
           served.add(name);

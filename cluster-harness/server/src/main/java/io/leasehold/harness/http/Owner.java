@@ -1,0 +1,26 @@
+package io.leasehold.harness.http;
+
+import java.util.Optional;
+
+/**
+ * The ordering key of the acquires and releases of a lease that the node renews. They take effect
+ * in the order of their arrival, because every place in which they wait keeps that order:
+ *
+ * <ol>
+ *   <li>{@link Turns} serves them in order.
+ *   <li>{@link HttpAdmission} starts the acquires in order. A release does not wait there, but
+ *       cancels those that do.
+ *   <li>The {@link io.leasehold.Lease} applies its calls in order.
+ * </ol>
+ *
+ * @param identity keeps one identity from delaying or cancelling the requests of another
+ */
+record Owner(Optional<String> identity, String lease, String name) {
+
+  /** Returns empty if the caller renews, since each such acquire is a separate holder. */
+  static Optional<Owner> of(Optional<String> identity, String lease, RequestFields fields) {
+    return fields.has("owner") && fields.text("renewal", "node").equals("node")
+        ? Optional.of(new Owner(identity, lease, fields.text("owner")))
+        : Optional.empty();
+  }
+}
