@@ -6,7 +6,11 @@ import io.leasehold.store.core.EntryOutcome;
 import io.leasehold.store.core.Reply;
 import java.util.function.Predicate;
 
-/** How soon the followers must learn that an entry is committed. */
+/**
+ * How soon the leader tells the followers, unasked, that an entry is committed. Every entry with
+ * events is announced. For reads, the notice only saves a round trip: a member whose read this rule
+ * misses asks the leader ({@link CommitRequests}). Members up to release 5 do not ask.
+ */
 enum CommitUrgency {
 
   /** A waiter, holder or read may be blocked until a follower applies the entry. */
@@ -15,7 +19,7 @@ enum CommitUrgency {
   /** Watches may report the entry. */
   SOON,
 
-  /** The next append or regular heartbeat is early enough, as for renewals. */
+  /** No notice is sent unless a follower asks, as for renewals. */
   NONE;
 
   static CommitUrgency of(EntryOutcome outcome, String leader) {

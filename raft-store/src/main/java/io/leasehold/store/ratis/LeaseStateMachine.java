@@ -127,6 +127,9 @@ final class LeaseStateMachine extends BaseStateMachine {
     /** This node has become a ready leader. On the apply thread, between two entries. */
     void leads();
 
+    /** A member has queried this leader, and may be waiting for the commit index. */
+    default void queried() {}
+
     /** This node has lost leadership. */
     void follows();
 
@@ -373,7 +376,8 @@ final class LeaseStateMachine extends BaseStateMachine {
 
   @Override
   public CompletableFuture<Message> query(Message question) {
-    // Queries only test for leadership, which Ratis has already checked.
+    // The response only confirms leadership, which Ratis has already checked.
+    listener.get().queried();
     return CompletableFuture.completedFuture(Message.EMPTY);
   }
 

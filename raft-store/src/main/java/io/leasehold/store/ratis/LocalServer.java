@@ -252,6 +252,16 @@ final class LocalServer
         != null;
   }
 
+  /** Whether the local log's own commit index has reached an index. */
+  boolean hasCommitted(long index) {
+    try {
+      return isBound() && division().getRaftLog().getLastCommittedIndex() >= index;
+    } catch (IllegalStateException e) {
+      LOG.debug("the log is not open yet, or closed", e);
+      return false;
+    }
+  }
+
   /** Returns the highest commit index known of any member; -1 unless the log is open. */
   long committedIndex() {
     if (!isBound()) {

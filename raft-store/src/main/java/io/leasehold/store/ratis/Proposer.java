@@ -169,6 +169,15 @@ final class Proposer {
             });
   }
 
+  /** Queries the leader, if another member leads. It then sends its commit index. */
+  CompletableFuture<?> queryLeader() {
+    return knownLeader
+        .get()
+        .filter(leader -> !leader.equals(node))
+        .<CompletableFuture<?>>map(this::reach)
+        .orElseGet(() -> CompletableFuture.completedFuture(null));
+  }
+
   private static ProposeException unanswered(String member, Throwable failure) {
     return new ProposeException(
         "member %s does not respond (%s): check that it and a majority of the members are running and can reach each other"
@@ -177,7 +186,7 @@ final class Proposer {
         failure);
   }
 
-  /** Succeeds only if the member is a ready leader. Has no side effects. */
+  /** Succeeds only if the member is a ready leader. Changes no state. */
   CompletableFuture<Void> ask(String member) {
     return reach(member)
         .thenAccept(

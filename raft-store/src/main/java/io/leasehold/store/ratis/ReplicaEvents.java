@@ -116,6 +116,11 @@ final class ReplicaEvents implements LeaseStateMachine.Listener {
     }
   }
 
+  @Override
+  public void queried() {
+    appenders.tellCommitOnRequest(local.committedIndex());
+  }
+
   private boolean isMember(String name) {
     return name.equals(node) || roster.others().contains(name);
   }

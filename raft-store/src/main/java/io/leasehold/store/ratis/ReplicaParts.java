@@ -225,7 +225,8 @@ final class ReplicaParts {
                         membershipChange,
                         ticker,
                         timer));
-    this.reads = new ReplicaReads(config, stateMachine::reader, timer);
+    CommitRequests commits = new CommitRequests(local::hasCommitted, proposer::queryLeader, timer);
+    this.reads = new ReplicaReads(config, stateMachine::reader, commits, timer);
     this.snapshots =
         new SnapshotTaker(
             config.nodeId(),

@@ -30,6 +30,7 @@ final class ReplicaReads {
 
   private final StoreConfig config;
   private final Supplier<TableReader> table;
+  private final CommitRequests commits;
   private final Timer timer;
   private final AppliedReads waiting = new AppliedReads();
 
@@ -39,9 +40,11 @@ final class ReplicaReads {
   /**
    * @param table opens a view of the current table
    */
-  ReplicaReads(StoreConfig config, Supplier<TableReader> table, Timer timer) {
+  ReplicaReads(
+      StoreConfig config, Supplier<TableReader> table, CommitRequests commits, Timer timer) {
     this.config = config;
     this.table = table;
+    this.commits = commits;
     this.timer = timer;
     this.digests =
         new ThreadPoolExecutor(
@@ -83,6 +86,7 @@ final class ReplicaReads {
     if (!reached.isDone()) {
       Timer.Cancellable limit = timer.schedule(config.readTimeout(), () -> giveUp(index, reached));
       var unused = reached.whenComplete((done, failure) -> limit.cancel());
+      commits.waiting(index, reached);
     }
     return reached;
   }

@@ -24,7 +24,7 @@ final class CommitNotice {
   }
 
   synchronized void requestNow(long index) {
-    urgent = index;
+    urgent = Math.max(urgent, index);
   }
 
   /** Returns whether the appender must be woken to read {@link #waitNanos} again. */

@@ -117,6 +117,14 @@ public final class LogAppenders {
     appenders.forEach(appender -> appender.tellSoon(index));
   }
 
+  /**
+   * Tells all followers that an entry is committed, unless they have been told. Pacing continues,
+   * because a paced follower learns the commit index from its next append.
+   */
+  public void tellCommitOnRequest(long index) {
+    appenders.forEach(appender -> appender.tell(index));
+  }
+
   /** Ratis' gRPC transport with the custom appenders. */
   static final class Rpc implements RpcType {
 

@@ -21,7 +21,9 @@ final class ReplicaReadsTest {
         StoreConfig.of("test", "n1", List.of(new Member("n1", "127.0.0.1", 7101)), folder);
     CompletableFuture<Void> allRequested = new CompletableFuture<>();
     try (RocksLeaseTable table = RocksLeaseTable.open(folder)) {
-      ReplicaReads reads = new ReplicaReads(config, table::reader, new VirtualTime());
+      VirtualTime time = new VirtualTime();
+      CommitRequests commits = new CommitRequests(index -> true, CompletableFuture::new, time);
+      ReplicaReads reads = new ReplicaReads(config, table::reader, commits, time);
       List<CompletableFuture<Thread>> threads =
           Stream.generate(() -> reads.digestAt(5).thenApply(digest -> threadAfter(allRequested)))
               .limit(3)

@@ -29,6 +29,15 @@ final class CommitNoticeTest {
   }
 
   @Test
+  void requestForAnOlderIndexKeepsAnUrgentNotice() {
+    notice.sent(4);
+    notice.requestNow(5);
+    notice.requestNow(4);
+
+    assertThat(notice.take(0)).isTrue();
+  }
+
+  @Test
   void laterCommitsDoNotPostponeADeferredNotice() {
     assertThat(notice.requestSoon(5, 0)).isTrue();
     assertThat(notice.requestSoon(6, DEFERRAL - 1)).isFalse();

@@ -167,9 +167,12 @@ final class MemberSelector implements MemberSearch.Owner, MemberStream.Owner {
     if (budget.hasDeadline() || goal == Goal.FAIL_OVER) {
       standby.needed();
     }
-    if (reads.isOverdue()
-        || (listener.isWatching() && runtime.nowNanos() - verifiedNanos >= WATCH_CHECK_NANOS)) {
+    if (reads.isOverdue()) {
       verify(index);
+    } else if (listener.isWatching() && runtime.nowNanos() - verifiedNanos >= WATCH_CHECK_NANOS) {
+      // The batch's append has announced the previous commit. For the batch's own, an idle follower
+      // would have to ask the leader.
+      verify(Math.max(0, index - 1));
     }
     boolean mayFollowLeader = settings.discovery() && !listener.isWatching();
     MemberStream member = Objects.requireNonNull(latest);
