@@ -72,6 +72,7 @@ final class IdleFollowerIT {
 
   private final String name = "lease-" + UUID.randomUUID();
   private RemoteLeases remote;
+  private Subscription watch = () -> {};
 
   enum Caller {
     EMBEDDED,
@@ -119,6 +120,7 @@ final class IdleFollowerIT {
 
   @AfterEach
   void disconnect() {
+    watch.close();
     if (remote != null) {
       remote.close();
     }
@@ -168,14 +170,12 @@ final class IdleFollowerIT {
   @EnumSource
   void watchReportsItsInitialStateAndChanges(Caller caller) {
     List<LeaseEvent.Kind> seen = new CopyOnWriteArrayList<>();
-    try (Subscription unused =
-        provider(caller).inspector().watch(name, event -> seen.add(event.kind()))) {
-      eventually(() -> seen.contains(LeaseEvent.Kind.FREE));
-      Lease holder = holdOnTheLeader();
-      eventually(() -> seen.contains(LeaseEvent.Kind.GRANTED));
-      get(holder.release());
-      eventually(() -> seen.contains(LeaseEvent.Kind.RELEASED));
-    }
+    watch = provider(caller).inspector().watch(name, event -> seen.add(event.kind()));
+    eventually(() -> seen.contains(LeaseEvent.Kind.FREE));
+    Lease holder = holdOnTheLeader();
+    eventually(() -> seen.contains(LeaseEvent.Kind.GRANTED));
+    get(holder.release());
+    eventually(() -> seen.contains(LeaseEvent.Kind.RELEASED));
   }
 
   @ParameterizedTest
@@ -280,6 +280,22 @@ final class IdleFollowerIT {
     assertThat(get(admin.snapshot("follower"))).isGreaterThanOrEqualTo(index);
   }
 
+  @Test
+  void membersAndLeadershipChange() {
+    Member added = new Member("added", HostPort.LOOPBACK, FreePorts.next());
+    List<Member> members =
+        Stream.concat(follower.status().members().stream(), Stream.of(added)).toList();
+    try (RaftLeases joining = RaftLeases.start(quiet("added", members).withBootstrap(false))) {
+      get(follower.admin().addMember(added));
+      assertThat(get(joining.inspector().find(name))).isEmpty();
+      get(follower.admin().removeMember("added"));
+    }
+    for (String next : List.of("server", "leader")) {
+      assertThat(get(follower.admin().transferLeadership(next))).isTrue();
+      assertThat(get(follower.inspector().find(name))).isEmpty();
+    }
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void httpHold(boolean withRequestId) {
@@ -319,7 +335,8 @@ final class IdleFollowerIT {
   void renewalsAreNotAnnouncedEvenWithAWatch(Caller caller) {
     LeaseProvider leases = provider(caller);
     Lease lease = leases.lease(settings("me").withRenewalInterval(Duration.ofMillis(1_200)));
-    try (Subscription unused = leases.inspector().watch(name, event -> {})) {
+    watch = leases.inspector().watch(name, event -> {});
+    try {
       assertThat(get(lease.acquire())).isTrue();
 
       await()
