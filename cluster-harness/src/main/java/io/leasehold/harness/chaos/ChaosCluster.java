@@ -97,7 +97,9 @@ final class ChaosCluster implements AutoCloseable {
     if (settings.tls()) {
       new RunCertificates(work).issue(ids.stream().map(network::httpPort).toList(), clientIds);
     }
-    FaultRunner faults = new FaultRunner(members, clients, network, shims, log);
+    Duplicates duplicates = new Duplicates(env);
+    onClose(duplicates::close);
+    FaultRunner faults = new FaultRunner(members, clients, network, shims, duplicates, log);
     noteDrift(log, faults);
     notes.forEach((what, how) -> log.say("%s: %s", what, how));
     return faults;
@@ -118,6 +120,11 @@ final class ChaosCluster implements AutoCloseable {
 
   List<ChaosNode> clients() {
     return Collections.unmodifiableList(clients);
+  }
+
+  /** The id of a member that leads. */
+  Optional<String> leader() {
+    return members.stream().filter(ChaosNode::leads).map(ChaosNode::id).findFirst();
   }
 
   /** Describes the cluster's setup, for the history's header. */
@@ -157,6 +164,7 @@ final class ChaosCluster implements AutoCloseable {
           ProcessHandle.current().pid(),
           ids,
           clientIds,
+          Duplicates.pods(settings.kinds()),
           this::topology,
           ProgramCommand.relay(),
           settings.folder().resolve("relays.log"));

@@ -78,7 +78,8 @@ public final class ChaosCommand implements ExtraCommand {
           "Comma-separated faults: kill, pause, partition, holder, leader, slow,"
               + " delay, lossy, transfer, wall, drift, fsync, disk, restart, restart-all,"
               + " power, wipe, heap, large-session, client-kill, client-pause,"
-              + " client-partition, client-link; or all, or none (default: ${DEFAULT-VALUE}).")
+              + " client-partition, client-link, and on pods stray and clone; or all, or none"
+              + " (default: ${DEFAULT-VALUE}).")
   private List<String> faults;
 
   @Option(
@@ -246,7 +247,7 @@ public final class ChaosCommand implements ExtraCommand {
       return new ChaosSettings(
           seed,
           duration("--duration", duration),
-          kinds(),
+          kinds(kind),
           schedule == null ? usual : choice("--schedule", schedule, Schedule.class),
           kind,
           duration("--address-cache", addressCache),
@@ -303,12 +304,14 @@ public final class ChaosCommand implements ExtraCommand {
     }
   }
 
-  private Set<FaultKind> kinds() {
+  private Set<FaultKind> kinds(NetworkKind networkKind) {
+    boolean duplicates = ChaosSettings.allowsDuplicates(networkKind, nodes);
     Set<FaultKind> kinds = EnumSet.noneOf(FaultKind.class);
     for (String word : faults) {
       if (word.equals("all")) {
         EnumSet.allOf(FaultKind.class).stream()
             .filter(kind -> clients > 0 || !kind.targetsClient())
+            .filter(kind -> duplicates || !kind.startsDuplicate())
             .forEach(kinds::add);
       } else if (!word.equals("none")) {
         kinds.add(

@@ -104,6 +104,7 @@ final class ChaosRun implements AutoCloseable {
       try {
         FaultRunner faults = cluster.build(log);
         startAll(log);
+        faults.prepare();
         warmUp(log);
         if (settings.kinds().contains(FaultKind.LARGE_SESSION)) {
           largeSession(log, faults);
@@ -171,20 +172,16 @@ final class ChaosRun implements AutoCloseable {
       }
     }
     log.say("%s nodes and %s clients are ready", settings.nodes(), settings.clients());
-    while (leader().isEmpty()) {
+    while (cluster.leader().isEmpty()) {
       if (log.now() > limit || awaitAbort(STEP)) {
         throw new IOException("no leader within " + START_LIMIT.toSeconds() + " s");
       }
     }
-    log.say("leader: %s", leader().orElse("none"));
+    log.say("leader: %s", cluster.leader().orElse("none"));
   }
 
   private boolean allAreReady() {
     return cluster.nodes().stream().allMatch(ChaosNode::isReady);
-  }
-
-  private Optional<String> leader() {
-    return cluster.members().stream().filter(ChaosNode::leads).map(ChaosNode::id).findFirst();
   }
 
   /** Runs the workload without faults until its latency has settled, or for the longest warm-up. */

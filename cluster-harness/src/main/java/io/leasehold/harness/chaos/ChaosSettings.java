@@ -62,6 +62,10 @@ record ChaosSettings(
       throw new IllegalArgumentException(
           "--auto-replace needs the wipe fault and at least 3 nodes; change --faults or --nodes, or omit it");
     }
+    if (!allowsDuplicates(network, nodes) && kinds.stream().anyMatch(FaultKind::startsDuplicate)) {
+      throw new IllegalArgumentException(
+          "stray and clone need --network pods and at least 3 nodes; change --network or --nodes, or omit those faults");
+    }
     if (leases < 1 || leases > 1_000) {
       throw new IllegalArgumentException("leases must be 1 to 1000: " + leases);
     }
@@ -69,6 +73,11 @@ record ChaosSettings(
       throw new IllegalArgumentException(
           "duration must be at least 10 s: " + DurationText.of(duration));
     }
+  }
+
+  /** Whether a run can have strays and clones. */
+  static boolean allowsDuplicates(NetworkKind network, int nodes) {
+    return network == NetworkKind.PODS && nodes >= 3;
   }
 
   /**

@@ -29,7 +29,9 @@ enum FaultKind {
   CLIENT_KILL("a remote client is killed with SIGKILL and restarted"),
   CLIENT_PAUSE("a remote client is paused"),
   CLIENT_PARTITION("a remote client is partitioned from all members"),
-  CLIENT_LINK("a remote client is partitioned from the member it is connected to");
+  CLIENT_LINK("a remote client is partitioned from the member it is connected to"),
+  STRAY("a second process with a member's id runs elsewhere, with an empty data directory"),
+  CLONE("a second process with a member's id runs elsewhere, with an old copy of its data");
 
   private final String meaning;
 
@@ -49,6 +51,11 @@ enum FaultKind {
   /** Whether it targets a remote client instead of a member. */
   boolean targetsClient() {
     return name().startsWith("CLIENT_");
+  }
+
+  /** Whether it starts a {@link Duplicate} of a member, which needs {@link Pods}. */
+  boolean startsDuplicate() {
+    return this == STRAY || this == CLONE;
   }
 
   /** The name on the command line and in histories. */

@@ -280,6 +280,8 @@ record FaultPlan(List<Planned> faults, Duration end) {
               yield millis(1_500, 6_000);
             }
             case DISK, HEAP -> millis(1_500, 5_000);
+            // The process runs on beside later faults; see Duplicates.
+            case STRAY, CLONE -> Duration.ZERO;
             case POWER -> {
               parameters.put("scope", oneOf("one", "all"));
               yield millis(500, 4_000);

@@ -24,6 +24,7 @@ final class FaultRunner {
   private final FaultTargets eligible;
   private final Network network;
   private final Shims shims;
+  private final Duplicates duplicates;
   private final RunLog log;
   private final Map<Planned, Active> active = new LinkedHashMap<>();
   private int lastId;
@@ -36,11 +37,17 @@ final class FaultRunner {
       int id, List<String> targets, Undo undo, long term, boolean degradesLeader) {}
 
   FaultRunner(
-      List<ChaosNode> nodes, List<ChaosNode> clients, Network network, Shims shims, RunLog log) {
+      List<ChaosNode> nodes,
+      List<ChaosNode> clients,
+      Network network,
+      Shims shims,
+      Duplicates duplicates,
+      RunLog log) {
     this.nodes = List.copyOf(nodes);
     this.eligible = new FaultTargets(nodes, clients, this::hasActiveFault);
     this.network = network;
     this.shims = shims;
+    this.duplicates = duplicates;
     this.log = log;
   }
 
@@ -67,7 +74,10 @@ final class FaultRunner {
           node.disk().requireMounted();
         }
       }
-      if (isProcessFault(fault.kind())) {
+      if (fault.kind().startsDuplicate()) {
+        duplicates.start(id, fault.kind(), victims.get(0));
+        log.begins(id, fault.kind(), targets, fault.parameters(), disturbs, means(fault.kind()));
+      } else if (isProcessFault(fault.kind())) {
         boolean killsLeader =
             fault.kind() == FaultKind.KILL && fault.targetsLeader() && victims.get(0).leads();
         long term = killsLeader ? victims.get(0).term() : 0;
@@ -140,14 +150,20 @@ final class FaultRunner {
     return Optional.of(holder);
   }
 
+  /** Prepares the faults that need something from before the warm-up. */
+  void prepare() throws IOException {
+    duplicates.copyDirectories(nodes);
+  }
+
   /** Reverts all active faults. */
   void endAll() throws IOException {
     for (Planned fault : new ArrayList<>(active.keySet())) {
       end(fault);
     }
+    duplicates.stopAll();
   }
 
-  /** Whether no fault is active. */
+  /** Whether no fault is active, apart from strays and clones. */
   boolean isIdle() {
     return active.isEmpty();
   }
@@ -172,19 +188,22 @@ final class FaultRunner {
           DRIFT,
           FSYNC,
           DISK,
-          LARGE_SESSION ->
+          LARGE_SESSION,
+          STRAY,
+          CLONE ->
           false;
     };
   }
 
   /**
    * Whether the checker tolerates delays and losses for the fault's whole duration. A wall-clock
-   * jump excuses nothing. When a single process restarts, only its exit and startup are excused;
-   * the others must keep working while it is down.
+   * jump, a stray or a clone excuses nothing. When a single process restarts, only its exit and
+   * startup are excused; the others must keep working while it is down.
    */
   private static boolean disturbs(Planned fault) {
     return switch (fault.kind()) {
-      case WALL, DRIFT, KILL, RESTART, TRANSFER, WIPE, LARGE_SESSION, CLIENT_KILL -> false;
+      case WALL, DRIFT, KILL, RESTART, TRANSFER, WIPE, LARGE_SESSION, CLIENT_KILL, STRAY, CLONE ->
+          false;
       case CLIENT_PAUSE, CLIENT_PARTITION, CLIENT_LINK -> true;
       case POWER -> fault.parameter("scope").equals("all");
       case PAUSE, PARTITION, HOLDER, LEADER, SLOW, DELAY, LOSSY, FSYNC, DISK, RESTART_ALL, HEAP ->
@@ -323,6 +342,7 @@ final class FaultRunner {
       case KILL, PAUSE, RESTART, RESTART_ALL, CLIENT_KILL, CLIENT_PAUSE -> "signals";
       case WIPE -> "a signal, then deletion of the data directory";
       case POWER -> "a copy of the paused node's disk image";
+      case STRAY, CLONE -> "a process in a spare pod";
     };
   }
 }

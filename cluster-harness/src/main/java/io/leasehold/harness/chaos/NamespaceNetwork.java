@@ -49,17 +49,18 @@ final class NamespaceNetwork implements Network {
     }
   }
 
-  private NamespaceNetwork(Topology topology, List<String> members) {
+  private NamespaceNetwork(Topology topology, List<String> members, List<String> clients) {
     this.namespaces = topology.namespaces();
     this.topology = topology;
     this.members = List.copyOf(members);
-    this.nodes = namespaces.nodes();
+    this.nodes = Stream.concat(members.stream(), clients.stream()).toList();
   }
 
   /**
    * Creates the namespaces and starts the relays.
    *
    * @param run makes the namespaces' names unique on the host
+   * @param spares further namespaces, which no network fault targets
    * @param relay the command of the relay process
    * @param log the log file of the relay process
    * @throws IOException if the host rejects a command; the message names it
@@ -68,16 +69,18 @@ final class NamespaceNetwork implements Network {
       long run,
       List<String> members,
       List<String> clients,
+      List<String> spares,
       Topology.Factory topology,
       ProgramCommand relay,
       Path log)
       throws IOException {
     Namespaces namespaces =
         Namespaces.create(
-            "lease" + run + "-", Stream.concat(members.stream(), clients.stream()).toList());
+            "lease" + run + "-",
+            Stream.of(members, clients, spares).flatMap(List::stream).toList());
     NamespaceNetwork network;
     try {
-      network = new NamespaceNetwork(topology.create(namespaces), members);
+      network = new NamespaceNetwork(topology.create(namespaces), members, clients);
     } catch (IOException e) {
       namespaces.close();
       throw e;
@@ -198,6 +201,12 @@ final class NamespaceNetwork implements Network {
       }
     }
     return Optional.of(address(member));
+  }
+
+  @Override
+  public void impersonate(String spare, String member)
+      throws IOException, FaultNotPossibleException {
+    topology.impersonate(spare, member);
   }
 
   private List<List<String>> activeRules() {

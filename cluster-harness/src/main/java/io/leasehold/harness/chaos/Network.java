@@ -47,6 +47,12 @@ interface Network extends AutoCloseable {
     return Optional.empty();
   }
 
+  /** Makes a spare host, and no other, resolve a member's name to the spare's own address. */
+  default void impersonate(String spare, String member)
+      throws IOException, FaultNotPossibleException {
+    throw new FaultNotPossibleException("members are not listed by name");
+  }
+
   /**
    * Partitions a node from all others.
    *

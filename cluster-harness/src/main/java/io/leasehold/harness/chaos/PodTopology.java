@@ -36,6 +36,11 @@ record PodTopology(Namespaces namespaces, Pods pods) implements Topology {
   }
 
   @Override
+  public void impersonate(String spare, String member) throws IOException {
+    pods.impersonate(spare, member);
+  }
+
+  @Override
   public void close() {
     pods.close();
   }

@@ -35,6 +35,9 @@ public final class Pods implements AutoCloseable {
   /** The address that the other nodes resolve. */
   private final Map<String, String> published = new TreeMap<>();
 
+  /** The node whose name a pod takes for its own, if that is another node. */
+  private final Map<String, String> impersonated = new HashMap<>();
+
   private boolean closed;
 
   /**
@@ -85,6 +88,12 @@ public final class Pods implements AutoCloseable {
     afterLag.execute(() -> publish(node, address));
   }
 
+  /** Makes a spare pod resolve a node's name to itself. The others still resolve the real node. */
+  synchronized void impersonate(String spare, String node) throws IOException {
+    impersonated.put(spare, node);
+    writeHostsFiles();
+  }
+
   private synchronized void publish(String node, String address) {
     if (closed) {
       return;
@@ -100,7 +109,7 @@ public final class Pods implements AutoCloseable {
   private void writeHostsFiles() throws IOException {
     for (Map.Entry<String, String> self : current.entrySet()) {
       Map<String, String> resolved = new TreeMap<>(published);
-      resolved.put(self.getKey(), self.getValue());
+      resolved.put(impersonated.getOrDefault(self.getKey(), self.getKey()), self.getValue());
       StringBuilder text = new StringBuilder("127.0.0.1 localhost\n");
       resolved.forEach((node, address) -> text.append(address + " " + host(node) + "\n"));
       Path next = Files.writeString(directory.resolve("next.hosts"), text);

@@ -1,6 +1,7 @@
 package io.leasehold.harness.chaos;
 
 import io.leasehold.harness.chaos.relay.RelayMain;
+import io.leasehold.harness.chaos.workload.DuplicateMain;
 import io.leasehold.harness.chaos.workload.WorkloadMain;
 import io.leasehold.harness.process.Program;
 import java.time.Duration;
@@ -28,6 +29,11 @@ record ProgramCommand(List<String> words) {
       words.add(1, "-Dsun.net.inetaddr.ttl=" + addressCache.toSeconds());
     }
     return new ProgramCommand(words);
+  }
+
+  /** The command of a stray or clone. */
+  static ProgramCommand duplicate() {
+    return ofThisProcess(DuplicateMain.class, 128);
   }
 
   /** The command that measures round trips. */

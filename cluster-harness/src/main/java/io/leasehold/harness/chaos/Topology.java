@@ -45,6 +45,12 @@ interface Topology extends AutoCloseable {
   /** Prepares a stopped member's restart, which may change its address. */
   default void prepareRestart(String member) throws IOException {}
 
+  /** See {@link Network#impersonate}. */
+  default void impersonate(String spare, String member)
+      throws IOException, FaultNotPossibleException {
+    throw new FaultNotPossibleException("members are not listed by name");
+  }
+
   /** Leaves the namespaces open. */
   @Override
   default void close() {}

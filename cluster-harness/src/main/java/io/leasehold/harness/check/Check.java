@@ -9,6 +9,7 @@ sealed interface Check
         FreshReads,
         JustifiedRejections,
         HttpProgress,
+        IgnoredDuplicates,
         NoRevival,
         LeaseTime,
         Linearizability,

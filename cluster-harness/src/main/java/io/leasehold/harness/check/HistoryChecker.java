@@ -44,7 +44,8 @@ public final class HistoryChecker {
           new HttpProgress(),
           new MinorityFaults(),
           new WritePauses(),
-          new SplitVotes());
+          new SplitVotes(),
+          new IgnoredDuplicates());
 
   private HistoryChecker() {}
 

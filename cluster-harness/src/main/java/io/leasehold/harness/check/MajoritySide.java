@@ -19,13 +19,15 @@ import java.util.Set;
  * <p>A node is unhealthy while it is the target of a fault, down, paused or not yet ready. A pod is
  * ready only once all nodes resolve its address. Every node stays unhealthy for the settle time. A
  * member also stays unhealthy until half that time after its replica is seen with a later grant. A
- * stall that the process observed counts too. Clock faults, leadership transfers and load do not. A
- * slow or lossy link of the leader makes every node unhealthy, because that leader keeps leading.
+ * stall that the process observed counts too. Clock faults, leadership transfers, load, strays and
+ * clones do not. A slow or lossy link of the leader makes every node unhealthy, because that leader
+ * keeps leading.
  */
 final class MajoritySide {
 
   /** The kinds of fault that leave their target healthy. */
-  private static final Set<String> HARMLESS = Set.of("wall", "drift", "transfer", "large-session");
+  private static final Set<String> HARMLESS =
+      Set.of("wall", "drift", "transfer", "large-session", "stray", "clone");
 
   /** The default longest election timeout, within which a stall can still cause an election. */
   private static final long AFTER_STALL_NANOS = 1_000_000_000L;

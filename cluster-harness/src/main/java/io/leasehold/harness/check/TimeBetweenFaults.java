@@ -18,8 +18,8 @@ import java.util.Set;
  */
 record TimeBetweenFaults(long freeNanos, long settlingNanos, long stalledNanos) {
 
-  /** These kinds set up a condition for the whole run. */
-  private static final Set<String> CONDITIONS = Set.of("drift", "large-session");
+  /** These kinds set up a condition that lasts beyond other faults. */
+  private static final Set<String> CONDITIONS = Set.of("drift", "large-session", "stray", "clone");
 
   static TimeBetweenFaults of(History history) {
     List<FaultSpan> injected =

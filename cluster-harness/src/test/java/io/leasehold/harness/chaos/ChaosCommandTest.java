@@ -67,6 +67,15 @@ class ChaosCommandTest {
   }
 
   @Test
+  void straysAndClonesNeedPodsAndThreeNodes() {
+    assertThat(run("--faults", "stray")).isEqualTo(2);
+    assertThat(run("--faults", "clone", "--network", "pods", "--nodes", "2")).isEqualTo(2);
+    assertThat(err.toString().lines())
+        .filteredOn(line -> line.contains("need --network pods and at least 3 nodes"))
+        .hasSize(2);
+  }
+
+  @Test
   void helpNamesEveryFault() {
     String help = new CommandLine(new ChaosCommand()).setUsageHelpWidth(500).getUsageMessage();
 

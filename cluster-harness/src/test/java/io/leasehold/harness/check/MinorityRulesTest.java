@@ -172,6 +172,16 @@ final class MinorityRulesTest {
     assertThat(score(Rule.L9)).isEqualTo(EXCUSED);
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"stray", "clone"})
+  void duplicateLeavesItsMemberHealthy(String kind) {
+    loseAt38Seconds(10_000);
+    fault(kind, "n1", 25_000, 40_000);
+    fault("partition", "n2", 30_000, 39_000);
+
+    assertThat(score(Rule.L7)).isEqualTo(VIOLATED);
+  }
+
   private HistoryBuilder hold(long ttl) {
     return hold(HOLDER, ttl);
   }

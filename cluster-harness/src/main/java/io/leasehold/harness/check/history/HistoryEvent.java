@@ -312,6 +312,12 @@ public sealed interface HistoryEvent {
     /** The parameter of a fault that made the leader's link slow or lossy, without cutting it. */
     public static final String DEGRADED_LEADER = "degradedLeader";
 
+    /**
+     * The parameter of a stray or clone that says whether it followed a leader or led. It is absent
+     * if the process did not complete its start.
+     */
+    public static final String KNEW_LEADER = "knewLeader";
+
     public Fault {
       requireNonNull(kind, "kind");
       targets = targets == null ? List.of() : List.copyOf(targets);
