@@ -171,9 +171,10 @@ public final class Routes {
    * @param askedNanos when the request was sent
    */
   synchronized void sighted(Member member, PeerInfo response, InetAddress ip, long askedNanos) {
+    Sighting next = new Sighting(response, ip, askedNanos);
     route(member)
-        .filter(route -> route.sighting == null || askedNanos - route.sighting.askedNanos() >= 0)
-        .ifPresent(route -> route.sighting = new Sighting(response, ip, askedNanos));
+        .ifPresent(
+            route -> route.sighting = route.sighting == null ? next : route.sighting.then(next));
   }
 
   /** Records such a response at the address that was {@linkplain #reached reached} last. */

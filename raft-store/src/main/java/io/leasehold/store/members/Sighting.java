@@ -10,13 +10,27 @@ import java.time.Duration;
  *
  * @param ip the address from which the response came
  * @param askedNanos when the request was sent; the member was running at or after that time
+ * @param applied the highest index that the directory has reported as applied
  */
-record Sighting(PeerInfo info, InetAddress ip, long askedNanos) {
+record Sighting(PeerInfo info, InetAddress ip, long askedNanos, long applied) {
+
+  Sighting(PeerInfo info, InetAddress ip, long askedNanos) {
+    this(info, ip, askedNanos, info.condition().map(ReplicaCondition::appliedIndex).orElse(-1L));
+  }
+
+  /** Keeps the highest index, because a member reports a lower one while it starts. */
+  Sighting then(Sighting next) {
+    if (next.askedNanos - askedNanos < 0) {
+      return this;
+    }
+    return info.peer().equals(next.info.peer())
+        ? new Sighting(next.info, next.ip, next.askedNanos, Math.max(applied, next.applied))
+        : next;
+  }
 
   /** Whether a response at an address comes from this run of the member, or from a later one. */
   boolean isContinuedBy(PeerInfo next, InetAddress at, long nowNanos) {
     Duration age = Duration.ofNanos(nowNanos - askedNanos);
-    long applied = info.condition().map(ReplicaCondition::appliedIndex).orElse(-1L);
     return next.run()
         .filter(run -> run.flushedIndex() >= applied)
         .filter(

@@ -153,6 +153,18 @@ final class ReconnectorTest {
   }
 
   @Test
+  void olderCopyIsNotUsedAlthoughTheMemberWasLastSeenReplayingItsLog() {
+    net.processes.get(OLD).index = 3;
+    pass(6);
+    net.processes.remove(OLD);
+
+    net.start(OTHER, 9);
+    callFrom(OTHER, 20);
+
+    assertThat(net.used).containsExactly(OLD);
+  }
+
+  @Test
   void copyOfTheRunningProcessIsNotUsed() {
     net.processes.put(OTHER, net.processes.remove(OLD));
     callFrom(OTHER, 20);
