@@ -70,7 +70,8 @@ paths:
       summary: Release a lease
       description: >-
         A release by `owner` also ends the acquires with node renewal that this node has read before it,
-        from the same owner and identity. Requests on different connections can arrive in any order,
+        from the same owner and identity. It ends those that wait for admission even if it gets 403 or 503.
+        Requests on different connections can arrive in any order,
         so close the connection of an acquire that you give up.
       requestBody:
         required: true
@@ -488,7 +489,7 @@ components:
     Rejected:
       description: |
         - 400: bad input, which `field` names.
-        - 401: the token is missing or wrong, or was removed while the request waited.
+        - 401: the token is missing or wrong, or its identity was removed while the request waited.
         - 403: a cross-origin request, or a foreign `Host` on loopback. With the field `name`, the caller's identity or a node in the client role lacks a right.
         - 404, 405: an unknown path, or a wrong method.
         - 413: the body exceeds 16 KB.
@@ -620,7 +621,7 @@ components:
       required: [name, alive, fencingToken, remainingMillis, holder]
       properties:
         name: {type: string}
-        alive: {type: boolean, description: "Whether this node renews the lease for the owner, and considers it valid."}
+        alive: {type: boolean, description: "Whether this node renews the lease for the owner, considers it valid, and has responded to an acquire with the grant."}
         fencingToken: {type: [integer, "null"], format: int64}
         remainingMillis: {type: integer, format: int64, description: "The time until this node's deadline."}
         holder: {oneOf: [{$ref: "#/components/schemas/Holder"}, {type: "null"}]}

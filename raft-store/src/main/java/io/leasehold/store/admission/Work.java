@@ -45,7 +45,11 @@ public record Work(Kind kind, int units) {
     ADMINISTRATION("administrative requests", 2_000),
     TOLERANCE_CHECKS("checks of the failure tolerance", 2_000),
     DIGESTS("digests", 10_000),
-    SNAPSHOTS("snapshots", 10_000);
+    SNAPSHOTS("snapshots", 10_000),
+    OPEN_READS(READS),
+    OPEN_LISTINGS(LISTINGS),
+    OPEN_TOLERANCE_CHECKS(TOLERANCE_CHECKS),
+    OPEN_DIGESTS(DIGESTS);
 
     final String plural;
     final Duration waitMax;
@@ -54,6 +58,21 @@ public record Work(Kind kind, int units) {
       this.plural = plural;
       this.waitMax = Duration.ofMillis(waitMillis);
     }
+
+    Kind(Kind withToken) {
+      this(withToken.plural, withToken.waitMax.toMillis());
+    }
+  }
+
+  /** Returns this work for an HTTP caller without a token, whose reads have separate budgets. */
+  public Work open() {
+    return switch (kind) {
+      case READS -> new Work(Kind.OPEN_READS, units);
+      case LISTINGS -> new Work(Kind.OPEN_LISTINGS, units);
+      case TOLERANCE_CHECKS -> new Work(Kind.OPEN_TOLERANCE_CHECKS, units);
+      case DIGESTS -> new Work(Kind.OPEN_DIGESTS, units);
+      default -> this;
+    };
   }
 
   public static Work of(Batch batch) {

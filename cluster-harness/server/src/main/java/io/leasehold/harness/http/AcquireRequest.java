@@ -14,9 +14,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One acquire request. If the client disconnects before the response, the attempt is cancelled. A
- * grant that still arrives, or that arrives after the client's bearer token was withdrawn, is
- * released, unless another client has received its fencing token or is waiting for it. Confined to
- * the event loop.
+ * grant that still arrives, or that arrives after the client's identity was removed, is released,
+ * unless another client has received its fencing token or is waiting for it. Confined to the event
+ * loop.
  */
 final class AcquireRequest {
 
@@ -106,7 +106,7 @@ final class AcquireRequest {
     OptionalLong token = handle.lease.fencingToken();
     if (exchange.isDisconnected()) {
       meters.acquireEnded("cancelled");
-    } else if (exchange.caller().hasWithdrawnToken()) { // It could never release the lease.
+    } else if (exchange.caller().hasRemovedIdentity()) { // It could never release the lease.
       meters.acquireEnded("failed");
       exchange.refuse(HttpAccess.unauthorized(exchange.response()));
     } else if (token.isEmpty() || handle.releases > releasesBefore) {

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
@@ -103,12 +104,17 @@ public final class Exchange {
     return String.valueOf(request.remoteAddress());
   }
 
-  String remoteHost() {
-    return hostOf(request);
+  String group() {
+    return groupOf(request, caller().identity(), caller().hasToken());
   }
 
-  static String hostOf(HttpServerRequest request) {
-    return request.remoteAddress() == null ? "" : request.remoteAddress().hostAddress();
+  /**
+   * Returns the name under which a caller takes turns with others. Behind a proxy, all callers have
+   * the same host, so the shared token counts separately.
+   */
+  static String groupOf(HttpServerRequest request, Optional<String> identity, boolean hasToken) {
+    String host = request.remoteAddress() == null ? "" : request.remoteAddress().hostAddress();
+    return identity.orElse(hasToken ? "the shared token at " + host : host);
   }
 
   /** Sets the caller, before the request is routed. */

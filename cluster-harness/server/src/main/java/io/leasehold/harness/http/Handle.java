@@ -20,7 +20,7 @@ final class Handle {
   /** The number of pending acquires and releases. */
   int requests;
 
-  /** The fencing token that a client has received, or 0 if there is none. */
+  /** The fencing token with which an acquire has responded, or 0 once that grant has ended. */
   long reportedToken;
 
   /** The latest {@link Exchange#arrival} of the acquires that have started. */

@@ -175,7 +175,7 @@ public final class HttpAccess {
     if ((token.isPresent() || identities.isPresent())
         && needsToken(request)
         && identity.isEmpty()
-        && bearerToken(request).filter(this::isSharedToken).isEmpty()) {
+        && !hasSharedToken(request)) {
       throw unauthorized(request.response());
     }
     return identity;
@@ -193,6 +193,14 @@ public final class HttpAccess {
   /** Returns the identity that the request's token has now. */
   Optional<String> identityOf(HttpServerRequest request) {
     return identities.flatMap(known -> bearerToken(request).flatMap(known::identityOf));
+  }
+
+  boolean hasSharedToken(HttpServerRequest request) {
+    return bearerToken(request).filter(this::isSharedToken).isPresent();
+  }
+
+  boolean hasTokenFor(String identity) {
+    return identities.filter(known -> known.hasTokenFor(identity)).isPresent();
   }
 
   private boolean needsToken(HttpServerRequest request) {

@@ -122,8 +122,8 @@ final class HttpAdmission {
     port.connections().setQueued(connection, true);
     Subscription waiting =
         budget.admit(
-            work,
-            exchange.caller().identity().orElseGet(exchange::remoteHost),
+            exchange.caller().hasToken() ? work : work.open(),
+            exchange.group(),
             connection.attr(DEMAND).get(),
             ordering,
             place -> {
@@ -131,7 +131,7 @@ final class HttpAdmission {
               exchange.whenDone(place::close);
               exchange.run(
                   () -> {
-                    if (exchange.caller().hasWithdrawnToken()) {
+                    if (exchange.caller().hasRemovedIdentity()) {
                       throw HttpAccess.unauthorized(exchange.response());
                     }
                     start.accept(place);

@@ -12,23 +12,32 @@ import java.util.function.BooleanSupplier;
 /**
  * The sender of a request. The {@code require} methods throw a {@link Refusal} with status 403.
  *
- * @param stillKnown whether the request's token still has this identity
+ * @param hasToken whether the request had a valid token, even if it needed none
+ * @param tokenKnown whether the request's token still has this identity
+ * @param identityKnown whether any token still has this identity
  */
-record HttpCaller(Rights rights, BooleanSupplier stillKnown) {
+record HttpCaller(
+    Rights rights, boolean hasToken, BooleanSupplier tokenKnown, BooleanSupplier identityKnown) {
 
-  /** A caller that {@link HttpAccess} has permitted without an identity. */
-  static final HttpCaller UNRESTRICTED =
-      new HttpCaller(
-          Rights.of(
-              Optional.of(""), "", StoreOptions.DEFAULT.withClientAdmins(Set.of("*")), Set.of()),
-          () -> true);
+  private static final Rights ALL_RIGHTS =
+      Rights.of(Optional.of(""), "", StoreOptions.DEFAULT.withClientAdmins(Set.of("*")), Set.of());
+
+  /** Returns a caller that {@link HttpAccess} has permitted without an identity. */
+  static HttpCaller unrestricted(boolean hasToken) {
+    return new HttpCaller(ALL_RIGHTS, hasToken, () -> true, () -> true);
+  }
 
   Optional<String> identity() {
     return Optional.of(rights.identity()).filter(identity -> !identity.isEmpty());
   }
 
   boolean hasWithdrawnToken() {
-    return !stillKnown.getAsBoolean();
+    return !tokenKnown.getAsBoolean();
+  }
+
+  /** Stays false across a rotation, since the identity's new token can release its leases. */
+  boolean hasRemovedIdentity() {
+    return hasWithdrawnToken() && !identityKnown.getAsBoolean();
   }
 
   boolean mayUse(String name) {

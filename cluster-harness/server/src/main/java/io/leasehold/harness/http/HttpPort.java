@@ -97,7 +97,7 @@ public final class HttpPort implements Executor, AutoCloseable {
   /** Handles requests on the event loop. A thrown {@link Refusal} becomes the response. */
   public interface Service {
 
-    /** Checks access, before the path, query and body are parsed. */
+    /** Checks access when the request arrives, before the path, query and body are parsed. */
     void admit(HttpServerRequest request);
 
     /** Responds now or later. */
@@ -109,8 +109,9 @@ public final class HttpPort implements Executor, AutoCloseable {
     }
 
     /**
-     * Returns a key if the request must be served after the earlier ones with an equal key. May
-     * throw a {@link Refusal} for a request that {@link #admit} or {@link #serve} will reject.
+     * Returns a key if the request must be served after the earlier ones with an equal key. Called
+     * only after {@link #admit} has passed, so that nobody can delay others by using their keys.
+     * May throw a {@link Refusal} for a request that {@link #serve} will reject.
      *
      * @hidden
      */
@@ -294,14 +295,25 @@ public final class HttpPort implements Executor, AutoCloseable {
           // From here on, a request is served even if its caller leaves: it may be a release.
           if (!request.response().ended() && !request.response().closed()) {
             long arrival = ++arrivals;
+            Optional<RuntimeException> denial = denialOf(request, service);
             turns.run(
                 () -> service.groupOf(request),
-                () -> orderingKeyOf(request, body, service),
+                () -> denial.isEmpty() ? orderingKeyOf(request, body, service) : Optional.empty(),
                 connection.attr(DEMAND).get(),
-                () -> serve(request, arrival, body, service));
+                () -> serve(request, arrival, denial, body, service));
           }
         });
     request.exceptionHandler(failure -> rejectMalformed(request));
+  }
+
+  /** A denial is final: the request has no ordering key, even if its token becomes valid. */
+  private static Optional<RuntimeException> denialOf(HttpServerRequest request, Service service) {
+    try {
+      service.admit(request);
+      return Optional.empty();
+    } catch (RuntimeException e) {
+      return Optional.of(e);
+    }
   }
 
   private static Optional<?> orderingKeyOf(
@@ -313,15 +325,23 @@ public final class HttpPort implements Executor, AutoCloseable {
     }
   }
 
-  private void serve(HttpServerRequest request, long arrival, Exchange.Body body, Service service) {
+  private void serve(
+      HttpServerRequest request,
+      long arrival,
+      Optional<RuntimeException> denial,
+      Exchange.Body body,
+      Service service) {
     if (request.response().ended()) {
       return;
     }
     connections.requestStarted(channelOf(request.connection()));
     request.response().endHandler(end -> connections.requestEnded(channelOf(request.connection())));
     Exchange current = new Exchange(request, arrival, this, List.of(), Map.of(), new byte[0]);
+    if (denial.isPresent()) {
+      current.refuse(denial.get());
+      return;
+    }
     try {
-      service.admit(request);
       List<String> path = UrlText.path(request.path() == null ? "" : request.path());
       Map<String, String> query = UrlText.query(request.query());
       Exchange exchange = new Exchange(request, arrival, this, path, query, body.bytes());

@@ -65,6 +65,10 @@ public final class IdentityTokens implements AutoCloseable {
     return Optional.ofNullable(identities.get(hash(token)));
   }
 
+  boolean hasTokenFor(String identity) {
+    return identities.containsValue(identity);
+  }
+
   /** Returns the reason if the tokens in force are not those of the file. */
   Optional<String> warning() {
     return warning;

@@ -205,12 +205,11 @@ final class LeaseRoutes {
     long grantsBefore = handle.grants;
     handle.releases++;
     handles.retain(handle);
+    CompletionStage<Void> released = handle.lease.release();
+    handle.reportedToken = 0; // The grant has ended locally, whatever the store responds.
     exchange.then(
-        handle.lease.release(),
+        released,
         (done, failure) -> {
-          if (held && handle.lease.fencingToken().isEmpty()) {
-            handle.reportedToken = 0;
-          }
           handles.release(handle, exchange);
           if (failure != null) {
             exchange.refuse(failure);
@@ -267,10 +266,10 @@ final class LeaseRoutes {
     if (handle != null && handle.lease.checkAlive()) {
       var token = handle.lease.fencingToken();
       long remaining = handle.lease.remaining().toMillis();
-      if (token.isPresent() && handle.lease.checkAlive()) {
-        // A client now knows the token, so an acquire whose caller has disconnected must not
-        // release the lease.
-        handle.reportedToken = token.getAsLong();
+      // Until an acquire has responded with the grant, a disconnect can still release it.
+      if (token.isPresent()
+          && token.getAsLong() == handle.reportedToken
+          && handle.lease.checkAlive()) {
         exchange.servesHolder();
         HolderView self = new HolderView(owner, node);
         exchange.answer(new HandleView(name, true, token.getAsLong(), remaining, self, null));

@@ -38,21 +38,26 @@ final class Listings {
     List<String> prefixes = exchange.caller().requireWithin(LeaseRoutes.checkedPrefix(query));
     if (!query.isEmpty()) {
       int limit = checkedLimit(query.getOrDefault("limit", DEFAULT_PAGE_SIZE));
-      respond(exchange, limit, () -> page(prefixes, query.getOrDefault("after", ""), limit));
+      respond(
+          exchange,
+          Work.listing(limit, admission.leases()),
+          () -> page(prefixes, query.getOrDefault("after", ""), limit));
     } else if (admission.leases() > Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_LEASE) {
       throw exchange.overLimit(
           "a listing of all leases does not fit in this node's heap; read pages with ?limit=1000&after=NAME, or raise -Xmx");
     } else {
-      respond(exchange, Integer.MAX_VALUE, inspector::list);
+      // All callers share one budget for these, because the heap may not have room for two.
+      respond(
+          exchange, Work.listing(Integer.MAX_VALUE, admission.leases()).open(), inspector::list);
     }
   }
 
   private void respond(
-      Exchange exchange, int limit, Supplier<CompletionStage<List<LeaseStatus>>> read) {
+      Exchange exchange, Work work, Supplier<CompletionStage<List<LeaseStatus>>> read) {
     HttpCaller caller = exchange.caller();
     admission.run(
         exchange,
-        Work.listing(limit, admission.leases()),
+        work,
         () ->
             exchange.onSuccess(
                 read.get().thenApplyAsync(leases -> encode(leases, caller), encoder),

@@ -173,27 +173,28 @@ public final class NodeHttp implements AutoCloseable {
           path.equals("/live") || path.equals("/health")
               ? "probes"
               : path.endsWith("/renew") || path.endsWith("/release") ? "renewals" : "others";
-      return kind + " of " + access.identityOf(request).orElseGet(() -> Exchange.hostOf(request));
+      return kind
+          + " of "
+          + Exchange.groupOf(request, access.identityOf(request), access.hasSharedToken(request));
     }
 
-    /** Checks access first, so that nobody can delay an owner by sending requests in its name. */
     @Override
     public Optional<Owner> orderingKeyOf(HttpServerRequest request, Supplier<byte[]> body) {
       return routes
-          .leaseToAcquireOrRelease(request.method(), UrlText.path(String.valueOf(request.path())))
+          .leaseToAcquireOrRelease(request.method(), String.valueOf(request.path()))
           .flatMap(
-              lease -> {
-                access.require(request);
-                return Owner.of(access.identityOf(request), lease, RequestFields.of(body.get()));
-              });
+              lease -> Owner.of(access.identityOf(request), lease, RequestFields.of(body.get())));
     }
 
     private HttpCaller caller(HttpServerRequest request) {
       Optional<String> identity = access.authenticate(request);
       return identity.isEmpty()
-          ? HttpCaller.UNRESTRICTED
+          ? HttpCaller.unrestricted(access.hasSharedToken(request))
           : new HttpCaller(
-              accounts.rights(identity), () -> access.identityOf(request).equals(identity));
+              accounts.rights(identity),
+              /* hasToken= */ true,
+              () -> access.identityOf(request).equals(identity),
+              () -> access.hasTokenFor(identity.get()));
     }
   }
 

@@ -1,5 +1,6 @@
 package io.leasehold.harness.http;
 
+import io.leasehold.LeaseLimits;
 import java.util.Optional;
 
 /**
@@ -17,10 +18,16 @@ import java.util.Optional;
  */
 record Owner(Optional<String> identity, String lease, String name) {
 
-  /** Returns empty if the caller renews, since each such acquire is a separate holder. */
+  /**
+   * Returns empty if the caller renews, since each such acquire is a separate holder, or if the
+   * lease name or the owner is invalid.
+   */
   static Optional<Owner> of(Optional<String> identity, String lease, RequestFields fields) {
-    return fields.has("owner") && fields.text("renewal", "node").equals("node")
-        ? Optional.of(new Owner(identity, lease, fields.text("owner")))
+    String name = fields.text("owner", "");
+    return fields.text("renewal", "node").equals("node")
+            && LeaseLimits.faultInName(lease).isEmpty()
+            && LeaseLimits.faultInOwner(name).isEmpty()
+        ? Optional.of(new Owner(identity, lease, name))
         : Optional.empty();
   }
 }

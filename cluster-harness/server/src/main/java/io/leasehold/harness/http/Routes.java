@@ -101,11 +101,13 @@ final class Routes {
   }
 
   /** Returns the lease's name if the request is an acquire or a release. */
-  Optional<String> leaseToAcquireOrRelease(HttpMethod method, List<String> segments) {
-    List<String> path = withWholeName(method, segments);
+  Optional<String> leaseToAcquireOrRelease(HttpMethod method, String rawPath) {
+    if (!method.equals(POST)) {
+      return Optional.empty();
+    }
+    List<String> path = withWholeName(method, UrlText.path(rawPath));
     boolean matches =
-        method.equals(POST)
-            && path.size() == 3
+        path.size() == 3
             && path.get(0).equals("leases")
             && (path.get(2).equals("acquire") || path.get(2).equals("release"));
     return matches ? Optional.of(path.get(1)) : Optional.empty();

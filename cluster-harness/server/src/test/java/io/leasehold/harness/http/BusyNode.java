@@ -34,6 +34,7 @@ final class BusyNode implements AutoCloseable {
   private final LeaseProvider leases = nodes.cluster.node("n1");
   private final List<Connection> connections = new ArrayList<>();
   private final Map<String, CompletableFuture<Void>> delays = new ConcurrentHashMap<>();
+  private final Map<String, Runnable> hooks = new ConcurrentHashMap<>();
   private final AtomicInteger delayed = new AtomicInteger();
   private final CompletableFuture<Void> blocked = new CompletableFuture<>();
   private final CompletableFuture<Void> unblocked = new CompletableFuture<>();
@@ -49,6 +50,10 @@ final class BusyNode implements AutoCloseable {
             delaying(LeaseProvider.class, leases),
             delaying(MemberControl.class, nodes.control("n1")),
             new PrometheusMeterRegistry(PrometheusConfig.DEFAULT));
+  }
+
+  Routes routes() {
+    return http.routes();
   }
 
   /** Reads a lease from the store. */
@@ -86,17 +91,28 @@ final class BusyNode implements AutoCloseable {
         .until(() -> delayed.get() > before);
   }
 
+  /** Runs a task on the event loop before each call of a method. */
+  void beforeCall(String method, Runnable task) {
+    hooks.put(method, task);
+  }
+
   /**
    * Blocks the event loop, and sends more copies of a request than it starts at once. Requests that
    * are sent before the returned task runs have to wait for their turns.
    */
   Runnable blockBehind(String token, String request, String body) throws IOException {
+    return blockBehind(token, request, body, token);
+  }
+
+  /** Blocks the event loop with another token, for copies whose own may not read the status. */
+  Runnable blockBehind(String token, String request, String body, String blockerToken)
+      throws IOException {
     List<Connection> others = new ArrayList<>();
     for (int i = 0; i < 5 * Turns.SLICE_REQUESTS; i++) {
       others.add(connect(token));
     }
     statusBlocks = true;
-    connect(token).send("GET /status", "");
+    connect(blockerToken).send("GET /status", "");
     assertThat(blocked).succeedsWithin(PATIENCE);
     for (Connection other : others) {
       other.send(request, body);
@@ -127,6 +143,7 @@ final class BusyNode implements AutoCloseable {
                 blocked.complete(null);
                 unblocked.join();
               }
+              hooks.getOrDefault(method.getName(), () -> {}).run();
               return delayIfWanted(method.getName(), method.invoke(target, arguments));
             }));
   }
@@ -162,7 +179,7 @@ final class BusyNode implements AutoCloseable {
     private final Socket socket;
     private final String authorization;
 
-    private Connection(Socket socket, String token) throws IOException {
+    Connection(Socket socket, String token) throws IOException {
       this.socket = socket;
       this.authorization = token.isEmpty() ? "" : "Authorization: Bearer " + token + "\r\n";
       socket.setSoTimeout((int) PATIENCE.toMillis());

@@ -30,6 +30,8 @@ final class RequestOrderTest {
   private static final String ACQUIRE = "POST /leases/job/acquire";
   private static final String RELEASE = "POST /leases/job/release";
   private static final String SETTINGS = "{'owner':'a','ttl':'1h'}";
+  private static final String WAITING = "{'owner':'a','ttl':'1h','wait':'1h'}";
+  private static final String POLL = "GET /leases/job?owner=a";
   private static final String OWNER = "{'owner':'a'}";
   private static final String GRANTED = "\"acquired\":true";
   private static final String FIRST_TOKEN = "\"fencingToken\":1,";
@@ -37,6 +39,7 @@ final class RequestOrderTest {
 
   private static final String SHARED = "the-shared-token";
   private static final String BILLING = "the-token-of-billing";
+  private static final String ROTATED = "the-new-token-of-billing";
   private static final String SEARCH = "the-token-of-search";
 
   private String tokenFile = "billing=" + BILLING + "\nsearch=" + SEARCH;
@@ -205,8 +208,8 @@ final class RequestOrderTest {
   @Test
   void waiterWhoseTokenWasWithdrawnDoesNotKeepTheLease() throws IOException {
     assertThat(acquireAsAnotherOwner()).contains(GRANTED);
-    first.send(ACQUIRE, "{'owner':'a','ttl':'1h','wait':'1h'}");
-    eventually(() -> node.find("job").map(LeaseStatus::waiters).equals(Optional.of(1)));
+    first.send(ACQUIRE, WAITING);
+    awaitWaiters(1);
 
     withdrawBillingsToken();
     node.connect(SEARCH).call(RELEASE, "{'owner':'b'}");
@@ -228,6 +231,123 @@ final class RequestOrderTest {
     assertThat(acquireAsAnotherOwner()).contains("\"acquired\":false");
   }
 
+  @Test
+  void waiterKeepsItsPlaceWhileItsTokenIsRotated() throws IOException {
+    assertThat(acquireAsAnotherOwner()).contains(GRANTED);
+    first.send(ACQUIRE, WAITING);
+    awaitWaiters(1);
+
+    rotateBillingsToken();
+    node.connect(SEARCH).call(RELEASE, "{'owner':'b'}");
+
+    assertThat(first.response()).contains(GRANTED);
+    assertThat(node.connect(ROTATED).call(RELEASE, OWNER)).endsWith("{\"released\":true}");
+  }
+
+  @Test
+  void requestWhoseTokenIsRotatedWhileItWaitsForAdmissionStarts() throws IOException {
+    Runnable admit = fillBudget();
+    first.send(ACQUIRE, SETTINGS);
+    node.awaitInput();
+
+    rotateBillingsToken();
+    admit.run();
+
+    assertThat(first.response()).containsAnyOf(GRANTED, BUSY);
+  }
+
+  @Test
+  void tokenThatBecomesValidWhileItsRequestWaitsForItsTurnIsRejected() throws IOException {
+    Connection early = node.connect(ROTATED);
+    Connection search = node.connect(SEARCH);
+    node.beforeCall("failureTolerance", this::rotateBillingsToken);
+    Runnable unblock = node.blockBehind("", "GET /unknown", "", SHARED);
+    early.send(ACQUIRE, SETTINGS);
+    search.send("GET /status?tolerance=true", ""); // arrives later, but has an earlier turn
+    unblock.run();
+
+    assertThat(early.response()).startsWith("HTTP/1.1 401").contains("WWW-Authenticate");
+    assertThat(node.find("job")).isEmpty();
+    assertThat(early.call(ACQUIRE, SETTINGS)).contains(GRANTED).doesNotContain("WWW-Authenticate");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"acquire", "find"})
+  void pollNeitherShowsNorKeepsAGrantThatNoAcquireHasReceived(String pendingCall)
+      throws IOException {
+    CompletableFuture<Void> completed = new CompletableFuture<>();
+    node.delay(first, ACQUIRE, SETTINGS, pendingCall, completed);
+    eventually(() -> node.find("job").isPresent());
+
+    assertThat(second.call(POLL, "")).contains("\"alive\":false");
+    first.close();
+    node.awaitInput();
+    completed.complete(null);
+
+    eventually(() -> node.find("job").isEmpty());
+  }
+
+  @Test
+  void callerThatLostTheResponseToItsAcquireCanPollAndRepeatIt() throws IOException {
+    first.send(ACQUIRE, SETTINGS);
+    eventually(() -> hasEnded("granted"));
+    first.close();
+    node.awaitInput();
+
+    assertThat(second.call(POLL, "")).contains("\"alive\":true", FIRST_TOKEN);
+    assertThat(second.call(ACQUIRE, SETTINGS)).contains(GRANTED, FIRST_TOKEN);
+  }
+
+  @Test
+  void callerThatDisconnectedDuringItsAcquireCanRepeatIt() throws IOException {
+    CompletableFuture<Void> readBack = new CompletableFuture<>();
+    node.delay(first, ACQUIRE, SETTINGS, "find", readBack);
+    first.close();
+
+    assertThat(second.call(ACQUIRE, SETTINGS)).contains(GRANTED, FIRST_TOKEN);
+    readBack.complete(null);
+
+    eventually(() -> hasEnded("cancelled"));
+    assertThat(second.call(POLL, "")).contains("\"alive\":true", FIRST_TOKEN);
+  }
+
+  @Test
+  void waiterThatDisconnectsDuringAnEarlierReleaseLeavesTheQueue() throws IOException {
+    assertThat(first.call(ACQUIRE, SETTINGS)).contains(GRANTED);
+    node.delay(first, RELEASE, OWNER, "release", new CompletableFuture<>());
+    assertThat(acquireAsAnotherOwner()).contains(GRANTED);
+    second.send(ACQUIRE, WAITING);
+    awaitWaiters(1);
+
+    second.close();
+
+    awaitWaiters(0);
+  }
+
+  @Test
+  void releaseByAnIdentityEndsTheGrantThatTheSharedTokenHasJoined() throws IOException {
+    assertThat(first.call(ACQUIRE, SETTINGS)).contains(FIRST_TOKEN);
+    Connection shared = node.connect(SHARED);
+    assertThat(shared.call(ACQUIRE, SETTINGS)).contains(FIRST_TOKEN);
+
+    assertThat(first.call(RELEASE, OWNER)).endsWith("{\"released\":true}");
+
+    assertThat(shared.call(POLL, "")).contains("\"alive\":false");
+  }
+
+  @Test
+  void rejectedReleaseStillCancelsAnAcquireThatWaitsForAdmission() throws IOException {
+    assertThat(node.connect(SEARCH).call(ACQUIRE, SETTINGS)).contains(GRANTED);
+    Runnable admit = fillBudget();
+    first.send(ACQUIRE, SETTINGS);
+    node.awaitInput();
+
+    assertThat(second.call(RELEASE, OWNER)).startsWith("HTTP/1.1 403");
+    admit.run();
+
+    assertThat(first.response()).containsAnyOf("{\"acquired\":false}", BUSY);
+  }
+
   /** Makes acquires wait for admission until the returned task runs. */
   private Runnable fillBudget() throws IOException {
     int calls = WorkBudget.DEFAULT_UNITS / Work.CALL.units();
@@ -241,6 +361,15 @@ final class RequestOrderTest {
   private void withdrawBillingsToken() {
     tokenFile = "search=" + SEARCH;
     tokens.reload();
+  }
+
+  private void rotateBillingsToken() {
+    tokenFile = "billing=" + ROTATED + "\nsearch=" + SEARCH;
+    tokens.reload();
+  }
+
+  private void awaitWaiters(int count) {
+    eventually(() -> node.find("job").map(LeaseStatus::waiters).equals(Optional.of(count)));
   }
 
   private long token() {
