@@ -14,10 +14,19 @@ import org.jspecify.annotations.Nullable;
  *
  * @param store a {@link FleetStore#name}
  * @param jvmOptions the JVM's options, in which {@code {}} stands for the name of the process
+ * @param prefix the command that starts the JVM, if any
  */
-record Build(String store, String classPath, List<String> jvmOptions) {
+record Build(String store, String classPath, List<String> jvmOptions, List<String> prefix) {
 
   static final Build OWN = new Build(LeaseholdFleet.NAME, ClassPaths.OWN, List.of());
+
+  Build(String store, String classPath, List<String> jvmOptions) {
+    this(store, classPath, jvmOptions, List.of());
+  }
+
+  Build within(CpuLimit limit) {
+    return new Build(store, classPath, jvmOptions, limit.prefix());
+  }
 
   /** Returns another build of Leasehold, whose jars precede this program's class path. */
   static Build of(String jars, List<String> jvmOptions) {
@@ -43,7 +52,8 @@ record Build(String store, String classPath, List<String> jvmOptions) {
     if (certificates != null) {
       all.add(certificates);
     }
-    return new ChildProcess(
-        name, Jvm.launcher(options, classPath, main, all.toArray()), MemberProcess.LIMIT);
+    ProcessBuilder launcher = Jvm.launcher(options, classPath, main, all.toArray());
+    launcher.command().addAll(0, prefix);
+    return new ChildProcess(name, launcher, MemberProcess.LIMIT);
   }
 }

@@ -26,7 +26,8 @@ final class FleetRun implements AutoCloseable {
     OUTAGE,
     FREEZE,
     RESTART,
-    NEWCOMERS
+    NEWCOMERS,
+    PAUSE
   }
 
   /** The options of {@link ManyClients} that apply to one run. */
@@ -39,10 +40,12 @@ final class FleetRun implements AutoCloseable {
       @Nullable Path secrets,
       boolean balancer,
       int busyLoops,
+      double memberCpu,
       Duration settle,
       Duration limit) {}
 
   private static final String LOOPBACK = "127.0.0.1";
+  private static final String PAUSE_PHASE = "pause all";
   private static final Duration FREEZE_TIME = FleetStore.TTL.plusSeconds(2);
   private static final Duration OUTAGE_TIME = Duration.ofMinutes(1);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
@@ -54,6 +57,8 @@ final class FleetRun implements AutoCloseable {
   private final CpuAccounts cpu = new CpuAccounts();
   private final List<String> notes = new ArrayList<>();
   private final List<Process> busy = new ArrayList<>();
+  private final List<CpuLimit> limits = new ArrayList<>();
+  private @Nullable ChildProcess newcomers;
   private @Nullable TcpBalancer balancer;
   private @Nullable MemberProcess killed;
   private long phaseStart = System.nanoTime();
@@ -99,6 +104,7 @@ final class FleetRun implements AutoCloseable {
               case FREEZE -> freezeLeader(holders);
               case RESTART -> restartEach(holders);
               case NEWCOMERS -> admitNewcomers(holders);
+              case PAUSE -> pauseAll(holders);
             };
         served = endPhase(phase, holders);
       }
@@ -122,7 +128,12 @@ final class FleetRun implements AutoCloseable {
     }
     FleetStore.named(build.store()).orElseThrow().prepare(cluster, certificates);
     for (int i = 0; i < cluster.members().size(); i++) {
-      members.add(new MemberProcess(cluster, i, plan.tls ? folder : null, build));
+      Build limited = build;
+      if (plan.memberCpu > 0) {
+        limits.add(new CpuLimit(cluster.members().get(i).id(), plan.memberCpu));
+        limited = build.within(limits.get(i));
+      }
+      members.add(new MemberProcess(cluster, i, plan.tls ? folder : null, limited));
     }
     for (MemberProcess member : members) {
       member.awaitReady();
@@ -208,6 +219,27 @@ final class FleetRun implements AutoCloseable {
     return "freeze " + leader.id();
   }
 
+  /** Pauses all members until every lease is lost, and times the recovery from their return. */
+  private String pauseAll(ChildProcess holders) {
+    List<PauseGuard> pauses = new ArrayList<>();
+    try {
+      members.forEach(member -> pauses.add(PauseGuard.stop(member.pid())));
+      Patience.rest(FREEZE_TIME);
+    } finally {
+      pauses.forEach(PauseGuard::goOn);
+    }
+    long start = System.nanoTime();
+    markFault(holders);
+    if (newcomers != null) {
+      markFault(newcomers);
+      int served = await(newcomers, "served", plan.newcomers);
+      notes.add(
+          "%s of %s newcomers held their leases %s s after the pause."
+              .formatted(served, plan.newcomers, seconds(System.nanoTime() - start)));
+    }
+    return PAUSE_PHASE;
+  }
+
   /** Stops each member as soon as the previous one is ready, then waits for late losses. */
   private String restartEach(ChildProcess holders) throws IOException {
     for (MemberProcess member : members) {
@@ -223,30 +255,41 @@ final class FleetRun implements AutoCloseable {
   /**
    * Newcomers have their own JVM, so that their handshakes do not run on the holders' threads.
    * Loading TLS keys would stagger their connections, so the seed host name resolves only after all
-   * of them have been created.
+   * of them have been created. They stay only if a pause follows.
    */
   private String admitNewcomers(ChildProcess holders) throws IOException {
     Path hosts = Files.writeString(folder.resolve(ClientsMain.HOSTS_FILE), "");
-    try (ChildProcess newcomers = startClients("newcomers", Certificates.ALIAS)) {
-      newcomers.ask("create " + plan.newcomers);
-      cpu.add("newcomers", newcomers.pid());
-      await(newcomers, "created", plan.newcomers);
-      endPhase("create newcomers", holders);
-      Files.writeString(hosts, LOOPBACK + " " + Certificates.ALIAS);
-      long start = System.nanoTime();
-      newcomers.ask("hold");
-      int served = await(newcomers, "served", plan.newcomers);
-      String took = seconds(System.nanoTime() - start);
-      Patience.rest(FleetStore.VALIDITY);
-      notes.add(
-          "%s of %s newcomers held their leases after %s s; %s lost one."
-              .formatted(
-                  served,
-                  plan.newcomers,
-                  took,
-                  FleetMonitor.Report.decode(newcomers.ask("report")).losers()));
+    stopNewcomers();
+    ChildProcess started = startClients("newcomers", Certificates.ALIAS);
+    newcomers = started;
+    started.ask("create " + plan.newcomers);
+    cpu.add("newcomers", started.pid());
+    await(started, "created", plan.newcomers);
+    endPhase("create newcomers", holders);
+    Files.writeString(hosts, LOOPBACK + " " + Certificates.ALIAS);
+    long start = System.nanoTime();
+    started.ask("hold");
+    int served = await(started, "served", plan.newcomers);
+    String took = seconds(System.nanoTime() - start);
+    Patience.rest(FleetStore.VALIDITY);
+    notes.add(
+        "%s of %s newcomers held their leases after %s s; %s lost one."
+            .formatted(
+                served,
+                plan.newcomers,
+                took,
+                FleetMonitor.Report.decode(started.ask("report")).losers()));
+    if (!plan.scenarios.contains(Scenario.PAUSE)) {
+      stopNewcomers();
+    }
+    return "newcomers";
+  }
+
+  private void stopNewcomers() throws IOException {
+    if (newcomers != null) {
       cpu.remove("newcomers");
-      return "newcomers";
+      newcomers.close();
+      newcomers = null;
     }
   }
 
@@ -287,7 +330,7 @@ final class FleetRun implements AutoCloseable {
 
   private void printRow(String name, ChildProcess holders, int unserved) throws IOException {
     FleetMonitor.Report report = FleetMonitor.Report.decode(holders.ask("report"));
-    clean &= report.losers() == 0;
+    clean &= report.losers() == 0 || name.equals(PAUSE_PHASE);
     long now = System.nanoTime();
     long accepted = accepted();
     long attempted = attempted();
@@ -333,7 +376,13 @@ final class FleetRun implements AutoCloseable {
   @Override
   public void close() throws IOException {
     busy.forEach(Process::destroyForcibly);
+    if (newcomers != null) {
+      newcomers.close();
+    }
     members.forEach(MemberProcess::close);
+    for (CpuLimit limit : limits) {
+      limit.close();
+    }
     if (balancer != null) {
       balancer.close();
     }

@@ -52,6 +52,7 @@ final class HttpFleet implements AutoCloseable {
   /** The results of one phase. */
   static final class Tally {
     final Set<String> lost = new HashSet<>();
+    final Set<String> lostByFirst = new HashSet<>();
     final Map<Outcome, Integer> outcomes = new EnumMap<>(Outcome.class);
     final Probes live = new Probes();
     final Probes health = new Probes();

@@ -46,7 +46,7 @@ import picocli.CommandLine.Option;
 public final class HttpFleets implements Callable<Integer> {
 
   private static final int MEMBERS = 3;
-  private static final int ESTABLISHED = 30;
+  static final int ESTABLISHED = 30;
   private static final Duration ARRIVAL = Duration.ofSeconds(20);
   private static final Duration START_LIMIT = Duration.ofMinutes(1);
 
@@ -105,10 +105,10 @@ public final class HttpFleets implements Callable<Integer> {
     }
     disableOptimizingCompiler();
     System.out.println(
-        "| Phase | Took, s | Holding at the end | Losses | Least validity left, s | Connections opened"
+        "| Phase | Took, s | Holding at the end | Losses | Of the first 30 | Least validity left, s | Connections opened"
             + " | 200 / 503 / handshake rejected / timeout / broken | Failed `/live` | Failed `/health`"
             + " | CPU (JIT), s |");
-    System.out.println("| --- | --: | --: | --: | --: | --: | --- | --- | --- | --- |");
+    System.out.println("| --- | --: | --: | --: | --: | --: | --: | --- | --- | --- | --- |");
     List<Path> kept = new ArrayList<>();
     for (Row row : rows) {
       WorkFolder folder = WorkFolder.create("http-fleets");
@@ -213,12 +213,13 @@ public final class HttpFleets implements Callable<Integer> {
       long now = System.nanoTime();
       System.out.printf(
           Locale.ROOT,
-          "| %s | %.0f | %d of %d | %d | %.1f | %d | %s | %d of %d%s | %d of %d%s | %s |%n",
+          "| %s | %.0f | %d of %d | %d | %d | %.1f | %d | %s | %d of %d%s | %d of %d%s | %s |%n",
           phase,
           (now - phaseStart) / 1e9,
           holding,
           holders,
           tally.lost.size(),
+          tally.lostByFirst.size(),
           tally.leastValidityNanos == Long.MAX_VALUE
               ? 0
               : Math.max(0, tally.leastValidityNanos) / 1e9,

@@ -35,6 +35,7 @@ final class HttpHolder {
 
   private final HttpFleet fleet;
   private final String name;
+  private final boolean first;
   private final boolean standby;
   private final SplittableRandom random;
 
@@ -53,6 +54,7 @@ final class HttpHolder {
   HttpHolder(HttpFleet fleet, int number, Connections connections) {
     this.fleet = fleet;
     this.name = "holder-" + number;
+    this.first = number < HttpFleets.ESTABLISHED;
     this.standby = connections == Connections.STANDBY;
     this.random = new SplittableRandom(number);
     this.links = fleet.newLinks();
@@ -77,6 +79,9 @@ final class HttpHolder {
   private void lose() {
     working = false;
     fleet.tally().lost.add(name);
+    if (first) {
+      fleet.tally().lostByFirst.add(name);
+    }
   }
 
   void acquire() {

@@ -25,7 +25,7 @@ import picocli.CommandLine.Option;
     showDefaultValues = true,
     sortOptions = false,
     description =
-        "Exits with 1 if a holder loses a lease or a client is not served, and with 2 if a run fails.",
+        "Exits with 1 if a holder loses a lease outside a pause of all members, or a client is not served, and with 2 if a run fails.",
     exitCodeOnExecutionException = 2)
 public final class ManyClients implements Callable<Integer> {
 
@@ -95,6 +95,12 @@ public final class ManyClients implements Callable<Integer> {
   int busyLoops;
 
   @Option(
+      names = "--member-cpu",
+      paramLabel = "CORES",
+      description = "Limits each member's CPU time, as in a container. Needs root; 0 is no limit.")
+  double memberCpu;
+
+  @Option(
       names = "--jvm-option",
       description = "Option for members and clients; {} is the process name. Repeatable.")
   List<String> jvmOptions = new ArrayList<>();
@@ -128,6 +134,9 @@ public final class ManyClients implements Callable<Integer> {
               "--limit",
               limitSeconds)
           .forEach(ManyClients::requirePositive);
+      if (memberCpu != 0 && !(memberCpu >= 0.01)) {
+        throw new IllegalArgumentException("--member-cpu is " + memberCpu + "; use at least 0.01");
+      }
       Stream.concat(stores.stream(), builds.keySet().stream())
           .forEach(name -> selected.put(name, build(name)));
     } catch (IllegalArgumentException e) {
@@ -184,6 +193,7 @@ public final class ManyClients implements Callable<Integer> {
             tls == null || tls.isEmpty() ? null : Path.of(tls),
             balancer,
             busyLoops,
+            memberCpu,
             Duration.ofSeconds(settleSeconds),
             Duration.ofSeconds(limitSeconds));
     WorkFolder folder = WorkFolder.create("many-clients");

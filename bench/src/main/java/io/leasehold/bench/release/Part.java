@@ -46,6 +46,12 @@ record Part(String name, String command, int maxExitCode) {
               "tls-1000-busy",
               "--tls --clients 1000 --scenarios kill --busy 4 --settle 0 --limit 300"),
           fleet("tls-2500-busy", "--tls --clients 2500 --scenarios kill --busy 1 --limit 600"),
+          fleet(
+              "newcomers-700",
+              "--clients 700 --newcomers 700 --scenarios newcomers,pause --member-cpu 0.25 --jvm-option=-XX:TieredStopAtLevel=1"),
+          fleet(
+              "tls-400-limited",
+              "--tls --clients 400 --scenarios kill --member-cpu 0.3 --jvm-option=-XX:TieredStopAtLevel=1"),
           fleet("plain-3000", "--clients 3000 --scenarios rest,kill --limit 240"),
           fleet("plain-4400", "--clients 4400 --scenarios kill --limit 240"),
           fleet("plain-5800", "--clients 5800 --scenarios kill --limit 240"),
