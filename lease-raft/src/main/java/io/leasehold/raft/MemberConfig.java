@@ -480,7 +480,7 @@ public final class MemberConfig {
   /**
    * Returns how much work of one kind the client port or the HTTP port has in progress before
    * further requests wait and are rejected; 4,096 by default. A command counts as one unit.
-   * Renewals and probes are exempt.
+   * Renewals and probes are exempt. An overloaded member admits less.
    *
    * @since release 5
    */

@@ -43,6 +43,7 @@ public final class IdentityMeters implements AutoCloseable {
     this.fixed = new MeterRegistrations(registry, tags);
     this.report = first;
     try {
+      fixed.gauge(NodeMeter.CLIENTS_OVERLOADED, Tags.empty(), () -> report.isOverloaded() ? 1 : 0);
       for (Resource resource : Resource.values()) {
         registerFixed(resource);
       }

@@ -124,6 +124,12 @@ public enum NodeMeter {
       "",
       "",
       "Connections, requests and commands that the client port rejected"),
+  CLIENTS_OVERLOADED(
+      "leasehold.clients.overloaded",
+      Kind.GAUGE,
+      "",
+      "",
+      "1 while this member rejects acquires so that renewals stay on time, and for 10 s afterwards"),
   CLIENTS_USAGE(
       "leasehold.clients.usage",
       Kind.GAUGE,

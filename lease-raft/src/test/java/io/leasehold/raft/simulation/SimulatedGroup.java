@@ -146,7 +146,10 @@ public final class SimulatedGroup {
   /** Returns the client port of a member's latest process, opening it on first use. */
   SimulatedPort port(String node) {
     return ports.computeIfAbsent(
-        node, unused -> new SimulatedPort(new SimulatedStore(this, replica(node)), replica(node)));
+        node,
+        unused ->
+            new SimulatedPort(
+                new SimulatedStore(this, replica(node)), replica(node), this::commitTime));
   }
 
   /** Starts a member from its persisted state. */

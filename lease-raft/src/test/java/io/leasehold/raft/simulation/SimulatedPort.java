@@ -4,6 +4,7 @@ import io.leasehold.Subscription;
 import io.leasehold.store.LeaseStore;
 import io.leasehold.store.ProposeException;
 import io.leasehold.store.StoreStatus;
+import io.leasehold.store.admission.Overload;
 import io.leasehold.store.clients.Backend;
 import io.leasehold.store.clients.InMemoryPort;
 import io.leasehold.store.clients.SessionRange;
@@ -24,6 +25,8 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.ratis.thirdparty.io.grpc.ServerCall;
 
 /** A member's client port in one run of its process. */
@@ -45,13 +48,25 @@ final class SimulatedPort implements Backend {
   private final TreeMap<Long, CompletableFuture<BatchReply>> forwarded = new TreeMap<>();
   private final TreeMap<Integer, Runnable> resets = new TreeMap<>();
   private Duration replyDelay = Duration.ZERO;
+
+  /** Completes when the members have spent a batch's CPU time. */
+  Function<Batch, CompletableFuture<Void>> logCost =
+      batch -> CompletableFuture.completedFuture(null);
+
   private long proposals;
   private int connections;
 
-  SimulatedPort(SimulatedStore store, SimulatedReplica replica) {
+  SimulatedPort(SimulatedStore store, SimulatedReplica replica, Supplier<Duration> commitTime) {
     this.store = store;
     this.replica = replica;
-    this.port = new InMemoryPort(CLUSTER, replica.node(), this, this::execute, replica.process());
+    this.port =
+        new InMemoryPort(
+            CLUSTER,
+            replica.node(),
+            this,
+            this::execute,
+            replica.process(),
+            new Overload(commitTime, replica.process()));
     var unused = store.watch(new Abandoner());
   }
 
@@ -123,7 +138,10 @@ final class SimulatedPort implements Backend {
   @Override
   public CompletionStage<BatchReply> propose(Batch batch, Duration maxDelay) {
     CompletableFuture<BatchReply> reply =
-        store.proposeCombined(batch, 0, maxDelay).toCompletableFuture().thenCompose(this::delayed);
+        logCost
+            .apply(batch)
+            .thenCompose(paid -> store.proposeCombined(batch, 0, maxDelay))
+            .thenCompose(this::delayed);
     long number = proposals++;
     forwarded.put(number, reply);
     return reply.whenComplete((value, failure) -> forwarded.remove(number));

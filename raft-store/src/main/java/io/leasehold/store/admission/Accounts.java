@@ -6,6 +6,7 @@ import io.leasehold.store.StoreOptions;
 import io.leasehold.store.core.Event;
 import io.leasehold.store.core.Limits;
 import io.leasehold.store.core.StoreState;
+import java.time.Duration;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +34,7 @@ public final class Accounts {
   private final Set<String> revokers;
   private final int clientsMax;
   private final Supplier<StoreState> store;
+  private final Overload overload;
   private final Object lock = new Object();
 
   @GuardedBy("lock")
@@ -52,14 +54,24 @@ public final class Accounts {
   @GuardedBy("lock")
   private int recounts;
 
+  /** Creates empty accounts without a clock, so that no request is ever late. */
+  public Accounts(
+      StoreOptions options, Optional<ClientPortConfig> clientPort, Supplier<StoreState> store) {
+    this(options, clientPort, store, new Overload(() -> Duration.ZERO, () -> 0));
+  }
+
   /**
    * Creates empty accounts.
    *
    * @param store returns the table's totals without blocking
    */
   public Accounts(
-      StoreOptions options, Optional<ClientPortConfig> clientPort, Supplier<StoreState> store) {
+      StoreOptions options,
+      Optional<ClientPortConfig> clientPort,
+      Supplier<StoreState> store,
+      Overload overload) {
     this.options = options;
+    this.overload = overload;
     this.revokers = clientPort.map(ClientPortConfig::revokers).orElse(Set.of());
     this.clientsMax = clientPort.map(ClientPortConfig::maxConnections).orElse(0);
     this.store = store;
@@ -68,6 +80,10 @@ public final class Accounts {
   /** Returns the size of a port's {@link WorkBudget}. */
   public int workMax() {
     return options.workMax();
+  }
+
+  public Overload overload() {
+    return overload;
   }
 
   public long leasesInStore() {
@@ -239,6 +255,6 @@ public final class Accounts {
     for (Resource resource : Resource.values()) {
       inStore(resource).ifPresent(capacity -> shared.put(resource, capacity));
     }
-    return new UsageReport(all, here, shared, options.clientQuotas());
+    return new UsageReport(all, here, shared, options.clientQuotas(), overload.isActive());
   }
 }

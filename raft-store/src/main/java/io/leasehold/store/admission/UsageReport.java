@@ -19,9 +19,12 @@ public final class UsageReport {
   private final Tally local;
   private final Map<Resource, Capacity> shared;
   private final Quotas quotas;
+  private final boolean overloaded;
   private final List<String> identities;
 
-  UsageReport(Tally all, Tally local, Map<Resource, Capacity> shared, Quotas quotas) {
+  UsageReport(
+      Tally all, Tally local, Map<Resource, Capacity> shared, Quotas quotas, boolean overloaded) {
+    this.overloaded = overloaded;
     this.all = all;
     this.local = local;
     this.shared = shared;
@@ -33,6 +36,11 @@ public final class UsageReport {
             .sorted(Map.Entry.comparingByValue())
             .map(Map.Entry::getKey)
             .toList();
+  }
+
+  /** See {@link Overload#isActive}. */
+  public boolean isOverloaded() {
+    return overloaded;
   }
 
   private double fractionOfNearestLimit(String identity) {

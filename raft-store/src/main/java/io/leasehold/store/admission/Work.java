@@ -2,10 +2,12 @@ package io.leasehold.store.admission;
 
 import io.leasehold.store.codec.CombinedCodec;
 import io.leasehold.store.core.Batch;
+import io.leasehold.store.core.Command;
 import java.time.Duration;
 
 /**
- * The estimated cost of a request; limits.md lists them. Renewals, releases and probes have none.
+ * The estimated cost of a request; limits.md lists them. Renewals, single releases and probes have
+ * none.
  *
  * @param units one for each command of a batch, and in proportion for other work
  */
@@ -26,6 +28,9 @@ public record Work(Kind kind, int units) {
   public static final Work SNAPSHOT = new Work(Kind.SNAPSHOTS, 4_096);
 
   public static final Work SCRAPE = new Work(Kind.SCRAPES, 4_096);
+
+  /** The most commands in an {@linkplain #isExempt exempt} batch. */
+  public static final int EXEMPT_COMMANDS_MAX = 4;
 
   private static final int ENTRY_UNITS = 128;
   private static final int ROWS_PER_UNIT = 4;
@@ -73,6 +78,16 @@ public record Work(Kind kind, int units) {
       case DIGESTS -> new Work(Kind.OPEN_DIGESTS, units);
       default -> this;
     };
+  }
+
+  /**
+   * Whether a batch costs hardly more than a renewal, and adds no lease. A confirm is a timed
+   * lease's renewal, or the barrier of a read or of a change of member.
+   */
+  public static boolean isExempt(Batch batch) {
+    return batch.commands().size() <= EXEMPT_COMMANDS_MAX
+        && batch.commands().stream()
+            .allMatch(each -> each instanceof Command.Confirm || each instanceof Command.Release);
   }
 
   public static Work of(Batch batch) {

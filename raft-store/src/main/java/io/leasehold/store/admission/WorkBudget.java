@@ -11,7 +11,8 @@ import java.util.function.Consumer;
 /**
  * Limits the work that a port has in progress, so that the log, the heap and the port's thread have
  * room for renewals. Further requests wait briefly in a {@link FairQueue}, and are then rejected.
- * Confined to the port's thread.
+ * For batches and HTTP acquires, a {@link Throttle} lowers the limit to what the log commits on
+ * time. Confined to the port's thread.
  */
 public final class WorkBudget {
 
@@ -30,15 +31,22 @@ public final class WorkBudget {
 
   private final int unitsMax;
   private final Timer timer;
+  private final Throttle throttle;
   private final Map<Work.Kind, Lane> lanes = new EnumMap<>(Work.Kind.class);
 
   /**
    * @param unitsMax a request starts while less than this is in progress of its kind
    * @param timer runs its tasks on the port's thread
    */
-  public WorkBudget(int unitsMax, Timer timer) {
+  public WorkBudget(int unitsMax, Overload overload, Timer timer) {
     this.unitsMax = unitsMax;
     this.timer = timer;
+    this.throttle = overload.newThrottle(unitsMax);
+  }
+
+  /** The port must report each request that it sends to the log, renewals included. */
+  public Throttle throttle() {
+    return throttle;
   }
 
   /** The units that one connection has requested since it last found a budget free. */
@@ -78,7 +86,8 @@ public final class WorkBudget {
       Consumer<Subscription> start,
       Consumer<String> reject) {
     Lane lane = lanes.computeIfAbsent(work.kind(), Lane::new);
-    if (lane.units < unitsMax && lane.queue.size() == 0) {
+    lane.updateLimit();
+    if (lane.units < lane.limit && lane.queue.size() == 0) {
       demand.units.remove(work.kind());
       lane.start(work, start);
       return () -> {};
@@ -93,6 +102,9 @@ public final class WorkBudget {
     lane.queue.add(request);
     if (lane.queue.size() > WAITING_MAX) {
       lane.reject(lane.queue.excess());
+    }
+    if (lane.units < lane.limit) {
+      lane.resumeSoon(); // The limit may have risen.
     }
     return () -> lane.withdraw(request);
   }
@@ -151,15 +163,27 @@ public final class WorkBudget {
   /** The budget of one kind of work. */
   private final class Lane {
     final FairQueue<Waiting> queue = new FairQueue<>();
-    private final String rejection;
+    private final Work.Kind kind;
+    private final boolean throttled;
+    int limit;
     long units;
     private long smallUnits;
     private boolean resuming;
 
     Lane(Work.Kind kind) {
-      this.rejection =
-          "this node is busy: its %s in progress have reached work-max (%s); retry in a second, send fewer at a time, or raise work-max"
-              .formatted(kind.plural, unitsMax);
+      this.throttled = kind == Work.Kind.BATCHES || kind == Work.Kind.CALLS;
+      this.kind = kind;
+    }
+
+    /** HTTP acquires are not timed themselves, so only late renewals are a reason to limit them. */
+    void updateLimit() {
+      if (throttled) {
+        throttle.update();
+      }
+      limit =
+          kind == Work.Kind.BATCHES || (throttled && throttle.wasLate())
+              ? throttle.limit()
+              : unitsMax;
     }
 
     boolean passesLargeWork(Work work) {
@@ -167,13 +191,16 @@ public final class WorkBudget {
     }
 
     private boolean isSmall(long amount) {
-      return amount <= unitsMax / SMALL_SHARE;
+      return amount <= limit / SMALL_SHARE;
     }
 
     void start(Work work, Consumer<Subscription> start) {
-      Place place = new Place(work.units());
+      Place place = new Place(work.units(), isSmall(work.units()));
       units += work.units();
-      smallUnits += isSmall(work.units()) ? work.units() : 0;
+      if (throttled) {
+        throttle.admitted(work.units());
+      }
+      smallUnits += place.small ? work.units() : 0;
       try {
         start.accept(place);
       } catch (RuntimeException | Error e) {
@@ -189,14 +216,32 @@ public final class WorkBudget {
 
     void reject(Waiting request) {
       if (withdraw(request)) {
-        request.reject.accept(rejection);
+        if (throttled) {
+          throttle.rejected();
+        }
+        request.reject.accept(
+            "this node is busy: its %s in progress have reached %s; retry in a second, or send fewer at a time"
+                .formatted(
+                    kind.plural,
+                    limit < unitsMax
+                        ? limit
+                            + " units, to which it has lowered work-max so that renewals stay on time"
+                        : "work-max (" + unitsMax + "), which you can raise"));
+      }
+    }
+
+    void resumeSoon() {
+      if (!resuming && queue.size() > 0) {
+        var unused = timer.schedule(YIELD, this::resume);
+        resuming = true;
       }
     }
 
     private void resume() {
       resuming = false;
+      updateLimit();
       // Units that these requests free immediately are left to the next task.
-      for (long room = unitsMax - units; room > 0 && queue.size() > 0; ) {
+      for (long room = limit - units; room > 0 && queue.size() > 0; ) {
         Waiting next = queue.take();
         next.timeout.cancel();
         room -= next.work.units();
@@ -205,21 +250,23 @@ public final class WorkBudget {
     }
 
     private final class Place implements Subscription {
+      final boolean small;
       private int held;
 
-      Place(int held) {
+      Place(int held, boolean small) {
+        this.small = small;
         this.held = held;
       }
 
       @Override
       public void close() {
-        units -= held;
-        smallUnits -= isSmall(held) ? held : 0;
-        held = 0;
-        if (!resuming && queue.size() > 0) {
-          var unused = timer.schedule(YIELD, Lane.this::resume);
-          resuming = true;
+        if (throttled) {
+          throttle.ended(held);
         }
+        units -= held;
+        smallUnits -= small ? held : 0;
+        held = 0;
+        resumeSoon();
       }
     }
   }

@@ -71,7 +71,8 @@ final class ClientHub implements LeaseStore.Watcher {
   ClientHub(PortContext port, Ticker ticker) {
     this.port = port;
     this.fanOut = new FanOutBudget(ticker);
-    this.budget = new WorkBudget(port.accounts().workMax(), port.timer());
+    this.budget =
+        new WorkBudget(port.accounts().workMax(), port.accounts().overload(), port.timer());
     this.topology = new TopologyFeed(port, clients.values(), this::size, this::reportGap);
   }
 

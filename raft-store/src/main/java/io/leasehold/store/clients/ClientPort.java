@@ -27,6 +27,7 @@ import org.apache.ratis.thirdparty.io.grpc.Server;
 import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
 import org.apache.ratis.thirdparty.io.netty.channel.ChannelOption;
+import org.apache.ratis.thirdparty.io.netty.channel.ServerChannelRecvByteBufAllocator;
 import org.apache.ratis.thirdparty.io.netty.channel.socket.nio.NioServerSocketChannel;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -95,6 +96,11 @@ public final class ClientPort implements AutoCloseable {
             .workerEventLoopGroup(threads.io)
             .executor(threads)
             .withOption(ChannelOption.SO_REUSEADDR, true)
+            // The thread also serves renewals, so it accepts one connection between two rounds of
+            // reading, and not sixteen.
+            .withOption(
+                ChannelOption.RCVBUF_ALLOCATOR,
+                new ServerChannelRecvByteBufAllocator().maxMessagesPerRead(1))
             .maxConcurrentCallsPerConnection(1)
             // Higher than the protocol's request limit, so that an oversized request gets an error
             // message. At this limit, gRPC resets the stream without giving a reason.

@@ -3,6 +3,7 @@ package io.leasehold.store.clients;
 import io.leasehold.store.ProposeException;
 import io.leasehold.store.admin.AuditLog;
 import io.leasehold.store.admission.Resource;
+import io.leasehold.store.admission.Throttle;
 import io.leasehold.store.codec.BatchCodec;
 import io.leasehold.store.codec.MalformedBatchException;
 import io.leasehold.store.codec.ReplyCodec;
@@ -172,7 +173,7 @@ final class ClientProposals {
   private CompletableFuture<BatchReply> admit(Batch batch, int attempt, Duration delay) {
     Batch charged = inFlight.get(batch);
     if (charged != null) {
-      return onLoop(port.backend().propose(charged, delay))
+      return commit(charged, delay)
           .thenApply(reply -> policy.explain(batch, reply, true, Optional.empty(), rejected));
     }
     ClientQuota.Use demand = ClientQuota.Use.of(batch);
@@ -197,7 +198,7 @@ final class ClientProposals {
     ClientQuota.Use use = ClientQuota.Use.of(restricted);
     inFlight.put(batch, restricted);
     CompletableFuture<BatchReply> result =
-        onLoop(port.backend().propose(restricted, delay))
+        commit(restricted, delay)
             .whenComplete(
                 (reply, failure) -> {
                   inFlight.remove(batch);
@@ -214,6 +215,12 @@ final class ClientProposals {
     }
     return result.thenApply(
         reply -> policy.explain(batch, reply, attempt > 0, identityLimit, rejected));
+  }
+
+  private CompletableFuture<BatchReply> commit(Batch batch, Duration delay) {
+    CompletableFuture<BatchReply> reply = onLoop(port.backend().propose(batch, delay));
+    Throttle.Request request = work.proposed(delay);
+    return reply.whenComplete((applied, failure) -> request.end(failure == null));
   }
 
   /** Credits the batch's releases, so that an identity at its limit can exchange leases. */

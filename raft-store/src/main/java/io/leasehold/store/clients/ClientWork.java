@@ -1,13 +1,13 @@
 package io.leasehold.store.clients;
 
 import io.leasehold.Subscription;
+import io.leasehold.store.admission.Throttle;
 import io.leasehold.store.admission.Work;
 import io.leasehold.store.admission.WorkBudget;
 import io.leasehold.store.codec.proto.ClientProtos.Failure;
 import io.leasehold.store.codec.proto.ClientProtos.Response;
 import io.leasehold.store.core.Batch;
-import io.leasehold.store.core.Command;
-import io.leasehold.store.core.CommandKind;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -16,16 +16,13 @@ import java.util.function.Supplier;
  */
 final class ClientWork {
 
-  /** The units of renewals and releases that a client may have in progress outside the budget. */
-  static final int EXEMPT_UNITS_MAX = 32;
-
-  /** The part of these that may include acquires, since such a batch is a renewal too. */
-  static final int EXEMPT_ACQUIRE_UNITS_MAX = 8;
+  /** The {@linkplain Work#isExempt exempt} batches that a client may have in progress. */
+  static final int RENEWALS_MAX = 32;
 
   private final WorkBudget budget;
   private final String identity;
   private final WorkBudget.Demand demand = new WorkBudget.Demand();
-  private int exemptUnits;
+  private int renewals;
 
   ClientWork(WorkBudget budget, String identity) {
     this.budget = budget;
@@ -36,13 +33,16 @@ final class ClientWork {
   interface Task extends Supplier<CompletableFuture<Response.Builder>> {}
 
   CompletableFuture<Response.Builder> propose(Batch batch, Task task) {
-    Work work = Work.of(batch);
-    boolean adds = batch.commands().stream().anyMatch(ClientWork::addsUsage);
-    if (exemptUnits + work.units() > (adds ? EXEMPT_ACQUIRE_UNITS_MAX : EXEMPT_UNITS_MAX)) {
-      return admit(work, task);
+    if (!Work.isExempt(batch) || renewals >= RENEWALS_MAX) {
+      return admit(Work.of(batch), task);
     }
-    exemptUnits += work.units();
-    return run(task, () -> exemptUnits -= work.units());
+    renewals++;
+    return run(task, () -> renewals--);
+  }
+
+  /** Notes that a batch goes to the log. */
+  Throttle.Request proposed(Duration delay) {
+    return budget.throttle().start(delay);
   }
 
   CompletableFuture<Response.Builder> admit(Work work, Task task) {
@@ -55,7 +55,14 @@ final class ClientWork {
             place -> {
               var unusedResult = run(task, place).thenAccept(response::complete);
             },
-            message -> response.complete(Failures.of(Failure.Code.LIMIT, message)));
+            message -> response.complete(rejection(message)));
+    return response;
+  }
+
+  /** A member that commits nothing asks for no pause, because the client should try another. */
+  private Response.Builder rejection(String message) {
+    Response.Builder response = Failures.of(Failure.Code.LIMIT, message);
+    response.getFailureBuilder().setBackOff(budget.throttle().isCommitting());
     return response;
   }
 
@@ -64,10 +71,5 @@ final class ClientWork {
         .thenCompose(Task::get)
         .exceptionally(Failures::of)
         .whenComplete((response, never) -> place.close());
-  }
-
-  private static boolean addsUsage(Command command) {
-    CommandKind.Usage usage = CommandKind.of(command).usage();
-    return usage == CommandKind.Usage.ADDS_CLAIM || usage == CommandKind.Usage.ADDS_SESSION;
   }
 }

@@ -68,6 +68,13 @@ public final class HandshakeAdmission {
     }
   }
 
+  /** Returns the number of hosts that have a handshake in the queue. */
+  public int waitingHosts() {
+    synchronized (lock) {
+      return queue.hosts();
+    }
+  }
+
   public void withdraw(Hello hello) {
     synchronized (lock) {
       queue.remove(hello);

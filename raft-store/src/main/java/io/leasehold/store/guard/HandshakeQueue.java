@@ -105,6 +105,10 @@ public final class HandshakeQueue<C> {
     }
   }
 
+  int hosts() {
+    return countByHost.size();
+  }
+
   public int size() {
     return waiting.size();
   }

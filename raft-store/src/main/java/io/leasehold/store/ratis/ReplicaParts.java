@@ -9,6 +9,7 @@ import io.leasehold.store.admin.ClientUsage;
 import io.leasehold.store.admin.MemberCalls;
 import io.leasehold.store.admin.ServingCheck;
 import io.leasehold.store.admission.Accounts;
+import io.leasehold.store.admission.Overload;
 import io.leasehold.store.codec.BatchCodec;
 import io.leasehold.store.core.Command;
 import io.leasehold.store.core.ExpiryView;
@@ -198,7 +199,12 @@ final class ReplicaParts {
             config.nodeId(), directory.identity()::groupId, local, local::leader, roster, batches);
     this.operations = new Operations(config, local, roster, proposer, ticker, timer);
     this.memberCalls = new MemberCalls(channels, membership::clientAddress);
-    this.accounts = new Accounts(options, config.clientPort(), stateMachine::appliedState);
+    this.accounts =
+        new Accounts(
+            options,
+            config.clientPort(),
+            stateMachine::appliedState,
+            new Overload(this::commitTime, ticker));
     this.clientUsage = new ClientUsage(config.nodeId(), accounts, roster::members, memberCalls);
     this.usage = new UsageMonitor(config.nodeId(), accounts, clientUsage::ofCluster, ticker);
     this.membershipChange =

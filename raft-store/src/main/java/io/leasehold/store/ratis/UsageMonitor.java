@@ -70,7 +70,11 @@ final class UsageMonitor {
     UsageReport report = accounts.report();
     checkFleet(report, now);
     warning =
-        Stream.concat(report.warnings().stream(), fleetWarning.stream())
+        Stream.of(
+                accounts.overload().warning().stream(),
+                report.warnings().stream(),
+                fleetWarning.stream())
+            .flatMap(warnings -> warnings)
             .reduce((a, b) -> a + "; " + b);
     if (warning.isPresent() && now - nextLogNanos >= 0) {
       nextLogNanos = now + LOG_INTERVAL.toNanos();

@@ -7,6 +7,7 @@ import io.leasehold.Subscription;
 import io.leasehold.store.admission.WorkBudget.Demand;
 import io.leasehold.store.admission.WorkBudget.Ordering;
 import io.leasehold.time.VirtualTime;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -19,7 +20,8 @@ import org.junit.jupiter.api.Test;
 final class WorkBudgetTest {
 
   private final VirtualTime time = new VirtualTime();
-  private WorkBudget budget = new WorkBudget(Work.CALL.units(), time);
+  private WorkBudget budget =
+      new WorkBudget(Work.CALL.units(), new Overload(() -> Duration.ZERO, time), time);
   private final Queue<Subscription> running = new ArrayDeque<>();
   private final List<String> started = new ArrayList<>();
   private final List<String> cancelled = new ArrayList<>();
@@ -48,7 +50,8 @@ final class WorkBudgetTest {
 
   @Test
   void smallListingsPassLargeOnesWithinAnEighthOfTheBudget() {
-    budget = new WorkBudget(WorkBudget.DEFAULT_UNITS, time);
+    budget =
+        new WorkBudget(WorkBudget.DEFAULT_UNITS, new Overload(() -> Duration.ZERO, time), time);
     Work page = Work.listing(1_000, 10_000);
     for (String name : List.of("a1", "a2", "a3")) {
       admit(Work.listing(10_000, 10_000), name, new Demand());
@@ -137,7 +140,8 @@ final class WorkBudgetTest {
 
   @Test
   void smallRequestDoesNotPassALargeOneWithItsKey() {
-    budget = new WorkBudget(WorkBudget.DEFAULT_UNITS, time);
+    budget =
+        new WorkBudget(WorkBudget.DEFAULT_UNITS, new Overload(() -> Duration.ZERO, time), time);
     admitInOrder(Work.listing(20_000, 20_000), "a1", "key");
     admitInOrder(Work.listing(20_000, 20_000), "a2", "key");
     admitInOrder(Work.listing(1, 20_000), "a3", "key");

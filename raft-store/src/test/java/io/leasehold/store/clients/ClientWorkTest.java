@@ -13,6 +13,7 @@ import io.leasehold.store.codec.proto.ClientProtos.Read;
 import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.BatchReply;
 import io.leasehold.store.core.Command;
+import io.leasehold.store.core.Placeholders;
 import io.leasehold.store.core.Reply;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,7 +21,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A port whose budget is spent still serves renewals, releases and probes. */
+/** A port whose budget is spent still serves renewals, single releases and probes. */
 final class ClientWorkTest {
 
   private final FakeMember member =
@@ -29,25 +30,37 @@ final class ClientWorkTest {
   private final FakeClient holder = member.connect("holder").open();
 
   @Test
-  void smallBatchesPassWhileLargeOnesAreRejected() {
-    Command[] large = new Command[ClientWork.EXEMPT_ACQUIRE_UNITS_MAX];
-    Arrays.setAll(large, i -> acquire("b" + i));
-    sendUnanswered(1, large);
-
+  void renewalsConfirmsAndReleasesPassWhileAcquiresAreRejected() {
     long token = holder.hold("a");
+    sendUnanswered(1, acquire("b"));
+
     assertThat(holder.call()).isEmpty();
+    assertThat(holder.call(Placeholders.BARRIER)).hasOnlyElementsOfType(Reply.NotHeld.class);
+    assertThat(holder.call(new Command.Confirm("a", token))).hasSize(1);
     assertThat(holder.call(new Command.Release("a", token)))
         .containsOnly(new Reply.Released(token));
-    holder.send(propose(holder.batch(large)));
+    holder.send(propose(holder.batch(acquire("c"))));
     assertRejected(holder);
 
     member.time.advance(ClientProposals.TIMEOUT);
-    assertThat(holder.call(large)).hasOnlyElementsOfType(Reply.Granted.class);
+    assertThat(holder.call(acquire("c"))).hasOnlyElementsOfType(Reply.Granted.class);
+  }
+
+  @Test
+  void onlyAMemberThatCommitsAsksItsClientsToBackOff() {
+    sendUnanswered(1, acquire("b"));
+    holder.send(propose(holder.batch(acquire("a"))));
+    assertRejected(holder);
+    assertThat(holder.last().getFailure().getBackOff()).isTrue();
+
+    holder.send(propose(holder.batch(acquire("a"))));
+    assertRejected(holder);
+    assertThat(holder.last().getFailure().getBackOff()).isFalse();
   }
 
   @Test
   void acquiresThatALaterBatchOfTheirSessionHasPassedHaveNoEffect() {
-    Command[] large = new Command[ClientWork.EXEMPT_ACQUIRE_UNITS_MAX];
+    Command[] large = new Command[8];
     Arrays.setAll(large, i -> acquire("b" + i));
     Batch acquires = holder.batch(large);
     List<Subscription> busy = new ArrayList<>();
@@ -57,7 +70,7 @@ final class ClientWorkTest {
     holder.send(propose(acquires));
 
     long next = acquires.origin().orElseThrow().sequence() + 1;
-    holder.propose(Batch.of(holder.session, next, List.of(new Command.Leave("b0", 1))));
+    holder.propose(Batch.of(holder.session, next, List.of()));
     busy.forEach(Subscription::close);
     member.time.advance(Duration.ofSeconds(1));
 
@@ -67,7 +80,7 @@ final class ClientWorkTest {
 
   @Test
   void floodOfRenewalsIsLimited() {
-    sendUnanswered(ClientWork.EXEMPT_UNITS_MAX + 2);
+    sendUnanswered(ClientWork.RENEWALS_MAX + 2);
 
     assertRejected(flood);
     assertThat(holder.call()).isEmpty();

@@ -8,6 +8,7 @@ import io.leasehold.store.StoreConfig;
 import io.leasehold.store.StoreOptions;
 import io.leasehold.store.StoreStatus;
 import io.leasehold.store.admission.Accounts;
+import io.leasehold.store.admission.Overload;
 import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.BatchReply;
 import io.leasehold.store.core.Entry;
@@ -57,7 +58,9 @@ final class FakeMember implements Backend, LeaseStore.Reading {
 
   FakeMember(UnaryOperator<ClientPortConfig> settings, StoreOptions options) {
     ClientPortConfig config = settings.apply(ClientPortConfig.of(7));
-    accounts = new Accounts(options, Optional.of(config), this::state);
+    accounts =
+        new Accounts(
+            options, Optional.of(config), this::state, new Overload(() -> Duration.ZERO, time));
     StoreConfig store =
         StoreConfig.of("test", "n1", Member.parseAll("n1=one:1,n2=two:1"), Path.of("unused"));
     Executor loop = task -> time.schedule(Duration.ZERO, task);

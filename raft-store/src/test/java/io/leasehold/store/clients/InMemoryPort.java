@@ -5,6 +5,7 @@ import io.leasehold.store.Member;
 import io.leasehold.store.StoreConfig;
 import io.leasehold.store.StoreOptions;
 import io.leasehold.store.admission.Accounts;
+import io.leasehold.store.admission.Overload;
 import io.leasehold.store.codec.proto.ClientProtos.Request;
 import io.leasehold.store.codec.proto.ClientProtos.Response;
 import io.leasehold.store.guard.Caller;
@@ -29,7 +30,8 @@ public final class InMemoryPort {
   private final ClientHub hub;
 
   /** Creates a port on which every client may revoke. The loop must run its tasks in order. */
-  public InMemoryPort(String cluster, String node, Backend backend, Executor loop, Timer timer) {
+  public InMemoryPort(
+      String cluster, String node, Backend backend, Executor loop, Timer timer, Overload overload) {
     StoreConfig store =
         StoreConfig.of(cluster, node, List.of(Member.at(node, node + ":1")), Path.of("unused"));
     ClientPortConfig config =
@@ -40,7 +42,7 @@ public final class InMemoryPort {
             config,
             StoreOptions.DEFAULT,
             backend,
-            new Accounts(StoreOptions.DEFAULT, Optional.of(config), backend::state),
+            new Accounts(StoreOptions.DEFAULT, Optional.of(config), backend::state, overload),
             loop,
             timer,
             loop,

@@ -35,6 +35,7 @@ public final class Exchange {
   private final byte[] body;
   private final List<Runnable> disconnectHandlers = new ArrayList<>();
   private boolean disconnected;
+  private boolean servedHolder;
   private int steps;
   private final List<Runnable> doneHandlers = new ArrayList<>();
   private @Nullable HttpCaller caller;
@@ -56,7 +57,7 @@ public final class Exchange {
     request.response().closeHandler(closed -> onDisconnect());
   }
 
-  /** Numbers the port's requests as they were read. They may start in another order. */
+  /** Returns when the request was read, as a unique {@link HttpPort#nanos}. It may start later. */
   long arrival() {
     return arrival;
   }
@@ -137,7 +138,12 @@ public final class Exchange {
 
   /** Notes that a holder depends on this connection. Call it before responding. */
   void servesHolder() {
+    servedHolder = true;
     port.connections().servesHolder(connection());
+  }
+
+  boolean hasServedHolder() {
+    return servedHolder;
   }
 
   /** Closes the connection, and discards unsent data. */

@@ -1,6 +1,7 @@
 package io.leasehold.harness.http;
 
 import io.leasehold.Subscription;
+import io.leasehold.store.admission.Throttle;
 import io.leasehold.store.admission.Work;
 import io.leasehold.store.admission.WorkBudget;
 import io.netty.channel.Channel;
@@ -33,7 +34,8 @@ final class HttpAdmission {
   HttpAdmission(HttpPort port, HttpUsage usage, PortLimits limits) {
     this.port = port;
     this.usage = usage;
-    this.budget = new WorkBudget(limits.accounts().workMax(), port::later);
+    this.budget =
+        new WorkBudget(limits.accounts().workMax(), limits.accounts().overload(), port::later);
     this.leases = limits.leases();
   }
 
@@ -41,8 +43,23 @@ final class HttpAdmission {
     return usage;
   }
 
+  /** Thread-safe. */
+  boolean hasLateRenewals() {
+    return budget.throttle().hasBacklog();
+  }
+
   long leases() {
     return leases.getAsLong();
+  }
+
+  /** Starts renewals immediately. Their lateness lowers the budget of acquires. */
+  Endpoint renewal(Endpoint endpoint) {
+    return exchange -> {
+      Throttle.Request request =
+          budget.throttle().start(Duration.ofNanos(exchange.arrival() - port.nanos()));
+      exchange.whenDone(() -> request.end(exchange.hasServedHolder()));
+      exchange.run(() -> endpoint.serve(exchange));
+    };
   }
 
   Endpoint limit(Work work, Endpoint endpoint) {

@@ -37,6 +37,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import org.slf4j.Logger;
@@ -92,7 +93,8 @@ public final class HttpPort implements Executor, AutoCloseable {
   private final Turns turns = new Turns(this::afterNextRead, System::nanoTime);
   private final AtomicBoolean closed = new AtomicBoolean();
   private volatile Optional<TlsLayer> tls = Optional.empty();
-  private long arrivals;
+  private final long createdNanos = System.nanoTime();
+  private long lastArrival;
 
   /** Handles requests on the event loop. A thrown {@link Refusal} becomes the response. */
   public interface Service {
@@ -120,9 +122,18 @@ public final class HttpPort implements Executor, AutoCloseable {
     }
   }
 
-  /** Serves HTTPS instead of HTTP. Call it before {@link #listen}. */
-  void useTls(Supplier<SSLContext> contexts) {
-    tls = Optional.of(new TlsLayer(contexts, malformed, rejected, this::afterNextRead));
+  /**
+   * Serves HTTPS instead of HTTP. Call it before {@link #listen}.
+   *
+   * @param late whether renewals are late
+   */
+  void useTls(Supplier<SSLContext> contexts, BooleanSupplier late) {
+    tls = Optional.of(new TlsLayer(contexts, malformed, rejected, this::afterNextRead, late));
+  }
+
+  /** Returns the time since this port was created. */
+  long nanos() {
+    return System.nanoTime() - createdNanos;
   }
 
   /**
@@ -294,7 +305,8 @@ public final class HttpPort implements Executor, AutoCloseable {
         end -> {
           // From here on, a request is served even if its caller leaves: it may be a release.
           if (!request.response().ended() && !request.response().closed()) {
-            long arrival = ++arrivals;
+            long arrival = Math.max(lastArrival + 1, nanos());
+            lastArrival = arrival;
             Optional<RuntimeException> denial = denialOf(request, service);
             turns.run(
                 () -> service.groupOf(request),

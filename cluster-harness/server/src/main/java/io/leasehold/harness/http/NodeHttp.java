@@ -24,6 +24,7 @@ public final class NodeHttp implements AutoCloseable {
   private final HttpPort port = new HttpPort();
   private final PortLimits limits;
   private final HttpUsage usage;
+  private final HttpAdmission admission;
   private final EventFeed events;
   private final Handles handles;
   private final Routes routes;
@@ -37,7 +38,7 @@ public final class NodeHttp implements AutoCloseable {
     HttpMeters meters = new HttpMeters(registry);
     this.limits = PortLimits.of(leases);
     this.usage = new HttpUsage(limits.accounts());
-    HttpAdmission admission = new HttpAdmission(port, usage, limits);
+    this.admission = new HttpAdmission(port, usage, limits);
     this.events =
         new EventFeed(leases.inspector(), member, port::afterNextRead, port::later, admission);
     this.handles =
@@ -141,7 +142,9 @@ public final class NodeHttp implements AutoCloseable {
   }
 
   private NodeHttp listen(HostPort at, HttpAccess access) {
-    access.certificate().ifPresent(certificate -> port.useTls(certificate::context));
+    access
+        .certificate()
+        .ifPresent(certificate -> port.useTls(certificate::context, admission::hasLateRenewals));
     port.listen(at, new Guarded(access, limits.accounts(), usage, routes));
     port.every(HEARTBEAT_PERIOD, events::sendHeartbeats);
     port.every(SWEEP_PERIOD, handles::sweep);

@@ -6,7 +6,9 @@ import io.leasehold.raft.MemberInternals;
 import io.leasehold.raft.RaftLeases;
 import io.leasehold.store.StoreOptions;
 import io.leasehold.store.admission.Accounts;
+import io.leasehold.store.admission.Overload;
 import io.leasehold.store.core.StoreState;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 
@@ -24,7 +26,11 @@ record PortLimits(Accounts accounts, LongSupplier leases) {
       return new PortLimits(accounts, accounts::leasesInStore);
     }
     return new PortLimits(
-        new Accounts(StoreOptions.DEFAULT, Optional.empty(), () -> StoreState.INITIAL),
+        new Accounts(
+            StoreOptions.DEFAULT,
+            Optional.empty(),
+            () -> StoreState.INITIAL,
+            new Overload(() -> Duration.ZERO, System::nanoTime)),
         () -> LeaseInspector.PAGE_SIZE_MAX);
   }
 }

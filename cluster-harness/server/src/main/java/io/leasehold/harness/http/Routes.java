@@ -51,7 +51,7 @@ final class Routes {
             DELETE,
             admission.limit(Work.CALL, leases::revoke)));
     add("/leases/{}/acquire", Map.of(POST, leases::acquire));
-    add("/leases/{}/renew", Map.of(POST, leases::renew));
+    add("/leases/{}/renew", Map.of(POST, admission.renewal(leases::renew)));
     add("/leases/{}/release", Map.of(POST, leases::release));
     add("/metrics", getOrHead(admission.limit(Work.SCRAPE, monitoring::metrics)));
     add("/health", getOrHead(monitoring::health));

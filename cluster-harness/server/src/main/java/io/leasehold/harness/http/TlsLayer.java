@@ -11,6 +11,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
@@ -29,10 +30,19 @@ final class TlsLayer {
   /** Frees a handshake thread if the event loop has stopped. */
   private static final Duration LOOP_WAIT_MAX = Duration.ofSeconds(1);
 
+  /**
+   * The pauses between handshakes, while renewals are late, in one round of all waiting hosts. A
+   * probe must get its turn within the queue's limit.
+   */
+  private static final Duration LATE_ROUND = Duration.ofSeconds(2);
+
+  private static final int LATE_ROUND_HOSTS_MIN = 4;
+
   private final Supplier<SSLContext> contexts;
   private final CountedWarning malformed;
   private final CountedWarning rejected;
   private final Executor nextIteration;
+  private final BooleanSupplier late;
   private final HandshakeAdmission handshakes =
       HandshakeAdmission.onThreads("leasehold-https-handshakes", System::nanoTime);
 
@@ -42,12 +52,15 @@ final class TlsLayer {
 
   /**
    * @param nextIteration runs a task after the event loop has next read its sockets
+   * @param late whether renewals are late
    */
   TlsLayer(
       Supplier<SSLContext> contexts,
       CountedWarning malformed,
       CountedWarning rejected,
-      Executor nextIteration) {
+      Executor nextIteration,
+      BooleanSupplier late) {
+    this.late = late;
     this.nextIteration = nextIteration;
     this.rejected = rejected;
     this.contexts = contexts;
@@ -77,6 +90,7 @@ final class TlsLayer {
    * Begins a handshake, and then waits until the event loop has caught up with the previous one.
    * Each handshake also costs the loop as much as several renewals. While the loop is busy, new
    * connections must therefore wait in the queue, which has limits, and not in front of renewals.
+   * While renewals are late, few begin at all: a rejected acquire would return on a new connection.
    */
   private void runPaced(Runnable firstStep) {
     firstStep.run();
@@ -85,6 +99,10 @@ final class TlsLayer {
     try {
       var unused =
           loopCaughtUp.getAndSet(caughtUp).await(LOOP_WAIT_MAX.toNanos(), TimeUnit.NANOSECONDS);
+      if (late.getAsBoolean()) {
+        TimeUnit.NANOSECONDS.sleep(
+            LATE_ROUND.toNanos() / Math.max(LATE_ROUND_HOSTS_MIN, handshakes.waitingHosts()));
+      }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

@@ -152,7 +152,7 @@ final class HttpsTest {
     SSLContext slow = SSLContext.getInstance("TLS");
     slow.init(new KeyManager[] {keys}, new TrustManager[0], null);
     try (HttpPort port = new HttpPort()) {
-      port.useTls(List.of(certificate.context(), slow).iterator()::next);
+      port.useTls(List.of(certificate.context(), slow).iterator()::next, () -> false);
       port.listen(HttpNodes.ANY_PORT, new AlwaysOk());
       NodeClient established = NodeClient.ofHttps(new HostPort(at.host(), port.port()), trust);
       established.release("a", "me").join();
@@ -179,7 +179,7 @@ final class HttpsTest {
     List<Socket> callers = new ArrayList<>();
     try (HttpPort port = new HttpPort();
         RecordedLog errors = RecordedLog.of(CountedWarning.class)) {
-      port.useTls(() -> slow);
+      port.useTls(() -> slow, () -> false);
       port.listen(HttpNodes.ANY_PORT, new AlwaysOk());
       try {
         for (int i = 0; i < 600; i++) { // more than four threads and their queue take
@@ -214,7 +214,7 @@ final class HttpsTest {
     List<Socket> callers = new ArrayList<>();
     CompletableFuture<Void> idle = new CompletableFuture<>();
     try (HttpPort port = new HttpPort()) {
-      port.useTls(() -> slow);
+      port.useTls(() -> slow, () -> false);
       port.listen(HttpNodes.ANY_PORT, new AlwaysOk());
       try {
         for (int i = 0; i < 60; i++) {

@@ -1,0 +1,156 @@
+package io.leasehold.store.admission;
+
+import io.leasehold.time.Ticker;
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.Set;
+
+/**
+ * Finds how much work a port may admit while its requests still commit on time. As in TCP's
+ * congestion control, the limit starts low, grows with each round of work that used it, and halves
+ * while the oldest request is late (overload.md). Confined to the port's thread, except for {@link
+ * #hasBacklog}.
+ */
+public final class Throttle {
+
+  /** Under a second of the log for three members with a quarter of a core each. */
+  static final int INITIAL_UNITS = 512;
+
+  /** Two small batches, or one HTTP request. */
+  static final int UNITS_MIN = 16;
+
+  /** A limit that nothing has tested for this long returns to its initial value. */
+  static final Duration MEMORY = Duration.ofSeconds(2);
+
+  /** With the threshold, less than a member that stalls needs to reject its first request. */
+  private static final Duration COMMIT_GAP = Duration.ofMillis(200);
+
+  /** With fewer requests in the log, their callers are not the cause of the lateness. */
+  static final int MANY = 16;
+
+  private final int unitsMax;
+  private final Overload overload;
+  private final Ticker ticker;
+
+  /** The requests in the log, oldest first. One that a later request has overtaken is left out. */
+  private final Set<Request> pending = new LinkedHashSet<>();
+
+  /** The admitted work in progress. */
+  private long units;
+
+  private int limit;
+  private long testedNanos;
+  private long halvedNanos;
+  private long committedNanos;
+  private volatile long backlogEndNanos;
+
+  Throttle(int unitsMax, Overload overload, Ticker ticker) {
+    this.unitsMax = unitsMax;
+    this.overload = overload;
+    this.ticker = ticker;
+    this.limit = Math.min(unitsMax, INITIAL_UNITS);
+    this.testedNanos = ticker.nanos();
+    this.halvedNanos = testedNanos - Duration.ofDays(1).toNanos();
+    this.committedNanos = halvedNanos;
+    this.backlogEndNanos = testedNanos;
+  }
+
+  /**
+   * Notes that a request, which may be a renewal, goes to the log.
+   *
+   * @param delay how long it may be held back on purpose; negative if it has already waited
+   */
+  public Request start(Duration delay) {
+    Request request = new Request(ticker.nanos() + delay.toNanos());
+    pending.add(request);
+    return request;
+  }
+
+  void admitted(int cost) {
+    units += cost;
+  }
+
+  void ended(int cost) {
+    update();
+    if (2 * units >= limit && !wasHalvedWithin(overload.lateAfterNanos())) {
+      limit = Math.min(unitsMax, limit + cost);
+    }
+    units -= cost;
+  }
+
+  /** Adjusts the limit to the age of the oldest request. */
+  void update() {
+    long now = ticker.nanos();
+    long lateAfter = overload.lateAfterNanos();
+    if (!pending.isEmpty() && now - oldest().dueNanos > lateAfter) {
+      testedNanos = now;
+      if (pending.size() >= MANY && isCommitting()) {
+        backlogEndNanos = now + lateAfter;
+      }
+      if (!wasHalvedWithin(lateAfter)) {
+        halvedNanos = now;
+        limit = (int) Math.min(limit, Math.max(UNITS_MIN, Math.min(limit, units) / 2));
+      }
+    } else if (now - testedNanos >= MEMORY.toNanos()) {
+      limit = (int) Math.min(unitsMax, INITIAL_UNITS * overload.distanceFactor());
+      testedNanos = now;
+    } else if (limit > INITIAL_UNITS && units >= INITIAL_UNITS / 2) {
+      testedNanos = now;
+    }
+  }
+
+  int limit() {
+    return limit;
+  }
+
+  /** Whether a request has been late within the {@link #MEMORY}. */
+  boolean wasLate() {
+    return wasHalvedWithin(MEMORY.toNanos());
+  }
+
+  /** Whether many requests have just been late, although others commit. */
+  public boolean hasBacklog() {
+    return ticker.nanos() - backlogEndNanos < 0;
+  }
+
+  private boolean wasHalvedWithin(long nanos) {
+    return ticker.nanos() - halvedNanos < nanos;
+  }
+
+  private Request oldest() {
+    return pending.iterator().next();
+  }
+
+  /** Whether a request has committed recently. If not, the member may be stalled or partitioned. */
+  public boolean isCommitting() {
+    return ticker.nanos() - committedNanos < overload.lateAfterNanos() + COMMIT_GAP.toNanos();
+  }
+
+  /** Notes that a request was rejected. Only lateness with progress counts as an overload. */
+  void rejected() {
+    if (wasLate() && isCommitting()) {
+      overload.turnedAway();
+    }
+  }
+
+  /** A request in the log. */
+  public final class Request {
+    private final long dueNanos;
+
+    private Request(long dueNanos) {
+      this.dueNanos = dueNanos;
+    }
+
+    public void end(boolean committed) {
+      if (committed && pending.contains(this)) {
+        // The log keeps the order of its requests, so the earlier ones are lost and not queued.
+        while (!equals(oldest())) {
+          pending.remove(oldest());
+        }
+        update();
+      }
+      committedNanos = committed ? ticker.nanos() : committedNanos;
+      pending.remove(this);
+    }
+  }
+}
