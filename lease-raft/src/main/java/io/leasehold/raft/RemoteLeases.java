@@ -8,6 +8,7 @@ import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
 import io.leasehold.Subscription;
 import io.leasehold.TimedLease;
+import io.leasehold.raft.internal.network.ClientLoops;
 import io.leasehold.raft.internal.network.GrpcNetwork;
 import io.leasehold.raft.internal.network.RemoteAdmin;
 import io.leasehold.raft.internal.remote.Address;
@@ -215,6 +216,7 @@ public final class RemoteLeases implements LeaseProvider {
       Consumer<Throwable> onFatalError = error -> requireNonNull(abort.get()).accept(error);
       SharedTimer.Share timer = SystemClocks.sharedTimer(onFatalError);
       assembly.closeLast(timer);
+      assembly.closeLast(network.useLoopOf(ClientLoops.OF_REMOTE_CLIENTS));
       assembly.closeFirst(network.watchTls(timer));
       ClientRuntime runtime =
           assembly.startRuntime(timer, WorkerThreads.OF_REMOTE_CLIENTS, callbacks, onFatalError);

@@ -30,6 +30,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
+import org.apache.ratis.thirdparty.io.netty.channel.EventLoopGroup;
+import org.apache.ratis.thirdparty.io.netty.channel.socket.nio.NioSocketChannel;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
 import org.apache.ratis.thirdparty.io.netty.util.NetUtil;
 
@@ -62,6 +64,7 @@ public final class GrpcNetwork implements Network {
 
   private final Optional<ClientTls> tls;
   private final boolean insecureNetwork;
+  private volatile Optional<EventLoopGroup> loop = Optional.empty();
 
   /**
    * @throws IllegalArgumentException if the TLS files cannot be used
@@ -78,6 +81,13 @@ public final class GrpcNetwork implements Network {
       throw new IllegalArgumentException(
           "The client's TLS files cannot be used: " + e.getMessage(), e);
     }
+  }
+
+  /** Moves later streams to a client's event loop, until the result is closed. */
+  public Subscription useLoopOf(ClientLoops loops) {
+    ClientLoops.Share share = loops.open();
+    loop = share.group();
+    return share::close;
   }
 
   @Override
@@ -114,6 +124,7 @@ public final class GrpcNetwork implements Network {
   private void connect(Address address, List<Request> first, GrpcConnection connection)
       throws IOException {
     NettyChannelBuilder builder = builder(address);
+    loop.ifPresent(own -> builder.eventLoopGroup(own).channelType(NioSocketChannel.class));
     if (tls.isEmpty()) {
       connection.start(builder.usePlaintext().build(), first);
       return;
