@@ -12,6 +12,7 @@ import io.leasehold.raft.internal.remote.StreamFailure;
 import io.leasehold.raft.internal.runtime.ClientRuntime;
 import io.leasehold.raft.meters.ClientMetrics;
 import io.leasehold.store.LeaseStore;
+import io.leasehold.store.admission.Work;
 import io.leasehold.store.codec.BatchCodec;
 import io.leasehold.store.codec.ClientCodec;
 import io.leasehold.store.codec.ReplyCodec;
@@ -107,6 +108,8 @@ final class FakeMembers implements Network {
     NOT_APPLYING,
     /** Serves, and asks its clients to move. */
     DRAINING,
+    /** Commits renewals and releases, and asks the clients of other batches to back off. */
+    OVERLOADED,
     /** Rejects every batch with commands as invalid. */
     REJECTING
   }
@@ -314,6 +317,10 @@ final class FakeMembers implements Network {
       return new BatchCodec(Limits.DEFAULT).decode(propose.getBatch().asReadOnlyByteBuffer());
     }
 
+    private static boolean isRejectedInOverload(Batch batch) {
+      return !Work.isExempt(batch) && Work.of(batch).kind() == Work.Kind.BATCHES;
+    }
+
     private static boolean hasCommands(Propose propose) {
       return !batch(propose).commands().isEmpty();
     }
@@ -332,6 +339,12 @@ final class FakeMembers implements Network {
     private boolean propose(Propose propose, Response.Builder response) {
       if (fault() == Fault.LEADERLESS) {
         response.getFailureBuilder().setMessage("no leader is known").setNotApplied(true);
+      } else if (fault() == Fault.OVERLOADED && isRejectedInOverload(batch(propose))) {
+        response
+            .getFailureBuilder()
+            .setCode(Failure.Code.LIMIT)
+            .setNotApplied(true)
+            .setBackOff(true);
       } else if (fault() == Fault.REJECTING && hasCommands(propose)) {
         response.getFailureBuilder().setCode(Failure.Code.INVALID).setNotApplied(true);
       } else if (!EnumSet.of(Fault.DOWN, Fault.SILENT, Fault.STALLED).contains(fault())) {

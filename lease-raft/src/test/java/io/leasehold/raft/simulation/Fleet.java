@@ -5,15 +5,20 @@ import io.leasehold.LeaseSettings;
 import io.leasehold.raft.internal.lease.ClientDriver;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
-/** Healthy remote clients with one lease each, on members that fail. Time is virtual. */
+/**
+ * Healthy remote clients on members that fail. They acquire a lost lease again. Time is virtual.
+ */
 final class Fleet {
 
   private static final Duration STEP = Duration.ofMillis(100);
+  private static final Duration RETRY = Duration.ofSeconds(1);
   private static final Duration ELECTION_TIMEOUT = Duration.ofMillis(500);
 
   private final Scenario scenario;
@@ -23,7 +28,8 @@ final class Fleet {
   private final List<String> clients = new ArrayList<>();
   private final Routes routes;
   private final List<Lease> leases = new ArrayList<>();
-  private int granted;
+  private final Set<Lease> lost = new HashSet<>();
+  private final int leasesEach;
 
   enum Fault {
     /** The process ends, and its connections are reset. */
@@ -57,6 +63,11 @@ final class Fleet {
    * @param arrival the period in which the clients start
    */
   Fleet(Scenario scenario, PortCpu.Model model, Duration arrival) {
+    this(scenario, model, arrival, 1);
+  }
+
+  Fleet(Scenario scenario, PortCpu.Model model, Duration arrival, int leasesEach) {
+    this.leasesEach = leasesEach;
     this.scenario = scenario;
     world = new World(scenario.seed(), Long.MAX_VALUE);
     network = new SimulatedNetwork(world);
@@ -79,12 +90,24 @@ final class Fleet {
       clients.add(name);
       world.after(world.between(0, arrival.toNanos()), () -> startClient(name));
     }
-    for (int steps = 0; granted < clients.size(); steps++) {
-      if (steps > 1_000) {
-        throw new AssertionError("only " + granted + " leases were granted in " + scenario);
+    awaitServed();
+  }
+
+  /** Waits until each client holds its leases, and returns how long that took. */
+  Duration awaitServed() {
+    int all = clients.size() * leasesEach;
+    Duration waited = Duration.ZERO;
+    for (; held() < all; waited = waited.plus(STEP)) {
+      if (waited.toSeconds() >= 100) {
+        throw new AssertionError("only " + held() + " leases are held in " + scenario);
       }
       world.advance(STEP);
     }
+    return waited;
+  }
+
+  private long held() {
+    return leases.stream().filter(Lease::checkAlive).count();
   }
 
   private static List<String> names(String prefix, int count) {
@@ -97,11 +120,19 @@ final class Fleet {
 
   private void startClient(String name) {
     SimulatedProcess process = new SimulatedProcess(world, name, 0, 1, 500_000);
-    Lease lease =
-        SimulatedDialer.startClient(group, process, ClientDriver.Options.DEFAULT, routes)
-            .lease(LeaseSettings.of(name, name, scenario.ttl()));
-    leases.add(lease);
-    acquire(lease);
+    ClientDriver client =
+        SimulatedDialer.startClient(group, process, ClientDriver.Options.DEFAULT, routes);
+    for (int i = 0; i < leasesEach; i++) {
+      Lease lease = client.lease(LeaseSettings.of(name + "/" + i, name, scenario.ttl()));
+      leases.add(lease);
+      var unused =
+          lease.onLost(
+              loss -> {
+                lost.add(lease);
+                acquireLater(lease);
+              });
+      acquire(lease);
+    }
   }
 
   private void acquire(Lease lease) {
@@ -110,12 +141,21 @@ final class Fleet {
             .acquire()
             .whenComplete(
                 (won, failure) -> {
-                  if (failure == null && won) {
-                    granted++;
-                  } else {
-                    world.after(STEP.toNanos(), () -> acquire(lease));
+                  if (failure != null || !won) {
+                    acquireLater(lease);
                   }
                 });
+  }
+
+  private void acquireLater(Lease lease) {
+    world.after(RETRY.toNanos(), () -> acquire(lease));
+  }
+
+  /** Pauses every member for a while. */
+  void pauseAll(Duration duration) {
+    group.members().forEach(member -> group.port(member).process().pause());
+    world.advance(duration);
+    group.members().forEach(member -> group.port(member).process().resume());
   }
 
   /**
@@ -196,9 +236,17 @@ final class Fleet {
     world.advance(duration);
   }
 
-  /** Counts the lost leases. Clients do not acquire them again. */
+  /** Counts the leases that were ever lost. */
   long lost() {
-    return leases.stream().filter(lease -> !lease.checkAlive()).count();
+    return lost(clients.size());
+  }
+
+  /** The same for the clients that were the first to start. */
+  long lost(int firstClients) {
+    return leases.stream()
+        .limit((long) firstClients * leasesEach)
+        .filter(lease -> lost.contains(lease) || !lease.checkAlive())
+        .count();
   }
 
   List<Integer> clientsByMember() {

@@ -8,12 +8,14 @@ import io.leasehold.raft.simulation.PortCpu.Model;
 import io.leasehold.raft.simulation.Routes.Seed;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Fleets of TLS clients on members whose CPU time is limited. */
+/** Fleets on members whose CPU time is limited. */
 final class FleetOverloadTest {
   private static final Duration TTL = Duration.ofSeconds(10);
   private static final Duration SETTLE = Duration.ofSeconds(50);
@@ -64,6 +66,26 @@ final class FleetOverloadTest {
 
     assertThat(fleet.lost()).isZero();
     assertThat(fleet.handshakes() - before).as("attempts, with standbys").isLessThan(6_000);
+  }
+
+  static LongStream seeds() {
+    return LongStream.range(0, Long.getLong("seeds", 1)).map(i -> i + Long.getLong("seed", 1));
+  }
+
+  /** {@code -Dseeds=N} runs more seeds. */
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void holdersKeepTheirLeasesAmongAsManyNewcomersAndAllRecoverFromAPause(long seed) {
+    Scenario scenario = new Scenario(seed, 3, 400, TTL, Seed.DIRECT, true, true);
+    Fleet fleet = new Fleet(scenario, Model.QUARTER_CORE, Duration.ofSeconds(20), 10);
+    assertThat(fleet.lost()).as("at the start").isZero();
+
+    fleet.addClients(400, Duration.ZERO);
+    fleet.advance(TTL);
+    assertThat(fleet.lost(400)).as("among newcomers").isZero();
+
+    fleet.pauseAll(TTL.plusSeconds(2));
+    assertThat(fleet.awaitServed()).isLessThan(Duration.ofSeconds(70));
   }
 
   @ParameterizedTest

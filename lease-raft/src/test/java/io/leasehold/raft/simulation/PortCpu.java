@@ -11,6 +11,8 @@ final class PortCpu {
   private static final long REQUEST_NANOS = 1_000_000;
   private static final int SLICES_PER_HANDSHAKE = 30;
 
+  final SharedCore core;
+
   private final World world;
   private final Model model;
   private final HandshakeQueue<Handshake> waiting;
@@ -25,7 +27,9 @@ final class PortCpu {
      * Handshakes wait in the real {@code HandshakeQueue}, and their thread shares the core with the
      * event loop.
      */
-    BOUNDED
+    BOUNDED,
+    /** Plaintext on a {@link SharedCore}. */
+    QUARTER_CORE
   }
 
   record Handshake(Runnable onDone, Runnable onRejected) {}
@@ -33,6 +37,7 @@ final class PortCpu {
   PortCpu(World world, Model model) {
     this.world = world;
     this.model = model;
+    this.core = new SharedCore(world);
     this.waiting = new HandshakeQueue<>(1, world);
   }
 
@@ -40,6 +45,8 @@ final class PortCpu {
   void serve(Runnable request) {
     if (model == Model.UNLIMITED) {
       request.run();
+    } else if (model == Model.QUARTER_CORE) {
+      core.serve(request);
     } else {
       spend(REQUEST_NANOS, request);
     }
@@ -49,6 +56,7 @@ final class PortCpu {
     switch (model) {
       case UNLIMITED -> handshake.onDone().run();
       case SHARED_LOOP -> spend(SLICES_PER_HANDSHAKE * REQUEST_NANOS, handshake.onDone());
+      case QUARTER_CORE -> core.accept(handshake.onDone());
       case BOUNDED -> {
         waiting.offer(handshake, null, true).ifPresent(rejected -> rejected.onRejected().run());
         if (!computing) {

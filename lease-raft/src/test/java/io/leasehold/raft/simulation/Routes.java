@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /** How the remote clients of one run reach the members: seeds, name lookups and a load balancer. */
@@ -48,7 +49,22 @@ final class Routes {
   }
 
   PortCpu cpu(SimulatedPort port) {
+    if (model == PortCpu.Model.QUARTER_CORE) {
+      port.logCost = batch -> appendEverywhere(port, batch.commands().size());
+    }
     return cpus.computeIfAbsent(port, any -> new PortCpu(group.world(), model));
+  }
+
+  /** Charges every member, and completes when the proposer has paid. */
+  private CompletableFuture<Void> appendEverywhere(SimulatedPort proposer, int commands) {
+    CompletableFuture<Void> paid = new CompletableFuture<>();
+    for (String member : group.members()) {
+      SimulatedPort port = group.port(member);
+      Runnable then =
+          () -> cpu(port).core.afterTurn(() -> port.process().execute(() -> paid.complete(null)));
+      cpu(port).core.append(commands, port == proposer ? then : () -> {});
+    }
+    return paid;
   }
 
   List<Address> seeds() {

@@ -20,7 +20,7 @@ final class Releaser {
   /** Releases the grant with this token, retrying until the store responds or the session ends. */
   void release(String name, long token, Consumer<CommandResult> onResult) {
     releasing.add(token);
-    session.send(
+    session.sendAwaited(
         new Command.Release(name, token),
         answer -> {
           releasing.remove(token);
@@ -35,8 +35,8 @@ final class Releaser {
 
   /** Releases an unwanted or lost grant, unless its release is already pending. */
   void releaseInBackground(String name, long token) {
-    if (!releasing.contains(token)) {
-      release(name, token, answer -> {});
+    if (releasing.add(token)) {
+      session.send(new Command.Release(name, token), answer -> releasing.remove(token));
     }
   }
 

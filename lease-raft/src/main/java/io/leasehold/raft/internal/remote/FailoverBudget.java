@@ -8,7 +8,8 @@ import java.time.Duration;
 
 /**
  * Derives every failover delay as a fraction of the time left until the client's nearest deadline,
- * so that their sum stays below that time. Confined to the strand.
+ * so that their sum stays below that time. A client with nothing to lose has more time in a large
+ * fleet. Confined to the strand.
  */
 final class FailoverBudget {
 
@@ -30,6 +31,7 @@ final class FailoverBudget {
   private boolean missed;
   private long slowUntilNanos;
   private long waitStartNanos;
+  private long spreadNanos;
   private int moves;
 
   FailoverBudget(Ticker ticker) {
@@ -40,6 +42,11 @@ final class FailoverBudget {
 
   void follow(Transport.Deadline ofSession) {
     deadline = ofSession;
+  }
+
+  /** Sets the member's {@linkplain MemberStream#spreadNanos measure} of its clients. */
+  void setSpread(long nanos) {
+    spreadNanos = nanos;
   }
 
   /**
@@ -58,6 +65,12 @@ final class FailoverBudget {
     missed = false;
     moves = 0;
     lastLeftNanos = Long.MAX_VALUE;
+  }
+
+  /** Notes a rejection for overload, which ends the wait but counts as slow. */
+  void backedOff() {
+    committed();
+    slowUntilNanos = ticker.nanos() + HORIZON_NANOS;
   }
 
   /**
@@ -99,12 +112,27 @@ final class FailoverBudget {
   }
 
   boolean isDeadlineNear() {
-    return !isSpent() && deadline.nanosLeft() < HORIZON_NANOS;
+    return !isSpent() && nanosToDeadline() < HORIZON_NANOS;
   }
 
   /** Whether the time until the nearest deadline allows at most one handshake and one commit. */
   boolean isAlmostSpent() {
-    return isSpent() || deadline.nanosLeft() < HORIZON_NANOS / 4;
+    return isSpent() || nanosToDeadline() < HORIZON_NANOS / 4;
+  }
+
+  /** The same, but only while a renewal can still save a grant or a queue position. */
+  boolean isLastChance() {
+    return deadline.claimNanosLeft() < HORIZON_NANOS / 4;
+  }
+
+  /** Returns the least budget of a client that has nothing to lose. */
+  private long patienceNanos() {
+    return spreadNanos == 0 || hasClaims() ? 0 : Math.min(2 * spreadNanos, 4 * HORIZON_NANOS);
+  }
+
+  private long nanosToDeadline() {
+    long patience = patienceNanos();
+    return patience == 0 ? deadline.nanosLeft() : Math.max(deadline.nanosLeft(), patience);
   }
 
   Situation situation(State state, long spreadNanos, boolean responsive) {
@@ -122,8 +150,9 @@ final class FailoverBudget {
   }
 
   private long leftNanos(int doublings) {
-    long horizon = (callWaits ? HORIZON_NANOS / 2 : HORIZON_NANOS) << doublings;
-    long left = isSpent() ? 0 : deadline.nanosLeft();
+    long horizon =
+        Math.max(patienceNanos(), (callWaits ? HORIZON_NANOS / 2 : HORIZON_NANOS) << doublings);
+    long left = isSpent() ? 0 : nanosToDeadline();
     return left <= 0 ? horizon : Math.max(LEFT_NANOS_MIN, Math.min(horizon, left));
   }
 
@@ -132,14 +161,20 @@ final class FailoverBudget {
     return leftNanos(moves) / 2;
   }
 
-  /** Returns how long a request that is overdue waits before it is checked or sent again. */
+  /** Returns how long a request that is overdue waits before it is checked again. */
   long stepNanos() {
     return leftNanos() / 3;
   }
 
+  /** Returns how long a batch waits before it is sent again on the same stream. */
+  long resendNanos() {
+    return Math.max(stepNanos(), Math.min(spreadNanos, deadline.claimNanosLeft() / 2));
+  }
+
   /** Returns the pause before a rejected request is repeated on the same stream. */
   Duration retryPause() {
-    return Duration.ofNanos(leftNanos() / 12);
+    long left = leftNanos();
+    return Duration.ofNanos(Math.max(left / 12, Math.min(left / 3, spreadNanos / 8)));
   }
 
   /** Returns how long a batch may wait to share a log entry. */

@@ -130,10 +130,19 @@ final class FailoverPolicy {
    * @param failures including this event
    */
   static Pause next(Situation now, Event event, Failures failures) {
+    return next(now, event, failures, 0);
+  }
+
+  /**
+   * The same, while attempts are in progress.
+   *
+   * @param attempts their number
+   */
+  static Pause next(Situation now, Event event, Failures failures, int attempts) {
     if (now.state() == State.SERVED) {
       return standby(now, event, failures);
     }
-    long step = step(now, failures);
+    long step = step(now, failures, attempts);
     long busy = failures.busy() == 0 ? 0 : doubled(SECOND, failures.busy() - 1, BUSY_PAUSE_MAX);
     long round = max(step, min(busy, now.claimNanos() / 3));
     long retry = now.budgetNanos() / 12;
@@ -149,9 +158,14 @@ final class FailoverPolicy {
   }
 
   /** Returns how long attempts run before further ones start beside them. */
-  private static long step(Situation now, Failures failures) {
+  private static long step(Situation now, Failures failures, int attempts) {
     return switch (now.state()) {
-      case STARTING, SLOW, FAILING_OVER, NEAR_DEADLINE -> now.budgetNanos() / 3;
+      // A new client cannot know how many others are starting. Two silent members suggest many.
+      case STARTING ->
+          attempts < 2
+              ? now.budgetNanos() / 3
+              : doubled(HORIZON_NANOS / 3, 2 * (attempts - 2), 4 * HORIZON_NANOS / 3);
+      case SLOW, FAILING_OVER, NEAR_DEADLINE -> now.budgetNanos() / 3;
       case SERVED, MOVING -> HORIZON_NANOS / 6;
       // Slowly, so that many clients' handshakes do not keep the members overloaded.
       case AWAITING_QUORUM, OUTAGE ->

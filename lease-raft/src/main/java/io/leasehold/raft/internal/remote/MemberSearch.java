@@ -12,6 +12,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -148,7 +149,7 @@ final class MemberSearch implements Candidate.Observer {
     MemberStream latest = owner.latest();
     boolean responsive = latest != null && latest.isResponsive();
     return FailoverPolicy.next(
-            budget.situation(owner.state(), spreadNanos, responsive), event, history)
+            budget.situation(owner.state(), spreadNanos, responsive), event, history, open.size())
         .draw(random);
   }
 
@@ -172,6 +173,11 @@ final class MemberSearch implements Candidate.Observer {
   /** Returns the candidates whose streams are {@linkplain MemberStream#isResponsive responsive}. */
   List<Candidate> responsive() {
     return open.stream().filter(candidate -> candidate.stream.isResponsive()).toList();
+  }
+
+  /** Returns the streams of all attempts in progress. */
+  Stream<MemberStream> streams() {
+    return open.stream().map(candidate -> candidate.stream);
   }
 
   MemberStream take(Candidate candidate) {

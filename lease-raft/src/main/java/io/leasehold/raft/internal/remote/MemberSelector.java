@@ -11,6 +11,7 @@ import io.leasehold.time.Timer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -160,6 +161,12 @@ final class MemberSelector implements MemberSearch.Owner, MemberStream.Owner {
     review();
   }
 
+  /** Notes that the member is working, but has rejected a batch for overload. */
+  void backedOff() {
+    budget.backedOff();
+    rejected();
+  }
+
   /** Notes that the current member has committed a batch at an index. */
   void committed(long index) {
     commits.end();
@@ -216,8 +223,9 @@ final class MemberSelector implements MemberSearch.Owner, MemberStream.Owner {
 
   private void check(long waitedNanos) {
     MemberStream current = current();
-    if (current != null) {
-      boolean overdue = commits.isOverdue();
+    boolean overdue = commits.isOverdue();
+    // Any recent message shows that the member is alive, even a rejection.
+    if (current != null && (overdue || current.quietNanos() >= waitedNanos)) {
       current.ping(
           waitedNanos,
           committed -> {
@@ -322,8 +330,10 @@ final class MemberSelector implements MemberSearch.Owner, MemberStream.Owner {
       return State.MOVING;
     } else if (isMerelySlow(latest)) {
       return State.SLOW;
-    } else if (reachesMajority(latest)) {
+    } else if (beyondMajority(latest, MemberStream::isResponsive) >= 0) {
       return State.AWAITING_QUORUM;
+    } else if (isProbablyLate(latest)) {
+      return budget.hasClaims() ? State.SLOW : State.AWAITING_QUORUM;
     } else if (budget.isSpent()) {
       return State.OUTAGE;
     }
@@ -342,19 +352,33 @@ final class MemberSelector implements MemberSearch.Owner, MemberStream.Owner {
   }
 
   /**
-   * Whether a majority of the voters respond to this client. Further connections cannot help then:
-   * if a healthy quorum exists, one of these members belongs to it.
+   * Whether a large fleet's client has connections to a majority, or to one member more when a
+   * lease is almost lost. Members that are all silent at once are far more often late than dead. An
+   * attempt in progress counts only if this client is known to reach members directly.
    */
-  private boolean reachesMajority(MemberStream current) {
+  private boolean isProbablyLate(MemberStream current) {
+    boolean direct = !addresses.memberAt(current.address()).isEmpty();
+    return current.spreadNanos() > 0
+        && beyondMajority(current, each -> !each.isClosed() && (direct || !each.member().isEmpty()))
+            >= (budget.isLastChance() ? 1 : 0);
+  }
+
+  /**
+   * Returns by how many members the matching streams exceed the smallest majority of the voters.
+   * From zero on, further connections cannot help: a healthy quorum includes one of these members.
+   */
+  private long beyondMajority(MemberStream current, Predicate<MemberStream> counts) {
     int voters = current.topology().getVoters();
-    return voters > 0
-        && Stream.concat(Stream.of(current), search.responsive().stream().map(each -> each.stream))
-                .filter(MemberStream::isResponsive)
-                .map(MemberStream::member)
-                .filter(addresses::isAdvertised)
-                .distinct()
-                .count()
-            > voters / 2;
+    long members =
+        Stream.concat(Stream.of(current), search.streams())
+            .filter(counts)
+            .map(
+                each ->
+                    each.member().isEmpty() ? addresses.memberAt(each.address()) : each.member())
+            .filter(addresses::isAdvertised)
+            .distinct()
+            .count();
+    return voters == 0 ? -1 : members - (voters / 2 + 1);
   }
 
   @Override
@@ -394,6 +418,7 @@ final class MemberSelector implements MemberSearch.Owner, MemberStream.Owner {
     hinted = !addresses.isResolved(stream.address());
     reads.end();
     addresses.update(stream);
+    budget.setSpread(stream.spreadNanos());
     placement.connected(stream.member());
     listener.connected(stream, identity.selected(stream));
     review();
@@ -410,6 +435,7 @@ final class MemberSelector implements MemberSearch.Owner, MemberStream.Owner {
       // Record the cluster id again, because the member may just have joined its cluster.
       var unused = identity.selected(stream);
       addresses.update(stream);
+      budget.setSpread(stream.spreadNanos());
       runtime.run(this::review);
     }
     listener.pushed(message);

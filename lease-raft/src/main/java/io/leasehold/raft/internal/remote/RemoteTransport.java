@@ -6,6 +6,7 @@ import io.leasehold.raft.internal.runtime.ClientRuntime;
 import io.leasehold.raft.internal.transport.Transport;
 import io.leasehold.store.LeaseStore;
 import io.leasehold.store.ProposeException;
+import io.leasehold.store.admission.Work;
 import io.leasehold.store.clients.ClientProtocol;
 import io.leasehold.store.clients.SessionRange;
 import io.leasehold.store.codec.BatchCodec;
@@ -56,6 +57,7 @@ public final class RemoteTransport implements Transport, AutoCloseable {
   private final Subscriptions subscriptions = new Subscriptions();
   private final Map<Optional<Batch.Origin>, Attempt> unanswered = new HashMap<>();
   private final FailoverBudget budget;
+  private final CommandPause pause;
   private final MemberSelector selector;
   private final ReadQueue reads;
   private final SessionId firstSession;
@@ -102,6 +104,7 @@ public final class RemoteTransport implements Transport, AutoCloseable {
             .setBatch(encode(Batch.of(firstSession, 1, List.of(open))))
             .build();
     budget = new FailoverBudget(runtime::nowNanos);
+    pause = new CommandPause(runtime::nowNanos, random);
     Candidate.Dialer dialer = new Candidate.Dialer(network, runtime, budget, hello, noOp, opening);
     selector = new MemberSelector(dialer, settings, random, new SelectedStream());
     reads = new ReadQueue(runtime, selector, budget, subscriptions, settings.readTimeout());
@@ -144,6 +147,11 @@ public final class RemoteTransport implements Transport, AutoCloseable {
   public CompletionStage<BatchReply> propose(Batch batch, int attempt, Deadline deadline) {
     budget.follow(deadline);
     return propose(batch, attempt);
+  }
+
+  @Override
+  public long pauseNanos() {
+    return pause.nanosLeft();
   }
 
   @Override
@@ -205,7 +213,7 @@ public final class RemoteTransport implements Transport, AutoCloseable {
 
   private void sendTo(
       MemberStream member, Batch batch, int attempt, CompletableFuture<BatchReply> result) {
-    Attempt sent = new Attempt(batch, result, runtime.nowNanos() + budget.stepNanos());
+    Attempt sent = new Attempt(batch, result, runtime.nowNanos() + budget.resendNanos());
     unanswered.put(batch.origin(), sent);
     long delayNanos =
         batch.commands().isEmpty() ? Long.MAX_VALUE : rejoining ? member.spreadNanos() : 0;
@@ -227,9 +235,18 @@ public final class RemoteTransport implements Transport, AutoCloseable {
           unanswered.remove(batch.origin(), sent);
           boolean copied = delayed != null && delayed.answered();
           if (response.hasFailure()) {
-            fail(batch, onFailure(response.getFailure(), copied), result);
+            ProposeException rejection = onFailure(response.getFailure(), copied);
+            if (backsOff(member, response.getFailure())) {
+              result.completeExceptionally(
+                  rejection); // A renewal may be waiting behind this batch.
+            } else {
+              fail(batch, rejection, result);
+            }
           } else {
             rejoining = false;
+            if (!Work.isExempt(batch)) {
+              pause.end();
+            }
             result.complete(onReply(response.getReply(), seenIndex));
           }
         };
@@ -238,6 +255,23 @@ public final class RemoteTransport implements Transport, AutoCloseable {
     } else {
       member.send(Request.newBuilder().setPropose(propose), handler);
     }
+  }
+
+  /**
+   * Starts a pause if the member asks for one, or is busy and has many clients.
+   *
+   * @return whether the member asks, and so is known to work
+   */
+  private boolean backsOff(MemberStream member, Failure failure) {
+    if (!failure.getBackOff()
+        && (failure.getCode() != Failure.Code.LIMIT || member.spreadNanos() == 0)) {
+      return false;
+    }
+    pause.rejected(member.spreadNanos());
+    if (failure.getBackOff()) {
+      selector.backedOff();
+    }
+    return failure.getBackOff();
   }
 
   private ByteString encode(Batch batch) {
@@ -361,6 +395,7 @@ public final class RemoteTransport implements Transport, AutoCloseable {
     @Override
     public void connected(MemberStream stream, boolean recreated) {
       rejoining = connections.incrementAndGet() > 1;
+      pause.end();
       // Notify subscribers of possibly missed events before any read can complete.
       subscriptions.connected(stream, recreated);
       releaseRejection();

@@ -104,7 +104,7 @@ final class ResponseWait {
     } else if (waiting) {
       long endedNanos = halfNanos;
       halves++;
-      halfNanos = isOverdue() ? budget.stepNanos() : halfNanos;
+      halfNanos = isOverdue() ? Math.max(halfNanos, budget.stepNanos()) : halfNanos;
       onCheck.accept(endedNanos);
       checkAt(runtime.nowNanos() + halfNanos);
     }

@@ -22,9 +22,9 @@ import org.slf4j.LoggerFactory;
  * response. The sequence number stays the same, so the store applies it at most once. The batch
  * returns to its owner only if every attempt was definitely rejected. Confined to the strand.
  *
- * <p>The commands may be the cause of a rejection. While a renewal is due, every other attempt
- * after a rejection therefore omits them. The store applies only one of the two forms, and the
- * response shows which.
+ * <p>The commands may be the cause of a rejection. While a renewal is due or commands pause, every
+ * other attempt after a rejection therefore omits them. The store applies only one of the two
+ * forms, and the response shows which.
  */
 final class BatchSender {
 
@@ -75,7 +75,8 @@ final class BatchSender {
     /** Takes back commands that were not applied and never will be. */
     void requeue(List<PendingCommand> calls);
 
-    boolean isRenewalDue();
+    /** Whether a renewal is due, or the commands should pause. */
+    boolean prefersRenewal();
   }
 
   /** A batch and the state of its attempts. */
@@ -172,7 +173,10 @@ final class BatchSender {
     int attempt = attempts++;
     attemptAfter(schedule.attemptNanos(sent.attempts++), sent);
     sent.commandsOmitted =
-        sent.lastRejected && !sent.commandsOmitted && !sent.calls.isEmpty() && owner.isRenewalDue();
+        sent.lastRejected
+            && !sent.commandsOmitted
+            && !sent.calls.isEmpty()
+            && owner.prefersRenewal();
     sent.lastRejected = false; // a timeout is not a rejection
     Batch batch = sent.commandsOmitted ? new Batch(sent.batch.origin(), List.of()) : sent.batch;
     try {

@@ -66,6 +66,17 @@ final class Outbox {
     return calls;
   }
 
+  /** Removes and returns up to this many commands that {@link PendingCommand#passesPause}. */
+  List<PendingCommand> nextDuringPause(int most) {
+    List<PendingCommand> calls =
+        first.stream()
+            .filter(call -> call.passesPause() && !call.isWithdrawn())
+            .limit(most)
+            .toList();
+    calls.forEach(first::remove);
+    return calls;
+  }
+
   private static int textBytes(Command command) {
     int bytes = 0;
     for (String text : CommandKind.of(command).texts(command)) {

@@ -1,6 +1,7 @@
 package io.leasehold.raft.internal.session;
 
 import io.leasehold.store.core.Command;
+import io.leasehold.store.core.Placeholders;
 import java.util.function.Consumer;
 
 /** A command and the callback for its result. Confined to the strand. */
@@ -10,6 +11,9 @@ public final class PendingCommand {
   private final Consumer<CommandResult> onResult;
   private final Runnable onSent;
   private State state = State.WAITING;
+
+  /** Whether a caller awaits this release. */
+  boolean awaited;
 
   public PendingCommand(Command command, Consumer<CommandResult> onResult) {
     this(command, () -> {}, onResult);
@@ -23,6 +27,11 @@ public final class PendingCommand {
 
   Command command() {
     return command;
+  }
+
+  /** Whether this command goes out even while the others pause. Its order does not matter. */
+  boolean passesPause() {
+    return awaited || command.equals(Placeholders.BARRIER);
   }
 
   boolean isWithdrawn() {

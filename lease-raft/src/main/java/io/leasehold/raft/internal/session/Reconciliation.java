@@ -89,6 +89,10 @@ final class Reconciliation {
     return ledger.size() + journal.size() + listener.queuedAcquires() > smallSessionMax;
   }
 
+  boolean isReconciling() {
+    return reconciling;
+  }
+
   /** Whether a scan is running. The session must not send a batch meanwhile. */
   boolean isScanning() {
     return scan != null;

@@ -7,6 +7,7 @@ import io.leasehold.raft.meters.ClientMetrics;
 import io.leasehold.raft.meters.ClientMetrics.Limit;
 import io.leasehold.raft.meters.ClientMetrics.RenewalOutcome;
 import io.leasehold.store.LeaseStore;
+import io.leasehold.store.admission.Work;
 import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.BatchReply;
 import io.leasehold.store.core.Command;
@@ -199,6 +200,21 @@ public final class SessionClient implements BatchSender.Owner, Reconciliation.Se
     return call;
   }
 
+  /** Queues a release that a caller awaits. It does not wait out the pause after an overload. */
+  public void sendAwaited(Command release, Consumer<CommandResult> onResult) {
+    PendingCommand call = new PendingCommand(release, onResult);
+    call.awaited = true;
+    send(call);
+  }
+
+  /**
+   * Returns how much longer the queued commands wait, because the store is overloaded. Nothing is
+   * renewed during a reconciliation, so its command must not wait.
+   */
+  private long commandPauseNanos() {
+    return runtime.isClosing() || reconciliation.isReconciling() ? 0 : transport.pauseNanos();
+  }
+
   /** Queues a command. It receives exactly one result, unless it is withdrawn. */
   @Override
   public void send(PendingCommand call) {
@@ -322,6 +338,11 @@ public final class SessionClient implements BatchSender.Owner, Reconciliation.Se
       outbox.drain(call -> call.answer(new CommandResult.SessionGone()));
       return;
     }
+    long pauseNanos = commandPauseNanos();
+    if (pauseNanos > 0) {
+      sendDuringPause(open, pauseNanos);
+      return;
+    }
     if (open == null) {
       Command opening = new Command.OpenSession(transport.node(), settings.sessionTtl().toNanos());
       sequence = 0;
@@ -344,6 +365,24 @@ public final class SessionClient implements BatchSender.Owner, Reconciliation.Se
       scheduleWakeUp(untilRenewalNanos, this::sendNextBatch);
       return;
     }
+    sendCalls(open, calls);
+  }
+
+  /** Sends only what a member exempts from its budget. */
+  private void sendDuringPause(@Nullable LiveSession open, long pauseNanos) {
+    List<PendingCommand> calls =
+        open == null || (commandsRejected && isRenewalDue())
+            ? List.of()
+            : outbox.nextDuringPause(Math.min(settings.batchSize(), Work.EXEMPT_COMMANDS_MAX));
+    if (open != null && (!calls.isEmpty() || isRenewalDue())) {
+      meters.unsent(outbox.size());
+      sendCalls(open, calls);
+    } else {
+      scheduleWakeUp(Math.min(pauseNanos, nanosUntilRenewal()), this::sendNextBatch);
+    }
+  }
+
+  private void sendCalls(LiveSession open, List<PendingCommand> calls) {
     Command[] commands = new Command[calls.size()];
     Arrays.setAll(commands, i -> calls.get(i).command());
     sendBatch(open.id(), List.of(commands), calls);
@@ -383,11 +422,19 @@ public final class SessionClient implements BatchSender.Owner, Reconciliation.Se
   }
 
   @Override
-  public boolean isRenewalDue() {
+  public boolean prefersRenewal() {
+    return isRenewalDue() || (session != null && commandPauseNanos() > 0);
+  }
+
+  private boolean isRenewalDue() {
+    return nanosUntilRenewal() <= 0;
+  }
+
+  private long nanosUntilRenewal() {
     LiveSession open = session;
-    return open != null
-        && !isClosing()
-        && runtime.nowNanos() - open.renewedNanos() >= schedule.intervalNanos();
+    return open == null || isClosing()
+        ? Long.MAX_VALUE
+        : schedule.intervalNanos() - (runtime.nowNanos() - open.renewedNanos());
   }
 
   private void ended(BatchSender.InFlightBatch sent, RenewalOutcome outcome) {

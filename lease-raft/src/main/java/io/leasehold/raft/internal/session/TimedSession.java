@@ -4,14 +4,17 @@ import io.leasehold.LeaseIndeterminateException;
 import io.leasehold.LeaseUnavailableException;
 import io.leasehold.raft.internal.runtime.ClientRuntime;
 import io.leasehold.raft.internal.transport.Transport;
+import io.leasehold.store.ProposeException;
 import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.BatchReply;
 import io.leasehold.store.core.Command;
+import io.leasehold.store.core.CommandKind;
 import io.leasehold.store.core.Reply;
 import io.leasehold.store.core.SessionId;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -74,9 +77,21 @@ public final class TimedSession {
     Batch batch = Batch.of(id, ++sequence, commands);
     return RetriedBatch.send(
             runtime,
-            attempt -> transport.propose(batch, attempt),
+            attempt -> propose(batch, attempt),
             () -> !runtime.isClosing() && wanted.getAsBoolean())
         .thenApply(reply -> reply.orElseThrow(TimedSession::unconfirmed));
+  }
+
+  private CompletionStage<BatchReply> propose(Batch batch, int attempt) {
+    return transport.pauseNanos() > 0 && batch.commands().stream().anyMatch(TimedSession::addsUsage)
+        ? CompletableFuture.failedFuture(
+            new ProposeException("the member is overloaded", true, null))
+        : transport.propose(batch, attempt);
+  }
+
+  private static boolean addsUsage(Command command) {
+    CommandKind.Usage usage = CommandKind.of(command).usage();
+    return usage == CommandKind.Usage.ADDS_CLAIM || usage == CommandKind.Usage.ADDS_SESSION;
   }
 
   /**

@@ -44,6 +44,14 @@ public interface Transport {
     return propose(batch, attempt);
   }
 
+  /**
+   * Returns how much longer commands should wait, because the store is overloaded. Renewals, and
+   * releases that a caller awaits, do not wait. Call on the strand.
+   */
+  default long pauseNanos() {
+    return 0;
+  }
+
   /** Ends the delay of the renewal in flight, because a command waits for it. */
   default void hurry() {}
 

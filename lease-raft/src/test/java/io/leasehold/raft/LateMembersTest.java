@@ -1,0 +1,170 @@
+package io.leasehold.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.leasehold.Lease;
+import io.leasehold.LeaseSettings;
+import io.leasehold.raft.FakeMembers.Fault;
+import io.leasehold.raft.internal.lease.ClientDriver;
+import io.leasehold.raft.internal.remote.RemoteTransport;
+import io.leasehold.raft.internal.runtime.ClientRuntime;
+import io.leasehold.raft.meters.ClientMetrics;
+import io.leasehold.store.codec.proto.ClientProtos.Request;
+import io.leasehold.time.VirtualTime;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A client sends less to members that are overloaded or late, in virtual time. */
+final class LateMembersTest {
+
+  private static final Duration TTL = Duration.ofSeconds(10);
+  private static final int LARGE_FLEET_SPREAD_MILLIS = 8_000;
+
+  private final FakeMembers members = new FakeMembers();
+  private final VirtualTime time = members.time;
+
+  private RemoteLeases connect(int spreadMillis) {
+    members.reconnectSpreadMillis = spreadMillis;
+    return members.connect(
+        RemoteLeasesConfig.of("shop", "n1:1,n2:1,n3:1").withRequestTimeout(Duration.ofMinutes(5)));
+  }
+
+  private Lease held(RemoteLeases client) {
+    Lease lease = client.lease(LeaseSettings.of("held", "a", TTL));
+    assertThat(members.result(lease.acquire())).isTrue();
+    return lease;
+  }
+
+  private CompletableFuture<Boolean> acquireInOverload(RemoteLeases client) {
+    members.setAll(Fault.OVERLOADED);
+    members.requests.clear();
+    return client.lease(LeaseSettings.of("new", "a", TTL)).acquire().toCompletableFuture();
+  }
+
+  private long proposals() {
+    return members.requests.stream().filter(Request::hasPropose).count();
+  }
+
+  @ParameterizedTest(name = "a spread of {0} ms")
+  @ValueSource(ints = {0, LARGE_FLEET_SPREAD_MILLIS})
+  void commandsPauseWhileRenewalsContinueOnTheSameStream(int spreadMillis) {
+    RemoteLeases client = connect(spreadMillis);
+    Lease lease = held(client);
+    int streams = members.streams.size();
+
+    CompletableFuture<Boolean> acquired = acquireInOverload(client);
+    time.advance(Duration.ofMinutes(1));
+
+    assertThat(lease.checkAlive()).isTrue();
+    assertThat(proposals()).as("18 renewals, and an attempt every 2 to 4 s").isBetween(30L, 55L);
+    assertThat(members.streams).hasSize(streams);
+
+    members.setAll(Fault.NONE);
+    time.advance(Duration.ofSeconds(5));
+    assertThat(acquired).isCompletedWithValue(true);
+  }
+
+  @Test
+  void releaseDoesNotWaitOutThePause() {
+    RemoteLeases client = connect(LARGE_FLEET_SPREAD_MILLIS);
+    Lease lease = held(client);
+    var unused = acquireInOverload(client);
+    time.advance(Duration.ofMillis(100));
+
+    CompletableFuture<?> released = lease.release().toCompletableFuture();
+    time.advance(Duration.ofMillis(100));
+
+    assertThat(released).isCompleted();
+  }
+
+  @Test
+  void readsAndHealthDoNotWaitOutThePause() {
+    RemoteLeases client = connect(LARGE_FLEET_SPREAD_MILLIS);
+    held(client);
+    var unused = acquireInOverload(client);
+    time.advance(Duration.ofMillis(100));
+    long start = time.nanos();
+
+    assertThat(members.result(client.inspector().find("held"))).isPresent();
+    assertThat(members.result(client.health()).serves()).isTrue();
+
+    assertThat(Duration.ofNanos(time.nanos() - start)).isLessThan(Duration.ofMillis(200));
+  }
+
+  @Test
+  void closeDoesNotWaitOutThePause() {
+    members.reconnectSpreadMillis = LARGE_FLEET_SPREAD_MILLIS;
+    ClientRuntime runtime = members.runtime();
+    RemoteTransport transport = members.transport(RemoteLeasesConfig.of("shop", "n1:1"), runtime);
+    ClientDriver client =
+        new ClientDriver(
+            transport,
+            runtime,
+            transport::newSessionId,
+            ClientDriver.Options.DEFAULT,
+            ClientMetrics.NONE);
+    assertThat(members.result(client.lease(LeaseSettings.of("held", "a", TTL)).acquire())).isTrue();
+    members.setAll(Fault.OVERLOADED);
+    var unused = client.lease(LeaseSettings.of("new", "a", TTL)).acquire();
+    time.advance(Duration.ofMillis(100));
+
+    CompletableFuture<Boolean> closed = client.close().toCompletableFuture();
+    time.advance(Duration.ofMillis(100));
+
+    assertThat(closed).isCompletedWithValue(true);
+  }
+
+  @ParameterizedTest(name = "a spread of {0} ms")
+  @CsvSource({"0, true", "8000, false"})
+  void onlyASmallFleetDialsEarlyWhileAMajorityIsSilent(int spreadMillis, boolean dials) {
+    members.standbys = true;
+    Lease lease = held(connect(spreadMillis));
+    time.advance(Duration.ofMinutes(1));
+    int streams = members.streams.size();
+    members.streams.stream()
+        .filter(stream -> stream.open)
+        .toList()
+        .forEach(stream -> members.set(stream.member, Fault.SILENT));
+
+    Duration leftAtDial = TTL;
+    while (members.streams.size() == streams && lease.checkAlive()) {
+      leftAtDial = lease.remaining();
+      time.advance(Duration.ofMillis(10));
+    }
+
+    assertThat(leftAtDial.toMillis() > 1_210).isEqualTo(dials);
+    time.advance(TTL);
+    assertThat(lease.checkAlive()).as("the third member renews it").isTrue();
+  }
+
+  @Test
+  void largeFleetResendsNoBatchWithinTheSpread() {
+    members.othersCommit = true;
+    RemoteLeases client = connect(LARGE_FLEET_SPREAD_MILLIS);
+    members.result(held(client).release());
+    members.setAll(Fault.STALLED);
+    members.requests.clear();
+
+    var unused = client.lease(LeaseSettings.of("new", "a", TTL)).acquire();
+    time.advance(Duration.ofSeconds(7));
+
+    assertThat(proposals()).isOne();
+    assertThat(members.requests).as("and at most one ping").hasSizeLessThan(3);
+    assertThat(members.streams).hasSize(1);
+  }
+
+  @Test
+  void newClientDialsASecondMemberPromptlyAndFurtherOnesSlowly() {
+    members.setAll(Fault.SILENT);
+    var unused = connect(0).lease(LeaseSettings.of("new", "a", TTL)).acquire();
+
+    time.advance(Duration.ofSeconds(2));
+    assertThat(members.streams).hasSize(2);
+    time.advance(Duration.ofSeconds(6));
+    assertThat(members.streams).hasSize(3);
+  }
+}
