@@ -128,7 +128,9 @@ public final class HttpPort implements Executor, AutoCloseable {
    * @param late whether renewals are late
    */
   void useTls(Supplier<SSLContext> contexts, BooleanSupplier late) {
-    tls = Optional.of(new TlsLayer(contexts, malformed, rejected, this::afterNextRead, late));
+    tls =
+        Optional.of(
+            new TlsLayer(contexts, malformed, rejected, this::afterNextRead, this::later, late));
   }
 
   /** Returns the time since this port was created. */

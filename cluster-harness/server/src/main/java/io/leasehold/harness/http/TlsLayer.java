@@ -1,6 +1,7 @@
 package io.leasehold.harness.http;
 
 import io.leasehold.store.guard.HandshakeAdmission;
+import io.leasehold.time.Timer;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -42,6 +43,7 @@ final class TlsLayer {
   private final CountedWarning malformed;
   private final CountedWarning rejected;
   private final Executor nextIteration;
+  private final Timer timer;
   private final BooleanSupplier late;
   private final HandshakeAdmission handshakes =
       HandshakeAdmission.onThreads("leasehold-https-handshakes", System::nanoTime);
@@ -59,7 +61,9 @@ final class TlsLayer {
       CountedWarning malformed,
       CountedWarning rejected,
       Executor nextIteration,
+      Timer timer,
       BooleanSupplier late) {
+    this.timer = timer;
     this.late = late;
     this.nextIteration = nextIteration;
     this.rejected = rejected;
@@ -95,14 +99,20 @@ final class TlsLayer {
   private void runPaced(Runnable firstStep) {
     firstStep.run();
     CountDownLatch caughtUp = new CountDownLatch(1);
-    nextIteration.execute(caughtUp::countDown);
+    CountDownLatch awaited = loopCaughtUp.getAndSet(caughtUp);
+    if (late.getAsBoolean()) {
+      Duration pause =
+          LATE_ROUND.dividedBy(Math.max(LATE_ROUND_HOSTS_MIN, handshakes.waitingHosts()));
+      nextIteration.execute(
+          () -> {
+            var unused = timer.schedule(pause, caughtUp::countDown);
+          });
+      awaited = caughtUp;
+    } else {
+      nextIteration.execute(caughtUp::countDown);
+    }
     try {
-      var unused =
-          loopCaughtUp.getAndSet(caughtUp).await(LOOP_WAIT_MAX.toNanos(), TimeUnit.NANOSECONDS);
-      if (late.getAsBoolean()) {
-        TimeUnit.NANOSECONDS.sleep(
-            LATE_ROUND.toNanos() / Math.max(LATE_ROUND_HOSTS_MIN, handshakes.waitingHosts()));
-      }
+      var unused = awaited.await(LOOP_WAIT_MAX.toNanos(), TimeUnit.NANOSECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

@@ -38,6 +38,8 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class HttpsTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
@@ -202,8 +204,9 @@ final class HttpsTest {
     }
   }
 
-  @Test
-  void handshakesWaitForABusyEventLoop() throws Exception {
+  @ParameterizedTest(name = "renewals are late: {0}")
+  @ValueSource(booleans = {false, true})
+  void handshakesWaitForABusyEventLoopOrLateRenewals(boolean late) throws Exception {
     SlowKeys keys = new SlowKeys();
     SSLContext slow = SSLContext.getInstance("TLS");
     slow.init(new KeyManager[] {keys}, new TrustManager[0], null);
@@ -214,7 +217,7 @@ final class HttpsTest {
     List<Socket> callers = new ArrayList<>();
     CompletableFuture<Void> idle = new CompletableFuture<>();
     try (HttpPort port = new HttpPort()) {
-      port.useTls(() -> slow, () -> false);
+      port.useTls(() -> slow, () -> late);
       port.listen(HttpNodes.ANY_PORT, new AlwaysOk());
       try {
         for (int i = 0; i < 60; i++) {
@@ -222,10 +225,12 @@ final class HttpsTest {
           callers.get(i).getOutputStream().write(hello.array(), 0, hello.position());
           CompletableFuture.runAsync(() -> {}, port::afterNextRead).join();
         }
-        port.execute(idle::join);
+        if (!late) {
+          port.execute(idle::join);
+        }
         keys.resumed.complete(null);
 
-        await().during(Duration.ofSeconds(1)).until(() -> keys.handshakes.size() < 30);
+        await().during(Duration.ofSeconds(late ? 2 : 1)).until(() -> keys.handshakes.size() < 30);
       } finally {
         keys.resumed.complete(null);
         idle.complete(null);
