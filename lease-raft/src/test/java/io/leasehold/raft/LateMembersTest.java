@@ -3,6 +3,7 @@ package io.leasehold.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.Lease;
+import io.leasehold.LeaseEvent;
 import io.leasehold.LeaseSettings;
 import io.leasehold.raft.FakeMembers.Fault;
 import io.leasehold.raft.internal.lease.ClientDriver;
@@ -12,6 +13,8 @@ import io.leasehold.raft.meters.ClientMetrics;
 import io.leasehold.store.codec.proto.ClientProtos.Request;
 import io.leasehold.time.VirtualTime;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -155,6 +158,38 @@ final class LateMembersTest {
     assertThat(proposals()).isOne();
     assertThat(members.requests).as("and at most one ping").hasSizeLessThan(3);
     assertThat(members.streams).hasSize(1);
+  }
+
+  @ParameterizedTest(name = "pages take {0} ms, and then {1} ms")
+  @CsvSource({"10, 10, 1", "1000, 1000, 4", "10, 1010, 10"})
+  void watchPausesOnlyAfterAPageThatIsLate(int firstMillis, int laterMillis, int seconds) {
+    RemoteLeases client = connect(0);
+    int leases = 3 * ClientDriver.Options.DEFAULT.batchSize() + 1;
+    for (int i = 0; i < leases; i++) {
+      var unused = client.lease(LeaseSettings.of("lease-" + i, "a", TTL)).acquire();
+    }
+    time.advance(Duration.ofSeconds(1));
+    members.queryTime = Duration.ofMillis(firstMillis);
+    List<LeaseEvent> events = new ArrayList<>();
+    CompletableFuture<Void> complete = new CompletableFuture<>();
+    long start = time.nanos();
+
+    var unused =
+        client
+            .inspector()
+            .watchPrefix(
+                "lease-",
+                event -> {
+                  members.queryTime = Duration.ofMillis(laterMillis);
+                  if (events.add(event) && events.size() == leases) {
+                    complete.complete(null);
+                  }
+                });
+    members.result(complete);
+
+    assertThat(Duration.ofNanos(time.nanos() - start))
+        .isBetween(Duration.ofSeconds(seconds - 1), Duration.ofMillis(seconds * 1_000L + 100));
+    assertThat(events).extracting(LeaseEvent::name).doesNotHaveDuplicates();
   }
 
   @Test

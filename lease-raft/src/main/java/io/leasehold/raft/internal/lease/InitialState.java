@@ -24,6 +24,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class InitialState {
 
+  /** By how much a page may be slower than the fastest before the next one waits. */
+  private static final long LATE_NANOS = 250_000_000L;
+
+  private static final long PAUSE_NANOS_MAX = 4_000_000_000L;
+
   private final Transport.View view;
   private final NameFilter filter;
   private final int pageSize;
@@ -33,6 +38,8 @@ final class InitialState {
   private final TreeMap<String, Long> pageIndexes = new TreeMap<>(LeaseInspector.NAME_ORDER);
 
   private long highestIndex;
+  private long fastestNanos = Long.MAX_VALUE;
+  private long pauseNanos;
   private Iterator<LeaseReading> page = Collections.emptyIterator();
   private @Nullable Iterator<String> free;
 
@@ -54,7 +61,6 @@ final class InitialState {
 
   /** Returns the next event, or null after the last. */
   @Nullable LeaseEvent next() {
-
     if (page.hasNext()) {
       HeldLease lease = page.next().lease();
       notFound.remove(lease.name());
@@ -88,7 +94,17 @@ final class InitialState {
         : view.page(filter.text(), Objects.requireNonNull(cursor), pageSize);
   }
 
-  void addPage(LeaseStore.Moment moment) {
+  /**
+   * Returns how long the next page waits: four times the lateness of the last. Many watches that
+   * start together would otherwise take the CPU time that renewals need.
+   */
+  long pauseNanos() {
+    return pauseNanos;
+  }
+
+  void addPage(LeaseStore.Moment moment, long tookNanos) {
+    fastestNanos = Math.min(fastestNanos, tookNanos);
+    pauseNanos = Math.min(PAUSE_NANOS_MAX, 4 * Math.max(0, tookNanos - fastestNanos - LATE_NANOS));
     List<LeaseReading> leases = moment.leases();
     pageIndexes.put(Objects.requireNonNull(cursor), moment.index());
     highestIndex = Math.max(highestIndex, moment.index());

@@ -173,8 +173,25 @@ final class LeaseWatch implements LeaseStore.Watcher {
     readPage(state);
   }
 
+  private void readPageAfterPause(InitialState initial) {
+    if (initial.pauseNanos() == 0) {
+      readPage(initial);
+      return;
+    }
+    readingPage = true;
+    retry =
+        runtime.after(
+            Duration.ofNanos(initial.pauseNanos()),
+            () -> {
+              if (!closed && state == initial) {
+                readPage(initial);
+              }
+            });
+  }
+
   /** Events are buffered meanwhile, since only the page's index shows whether it includes them. */
   private void readPage(InitialState initial) {
+    long startNanos = runtime.nowNanos();
     CompletionStage<LeaseStore.Moment> read = initial.readPage();
     readingPage = true;
     runtime.continueWith(
@@ -189,7 +206,7 @@ final class LeaseWatch implements LeaseStore.Watcher {
             return;
           }
           suspended.remove(this);
-          initial.addPage(page);
+          initial.addPage(page, runtime.nowNanos() - startNanos);
           for (Indexed next = buffered.poll(); next != null; next = buffered.poll()) {
             enqueueIfNew(next);
           }
@@ -263,7 +280,7 @@ final class LeaseWatch implements LeaseStore.Watcher {
       return;
     }
     if (state.needsPage()) {
-      readPage(state); // Delivery resumes when the page arrives.
+      readPageAfterPause(state); // Delivery resumes when the page arrives.
       return;
     }
     List<LeaseEvent> events = nextEvents(state);
