@@ -123,7 +123,10 @@ final class Successors {
   }
 
   private void readDue() {
-    while (reading.size() < READS_MAX && readsThisSecond < readsPerSecond && !due.isEmpty()) {
+    // A response follows the events before it. With only a quarter of a second's polls in flight, a
+    // group that falls behind its events therefore causes fewer.
+    int readsMax = Math.min(READS_MAX, readsPerSecond / 4);
+    while (reading.size() < readsMax && readsThisSecond < readsPerSecond && !due.isEmpty()) {
       Offer offer = due.iterator().next();
       due.remove(offer);
       if (offer.isOpen()) {
