@@ -25,9 +25,6 @@ public final class Throttle {
   /** With the threshold, less than a member that stalls needs to reject its first request. */
   private static final Duration COMMIT_GAP = Duration.ofMillis(200);
 
-  /** With fewer requests in the log, their callers are not the cause of the lateness. */
-  static final int MANY = 16;
-
   private final int unitsMax;
   private final Overload overload;
   private final Ticker ticker;
@@ -84,8 +81,8 @@ public final class Throttle {
     long lateAfter = overload.lateAfterNanos();
     if (!pending.isEmpty() && now - oldest().dueNanos > lateAfter) {
       testedNanos = now;
-      if (pending.size() >= MANY && isCommitting()) {
-        backlogEndNanos = now + lateAfter;
+      if (isCommitting()) {
+        backlogEndNanos = now + MEMORY.toNanos();
       }
       if (!wasHalvedWithin(lateAfter)) {
         halvedNanos = now;
@@ -108,7 +105,7 @@ public final class Throttle {
     return wasHalvedWithin(MEMORY.toNanos());
   }
 
-  /** Whether many requests have just been late, although others commit. */
+  /** Whether a request has been late within the {@link #MEMORY}, although others committed. */
   public boolean hasBacklog() {
     return ticker.nanos() - backlogEndNanos < 0;
   }

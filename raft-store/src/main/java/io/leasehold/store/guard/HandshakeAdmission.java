@@ -62,7 +62,8 @@ public final class HandshakeAdmission {
     rejected.ifPresent(each -> each.reject().run());
   }
 
-  int waiting() {
+  /** Returns the number of handshakes in the queue. */
+  public int waiting() {
     synchronized (lock) {
       return queue.size();
     }

@@ -132,17 +132,18 @@ final class ThrottleTest {
     assertThat(throttle.hasBacklog()).isFalse();
   }
 
-  @ParameterizedTest(name = "{0} requests")
-  @CsvSource({"15, false", "16, true"})
-  void onlyManyLateRequestsAreABacklog(int requests, boolean late) {
+  @Test
+  void oneLateRequestIsABacklogForTwoSeconds() {
     throttle.start(Duration.ZERO).end(true);
-    for (int i = 0; i < requests; i++) {
-      var unused = throttle.start(Duration.ZERO);
-    }
+    Throttle.Request late = throttle.start(Duration.ZERO);
     time.advance(Duration.ofMillis(400));
+    assertThat(throttle.hasBacklog()).isFalse();
 
-    throttle.update();
+    late.end(true);
+    time.advance(Throttle.MEMORY.minusMillis(1));
+    assertThat(throttle.hasBacklog()).isTrue();
 
-    assertThat(throttle.hasBacklog()).isEqualTo(late);
+    time.advance(Duration.ofMillis(1));
+    assertThat(throttle.hasBacklog()).isFalse();
   }
 }

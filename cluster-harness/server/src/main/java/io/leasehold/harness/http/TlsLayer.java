@@ -39,6 +39,9 @@ final class TlsLayer {
 
   private static final int LATE_ROUND_HOSTS_MIN = 4;
 
+  /** With fewer handshakes in the queue, they are not the cause of the lateness. */
+  private static final int LATE_WAITING_MIN = 16;
+
   private final Supplier<SSLContext> contexts;
   private final CountedWarning malformed;
   private final CountedWarning rejected;
@@ -100,7 +103,7 @@ final class TlsLayer {
     firstStep.run();
     CountDownLatch caughtUp = new CountDownLatch(1);
     CountDownLatch awaited = loopCaughtUp.getAndSet(caughtUp);
-    if (late.getAsBoolean()) {
+    if (late.getAsBoolean() && handshakes.waiting() >= LATE_WAITING_MIN) {
       Duration pause =
           LATE_ROUND.dividedBy(Math.max(LATE_ROUND_HOSTS_MIN, handshakes.waitingHosts()));
       nextIteration.execute(
