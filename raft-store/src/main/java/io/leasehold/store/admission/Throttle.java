@@ -25,6 +25,9 @@ public final class Throttle {
   /** With the threshold, less than a member that stalls needs to reject its first request. */
   private static final Duration COMMIT_GAP = Duration.ofMillis(200);
 
+  /** A gap between commits that is more likely an election than load. */
+  private static final Duration STALL = Duration.ofSeconds(1);
+
   private final int unitsMax;
   private final Overload overload;
   private final Ticker ticker;
@@ -39,6 +42,10 @@ public final class Throttle {
   private long testedNanos;
   private long halvedNanos;
   private long committedNanos;
+
+  /** When commits last resumed after a {@link #STALL}. */
+  private long resumedNanos;
+
   private volatile long backlogEndNanos;
 
   Throttle(int unitsMax, Overload overload, Ticker ticker) {
@@ -49,6 +56,7 @@ public final class Throttle {
     this.testedNanos = ticker.nanos();
     this.halvedNanos = testedNanos - Duration.ofDays(1).toNanos();
     this.committedNanos = halvedNanos;
+    this.resumedNanos = halvedNanos;
     this.backlogEndNanos = testedNanos;
   }
 
@@ -81,7 +89,8 @@ public final class Throttle {
     long lateAfter = overload.lateAfterNanos();
     if (!pending.isEmpty() && now - oldest().dueNanos > lateAfter) {
       testedNanos = now;
-      if (isCommitting()) {
+      // A request that waited through an election says nothing about the load.
+      if (isCommitting() && oldest().dueNanos - resumedNanos >= 0) {
         backlogEndNanos = now + MEMORY.toNanos();
       }
       if (!wasHalvedWithin(lateAfter)) {
@@ -146,7 +155,11 @@ public final class Throttle {
         }
         update();
       }
-      committedNanos = committed ? ticker.nanos() : committedNanos;
+      if (committed) {
+        resumedNanos =
+            ticker.nanos() - committedNanos < STALL.toNanos() ? resumedNanos : ticker.nanos();
+        committedNanos = ticker.nanos();
+      }
       pending.remove(this);
     }
   }

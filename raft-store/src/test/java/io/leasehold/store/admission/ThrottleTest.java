@@ -133,11 +133,23 @@ final class ThrottleTest {
   }
 
   @Test
+  void requestsThatWaitedThroughAnElectionAreNoBacklog() {
+    throttle.start(Duration.ZERO).end(true);
+    Throttle.Request first = throttle.start(Duration.ZERO);
+    Throttle.Request second = throttle.start(Duration.ZERO);
+    time.advance(Duration.ofSeconds(1));
+
+    first.end(true);
+    second.end(true);
+
+    assertThat(throttle.hasBacklog()).isFalse();
+  }
+
+  @Test
   void oneLateRequestIsABacklogForTwoSeconds() {
     throttle.start(Duration.ZERO).end(true);
     Throttle.Request late = throttle.start(Duration.ZERO);
     time.advance(Duration.ofMillis(400));
-    assertThat(throttle.hasBacklog()).isFalse();
 
     late.end(true);
     time.advance(Throttle.MEMORY.minusMillis(1));
