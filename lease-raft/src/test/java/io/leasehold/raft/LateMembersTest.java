@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.Lease;
 import io.leasehold.LeaseEvent;
+import io.leasehold.LeaseEvent.Kind;
 import io.leasehold.LeaseSettings;
 import io.leasehold.raft.FakeMembers.Fault;
 import io.leasehold.raft.internal.lease.ClientDriver;
@@ -161,7 +162,7 @@ final class LateMembersTest {
   }
 
   @ParameterizedTest(name = "pages take {0} ms, and then {1} ms")
-  @CsvSource({"10, 10, 1", "1000, 1000, 4", "10, 1010, 10"})
+  @CsvSource({"10, 10, 0", "1000, 1000, 4", "10, 1010, 9", "10, 2010, 14"})
   void watchPausesOnlyAfterAPageThatIsLate(int firstMillis, int laterMillis, int seconds) {
     RemoteLeases client = connect(0);
     int leases = 3 * ClientDriver.Options.DEFAULT.batchSize() + 1;
@@ -188,8 +189,45 @@ final class LateMembersTest {
     members.result(complete);
 
     assertThat(Duration.ofNanos(time.nanos() - start))
-        .isBetween(Duration.ofSeconds(seconds - 1), Duration.ofMillis(seconds * 1_000L + 100));
+        .isBetween(Duration.ofSeconds(seconds), Duration.ofMillis(seconds * 1_000L + 100));
     assertThat(events).extracting(LeaseEvent::name).doesNotHaveDuplicates();
+  }
+
+  @ParameterizedTest(name = "the watch restarts: {0}")
+  @ValueSource(booleans = {false, true})
+  void watchReportsAChangeDuringItsPauseOnce(boolean restarts) {
+    RemoteLeases client = connect(0);
+    Lease first = client.lease(LeaseSettings.of("lease-", "a", TTL));
+    var unusedFirst = first.acquire();
+    int others = 2 * ClientDriver.Options.DEFAULT.batchSize();
+    for (int i = 0; i < others; i++) {
+      var unused = client.lease(LeaseSettings.of("lease-" + i, "a", TTL)).acquire();
+    }
+    time.advance(Duration.ofSeconds(1));
+    List<LeaseEvent> events = new ArrayList<>();
+    var unused =
+        client
+            .inspector()
+            .watchPrefix(
+                "lease-",
+                event -> {
+                  members.queryTime = Duration.ofSeconds(events.size() < others - 1 ? 1 : 0);
+                  events.add(event);
+                });
+    time.advance(Duration.ofSeconds(2));
+    assertThat(events).as("two of three pages").hasSize(others);
+
+    members.result(first.release());
+    if (restarts) {
+      members.stream().replaced(members.store.status().appliedIndex());
+    }
+    time.advance(TTL);
+
+    assertThat(events)
+        .filteredOn(event -> event.name().equals("lease-"))
+        .extracting(LeaseEvent::kind)
+        .containsExactly(Kind.CURRENT, restarts ? Kind.FREE : Kind.RELEASED);
+    assertThat(events).hasSize(restarts ? 2 * others + 1 : others + 2);
   }
 
   @Test

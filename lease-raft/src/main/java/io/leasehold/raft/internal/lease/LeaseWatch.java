@@ -60,6 +60,7 @@ final class LeaseWatch implements LeaseStore.Watcher {
   private final Set<String> reportedHeld = new HashSet<>();
   private boolean delivering;
   private boolean readingPage;
+  private boolean pausing;
   private boolean closed;
   private long round;
 
@@ -145,6 +146,7 @@ final class LeaseWatch implements LeaseStore.Watcher {
       return;
     }
     state = null;
+    pausing = false;
     buffered.clear();
     backlog.clear();
     long thisRound = ++round;
@@ -178,12 +180,13 @@ final class LeaseWatch implements LeaseStore.Watcher {
       readPage(initial);
       return;
     }
-    readingPage = true;
+    pausing = true;
     retry =
         runtime.after(
             Duration.ofNanos(initial.pauseNanos()),
             () -> {
               if (!closed && state == initial) {
+                pausing = false;
                 readPage(initial);
               }
             });
@@ -276,7 +279,7 @@ final class LeaseWatch implements LeaseStore.Watcher {
       deliver(() -> recipe.denials().accept(denied));
       return;
     }
-    if (state == null || readingPage) {
+    if (state == null || readingPage || pausing) {
       return;
     }
     if (state.needsPage()) {
