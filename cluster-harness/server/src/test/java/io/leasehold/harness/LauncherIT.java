@@ -24,6 +24,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the packaged launcher, with the real jar or with a fake {@code java}. */
 @EnabledOnOs(OS.LINUX)
@@ -63,12 +65,48 @@ final class LauncherIT {
         .endsWith("-Xmx64m", "*", "-jar", jar, "get", "a  b", "", "*");
   }
 
-  @Test
-  void nodeKeepsTheDefaultCompilerAndCollector() throws Exception {
+  @ParameterizedTest
+  @CsvSource({
+    "2, , , , true",
+    "3, , , , false",
+    ", , , , false",
+    "8, 200000 100000, , , true",
+    "8, 250000 100000, , , false",
+    "8, max 100000, , , false",
+    "8, , 50000, , true",
+    "8, , -1, , false",
+    "1, , , -XX:TieredStopAtLevel=4, false",
+  })
+  void nodeSkipsTheOptimizingCompilerOnlyOnFewCpus(
+      String processors, String limitV2, String quotaV1, String toolOptions, boolean skips)
+      throws Exception {
+    Path cgroup = Files.createDirectories(directory.resolve("cgroup/cpu")).getParent();
+    Path launcher = copyLauncher().resolve("leasehold");
+    Files.writeString(
+        launcher, Files.readString(launcher).replace("/sys/fs/cgroup", cgroup.toString()));
+    Path bin = fakeJavaHome().resolve("bin");
     environment.remove("JAVA_HOME");
-    environment.put("PATH", fakeJavaHome().resolve("bin").toString());
+    environment.put("PATH", bin.toString());
+    if (processors != null) {
+      Files.copy(bin.resolve("java"), bin.resolve("nproc"), COPY_ATTRIBUTES);
+      Files.writeString(bin.resolve("nproc"), "#!/bin/sh\necho " + processors + "\n");
+    }
+    if (limitV2 != null) {
+      Files.writeString(cgroup.resolve("cpu.max"), limitV2 + "\n");
+    }
+    if (quotaV1 != null) {
+      Files.writeString(cgroup.resolve("cpu/cpu.cfs_quota_us"), quotaV1 + "\n");
+      Files.writeString(cgroup.resolve("cpu/cpu.cfs_period_us"), "100000\n");
+    }
+    if (toolOptions != null) {
+      environment.put("JAVA_TOOL_OPTIONS", toolOptions);
+    }
 
-    assertThat(run(LAUNCHER, "node").out()).contains("-jar").doesNotContain("Tiered", "GC");
+    Result result = run(launcher, "node");
+
+    assertThat(result.err()).isEmpty();
+    assertThat(result.out()).contains("-jar").doesNotContain("GC");
+    assertThat(result.out().contains("-XX:TieredStopAtLevel=1")).isEqualTo(skips);
   }
 
   @Test
