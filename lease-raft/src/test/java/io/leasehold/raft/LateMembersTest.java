@@ -54,8 +54,8 @@ final class LateMembersTest {
   }
 
   @ParameterizedTest(name = "a spread of {0} ms")
-  @ValueSource(ints = {0, LARGE_FLEET_SPREAD_MILLIS})
-  void commandsPauseWhileRenewalsContinueOnTheSameStream(int spreadMillis) {
+  @CsvSource({"0, 78, 142", LARGE_FLEET_SPREAD_MILLIS + ", 30, 55"})
+  void commandsPauseWhileRenewalsContinueOnTheSameStream(int spreadMillis, long least, long most) {
     RemoteLeases client = connect(spreadMillis);
     Lease lease = held(client);
     int streams = members.streams.size();
@@ -64,7 +64,9 @@ final class LateMembersTest {
     time.advance(Duration.ofMinutes(1));
 
     assertThat(lease.checkAlive()).isTrue();
-    assertThat(proposals()).as("18 renewals, and an attempt every 2 to 4 s").isBetween(30L, 55L);
+    assertThat(proposals())
+        .as("18 renewals, and an attempt every 0.5 to 1 s, or 2 to 4 s in a large fleet")
+        .isBetween(least, most);
     assertThat(members.streams).hasSize(streams);
 
     members.setAll(Fault.NONE);
@@ -166,10 +168,7 @@ final class LateMembersTest {
   void watchPausesOnlyAfterAPageThatIsLate(int firstMillis, int laterMillis, int seconds) {
     RemoteLeases client = connect(0);
     int leases = 3 * ClientDriver.Options.DEFAULT.batchSize() + 1;
-    for (int i = 0; i < leases; i++) {
-      var unused = client.lease(LeaseSettings.of("lease-" + i, "a", TTL)).acquire();
-    }
-    time.advance(Duration.ofSeconds(1));
+    holdNumberedLeases(client, leases);
     members.queryTime = Duration.ofMillis(firstMillis);
     List<LeaseEvent> events = new ArrayList<>();
     CompletableFuture<Void> complete = new CompletableFuture<>();
@@ -200,10 +199,7 @@ final class LateMembersTest {
     Lease first = client.lease(LeaseSettings.of("lease-", "a", TTL));
     var unusedFirst = first.acquire();
     int others = 2 * ClientDriver.Options.DEFAULT.batchSize();
-    for (int i = 0; i < others; i++) {
-      var unused = client.lease(LeaseSettings.of("lease-" + i, "a", TTL)).acquire();
-    }
-    time.advance(Duration.ofSeconds(1));
+    holdNumberedLeases(client, others);
     List<LeaseEvent> events = new ArrayList<>();
     var unused =
         client
@@ -239,5 +235,12 @@ final class LateMembersTest {
     assertThat(members.streams).hasSize(2);
     time.advance(Duration.ofSeconds(6));
     assertThat(members.streams).hasSize(3);
+  }
+
+  private void holdNumberedLeases(RemoteLeases client, int count) {
+    for (int i = 0; i < count; i++) {
+      var unused = client.lease(LeaseSettings.of("lease-" + i, "a", TTL)).acquire();
+    }
+    time.advance(Duration.ofSeconds(1));
   }
 }

@@ -9,7 +9,11 @@ import java.util.random.RandomGenerator;
 final class CommandPause {
 
   private static final long FIRST_NANOS = 100_000_000L;
-  private static final long NANOS_MAX = 4_000_000_000L;
+
+  /** With longer pauses, a few unlucky clients would wait while the others are served. */
+  private static final long DOUBLED_NANOS_MAX = 1_000_000_000L;
+
+  private static final long SPREAD_NANOS_MAX = 8_000_000_000L;
 
   private final Ticker ticker;
   private final RandomGenerator random;
@@ -28,8 +32,8 @@ final class CommandPause {
    */
   void rejected(long spreadNanos) {
     if (nanosLeft() == 0) {
-      lengthNanos = Math.min(NANOS_MAX, Math.max(FIRST_NANOS, 2 * lengthNanos));
-      long nanos = Math.max(lengthNanos, Math.min(spreadNanos / 2, 2 * NANOS_MAX));
+      lengthNanos = Math.min(DOUBLED_NANOS_MAX, Math.max(FIRST_NANOS, 2 * lengthNanos));
+      long nanos = Math.max(lengthNanos, Math.min(spreadNanos / 2, SPREAD_NANOS_MAX));
       endNanos = ticker.nanos() + random.nextLong(nanos / 2, nanos);
     }
   }
