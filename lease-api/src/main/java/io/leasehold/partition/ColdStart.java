@@ -11,7 +11,8 @@ final class ColdStart {
 
   private static final Duration PAUSE_PER_THOUSAND = Duration.ofMillis(200);
   private static final Duration BACKLOG_PER_THOUSAND = Duration.ofSeconds(4);
-  private static final int PAUSES_MAX = 6;
+  private static final int PAUSES_MAX = 10;
+  private static final int WAITS_MAX = 6;
 
   /** The watch events that a group's pending acquires of free partitions may cause. */
   private static final int EVENTS_MAX = 50_000;
@@ -26,7 +27,7 @@ final class ColdStart {
   private final Duration pause;
   private int pausesLeft = PAUSES_MAX;
   private int knownWorkers;
-  private int waitsLeft = PAUSES_MAX;
+  private int waitsLeft = WAITS_MAX;
   private int knownHeld;
 
   ColdStart(int count) {

@@ -38,6 +38,7 @@ final class Founding {
   private final WorkerClock clock;
   private volatile Phase phase = Phase.UNDECIDED;
   private long fewestUnstarted = Long.MAX_VALUE;
+  private long beganAt;
   private long progressAt;
   private long turnDelay;
   private long turnAt;
@@ -63,6 +64,7 @@ final class Founding {
     int rank = ids.indexOf(id);
     boolean founds = isNewGroup && rank >= 0 && mayBegin();
     turnDelay = clock.ticks(Duration.ofSeconds((long) rank * count).dividedBy(LEASES_PER_SECOND));
+    beganAt = clock.now();
     phase = founds ? Phase.ACQUIRING : Phase.OVER;
     return founds;
   }
@@ -83,7 +85,9 @@ final class Founding {
 
   /**
    * Records the progress on each tick. Schedules this founder's read of the holders once all tasks
-   * of its share have started, or none has started for {@link #STALL}.
+   * of its share have started, or none has started for {@link #STALL}. The read first waits as long
+   * again as the share took: an overloaded store serves the founders unevenly, and the reads of the
+   * first ones would starve the rest.
    */
   void progressed(long unstarted) {
     if (unstarted < fewestUnstarted) {
@@ -93,7 +97,8 @@ final class Founding {
     if (phase == Phase.ACQUIRING
         && (unstarted == 0 || clock.since(progressAt) >= clock.ticks(STALL))) {
       phase = Phase.READING;
-      turnAt = clock.now() + turnDelay;
+      long wholeTicks = Math.max(0, clock.since(beganAt) - 1);
+      turnAt = clock.now() + wholeTicks + turnDelay;
     }
   }
 

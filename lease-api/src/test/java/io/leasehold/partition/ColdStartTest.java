@@ -61,11 +61,11 @@ final class ColdStartTest {
   }
 
   @Test
-  void arrivingWorkersPostponeTheFirstAssignmentAtMostSixTimes() {
+  void arrivingWorkersPostponeTheFirstAssignmentAtMostTenTimes() {
     ColdStart start = new ColdStart(10_000);
 
-    assertThat(IntStream.rangeClosed(1, 7).mapToLong(it -> start.nextPause(it, false).toSeconds()))
-        .containsExactly(2L, 2L, 2L, 2L, 2L, 2L, 0L);
+    assertThat(IntStream.rangeClosed(1, 11).mapToLong(it -> start.nextPause(it, false).toSeconds()))
+        .containsExactly(2L, 2L, 2L, 2L, 2L, 2L, 2L, 2L, 2L, 2L, 0L);
   }
 
   @Test

@@ -89,6 +89,21 @@ final class FoundingTest {
   }
 
   @Test
+  void workerWhoseShareStartsSlowlyWaitsAsLongAgainBeforeItReadsTheOwners() {
+    launchUntilFirstTask(WORKERS);
+    group.cluster.pause("n0");
+    group.advance(4);
+    group.cluster.resume("n0");
+    advanceMillis(100);
+    assertBalanced();
+
+    group.advance(4);
+    assertThat(workers.get("n0").ownerOf(workers.get("n1").owned().get(0))).isEmpty();
+    group.advance(2);
+    assertAllKnowTheOwners();
+  }
+
+  @Test
   void leaveAndJoinDuringTheGroupsStartMoveTheFewestPartitionsWithoutDelay() {
     launchUntilFirstTask(WORKERS);
     advanceMillis(50);
