@@ -14,6 +14,7 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.junit.ArchTests;
 import io.leasehold.tidiness.HouseRules;
+import io.leasehold.tidiness.LoggingRule;
 import java.util.Map;
 
 @AnalyzeClasses(packages = "io.leasehold")
@@ -38,6 +39,11 @@ final class TidinessTest {
           "io.leasehold.vertx", new String[] {"io.vertx.."});
 
   @ArchTest static final ArchTests houseRules = ArchTests.in(HouseRules.class);
+
+  @ArchTest
+  static void linesAreQueued(JavaClasses ignored) {
+    LoggingRule.LINES_ARE_QUEUED.check(MAIN);
+  }
 
   @ArchTest
   static void apiDependsOnNoThirdPartyLibrary(JavaClasses ignored) {

@@ -7,14 +7,17 @@ import java.util.ResourceBundle;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A {@link System.Logger} that still works in shutdown hooks. By default that API writes to {@code
- * java.util.logging}, whose own hook removes all handlers as the JVM exits. From then on this
- * logger uses SLF4J, if the application has it. Thread-safe.
+ * A {@link System.Logger} that writes through the {@link LogQueue}, and still works in shutdown
+ * hooks. By default that API writes to {@code java.util.logging}, whose own hook removes all
+ * handlers as the JVM exits. From then on this logger uses SLF4J, if the application has it.
+ * Resource bundles are ignored. Thread-safe.
  *
  * @hidden
  */
 @Internal
 public final class ShutdownSafeLogger implements System.Logger {
+
+  private static final LogQueue QUEUE = LogQueue.SHARED;
 
   private final System.Logger platform;
 
@@ -40,16 +43,45 @@ public final class ShutdownSafeLogger implements System.Logger {
   @Override
   public void log(
       Level level, @Nullable ResourceBundle bundle, String text, @Nullable Throwable cause) {
-    if (!(isReported(level) && isExiting() && logToSlf4j(level, text, cause))) {
-      platform.log(level, bundle, text, cause);
-    }
+    add(level, text, null, cause);
   }
 
   @Override
   public void log(
       Level level, @Nullable ResourceBundle bundle, String format, Object @Nullable ... arguments) {
-    if (!(isReported(level) && isExiting() && logToSlf4j(level, format(format, arguments), null))) {
-      platform.log(level, bundle, format, arguments);
+    add(level, format, arguments, null);
+  }
+
+  private void add(
+      Level level, String format, Object @Nullable [] arguments, @Nullable Throwable cause) {
+    try {
+      if (isLoggable(level)) {
+        QUEUE.add(new Line(this, level, format(format, arguments), cause));
+      }
+    } catch (OutOfMemoryError full) {
+      QUEUE.countDrop();
+    }
+  }
+
+  private void write(Level level, String text, @Nullable Throwable cause) {
+    if (!(isReported(level) && isExiting() && logToSlf4j(level, text, cause))) {
+      platform.log(level, text, cause);
+    }
+  }
+
+  private record Line(
+      ShutdownSafeLogger logger, Level level, String text, @Nullable Throwable cause)
+      implements LogQueue.Line {
+
+    @Override
+    public void write(String note) {
+      logger.write(level, text + note, cause);
+    }
+
+    @Override
+    public void report(String warning) {
+      new ShutdownSafeLogger(System.getLogger(LogQueue.REPORTER))
+          .write(Level.WARNING, warning, null);
     }
   }
 

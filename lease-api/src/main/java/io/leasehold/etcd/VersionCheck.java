@@ -3,6 +3,7 @@ package io.leasehold.etcd;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.cluster.Member;
 import io.grpc.Context;
+import io.leasehold.concurrent.ShutdownSafeLogger;
 import io.leasehold.text.Quoted;
 import io.leasehold.time.Timer;
 import java.net.URI;
@@ -20,7 +21,7 @@ import java.util.stream.IntStream;
  */
 final class VersionCheck implements AutoCloseable {
 
-  private static final System.Logger LOGGER = System.getLogger(EtcdLeases.class.getName());
+  private static final System.Logger LOGGER = ShutdownSafeLogger.of(EtcdLeases.class);
 
   private static final Pattern VERSION = Pattern.compile("(\\d{1,9})\\.(\\d{1,9})\\.(\\d{1,9})");
   private static final String REQUIRED = "3.4.31, 3.5.13, 3.6 or later";

@@ -2,6 +2,7 @@ package io.leasehold.fencing;
 
 import static java.util.Objects.requireNonNull;
 
+import io.leasehold.concurrent.ShutdownSafeLogger;
 import io.leasehold.text.Quoted;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -35,7 +36,7 @@ public final class FencingTable {
 
   private static final Pattern NAME = Pattern.compile("[A-Za-z_][A-Za-z0-9_]*(\\.[A-Za-z0-9_]+)*");
 
-  private static final System.Logger LOGGER = System.getLogger(FencingTable.class.getName());
+  private static final System.Logger LOGGER = ShutdownSafeLogger.of(FencingTable.class);
 
   private final String table;
   private final AtomicBoolean warnedOfCollation = new AtomicBoolean();

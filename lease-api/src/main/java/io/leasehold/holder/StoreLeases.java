@@ -9,6 +9,7 @@ import io.leasehold.LeaseSettings;
 import io.leasehold.Subscription;
 import io.leasehold.concurrent.BeforeClose;
 import io.leasehold.concurrent.Futures;
+import io.leasehold.concurrent.LogQueue;
 import io.leasehold.time.ExecutorTimer;
 import io.leasehold.time.Ticker;
 import io.leasehold.time.Timer;
@@ -29,6 +30,7 @@ public final class StoreLeases implements LeaseProvider {
   private final LeaseClient client;
   private final Duration closeLimit;
   private final Runnable closeThreads;
+  private final Subscription log = LogQueue.SHARED.open();
   private final BeforeClose beforeClose = new BeforeClose();
 
   /**
@@ -121,5 +123,6 @@ public final class StoreLeases implements LeaseProvider {
     Futures.awaitUninterruptibly(client.call(() -> client.close(workStopped)), closeLimit);
     client.run(client::abandon);
     closeThreads.run();
+    log.close();
   }
 }

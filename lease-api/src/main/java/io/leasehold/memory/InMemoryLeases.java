@@ -8,6 +8,7 @@ import io.leasehold.LeaseUnavailableException;
 import io.leasehold.Subscription;
 import io.leasehold.TimedLease;
 import io.leasehold.concurrent.BeforeClose;
+import io.leasehold.concurrent.LogQueue;
 import io.leasehold.holder.Arguments;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -93,6 +94,7 @@ public final class InMemoryLeases implements LeaseProvider {
     boolean workStopped = beforeClose.hasStopped();
     client.store().run(() -> client.close(workStopped));
     closed.run();
+    LogQueue.SHARED.flush();
   }
 
   LeaseClient client() {

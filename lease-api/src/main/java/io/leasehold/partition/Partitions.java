@@ -8,6 +8,7 @@ import io.leasehold.LeaseLimits;
 import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
 import io.leasehold.concurrent.Futures;
+import io.leasehold.concurrent.LogQueue;
 import io.leasehold.concurrent.Restartable;
 import io.leasehold.concurrent.Threads;
 import io.leasehold.singleton.Singleton;
@@ -208,10 +209,13 @@ public final class Partitions implements AutoCloseable {
   @Override
   public void close() {
     CompletableFuture<Void> closed = shutdown().toCompletableFuture();
-    if (!taskThreads.contains(Thread.currentThread())
-        && !Futures.awaitUninterruptibly(closed, settings.ttl())) {
+    if (taskThreads.contains(Thread.currentThread())) {
+      return;
+    }
+    if (!Futures.awaitUninterruptibly(closed, settings.ttl())) {
       workers.latest().ifPresent(it -> it.log.closeTimedOut(it.stopping(), settings.ttl()));
     }
+    LogQueue.SHARED.flush();
   }
 
   @Override

@@ -7,6 +7,7 @@ import io.leasehold.LeaseEvent;
 import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
 import io.leasehold.Subscription;
+import io.leasehold.concurrent.LogQueue;
 import io.leasehold.concurrent.Restartable;
 import io.leasehold.concurrent.ShutdownSafeLogger;
 import io.leasehold.concurrent.Threads;
@@ -243,6 +244,7 @@ public final class Singleton implements AutoCloseable {
     } catch (ExecutionException e) {
       throw new AssertionError("unexpected shutdown failure", e);
     }
+    LogQueue.SHARED.flush();
     if (interrupted) {
       Thread.currentThread().interrupt();
     }

@@ -2,6 +2,7 @@ package io.leasehold.time;
 
 import static java.util.Objects.requireNonNull;
 
+import io.leasehold.concurrent.ShutdownSafeLogger;
 import io.leasehold.concurrent.Threads;
 import java.time.Duration;
 import java.util.concurrent.RejectedExecutionException;
@@ -17,7 +18,7 @@ import java.util.function.Consumer;
  */
 public final class ExecutorTimer implements Timer, AutoCloseable {
 
-  private static final System.Logger LOGGER = System.getLogger(ExecutorTimer.class.getName());
+  private static final System.Logger LOGGER = ShutdownSafeLogger.of(ExecutorTimer.class);
   private static final long RETRY_NANOS = Duration.ofMillis(100).toNanos();
 
   private final ScheduledThreadPoolExecutor executor;

@@ -1,5 +1,7 @@
 package io.leasehold.servers;
 
+import io.leasehold.Subscription;
+import io.leasehold.concurrent.LogQueue;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.logging.Handler;
@@ -10,6 +12,7 @@ import java.util.logging.Logger;
 /** Records Leasehold's warnings that mention a subject, until it is closed. Thread-safe. */
 public final class Warnings extends Handler implements AutoCloseable {
 
+  private final Subscription bypass = LogQueue.SHARED.bypass();
   private final Logger logger = Logger.getLogger("io.leasehold");
   private final List<String> messages = new CopyOnWriteArrayList<>();
   private final String subject;
@@ -40,6 +43,7 @@ public final class Warnings extends Handler implements AutoCloseable {
 
   @Override
   public void close() {
+    bypass.close();
     logger.removeHandler(this);
   }
 }

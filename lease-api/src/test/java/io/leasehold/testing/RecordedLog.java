@@ -4,13 +4,19 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
+import io.leasehold.Subscription;
+import io.leasehold.concurrent.LogQueue;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.slf4j.LoggerFactory;
 
-/** Records what an SLF4J logger logs at INFO and above, until it is closed. Thread-safe. */
+/**
+ * Records what an SLF4J logger logs at INFO and above, until it is closed. Meanwhile all lines
+ * bypass the {@link LogQueue}, so that none is late or dropped. Thread-safe.
+ */
 public final class RecordedLog extends AppenderBase<ILoggingEvent> implements AutoCloseable {
 
+  private final Subscription bypass = LogQueue.SHARED.bypass();
   private final Logger logger;
   private final List<ILoggingEvent> events = new CopyOnWriteArrayList<>();
 
@@ -60,6 +66,7 @@ public final class RecordedLog extends AppenderBase<ILoggingEvent> implements Au
 
   @Override
   public void close() {
+    bypass.close();
     synchronized (logger) {
       logger.detachAppender(this);
       if (!logger.iteratorForAppenders().hasNext()) {

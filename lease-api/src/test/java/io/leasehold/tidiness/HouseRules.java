@@ -1,6 +1,7 @@
 package io.leasehold.tidiness;
 
 import static com.tngtech.archunit.base.DescribedPredicate.describe;
+import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.fields;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static io.leasehold.tidiness.Uses.anyOf;
@@ -61,7 +62,10 @@ public final class HouseRules {
   public static final ArchRule loggersHaveOneName =
       fields()
           .that()
-          .haveRawType("org.slf4j.Logger")
+          .haveRawType(nameMatching("org.slf4j.Logger|.*[.]QueuedLogger"))
+          .and()
+          .areDeclaredInClassesThat()
+          .haveNameNotMatching(".*[.]QueuedLogger([$].*)?")
           .should()
           .haveName("LOG")
           .because("loggers are constants, and have the same name in every class")

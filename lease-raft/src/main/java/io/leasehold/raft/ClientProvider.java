@@ -15,6 +15,7 @@ import io.leasehold.raft.internal.transport.Transport;
 import io.leasehold.raft.meters.ClientMetrics;
 import io.leasehold.store.core.Placeholders;
 import io.leasehold.store.core.SessionId;
+import io.leasehold.store.logging.QueuedLogger;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -25,13 +26,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The calls and the shutdown that embedded and remote providers share. Thread-safe. */
 final class ClientProvider implements LeaseProvider {
 
-  private static final Logger LOG = LoggerFactory.getLogger(ClientProvider.class);
+  private static final QueuedLogger LOG = QueuedLogger.of(ClientProvider.class);
 
   private final ClientRuntime runtime;
   private final LeaseClient client;

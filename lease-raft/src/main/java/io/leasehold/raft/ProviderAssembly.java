@@ -1,5 +1,7 @@
 package io.leasehold.raft;
 
+import io.leasehold.Subscription;
+import io.leasehold.concurrent.LogQueue;
 import io.leasehold.raft.internal.runtime.CallbackExecutor;
 import io.leasehold.raft.internal.runtime.ClientRuntime;
 import io.leasehold.raft.internal.runtime.FallbackExecutor;
@@ -36,10 +38,14 @@ final class ProviderAssembly {
    */
   static <P> P run(String name, Function<ProviderAssembly, P> steps) {
     ProviderAssembly assembly = new ProviderAssembly(name);
+    Subscription log = LogQueue.SHARED.open();
     try {
-      return steps.apply(assembly);
+      P provider = steps.apply(assembly);
+      assembly.closeLast(log);
+      return provider;
     } catch (RuntimeException | Error e) {
       ClientProvider.closeAll(assembly.opened);
+      log.close();
       throw e;
     }
   }

@@ -4,13 +4,12 @@ import io.leasehold.Internal;
 import io.leasehold.raft.internal.remote.Address;
 import io.leasehold.store.Member;
 import io.leasehold.store.folder.StoreLocation;
+import io.leasehold.store.logging.QueuedLogger;
 import io.leasehold.text.Quoted;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Decides whether an instance is a member or a remote client, for every source of settings.
@@ -21,7 +20,7 @@ import org.slf4j.LoggerFactory;
 @Internal
 public record RoleChoice(Role configured, String id, List<Member> members) {
 
-  private static final Logger LOG = LoggerFactory.getLogger(RoleChoice.class);
+  private static final QueuedLogger LOG = QueuedLogger.of(RoleChoice.class);
 
   /** Returns the choice of a role other than {@link Role#AUTO}. */
   public static RoleChoice fixed(Role role) {

@@ -3,6 +3,7 @@ package io.leasehold.raft;
 import io.leasehold.Internal;
 import io.leasehold.raft.SettingSource.Value;
 import io.leasehold.store.StoreStartException;
+import io.leasehold.store.logging.QueuedLogger;
 import io.leasehold.text.Padding;
 import io.leasehold.text.Quoted;
 import java.io.File;
@@ -19,8 +20,6 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Parses the values of a source. An error is an {@link IllegalArgumentException} that names the
@@ -31,7 +30,7 @@ import org.slf4j.LoggerFactory;
 @Internal
 public final class SettingValues {
 
-  private static final Logger LOG = LoggerFactory.getLogger(SettingValues.class);
+  private static final QueuedLogger LOG = QueuedLogger.of(SettingValues.class);
 
   /**
    * Synonyms for "off". If a setting's default is one of these words, any of them leaves the

@@ -12,6 +12,7 @@ import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.library.Architectures;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
+import io.leasehold.tidiness.LoggingRule;
 import io.leasehold.time.Ticker;
 
 /** Package dependency rules. The client depends on the store's interface and an injected clock. */
@@ -19,6 +20,8 @@ import io.leasehold.time.Ticker;
     packages = "io.leasehold.raft",
     importOptions = ImportOption.DoNotIncludeTests.class)
 final class ArchitectureTest {
+
+  @ArchTest static final ArchRule linesAreQueued = LoggingRule.LINES_ARE_QUEUED;
 
   @ArchTest
   static final ArchRule clientDoesNotDependOnStoreLibraries =

@@ -1,6 +1,7 @@
 package io.leasehold.store;
 
 import io.leasehold.Subscription;
+import io.leasehold.concurrent.LogQueue;
 import io.leasehold.store.LeaseStore.Reading;
 import io.leasehold.store.LeaseStore.Watcher;
 import io.leasehold.store.admin.AdminEndpoint;
@@ -32,15 +33,13 @@ import java.util.concurrent.CompletionStage;
 public final class StoreNode implements LeaseStore, AutoCloseable {
 
   private final Replica replica;
+  private final Subscription log;
   private final AuditLog audit;
   private final Administration.Session admin;
 
-  private StoreNode(Replica replica) {
-    this(replica, AuditLog.ofProcess(replica.node()));
-  }
-
-  private StoreNode(Replica replica, AuditLog audit) {
+  private StoreNode(Replica replica, Subscription log, AuditLog audit) {
     this.replica = replica;
+    this.log = log;
     this.audit = audit;
     this.admin = replica.administration().as(audit);
   }
@@ -62,8 +61,15 @@ public final class StoreNode implements LeaseStore, AutoCloseable {
    * @since release 3
    */
   public static StoreNode start(StoreConfig config, StoreOptions options) {
-    return new StoreNode(
-        Replica.start(prepare(config), options, System::nanoTime, Clock.systemUTC()));
+    Subscription log = LogQueue.SHARED.open();
+    try {
+      Replica replica =
+          Replica.start(prepare(config), options, System::nanoTime, Clock.systemUTC());
+      return new StoreNode(replica, log, AuditLog.ofProcess(replica.node()));
+    } catch (RuntimeException | Error e) {
+      log.close();
+      throw e;
+    }
   }
 
   /**
@@ -205,7 +211,7 @@ public final class StoreNode implements LeaseStore, AutoCloseable {
   }
 
   StoreNode onBehalfOf(AuditLog caller) {
-    return new StoreNode(replica, caller);
+    return new StoreNode(replica, log, caller);
   }
 
   @Override
@@ -256,6 +262,8 @@ public final class StoreNode implements LeaseStore, AutoCloseable {
    */
   @Override
   public void close() {
-    replica.close();
+    try (log) {
+      replica.close();
+    }
   }
 }

@@ -16,6 +16,7 @@ import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
+import io.leasehold.tidiness.LoggingRule;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Set;
@@ -27,6 +28,8 @@ import java.util.stream.Stream;
     packages = "io.leasehold.store",
     importOptions = ImportOption.DoNotIncludeTests.class)
 final class ArchitectureTest {
+
+  @ArchTest static final ArchRule linesAreQueued = LoggingRule.LINES_ARE_QUEUED;
 
   @ArchTest
   static final ArchRule coreDependsOnlyOnTheApiAndTheJdk =
@@ -150,6 +153,7 @@ final class ArchitectureTest {
                 "meters",
                 "rocks",
                 "codec",
+                "logging",
                 "core")
             .map(name -> "io.leasehold.store." + name + "..")
             .toArray(String[]::new);

@@ -1,5 +1,6 @@
 package io.leasehold.harness;
 
+import io.leasehold.store.logging.QueuedLogger;
 import java.lang.reflect.Field;
 import java.util.Iterator;
 import java.util.concurrent.TimeUnit;
@@ -7,8 +8,6 @@ import java.util.concurrent.locks.LockSupport;
 import org.apache.ratis.thirdparty.io.grpc.internal.SharedResourceHolder;
 import org.apache.ratis.thirdparty.io.netty.channel.EventLoopGroup;
 import org.apache.ratis.thirdparty.io.netty.util.concurrent.EventExecutor;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Speeds up the exit of a command. HotSpot waits 300 ms for threads that are in native code, and
@@ -16,7 +15,7 @@ import org.slf4j.LoggerFactory;
  */
 final class GrpcEventLoops {
 
-  private static final Logger LOG = LoggerFactory.getLogger(GrpcEventLoops.class);
+  private static final QueuedLogger LOG = QueuedLogger.of(GrpcEventLoops.class);
 
   private static final String THREAD_PREFIX = "grpc-default-worker-ELG";
   private static final String OWNER = "org.apache.ratis.thirdparty.io.grpc.netty.Utils";

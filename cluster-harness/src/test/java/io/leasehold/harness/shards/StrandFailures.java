@@ -3,6 +3,8 @@ package io.leasehold.harness.shards;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
+import io.leasehold.Subscription;
+import io.leasehold.concurrent.LogQueue;
 import java.util.Collection;
 import org.slf4j.LoggerFactory;
 
@@ -12,6 +14,7 @@ import org.slf4j.LoggerFactory;
  */
 final class StrandFailures extends AppenderBase<ILoggingEvent> implements AutoCloseable {
 
+  private final Subscription bypass = LogQueue.SHARED.bypass();
   private final Logger logger = (Logger) LoggerFactory.getLogger("io.leasehold");
   private final Collection<String> found;
 
@@ -38,6 +41,7 @@ final class StrandFailures extends AppenderBase<ILoggingEvent> implements AutoCl
 
   @Override
   public void close() {
+    bypass.close();
     logger.detachAppender(this);
     logger.setAdditive(true);
   }

@@ -4,19 +4,18 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.leasehold.store.admission.Capacity;
 import io.leasehold.store.admission.Resource;
 import io.leasehold.store.admission.UsageReport;
+import io.leasehold.store.logging.QueuedLogger;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The gauges of the usage by identity, for a bounded number of identities. Thread-safe. */
 public final class IdentityMeters implements AutoCloseable {
 
-  private static final Logger LOG = LoggerFactory.getLogger(IdentityMeters.class);
+  private static final QueuedLogger LOG = QueuedLogger.of(IdentityMeters.class);
 
   private static final int IDENTITIES_MAX = 20;
 

@@ -2,6 +2,7 @@ package io.leasehold.raft.spring;
 
 import io.leasehold.store.TlsFiles;
 import io.leasehold.store.TlsPassword;
+import io.leasehold.store.logging.QueuedLogger;
 import io.leasehold.text.Quoted;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -16,8 +17,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.UUID;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.boot.ssl.NoSuchSslBundleException;
 import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.SslBundles;
@@ -28,7 +27,7 @@ import org.springframework.boot.ssl.SslBundles;
  */
 final class BundleFiles {
 
-  private static final Logger LOG = LoggerFactory.getLogger(BundleFiles.class);
+  private static final QueuedLogger LOG = QueuedLogger.of(BundleFiles.class);
 
   private final String password = UUID.randomUUID().toString();
   private final Path directory;

@@ -21,6 +21,7 @@ import io.leasehold.raft.SettingValues;
 import io.leasehold.raft.Syntax;
 import io.leasehold.store.TlsFiles;
 import io.leasehold.store.guard.TlsCheck;
+import io.leasehold.store.logging.QueuedLogger;
 import io.leasehold.text.ProcessName;
 import io.leasehold.time.DurationText;
 import java.nio.file.Path;
@@ -32,8 +33,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.ssl.SslBundles;
@@ -46,7 +45,7 @@ import org.springframework.util.ClassUtils;
  */
 final class LeaseholdProperties {
 
-  private static final Logger LOG = LoggerFactory.getLogger(LeaseholdProperties.class);
+  private static final QueuedLogger LOG = QueuedLogger.of(LeaseholdProperties.class);
 
   private final SpringSource source;
   private final SettingValues values;

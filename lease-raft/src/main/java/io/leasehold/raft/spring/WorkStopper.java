@@ -1,13 +1,12 @@
 package io.leasehold.raft.spring;
 
 import io.leasehold.concurrent.Futures;
+import io.leasehold.store.logging.QueuedLogger;
 import io.leasehold.time.DurationText;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.config.DestructionAwareBeanPostProcessor;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.ApplicationListener;
@@ -28,7 +27,7 @@ final class WorkStopper
 
   static final String NAME = "leaseholdWorkStopper";
 
-  private static final Logger LOG = LoggerFactory.getLogger(WorkStopper.class);
+  private static final QueuedLogger LOG = QueuedLogger.of(WorkStopper.class);
   private static final String TIMEOUT_PROPERTY = "spring.lifecycle.timeout-per-shutdown-phase";
   private static final Duration BOOT_DEFAULT_TIMEOUT = Duration.ofSeconds(30);
 

@@ -4,6 +4,8 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
+import io.leasehold.Subscription;
+import io.leasehold.concurrent.LogQueue;
 import java.util.ArrayList;
 import java.util.List;
 import org.slf4j.LoggerFactory;
@@ -15,6 +17,7 @@ import org.slf4j.LoggerFactory;
  */
 final class LoggedErrors extends AppenderBase<ILoggingEvent> implements AutoCloseable {
 
+  private final Subscription bypass = LogQueue.SHARED.bypass();
   private final Thread thread = Thread.currentThread();
   private final List<String> errors = new ArrayList<>();
 
@@ -60,6 +63,7 @@ final class LoggedErrors extends AppenderBase<ILoggingEvent> implements AutoClos
 
   @Override
   public void close() {
+    bypass.close();
     Logger logger = logger();
     synchronized (logger) {
       logger.detachAppender(this);

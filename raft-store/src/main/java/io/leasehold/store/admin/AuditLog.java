@@ -3,6 +3,7 @@ package io.leasehold.store.admin;
 import io.leasehold.concurrent.Futures;
 import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.Command;
+import io.leasehold.store.logging.QueuedLogger;
 import io.leasehold.text.Quoted;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -11,8 +12,6 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Logs one caller's administrative requests. A request is logged before it is executed, so that no
@@ -20,7 +19,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class AuditLog {
 
-  private static final Logger LOG = LoggerFactory.getLogger("io.leasehold.audit");
+  private static final QueuedLogger LOG = QueuedLogger.audit();
 
   private final String node;
   private final String caller;

@@ -12,6 +12,7 @@ import io.leasehold.store.guard.Caller;
 import io.leasehold.store.guard.ConnectionFilter;
 import io.leasehold.store.guard.MemberTls;
 import io.leasehold.store.guard.RefusalLog;
+import io.leasehold.store.logging.QueuedLogger;
 import io.leasehold.text.Quoted;
 import io.leasehold.time.Ticker;
 import java.io.IOException;
@@ -29,13 +30,11 @@ import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
 import org.apache.ratis.thirdparty.io.netty.channel.ChannelOption;
 import org.apache.ratis.thirdparty.io.netty.channel.ServerChannelRecvByteBufAllocator;
 import org.apache.ratis.thirdparty.io.netty.channel.socket.nio.NioServerSocketChannel;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The gRPC server for remote clients. Thread-safe. */
 public final class ClientPort implements AutoCloseable {
 
-  private static final Logger LOG = LoggerFactory.getLogger(ClientPort.class);
+  private static final QueuedLogger LOG = QueuedLogger.of(ClientPort.class);
 
   /** Bounds the received data that a stream has not processed yet. */
   private static final int WINDOW_BYTES = 64 << 10;

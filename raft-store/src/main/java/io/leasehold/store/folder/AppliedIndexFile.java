@@ -2,6 +2,7 @@ package io.leasehold.store.folder;
 
 import io.leasehold.concurrent.Threads;
 import io.leasehold.store.disk.IndexRecord;
+import io.leasehold.store.logging.QueuedLogger;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,8 +11,6 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * {@code node.applied}: an entry that this member has applied and flushed. A lost sector looks like
@@ -25,7 +24,7 @@ final class AppliedIndexFile implements AutoCloseable {
 
   static final String FILE = "node.applied";
 
-  private static final Logger LOG = LoggerFactory.getLogger(AppliedIndexFile.class);
+  private static final QueuedLogger LOG = QueuedLogger.of(AppliedIndexFile.class);
 
   private final Path file;
   private final ExecutorService writer;

@@ -2,6 +2,7 @@ package io.leasehold.store.folder;
 
 import io.leasehold.concurrent.Threads;
 import io.leasehold.store.StoreFigures.DiskUse;
+import io.leasehold.store.logging.QueuedLogger;
 import io.leasehold.time.Ticker;
 import java.io.IOException;
 import java.nio.file.FileVisitResult;
@@ -14,8 +15,6 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.ratis.server.storage.RaftStorageDirectory;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Measures a node's disk usage on demand. Callers get the cached value while a stale one is
@@ -23,7 +22,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class DiskMeasure {
 
-  private static final Logger LOG = LoggerFactory.getLogger(DiskMeasure.class);
+  private static final QueuedLogger LOG = QueuedLogger.of(DiskMeasure.class);
 
   private static final Duration PAUSE = Duration.ofSeconds(10);
 

@@ -1,6 +1,7 @@
 package io.leasehold.store.folder;
 
 import io.leasehold.store.disk.Layout;
+import io.leasehold.store.logging.QueuedLogger;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -16,8 +17,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * An exclusive lock on a data directory. Two nodes would overwrite each other's log and lose
@@ -30,7 +29,7 @@ final class FolderLock implements AutoCloseable {
 
   static final String FILE = "node.lock";
 
-  private static final Logger LOG = LoggerFactory.getLogger(FolderLock.class);
+  private static final QueuedLogger LOG = QueuedLogger.of(FolderLock.class);
 
   /**
    * Directories locked by this process. Their files cannot be probed: closing any descriptor

@@ -2,6 +2,7 @@ package io.leasehold.store.folder;
 
 import io.leasehold.concurrent.Threads;
 import io.leasehold.store.disk.DurableFiles;
+import io.leasehold.store.logging.QueuedLogger;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -10,8 +11,6 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * {@code node.formats}: the entry formats that other members read, by peer id, for a restart while
@@ -20,7 +19,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class FormatsFile {
 
-  private static final Logger LOG = LoggerFactory.getLogger(FormatsFile.class);
+  private static final QueuedLogger LOG = QueuedLogger.of(FormatsFile.class);
   private static final int BYTES_MAX = 64 << 10;
 
   private final Path file;

@@ -6,6 +6,7 @@ import io.leasehold.store.codec.MalformedBatchException;
 import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.Limits;
 import io.leasehold.store.disk.DurableFiles;
+import io.leasehold.store.logging.QueuedLogger;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -14,8 +15,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.zip.CRC32;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * {@code node.releases}: the batches that a closing member could not commit. The file has a format
@@ -24,7 +23,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class ReleasesFile {
 
-  private static final Logger LOG = LoggerFactory.getLogger(ReleasesFile.class);
+  private static final QueuedLogger LOG = QueuedLogger.of(ReleasesFile.class);
   private static final BatchCodec CODEC = new BatchCodec(Limits.DEFAULT);
   private static final int FORMAT = 1;
   private static final int BYTES_MAX = 32 << 20;

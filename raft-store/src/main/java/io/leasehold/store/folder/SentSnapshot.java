@@ -2,6 +2,7 @@ package io.leasehold.store.folder;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.leasehold.concurrent.Threads;
+import io.leasehold.store.logging.QueuedLogger;
 import io.leasehold.time.Ticker;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -14,8 +15,6 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.FileInfo;
 import org.apache.ratis.statemachine.SnapshotInfo;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A snapshot that is verified before Ratis sends it. Otherwise a leader with a corrupt snapshot
@@ -25,7 +24,7 @@ import org.slf4j.LoggerFactory;
  */
 final class SentSnapshot implements SnapshotInfo {
 
-  private static final Logger LOG = LoggerFactory.getLogger(SentSnapshot.class);
+  private static final QueuedLogger LOG = QueuedLogger.of(SentSnapshot.class);
 
   /**
    * The idle time after which the snapshot is verified again. Longer than the gap between most

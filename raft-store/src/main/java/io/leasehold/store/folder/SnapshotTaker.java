@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.leasehold.concurrent.Threads;
 import io.leasehold.store.ProposeException;
 import io.leasehold.store.codec.RowCodec;
+import io.leasehold.store.logging.QueuedLogger;
 import io.leasehold.store.rocks.RocksLeaseTable;
 import io.leasehold.store.rocks.TableException;
 import io.leasehold.time.DurationText;
@@ -17,8 +18,6 @@ import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Takes snapshots and purges the log in the background. Ratis would do both on the apply thread.
@@ -28,7 +27,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class SnapshotTaker implements AutoCloseable {
 
-  private static final Logger LOG = LoggerFactory.getLogger(SnapshotTaker.class);
+  private static final QueuedLogger LOG = QueuedLogger.of(SnapshotTaker.class);
   private static final Duration LIMIT = Duration.ofSeconds(10);
   private static final long POLL_MILLIS = 10;
 

@@ -1,13 +1,12 @@
 package io.leasehold.store.folder;
 
 import io.leasehold.store.disk.SnapshotNames;
+import io.leasehold.store.logging.QueuedLogger;
 import io.leasehold.store.rocks.TableException;
 import io.leasehold.store.workaround.LogTail;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A log that ends before the newest snapshot, as after a crash during its installation. Ratis would
@@ -15,7 +14,7 @@ import org.slf4j.LoggerFactory;
  */
 final class SupersededLog {
 
-  private static final Logger LOG = LoggerFactory.getLogger(SupersededLog.class);
+  private static final QueuedLogger LOG = QueuedLogger.of(SupersededLog.class);
 
   private SupersededLog() {}
 

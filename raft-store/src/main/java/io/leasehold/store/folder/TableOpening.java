@@ -3,13 +3,12 @@ package io.leasehold.store.folder;
 import io.leasehold.store.StoreStartException;
 import io.leasehold.store.codec.RowCodec;
 import io.leasehold.store.disk.Remedies;
+import io.leasehold.store.logging.QueuedLogger;
 import io.leasehold.store.rocks.RocksLeaseTable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.Optional;
 import org.apache.ratis.server.protocol.TermIndex;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Opens the table at startup or after a snapshot installation, restoring it from the newest
@@ -17,7 +16,7 @@ import org.slf4j.LoggerFactory;
  */
 public record TableOpening(DataDirectory directory, SnapshotFiles snapshots) {
 
-  private static final Logger LOG = LoggerFactory.getLogger(TableOpening.class);
+  private static final QueuedLogger LOG = QueuedLogger.of(TableOpening.class);
 
   /**
    * Opens the table.

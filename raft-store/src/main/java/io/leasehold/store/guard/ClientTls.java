@@ -1,6 +1,7 @@
 package io.leasehold.store.guard;
 
 import io.leasehold.store.TlsFiles;
+import io.leasehold.store.logging.QueuedLogger;
 import io.leasehold.text.Quoted;
 import java.io.IOException;
 import java.security.cert.CertificateException;
@@ -13,8 +14,6 @@ import java.util.Set;
 import javax.net.ssl.SSLEngine;
 import org.apache.ratis.thirdparty.io.grpc.util.AdvancedTlsX509KeyManager;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A client's side of mutual TLS. It accepts any member of the cluster at any address, so that load
@@ -22,7 +21,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class ClientTls {
 
-  private static final Logger LOG = LoggerFactory.getLogger(ClientTls.class);
+  private static final QueuedLogger LOG = QueuedLogger.of(ClientTls.class);
 
   /**
    * The interval between checks of the TLS files. It is long because a JVM may have thousands of

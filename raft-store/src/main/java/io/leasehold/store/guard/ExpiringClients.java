@@ -1,13 +1,12 @@
 package io.leasehold.store.guard;
 
 import io.leasehold.Subscription;
+import io.leasehold.store.logging.QueuedLogger;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Warns about connected clients whose certificates are about to expire: once a day per identity,
@@ -18,7 +17,7 @@ final class ExpiringClients {
 
   static final int IDENTITIES_MAX = 100;
 
-  private static final Logger LOG = LoggerFactory.getLogger(ExpiringClients.class);
+  private static final QueuedLogger LOG = QueuedLogger.of(ExpiringClients.class);
   private static final Duration CHECK_INTERVAL = Duration.ofMinutes(1);
 
   private final String node;

@@ -1,6 +1,7 @@
 package io.leasehold.store.guard;
 
 import io.leasehold.concurrent.Threads;
+import io.leasehold.store.logging.QueuedLogger;
 import io.leasehold.time.Ticker;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -12,13 +13,11 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Polls files for changes on its own thread, since the file system may stall. Thread-safe. */
 public final class FileWatch implements AutoCloseable {
 
-  private static final Logger LOG = LoggerFactory.getLogger(FileWatch.class);
+  private static final QueuedLogger LOG = QueuedLogger.of(FileWatch.class);
 
   private static final Duration PAUSE = Duration.ofMillis(200);
 

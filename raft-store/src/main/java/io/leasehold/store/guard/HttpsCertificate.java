@@ -1,6 +1,7 @@
 package io.leasehold.store.guard;
 
 import io.leasehold.store.TlsFiles;
+import io.leasehold.store.logging.QueuedLogger;
 import io.leasehold.text.Quoted;
 import io.leasehold.time.Ticker;
 import java.io.IOException;
@@ -18,8 +19,6 @@ import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import org.apache.ratis.thirdparty.io.grpc.util.AdvancedTlsX509KeyManager;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The key and certificate of the server's HTTPS port. Reloads changed files in the background.
@@ -27,7 +26,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class HttpsCertificate implements AutoCloseable {
 
-  private static final Logger LOG = LoggerFactory.getLogger(HttpsCertificate.class);
+  private static final QueuedLogger LOG = QueuedLogger.of(HttpsCertificate.class);
 
   /** The extended key usages serverAuth and anyExtendedKeyUsage (RFC 5280). */
   private static final Set<String> SERVER_USAGES = Set.of("1.3.6.1.5.5.7.3.1", "2.5.29.37.0");

@@ -5,6 +5,7 @@ import io.leasehold.store.StoreConfig;
 import io.leasehold.store.StoreStartException;
 import io.leasehold.store.TlsFiles;
 import io.leasehold.store.TlsPassword;
+import io.leasehold.store.logging.QueuedLogger;
 import io.leasehold.text.Quoted;
 import io.leasehold.time.Ticker;
 import java.io.IOException;
@@ -25,13 +26,11 @@ import javax.net.ssl.SSLSession;
 import javax.net.ssl.X509TrustManager;
 import org.apache.ratis.thirdparty.io.grpc.util.AdvancedTlsX509KeyManager;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Mutual TLS 1.3 between members. Reloads changed files in the background. Thread-safe. */
 public final class MemberTls implements AutoCloseable {
 
-  private static final Logger LOG = LoggerFactory.getLogger(MemberTls.class);
+  private static final QueuedLogger LOG = QueuedLogger.of(MemberTls.class);
 
   /**
    * The delay before a failed reload is retried. Unchanged files become usable when their

@@ -1,16 +1,15 @@
 package io.leasehold.store.guard;
 
+import io.leasehold.store.logging.QueuedLogger;
 import io.leasehold.text.Quoted;
 import io.leasehold.time.Ticker;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Logs failures to allocate network buffers, at most once a minute. Thread-safe. */
 final class OutOfMemoryLog {
 
-  private static final Logger LOG = LoggerFactory.getLogger(OutOfMemoryLog.class);
+  private static final QueuedLogger LOG = QueuedLogger.of(OutOfMemoryLog.class);
   private static final long QUIET_NANOS = Duration.ofMinutes(1).toNanos();
 
   private final String node;

@@ -1,6 +1,7 @@
 package io.leasehold.store.guard;
 
 import io.leasehold.store.folder.PeerIdentity;
+import io.leasehold.store.logging.QueuedLogger;
 import io.leasehold.text.Quoted;
 import java.io.IOException;
 import java.util.Optional;
@@ -19,8 +20,6 @@ import org.apache.ratis.thirdparty.io.grpc.ServerCall;
 import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
 import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Rejects Raft requests addressed to another peer id. Thread-safe.
@@ -30,7 +29,7 @@ import org.slf4j.LoggerFactory;
  */
 final class PeerGuard implements ServerInterceptor {
 
-  private static final Logger LOG = LoggerFactory.getLogger(PeerGuard.class);
+  private static final QueuedLogger LOG = QueuedLogger.of(PeerGuard.class);
 
   private final RaftPeerId self;
   private final BiConsumer<PeerIdentity, PeerIdentity> misdirected;

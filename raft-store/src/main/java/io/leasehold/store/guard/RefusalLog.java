@@ -2,6 +2,7 @@ package io.leasehold.store.guard;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.leasehold.store.PeerRefusal;
+import io.leasehold.store.logging.QueuedLogger;
 import io.leasehold.text.Quoted;
 import io.leasehold.time.Ticker;
 import java.net.InetSocketAddress;
@@ -14,13 +15,11 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Counts rejections, and logs at most one per kind, address and minute. Thread-safe. */
 public final class RefusalLog {
 
-  private static final Logger LOG = LoggerFactory.getLogger(RefusalLog.class);
+  private static final QueuedLogger LOG = QueuedLogger.of(RefusalLog.class);
   private static final long QUIET_NANOS = Duration.ofMinutes(1).toNanos();
 
   /** The limit on sources tracked for rate limiting. Further sources are counted but not logged. */

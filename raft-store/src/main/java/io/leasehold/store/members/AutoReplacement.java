@@ -1,6 +1,7 @@
 package io.leasehold.store.members;
 
 import io.leasehold.store.StoreOptions;
+import io.leasehold.store.logging.QueuedLogger;
 import io.leasehold.store.members.ReplacementPolicy.Limited;
 import io.leasehold.store.members.ReplacementPolicy.Poll;
 import io.leasehold.store.members.ReplacementPolicy.Replace;
@@ -16,8 +17,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.apache.ratis.thirdparty.com.google.common.base.Throwables;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Carries out the {@link ReplacementPolicy} for {@link StoreOptions#autoReplaceAfter}. Confined to
@@ -25,7 +24,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class AutoReplacement {
 
-  private static final Logger LOG = LoggerFactory.getLogger("io.leasehold.audit");
+  private static final QueuedLogger LOG = QueuedLogger.audit();
 
   /**
    * Once a follower has been unresponsive for this long, the leader polls the other members at this

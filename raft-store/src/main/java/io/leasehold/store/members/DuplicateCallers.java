@@ -1,6 +1,7 @@
 package io.leasehold.store.members;
 
 import io.leasehold.store.folder.PeerIdentity;
+import io.leasehold.store.logging.QueuedLogger;
 import io.leasehold.time.Ticker;
 import java.net.InetAddress;
 import java.time.Duration;
@@ -8,8 +9,6 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Detects two processes that run under one member's name. Their calls alternate, whereas after a
@@ -17,7 +16,7 @@ import org.slf4j.LoggerFactory;
  */
 final class DuplicateCallers {
 
-  private static final Logger LOG = LoggerFactory.getLogger(DuplicateCallers.class);
+  private static final QueuedLogger LOG = QueuedLogger.of(DuplicateCallers.class);
 
   /** How long a call counts, and the warning lasts: three poll intervals. */
   private static final Duration MEMORY = Duration.ofSeconds(15);

@@ -11,6 +11,7 @@ import io.leasehold.store.folder.DataDirectory;
 import io.leasehold.store.folder.FormatsFile;
 import io.leasehold.store.folder.PeerIdentity;
 import io.leasehold.store.folder.Peers;
+import io.leasehold.store.logging.QueuedLogger;
 import io.leasehold.store.workaround.PeerTimers;
 import io.leasehold.store.workaround.ServerView;
 import io.leasehold.time.Ticker;
@@ -35,13 +36,11 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Enters this node's Raft group and tracks whether the node is a member. Thread-safe. */
 public final class Membership implements AutoCloseable {
 
-  private static final Logger LOG = LoggerFactory.getLogger(Membership.class);
+  private static final QueuedLogger LOG = QueuedLogger.of(Membership.class);
 
   /** The timeout of a peer info request, including connecting and the TLS handshake. */
   private static final Duration PROBE_LIMIT = Duration.ofSeconds(3);

@@ -1,10 +1,9 @@
 package io.leasehold.store.members;
 
+import io.leasehold.store.logging.QueuedLogger;
 import io.leasehold.time.DurationText;
 import io.leasehold.time.Ticker;
 import java.time.Duration;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Detects local pauses, so that peers are not reported unresponsive for time this node was paused.
@@ -12,7 +11,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class PauseDetector {
 
-  private static final Logger LOG = LoggerFactory.getLogger(PauseDetector.class);
+  private static final QueuedLogger LOG = QueuedLogger.of(PauseDetector.class);
 
   /**
    * The time between ticks that counts as a pause. Longer than scheduling delays on a busy machine.

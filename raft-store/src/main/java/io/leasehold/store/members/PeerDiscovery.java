@@ -5,6 +5,7 @@ import io.leasehold.store.StoreConfig;
 import io.leasehold.store.StoreOptions;
 import io.leasehold.store.folder.NodeIdentity;
 import io.leasehold.store.guard.MemberFailures;
+import io.leasehold.store.logging.QueuedLogger;
 import io.leasehold.time.Timer;
 import java.io.IOException;
 import java.time.Duration;
@@ -14,13 +15,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.util.function.CheckedRunnable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Polls the configured members until {@link ClusterBootstrap} selects a group. Thread-safe. */
 final class PeerDiscovery implements AutoCloseable {
 
-  private static final Logger LOG = LoggerFactory.getLogger(PeerDiscovery.class);
+  private static final QueuedLogger LOG = QueuedLogger.of(PeerDiscovery.class);
 
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(1);
   private static final Duration PAUSE = Duration.ofMillis(100);

@@ -3,6 +3,7 @@ package io.leasehold.store.members;
 import io.leasehold.concurrent.Threads;
 import io.leasehold.store.Member;
 import io.leasehold.store.folder.PeerIdentity;
+import io.leasehold.store.logging.QueuedLogger;
 import io.leasehold.store.members.Reconnector.Connection;
 import io.leasehold.store.members.Reconnector.Found;
 import io.leasehold.store.members.Reconnector.Search;
@@ -25,8 +26,6 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Implements the {@link Reconnector}'s network with the member links and Ratis' channels. */
 public record PeerNetwork(
@@ -39,7 +38,7 @@ public record PeerNetwork(
     LogAppenders appenders)
     implements Reconnector.Network {
 
-  private static final Logger LOG = LoggerFactory.getLogger(PeerNetwork.class);
+  private static final QueuedLogger LOG = QueuedLogger.of(PeerNetwork.class);
 
   /** Creates the reconnector that uses this network. */
   public Reconnector reconnector(Reconnector.Server server, Ticker ticker, Executor timer) {

@@ -1,12 +1,11 @@
 package io.leasehold.store.members;
 
+import io.leasehold.store.logging.QueuedLogger;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import org.apache.ratis.protocol.RaftPeerId;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Checks that the leader replicates to every member. Ratis never replaces an appender that has
@@ -15,7 +14,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class ReplicationCheck {
 
-  private static final Logger LOG = LoggerFactory.getLogger(ReplicationCheck.class);
+  private static final QueuedLogger LOG = QueuedLogger.of(ReplicationCheck.class);
 
   /**
    * The number of consecutive checks with a missing appender before the leader steps down.

@@ -1,12 +1,11 @@
 package io.leasehold.store.members;
 
 import io.leasehold.store.StoreConfig;
+import io.leasehold.store.logging.QueuedLogger;
 import io.leasehold.time.Ticker;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Watches contact with the other members, and logs its loss. Confined to the node's timer, which
@@ -17,7 +16,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Watchdog {
 
-  private static final Logger LOG = LoggerFactory.getLogger(Watchdog.class);
+  private static final QueuedLogger LOG = QueuedLogger.of(Watchdog.class);
 
   private static final Duration STEP_DOWN_LIMIT = Duration.ofSeconds(1);
 

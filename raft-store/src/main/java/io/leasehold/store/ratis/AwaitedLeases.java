@@ -11,6 +11,7 @@ import io.leasehold.store.core.HeldLease;
 import io.leasehold.store.core.Session;
 import io.leasehold.store.core.SessionId;
 import io.leasehold.store.core.StoreState;
+import io.leasehold.store.logging.QueuedLogger;
 import io.leasehold.store.rocks.TableException;
 import io.leasehold.time.Timer;
 import java.time.Duration;
@@ -25,8 +26,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * An index of the leases that have waiters, so that the leader can end them first. It affects only
@@ -49,7 +48,7 @@ final class AwaitedLeases {
   private static final Duration PAGE_PAUSE = Duration.ofMillis(2);
 
   private static final Duration RETRY = Duration.ofSeconds(1);
-  private static final Logger LOG = LoggerFactory.getLogger(AwaitedLeases.class);
+  private static final QueuedLogger LOG = QueuedLogger.of(AwaitedLeases.class);
 
   private final Timer timer;
   private final Object lock = new Object();

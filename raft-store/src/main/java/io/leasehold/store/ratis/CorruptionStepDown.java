@@ -1,14 +1,13 @@
 package io.leasehold.store.ratis;
 
 import io.leasehold.store.StoreConfig;
+import io.leasehold.store.logging.QueuedLogger;
 import io.leasehold.store.members.LeaderView;
 import io.leasehold.time.Ticker;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Transfers leadership when the leader's table is corrupt, because it could not send snapshots to
@@ -16,7 +15,7 @@ import org.slf4j.LoggerFactory;
  */
 final class CorruptionStepDown {
 
-  private static final Logger LOG = LoggerFactory.getLogger(CorruptionStepDown.class);
+  private static final QueuedLogger LOG = QueuedLogger.of(CorruptionStepDown.class);
 
   private static final Duration LIMIT = Duration.ofSeconds(1);
 

@@ -1,6 +1,7 @@
 package io.leasehold.store.ratis;
 
 import io.leasehold.store.StoreConfig;
+import io.leasehold.store.logging.QueuedLogger;
 import io.leasehold.store.members.LeaderView;
 import io.leasehold.time.DurationText;
 import io.leasehold.time.Ticker;
@@ -8,8 +9,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Transfers leadership when the leader's disk stalls or is slow. Its heartbeats would otherwise
@@ -20,7 +19,7 @@ import org.slf4j.LoggerFactory;
  */
 final class DiskStallDetector {
 
-  private static final Logger LOG = LoggerFactory.getLogger(DiskStallDetector.class);
+  private static final QueuedLogger LOG = QueuedLogger.of(DiskStallDetector.class);
 
   private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(1);
   private static final Duration TRANSFER_INTERVAL = Duration.ofSeconds(5);

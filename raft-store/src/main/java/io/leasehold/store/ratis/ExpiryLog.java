@@ -1,14 +1,13 @@
 package io.leasehold.store.ratis;
 
 import io.leasehold.store.core.Event;
+import io.leasehold.store.logging.QueuedLogger;
 import io.leasehold.time.Ticker;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.LongSupplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Logs expired leases: one line per holder node and entry, up to a limit per interval, and then one
@@ -16,7 +15,7 @@ import org.slf4j.LoggerFactory;
  */
 final class ExpiryLog {
 
-  private static final Logger LOG = LoggerFactory.getLogger(ExpiryLog.class);
+  private static final QueuedLogger LOG = QueuedLogger.of(ExpiryLog.class);
 
   private static final long NOT_BEGUN = Long.MAX_VALUE;
 

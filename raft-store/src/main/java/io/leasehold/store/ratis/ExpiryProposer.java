@@ -10,6 +10,7 @@ import io.leasehold.store.core.Expiry;
 import io.leasehold.store.core.ExpiryView;
 import io.leasehold.store.core.Session;
 import io.leasehold.store.core.SessionId;
+import io.leasehold.store.logging.QueuedLogger;
 import io.leasehold.store.rocks.TableException;
 import io.leasehold.time.Timer;
 import java.time.Duration;
@@ -21,8 +22,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Proposes expiries on the leader; the state machine checks them again when it applies them. Sleeps
@@ -48,7 +47,7 @@ final class ExpiryProposer {
   /** The most lease time that stays unrecorded while a holder is silent. */
   private static final Duration CHECKPOINT_INTERVAL = Duration.ofSeconds(1);
 
-  private static final Logger LOG = LoggerFactory.getLogger(ExpiryProposer.class);
+  private static final QueuedLogger LOG = QueuedLogger.of(ExpiryProposer.class);
 
   private final LeaderClock clock;
   private final Table table;

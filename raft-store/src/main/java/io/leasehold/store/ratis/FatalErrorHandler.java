@@ -1,11 +1,10 @@
 package io.leasehold.store.ratis;
 
 import io.leasehold.store.folder.DataDirectory;
+import io.leasehold.store.logging.QueuedLogger;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Records why this member must stop permanently. Only the first reason is kept, since later ones
@@ -13,7 +12,7 @@ import org.slf4j.LoggerFactory;
  */
 final class FatalErrorHandler {
 
-  private static final Logger LOG = LoggerFactory.getLogger(FatalErrorHandler.class);
+  private static final QueuedLogger LOG = QueuedLogger.of(FatalErrorHandler.class);
 
   private final DataDirectory directory;
   private final Consumer<String> listener;

@@ -1,11 +1,10 @@
 package io.leasehold.store.ratis;
 
+import io.leasehold.store.logging.QueuedLogger;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Publishes changes of the leader to the replica's components and the log. Thread-safe.
@@ -15,7 +14,7 @@ import org.slf4j.LoggerFactory;
  */
 final class LeaderAnnouncer {
 
-  private static final Logger LOG = LoggerFactory.getLogger(LeaderAnnouncer.class);
+  private static final QueuedLogger LOG = QueuedLogger.of(LeaderAnnouncer.class);
 
   private final String node;
   private final Supplier<Optional<String>> current;

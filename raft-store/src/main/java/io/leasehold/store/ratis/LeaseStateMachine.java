@@ -12,6 +12,7 @@ import io.leasehold.store.folder.DataDirectory;
 import io.leasehold.store.folder.PeerIdentity;
 import io.leasehold.store.folder.SnapshotFiles;
 import io.leasehold.store.folder.TableOpening;
+import io.leasehold.store.logging.QueuedLogger;
 import io.leasehold.store.rocks.RocksLeaseTable;
 import io.leasehold.store.rocks.TableReader;
 import io.leasehold.time.Ticker;
@@ -41,8 +42,6 @@ import org.apache.ratis.statemachine.TransactionContext;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
 import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The Ratis state machine: stamps batches on the leader and applies entries on every member.
@@ -53,7 +52,7 @@ import org.slf4j.LoggerFactory;
  */
 final class LeaseStateMachine extends BaseStateMachine {
 
-  private static final Logger LOG = LoggerFactory.getLogger(LeaseStateMachine.class);
+  private static final QueuedLogger LOG = QueuedLogger.of(LeaseStateMachine.class);
 
   private final DataDirectory directory;
   private final LeaseMachine machine;

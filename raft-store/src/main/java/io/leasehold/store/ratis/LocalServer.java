@@ -3,6 +3,7 @@ package io.leasehold.store.ratis;
 import io.leasehold.store.StoreStatus;
 import io.leasehold.store.folder.PeerIdentity;
 import io.leasehold.store.folder.SnapshotTaker;
+import io.leasehold.store.logging.QueuedLogger;
 import io.leasehold.store.members.LeaderView;
 import io.leasehold.store.members.Membership;
 import io.leasehold.store.members.Watchdog;
@@ -38,8 +39,6 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The store's view of the local Raft server. Thread-safe once bound.
@@ -57,7 +56,7 @@ final class LocalServer
         Watchdog.Server,
         RaftClientAsynchronousProtocol {
 
-  private static final Logger LOG = LoggerFactory.getLogger(LocalServer.class);
+  private static final QueuedLogger LOG = QueuedLogger.of(LocalServer.class);
 
   private static final String LOG_CLOSED = "the log is closed because the server is shutting down";
 

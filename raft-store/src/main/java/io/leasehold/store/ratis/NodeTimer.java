@@ -1,6 +1,7 @@
 package io.leasehold.store.ratis;
 
 import io.leasehold.concurrent.Threads;
+import io.leasehold.store.logging.QueuedLogger;
 import io.leasehold.time.Timer;
 import java.time.Duration;
 import java.util.concurrent.Executor;
@@ -9,8 +10,6 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A node's single thread for scheduled and deferred tasks. Thread-safe. After {@link #close},
@@ -18,7 +17,7 @@ import org.slf4j.LoggerFactory;
  */
 final class NodeTimer implements Timer, Executor, AutoCloseable {
 
-  private static final Logger LOG = LoggerFactory.getLogger(NodeTimer.class);
+  private static final QueuedLogger LOG = QueuedLogger.of(NodeTimer.class);
 
   private final ScheduledThreadPoolExecutor thread;
   private final Consumer<Throwable> fatal;

@@ -28,6 +28,7 @@ import io.leasehold.store.folder.DataDirectory;
 import io.leasehold.store.folder.StartFailures;
 import io.leasehold.store.guard.MemberTls;
 import io.leasehold.store.guard.PlaintextCheck;
+import io.leasehold.store.logging.QueuedLogger;
 import io.leasehold.store.workaround.RatisGlobals;
 import io.leasehold.store.workaround.ServerStart;
 import io.leasehold.time.Ticker;
@@ -47,8 +48,6 @@ import java.util.function.Supplier;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One running replica. {@link ReplicaParts} wires its components, {@link ReplicaEvents} dispatches
@@ -57,7 +56,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Replica implements LeaseStore, AutoCloseable {
 
-  private static final Logger LOG = LoggerFactory.getLogger(Replica.class);
+  private static final QueuedLogger LOG = QueuedLogger.of(Replica.class);
 
   private final ReplicaParts parts;
   private final RaftServer server;

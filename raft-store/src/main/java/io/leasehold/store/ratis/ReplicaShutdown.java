@@ -6,6 +6,7 @@ import io.leasehold.store.StoreConfig;
 import io.leasehold.store.folder.DataDirectory;
 import io.leasehold.store.folder.SnapshotTaker;
 import io.leasehold.store.guard.MemberTls;
+import io.leasehold.store.logging.QueuedLogger;
 import io.leasehold.store.members.Membership;
 import io.leasehold.store.members.Roster;
 import io.leasehold.store.members.Successors;
@@ -22,13 +23,11 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.ratis.protocol.RaftGroupMemberId;
 import org.apache.ratis.server.RaftServer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Stops a replica, either on request or after a fatal error. Thread-safe. */
 final class ReplicaShutdown {
 
-  private static final Logger LOG = LoggerFactory.getLogger(ReplicaShutdown.class);
+  private static final QueuedLogger LOG = QueuedLogger.of(ReplicaShutdown.class);
 
   private final StoreConfig config;
   private final DataDirectory directory;

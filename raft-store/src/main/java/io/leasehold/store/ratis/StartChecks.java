@@ -5,18 +5,17 @@ import io.leasehold.store.StoreConfig;
 import io.leasehold.store.StoreStartException;
 import io.leasehold.store.disk.Layout;
 import io.leasehold.store.folder.StartFailures;
+import io.leasehold.store.logging.QueuedLogger;
 import io.leasehold.store.rocks.NativeLibrary;
 import io.leasehold.store.workaround.HostResolverProvider;
 import io.leasehold.store.workaround.RatisVersion;
 import java.util.Optional;
 import org.apache.ratis.util.ReflectionUtils;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Checks the settings and prepares the host process before a node opens its data. */
 public final class StartChecks {
 
-  private static final Logger LOG = LoggerFactory.getLogger(StartChecks.class);
+  private static final QueuedLogger LOG = QueuedLogger.of(StartChecks.class);
 
   private StartChecks() {}
 

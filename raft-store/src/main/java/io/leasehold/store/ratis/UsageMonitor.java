@@ -4,6 +4,7 @@ import io.leasehold.store.admission.Accounts;
 import io.leasehold.store.admission.Resource;
 import io.leasehold.store.admission.UsageReport;
 import io.leasehold.store.codec.proto.AdminProtos.ClusterUsage;
+import io.leasehold.store.logging.QueuedLogger;
 import io.leasehold.time.Ticker;
 import java.time.Duration;
 import java.util.List;
@@ -13,8 +14,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Publishes the usage by identity to the health, the log and the meters. Thread-safe, but {@link
@@ -22,7 +21,7 @@ import org.slf4j.LoggerFactory;
  */
 final class UsageMonitor {
 
-  private static final Logger LOG = LoggerFactory.getLogger(UsageMonitor.class);
+  private static final QueuedLogger LOG = QueuedLogger.of(UsageMonitor.class);
 
   static final Duration REPORT_INTERVAL = Duration.ofSeconds(1);
   static final Duration FLEET_INTERVAL = Duration.ofSeconds(30);

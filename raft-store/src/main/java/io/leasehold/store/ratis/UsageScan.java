@@ -5,12 +5,11 @@ import io.leasehold.store.LeaseReading;
 import io.leasehold.store.admission.Accounts;
 import io.leasehold.store.admission.Resource;
 import io.leasehold.store.admission.Tally;
+import io.leasehold.store.logging.QueuedLogger;
 import io.leasehold.store.rocks.TableException;
 import io.leasehold.store.rocks.TableReader;
 import java.util.List;
 import java.util.function.Consumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Counts the sessions and leases of each identity in a table that was just opened. The scan has its
@@ -18,7 +17,7 @@ import org.slf4j.LoggerFactory;
  */
 final class UsageScan {
 
-  private static final Logger LOG = LoggerFactory.getLogger(UsageScan.class);
+  private static final QueuedLogger LOG = QueuedLogger.of(UsageScan.class);
 
   /** Bounds the memory of the scan, and how long closing the table waits for it. */
   private static final int PAGE_SIZE = 1_000;

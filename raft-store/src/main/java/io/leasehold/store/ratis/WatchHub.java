@@ -3,12 +3,11 @@ package io.leasehold.store.ratis;
 import io.leasehold.Subscription;
 import io.leasehold.store.LeaseStore.Watcher;
 import io.leasehold.store.core.Event;
+import io.leasehold.store.logging.QueuedLogger;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Notifies this node's watchers: of entries in log order on the apply thread, and of leader changes
@@ -16,7 +15,7 @@ import org.slf4j.LoggerFactory;
  */
 final class WatchHub {
 
-  private static final Logger LOG = LoggerFactory.getLogger(WatchHub.class);
+  private static final QueuedLogger LOG = QueuedLogger.of(WatchHub.class);
 
   private final List<Registration> watchers = new CopyOnWriteArrayList<>();
   private volatile Optional<String> stopped = Optional.empty();

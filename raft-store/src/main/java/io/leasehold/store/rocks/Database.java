@@ -1,6 +1,7 @@
 package io.leasehold.store.rocks;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.leasehold.store.logging.QueuedLogger;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -23,8 +24,6 @@ import org.rocksdb.RocksIterator;
 import org.rocksdb.Slice;
 import org.rocksdb.Snapshot;
 import org.rocksdb.WriteBatch;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A thread-safe RocksDB wrapper that translates exceptions. Using a closed native handle crashes
@@ -32,7 +31,7 @@ import org.slf4j.LoggerFactory;
  */
 final class Database implements AutoCloseable {
 
-  private static final Logger LOG = LoggerFactory.getLogger(Database.class);
+  private static final QueuedLogger LOG = QueuedLogger.of(Database.class);
 
   /**
    * Normal compaction resumes after this many background flushes. The log replay at startup usually

@@ -11,6 +11,7 @@ import io.leasehold.store.core.LeaseView;
 import io.leasehold.store.core.Session;
 import io.leasehold.store.core.SessionId;
 import io.leasehold.store.core.StoreState;
+import io.leasehold.store.logging.QueuedLogger;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.DirectoryIteratorException;
@@ -20,8 +21,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The lease table in RocksDB. Durability comes from the Raft log: changes are written atomically
@@ -43,7 +42,7 @@ public final class RocksLeaseTable implements LeaseView, AutoCloseable {
    */
   public static final int FORMAT = 2;
 
-  private static final Logger LOG = LoggerFactory.getLogger(RocksLeaseTable.class);
+  private static final QueuedLogger LOG = QueuedLogger.of(RocksLeaseTable.class);
   private static final RowCodec ROWS = new RowCodec();
   private static final RowCodec.Applied NOTHING = new RowCodec.Applied(0, 0);
 

@@ -1,6 +1,7 @@
 package io.leasehold.store.workaround;
 
 import io.leasehold.concurrent.Threads;
+import io.leasehold.store.logging.QueuedLogger;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -18,13 +19,11 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.RaftServerProtocol;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.util.ProtoUtils;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Starts elections without waiting for the election timeout. Thread-safe. */
 public final class ElectionTrigger implements LeaderWatch.Server {
 
-  private static final Logger LOG = LoggerFactory.getLogger(ElectionTrigger.class);
+  private static final QueuedLogger LOG = QueuedLogger.of(ElectionTrigger.class);
 
   private final ServerView server;
   private final Function<String, RaftPeerId> peers;

@@ -5,6 +5,7 @@ import io.leasehold.store.disk.IndexRecord;
 import io.leasehold.store.disk.Remedies;
 import io.leasehold.store.disk.SnapshotNames;
 import io.leasehold.store.disk.SyncTimes;
+import io.leasehold.store.logging.QueuedLogger;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -15,8 +16,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.LongSupplier;
 import org.apache.ratis.statemachine.StateMachine;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * {@code node.flushed}: the last log entry that this member may have acknowledged. A member whose
@@ -31,7 +30,7 @@ public final class FlushedIndexFile implements StateMachine.DataApi, AutoCloseab
 
   public static final String FILE = "node.flushed";
 
-  private static final Logger LOG = LoggerFactory.getLogger(FlushedIndexFile.class);
+  private static final QueuedLogger LOG = QueuedLogger.of(FlushedIndexFile.class);
 
   private final Path root;
 

@@ -1,5 +1,6 @@
 package io.leasehold.store.workaround;
 
+import io.leasehold.store.logging.QueuedLogger;
 import java.io.IOException;
 import org.apache.ratis.grpc.GrpcUtil;
 import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
@@ -7,13 +8,11 @@ import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.thirdparty.io.grpc.ServerCall;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** A leader's stream of requests, which a workaround can fail without Ratis' knowledge. */
 class LeaderStream<Q, R> extends SimpleForwardingServerCall<Q, R> {
 
-  private static final Logger LOG = LoggerFactory.getLogger(LeaderStream.class);
+  private static final QueuedLogger LOG = QueuedLogger.of(LeaderStream.class);
 
   private volatile boolean over;
 

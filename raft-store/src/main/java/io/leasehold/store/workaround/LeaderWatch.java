@@ -1,6 +1,7 @@
 package io.leasehold.store.workaround;
 
 import io.leasehold.store.Member;
+import io.leasehold.store.logging.QueuedLogger;
 import io.leasehold.time.Ticker;
 import io.leasehold.time.Timer;
 import java.time.Duration;
@@ -9,8 +10,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Starts an election as soon as the leader's process dies: its connection breaks and its port
@@ -24,7 +23,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class LeaderWatch {
 
-  private static final Logger LOG = LoggerFactory.getLogger(LeaderWatch.class);
+  private static final QueuedLogger LOG = QueuedLogger.of(LeaderWatch.class);
 
   static final Duration PAUSE = Duration.ofSeconds(10);
 

@@ -1,5 +1,6 @@
 package io.leasehold.store.workaround;
 
+import io.leasehold.store.logging.QueuedLogger;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Set;
@@ -30,8 +31,6 @@ import org.apache.ratis.util.AwaitForSignal;
 import org.apache.ratis.util.LifeCycle;
 import org.apache.ratis.util.TimeDuration;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Extends Ratis' log appenders. Thread-safe.
@@ -49,7 +48,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class LogAppenders {
 
-  private static final Logger LOG = LoggerFactory.getLogger(LogAppenders.class);
+  private static final QueuedLogger LOG = QueuedLogger.of(LogAppenders.class);
 
   private static final String KEY = LogAppenders.class.getName();
   private static final Duration RETRY_PAUSE = Duration.ofMillis(50);

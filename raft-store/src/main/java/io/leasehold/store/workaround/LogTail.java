@@ -1,6 +1,7 @@
 package io.leasehold.store.workaround;
 
 import io.leasehold.store.disk.DurableFiles;
+import io.leasehold.store.logging.QueuedLogger;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -20,8 +21,6 @@ import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Inspects and repairs the end of a Raft log. After a power failure, any subset of the unsynced
@@ -42,7 +41,7 @@ public final class LogTail {
   /** The last index of a corrupt log, which Ratis is going to reject. */
   public static final long UNKNOWN_END = Long.MAX_VALUE;
 
-  private static final Logger LOG = LoggerFactory.getLogger(LogTail.class);
+  private static final QueuedLogger LOG = QueuedLogger.of(LogTail.class);
 
   private static final int HEADER_BYTES = 8;
   private static final int CHECKSUM_BYTES = 4;

@@ -1,12 +1,11 @@
 package io.leasehold.store.workaround;
 
+import io.leasehold.store.logging.QueuedLogger;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.util.DataBlockingQueue;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Ends the worker of a closed log, which would otherwise poll its empty queue for up to a second. A
@@ -14,7 +13,7 @@ import org.slf4j.LoggerFactory;
  */
 final class LogWorkerStop {
 
-  private static final Logger LOG = LoggerFactory.getLogger(LogWorkerStop.class);
+  private static final QueuedLogger LOG = QueuedLogger.of(LogWorkerStop.class);
 
   private LogWorkerStop() {}
 

@@ -1,6 +1,7 @@
 package io.leasehold.store.workaround;
 
 import io.leasehold.Subscription;
+import io.leasehold.store.logging.QueuedLogger;
 import java.lang.reflect.Field;
 import java.util.HashSet;
 import java.util.List;
@@ -10,8 +11,6 @@ import org.apache.ratis.util.ExitUtils;
 import org.apache.ratis.util.MemoizedSupplier;
 import org.apache.ratis.util.TimeDuration;
 import org.apache.ratis.util.TimeoutTimer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Configures Ratis' global state for use inside an application, and releases it when the last node
@@ -19,7 +18,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class RatisGlobals {
 
-  private static final Logger LOG = LoggerFactory.getLogger(RatisGlobals.class);
+  private static final QueuedLogger LOG = QueuedLogger.of(RatisGlobals.class);
 
   private static final TimeDuration SECOND_RELEASE_DELAY =
       TimeDuration.valueOf(5, TimeUnit.SECONDS);

@@ -1,5 +1,6 @@
 package io.leasehold.store.workaround;
 
+import io.leasehold.store.logging.QueuedLogger;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
@@ -28,13 +29,11 @@ import org.apache.ratis.thirdparty.io.grpc.stub.CallStreamObserver;
 import org.apache.ratis.util.DataQueue;
 import org.apache.ratis.util.LifeCycle;
 import org.apache.ratis.util.TimeDuration;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Calls that rely on Ratis' implementation rather than its API. Review each on an upgrade. */
 public final class RatisInternals {
 
-  private static final Logger LOG = LoggerFactory.getLogger(RatisInternals.class);
+  private static final QueuedLogger LOG = QueuedLogger.of(RatisInternals.class);
 
   private RatisInternals() {}
 

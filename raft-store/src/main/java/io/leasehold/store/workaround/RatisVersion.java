@@ -1,6 +1,7 @@
 package io.leasehold.store.workaround;
 
 import io.leasehold.store.StoreStartException;
+import io.leasehold.store.logging.QueuedLogger;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -10,8 +11,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Rejects untested Ratis versions, because the store's safety relies on Ratis internals.
@@ -24,7 +23,7 @@ public final class RatisVersion {
 
   static final String SUPPORTED = "3.3.0";
 
-  private static final Logger LOG = LoggerFactory.getLogger(RatisVersion.class);
+  private static final QueuedLogger LOG = QueuedLogger.of(RatisVersion.class);
 
   /** A Ratis jar, and one class that only this jar has. */
   private record Artifact(String name, String classFile) {}

@@ -1,11 +1,10 @@
 package io.leasehold.store.workaround;
 
 import io.leasehold.concurrent.Threads;
+import io.leasehold.store.logging.QueuedLogger;
 import java.time.Duration;
 import java.util.Arrays;
 import org.apache.ratis.grpc.GrpcUtil;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Closes a Raft server in bounded time. Confined to the thread that closes the node.
@@ -17,7 +16,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class ServerClosing {
 
-  private static final Logger LOG = LoggerFactory.getLogger(ServerClosing.class);
+  private static final QueuedLogger LOG = QueuedLogger.of(ServerClosing.class);
 
   /** The time allowed for a graceful shutdown of connections. */
   private static final Duration GRACE = Duration.ofMillis(30);

@@ -1,5 +1,6 @@
 package io.leasehold.store.workaround;
 
+import io.leasehold.store.logging.QueuedLogger;
 import io.leasehold.time.Ticker;
 import java.io.IOException;
 import java.time.Duration;
@@ -9,8 +10,6 @@ import org.apache.ratis.grpc.server.GrpcLogAppender;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.statemachine.SnapshotInfo;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Brings one follower up to the leader's snapshot, in place of Ratis. Confined to the appender's
@@ -21,7 +20,7 @@ import org.slf4j.LoggerFactory;
  */
 final class SnapshotSender {
 
-  private static final Logger LOG = LoggerFactory.getLogger(SnapshotSender.class);
+  private static final QueuedLogger LOG = QueuedLogger.of(SnapshotSender.class);
 
   private static final Duration RETRY_PAUSE = Duration.ofMillis(200);
 

@@ -3,6 +3,7 @@ package io.leasehold.store.workaround;
 import io.leasehold.store.StoreStartException;
 import io.leasehold.store.disk.DurableFiles;
 import io.leasehold.store.disk.Remedies;
+import io.leasehold.store.logging.QueuedLogger;
 import io.leasehold.store.workaround.TermFile.Noted;
 import java.io.IOException;
 import java.io.StringReader;
@@ -18,8 +19,6 @@ import java.util.Properties;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Protects {@code raft-meta}, in which Ratis stores the term and vote. Thread-safe.
@@ -35,7 +34,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class VoteFile {
 
-  private static final Logger LOG = LoggerFactory.getLogger(VoteFile.class);
+  private static final QueuedLogger LOG = QueuedLogger.of(VoteFile.class);
   private static final int BYTES_MAX = 16 << 10;
   private static final String TERM = "term";
   private static final String VOTED_FOR = "votedFor";

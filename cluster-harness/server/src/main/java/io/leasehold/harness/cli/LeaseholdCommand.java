@@ -3,14 +3,13 @@ package io.leasehold.harness.cli;
 import static java.util.Objects.requireNonNull;
 
 import io.leasehold.harness.client.NodeCallException;
+import io.leasehold.store.logging.QueuedLogger;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.concurrent.Callable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -31,7 +30,7 @@ import picocli.CommandLine.Spec;
     })
 public final class LeaseholdCommand implements Callable<Integer> {
 
-  private static final Logger LOG = LoggerFactory.getLogger(LeaseholdCommand.class);
+  private static final QueuedLogger LOG = QueuedLogger.of(LeaseholdCommand.class);
 
   /** In the order of the usage message. {@link ExtraCommand} adds more. */
   private static final List<Class<?>> COMMANDS =

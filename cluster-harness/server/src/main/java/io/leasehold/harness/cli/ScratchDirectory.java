@@ -1,11 +1,12 @@
 package io.leasehold.harness.cli;
 
+import io.leasehold.concurrent.LogQueue;
 import io.leasehold.store.disk.DurableFiles;
+import io.leasehold.store.logging.QueuedLogger;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.LoggerFactory;
 
 /** A hidden directory that is deleted on close, or when a signal ends the JVM. Thread-safe. */
 final class ScratchDirectory implements AutoCloseable {
@@ -37,8 +38,9 @@ final class ScratchDirectory implements AutoCloseable {
         DurableFiles.deleteTree(directory);
       } catch (IOException e) {
         if (attempt == DELETE_ATTEMPTS) {
-          LoggerFactory.getLogger(ScratchDirectory.class)
+          QueuedLogger.of(ScratchDirectory.class)
               .error("Cannot delete {} ({}); delete it manually", directory, e.toString());
+          LogQueue.SHARED.flush(); // The JVM may halt as soon as the hook returns.
         }
       }
     }

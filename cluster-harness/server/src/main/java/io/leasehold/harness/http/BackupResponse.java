@@ -4,6 +4,7 @@ import io.leasehold.store.BackupReport;
 import io.leasehold.store.admin.AdminCodec;
 import io.leasehold.store.admin.BackupSender;
 import io.leasehold.store.codec.proto.AdminProtos.AdminResponse;
+import io.leasehold.store.logging.QueuedLogger;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
@@ -11,8 +12,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Passes a backup from the {@link BackupSender} to an HTTP client. The last chunk is held back
@@ -21,7 +20,7 @@ import org.slf4j.LoggerFactory;
  */
 final class BackupResponse implements BackupSender.Receiver {
 
-  private static final Logger LOG = LoggerFactory.getLogger(BackupResponse.class);
+  private static final QueuedLogger LOG = QueuedLogger.of(BackupResponse.class);
 
   private final Exchange exchange;
   private final BlockingQueue<Boolean> written = new LinkedBlockingQueue<>();

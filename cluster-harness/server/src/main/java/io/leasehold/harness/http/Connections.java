@@ -1,6 +1,7 @@
 package io.leasehold.harness.http;
 
 import com.sun.management.UnixOperatingSystemMXBean;
+import io.leasehold.store.logging.QueuedLogger;
 import io.leasehold.time.Timer;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
@@ -9,8 +10,6 @@ import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Limits a port's open connections, because the store fails if the process runs out of file
@@ -31,7 +30,7 @@ final class Connections<C> {
   /** The time that a new connection has to send the headers of its first request. */
   static final Duration HEADER_TIMEOUT = Duration.ofSeconds(10);
 
-  private static final Logger LOG = LoggerFactory.getLogger(Connections.class);
+  private static final QueuedLogger LOG = QueuedLogger.of(Connections.class);
   private static final Duration WARNING_INTERVAL = Duration.ofMinutes(1);
 
   private final Timer timer;

@@ -1,10 +1,9 @@
 package io.leasehold.harness.http;
 
+import io.leasehold.store.logging.QueuedLogger;
 import io.leasehold.time.Timer;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Counts one kind of failed request, and logs at most one a minute. Confined to the event loop,
@@ -12,7 +11,7 @@ import org.slf4j.LoggerFactory;
  */
 final class CountedWarning {
 
-  private static final Logger LOG = LoggerFactory.getLogger(CountedWarning.class);
+  private static final QueuedLogger LOG = QueuedLogger.of(CountedWarning.class);
   private static final Duration WARNING_INTERVAL = Duration.ofMinutes(1);
 
   private final Timer timer;

@@ -3,6 +3,7 @@ package io.leasehold.harness.http;
 import io.leasehold.harness.HostPort;
 import io.leasehold.harness.wire.ErrorView;
 import io.leasehold.harness.wire.Wire;
+import io.leasehold.store.logging.QueuedLogger;
 import io.leasehold.time.Timer;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -40,8 +41,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * An HTTP server with a single event loop. Reads each request completely before dispatching it,
@@ -51,7 +50,7 @@ public final class HttpPort implements Executor, AutoCloseable {
 
   static final int BODY_BYTES_MAX = 16 * 1024;
 
-  private static final Logger LOG = LoggerFactory.getLogger(HttpPort.class);
+  private static final QueuedLogger LOG = QueuedLogger.of(HttpPort.class);
   private static final int REQUEST_LINE_BYTES_MAX = 8 * 1024;
   private static final long DISCARDED_BYTES_MAX = 16L * 1024 * 1024;
   private static final int CLOSE_TIMEOUT_SECONDS = 3;

@@ -3,6 +3,7 @@ package io.leasehold.harness.http;
 import io.leasehold.Internal;
 import io.leasehold.store.clients.ClientProtocol;
 import io.leasehold.store.guard.FileWatch;
+import io.leasehold.store.logging.QueuedLogger;
 import io.leasehold.text.Padding;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -14,8 +15,6 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Maps bearer tokens to identities, from a file that is reloaded when it changes. No message quotes
@@ -26,7 +25,7 @@ import org.slf4j.LoggerFactory;
 @Internal
 public final class IdentityTokens implements AutoCloseable {
 
-  private static final Logger LOG = LoggerFactory.getLogger(IdentityTokens.class);
+  private static final QueuedLogger LOG = QueuedLogger.of(IdentityTokens.class);
 
   private final Path file;
   private final Reader reader;

@@ -5,18 +5,17 @@ import io.leasehold.LeaseDeniedException;
 import io.leasehold.LeaseIndeterminateException;
 import io.leasehold.LeaseUnavailableException;
 import io.leasehold.harness.wire.ErrorView;
+import io.leasehold.store.logging.QueuedLogger;
 import io.leasehold.text.Quoted;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** An error response. Text from the request is escaped, because clients print the message. */
 public final class Refusal extends RuntimeException {
 
   private static final long serialVersionUID = 1L;
-  private static final Logger LOG = LoggerFactory.getLogger(Refusal.class);
+  private static final QueuedLogger LOG = QueuedLogger.of(Refusal.class);
 
   private final int status;
   private final transient ErrorView view;

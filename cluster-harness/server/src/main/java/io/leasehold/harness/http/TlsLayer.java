@@ -1,6 +1,7 @@
 package io.leasehold.harness.http;
 
 import io.leasehold.store.guard.HandshakeAdmission;
+import io.leasehold.store.logging.QueuedLogger;
 import io.leasehold.time.Timer;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -16,8 +17,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Adds TLS to a port's connections, with the client port's {@link HandshakeAdmission}. Vert.x's own
@@ -26,7 +25,7 @@ import org.slf4j.LoggerFactory;
  */
 final class TlsLayer {
 
-  private static final Logger LOG = LoggerFactory.getLogger(TlsLayer.class);
+  private static final QueuedLogger LOG = QueuedLogger.of(TlsLayer.class);
 
   /** Frees a handshake thread if the event loop has stopped. */
   private static final Duration LOOP_WAIT_MAX = Duration.ofSeconds(1);

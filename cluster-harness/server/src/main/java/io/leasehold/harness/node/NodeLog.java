@@ -10,6 +10,7 @@ import ch.qos.logback.core.rolling.RollingFileAppender;
 import ch.qos.logback.core.rolling.SizeBasedTriggeringPolicy;
 import ch.qos.logback.core.status.NopStatusListener;
 import ch.qos.logback.core.util.FileSize;
+import io.leasehold.concurrent.LogQueue;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
@@ -40,6 +41,11 @@ public final class NodeLog {
           "org.apache.ratis.server.RaftServerConfigKeys",
           "org.apache.ratis.grpc.GrpcConfigKeys",
           "org.apache.ratis.thirdparty.io.grpc.netty.NettyServerTransport.connections");
+
+  static {
+    // The log's writer is a daemon. Logback is not stopped, because that waits for a blocked write.
+    Runtime.getRuntime().addShutdownHook(new Thread(LogQueue.SHARED::flush, "log-flush"));
+  }
 
   private NodeLog() {}
 
@@ -87,7 +93,7 @@ public final class NodeLog {
     rolling.setTriggeringPolicy(trigger);
     rolling.start();
 
-    context.getLogger(Logger.ROOT_LOGGER_NAME).addAppender(rolling);
+    context.getLogger(Logger.ROOT_LOGGER_NAME).addAppender(QueuedAppender.before(rolling));
     setLevels(context, level);
   }
 
@@ -104,7 +110,7 @@ public final class NodeLog {
     console.setTarget("System.err");
     console.setEncoder(encoder(context));
     console.start();
-    context.getLogger(Logger.ROOT_LOGGER_NAME).addAppender(console);
+    context.getLogger(Logger.ROOT_LOGGER_NAME).addAppender(QueuedAppender.before(console));
   }
 
   private static void setLevels(LoggerContext context, String level) {
@@ -118,11 +124,6 @@ public final class NodeLog {
       context.getLogger(RAFT_SERVER).setLevel(Level.OFF);
     }
     context.getLogger("io.leasehold").setLevel(own);
-  }
-
-  /** Flushes and stops logging. */
-  static void flush() {
-    ((LoggerContext) LoggerFactory.getILoggerFactory()).stop();
   }
 
   private static LoggerContext resetContext() {

@@ -1,7 +1,9 @@
 package io.leasehold.harness.node;
 
+import io.leasehold.concurrent.LogQueue;
 import io.leasehold.harness.http.HttpStartException;
 import io.leasehold.store.StoreStartException;
+import io.leasehold.store.logging.QueuedLogger;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintWriter;
@@ -12,13 +14,11 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Runs a node as this process' only task, from startup to graceful shutdown. */
 public final class NodeMain {
 
-  private static final Logger LOG = LoggerFactory.getLogger(NodeMain.class);
+  private static final QueuedLogger LOG = QueuedLogger.of(NodeMain.class);
   private static final int START_TIMEOUT_SECONDS = 15;
   private static final long POLL_MILLIS = 100;
 
@@ -75,6 +75,7 @@ public final class NodeMain {
         LOG.error("node {} cannot start", id, e);
       }
       started.completeExceptionally(e);
+      LogQueue.SHARED.flush();
       err.println(startFailure(id, e));
       err.flush();
       return e instanceof IllegalArgumentException ? 2 : 1;
@@ -144,7 +145,7 @@ public final class NodeMain {
     } catch (ExecutionException | TimeoutException | InterruptedException | RuntimeException e) {
       LOG.warn("graceful shutdown failed", e);
     }
-    NodeLog.flush();
+    LogQueue.SHARED.flush();
     Runtime.getRuntime().halt(0);
   }
 

@@ -6,13 +6,12 @@ import io.leasehold.harness.http.HttpPort;
 import io.leasehold.harness.http.HttpStartException;
 import io.leasehold.harness.http.NodeHttp;
 import io.leasehold.store.StoreStartException;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import io.leasehold.store.logging.QueuedLogger;
 
 /** A member or remote client with its metrics and HTTP API. Thread-safe. */
 final class ServerNode implements AutoCloseable {
 
-  private static final Logger LOG = LoggerFactory.getLogger(ServerNode.class);
+  private static final QueuedLogger LOG = QueuedLogger.of(ServerNode.class);
 
   private final Backend backend;
   private final NodeSettings settings;

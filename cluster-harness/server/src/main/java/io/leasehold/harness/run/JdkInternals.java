@@ -1,5 +1,6 @@
 package io.leasehold.harness.run;
 
+import io.leasehold.store.logging.QueuedLogger;
 import java.io.FileDescriptor;
 import java.lang.ProcessBuilder.Redirect;
 import java.lang.reflect.AccessibleObject;
@@ -7,8 +8,6 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * System calls that the JDK makes but has no public API for. The jar's manifest opens the packages.
@@ -17,7 +16,7 @@ import org.slf4j.LoggerFactory;
  */
 final class JdkInternals {
 
-  private static final Logger LOG = LoggerFactory.getLogger(JdkInternals.class);
+  private static final QueuedLogger LOG = QueuedLogger.of(JdkInternals.class);
 
   private static final String SIGNAL = "sun.misc.Signal";
 

@@ -14,6 +14,7 @@ import io.leasehold.store.core.Command;
 import io.leasehold.store.core.Event;
 import io.leasehold.store.core.Reply;
 import io.leasehold.store.core.SessionId;
+import io.leasehold.store.logging.QueuedLogger;
 import io.leasehold.time.Timer;
 import java.time.Duration;
 import java.util.Collections;
@@ -31,8 +32,6 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Acquires, renews and releases leases for callers outside this process. Each hold is a store
@@ -49,7 +48,7 @@ public final class Holds implements AutoCloseable {
    */
   public static final int SESSIONS_MAX = HoldRequest.SESSIONS_MAX;
 
-  private static final Logger LOG = LoggerFactory.getLogger(Holds.class);
+  private static final QueuedLogger LOG = QueuedLogger.of(Holds.class);
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
 
   private final HoldContext context;

@@ -12,6 +12,7 @@ import io.leasehold.raft.internal.transport.Transport;
 import io.leasehold.raft.meters.ClientMetrics.Reread;
 import io.leasehold.store.LeaseStore;
 import io.leasehold.store.core.Event;
+import io.leasehold.store.logging.QueuedLogger;
 import io.leasehold.text.Quoted;
 import io.leasehold.time.Timer;
 import java.time.Duration;
@@ -24,8 +25,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One watch: delivers the current state, then every change in order.
@@ -37,7 +36,7 @@ import org.slf4j.LoggerFactory;
  */
 final class LeaseWatch implements LeaseStore.Watcher {
 
-  private static final Logger LOG = LoggerFactory.getLogger(LeaseWatch.class);
+  private static final QueuedLogger LOG = QueuedLogger.of(LeaseWatch.class);
 
   /** Keeps a page of the longest names, owners and values within one remote message. */
   private static final int PAGE_SIZE_MAX = 500;

@@ -1,11 +1,10 @@
 package io.leasehold.raft.internal.lease;
 
 import io.leasehold.LeaseLost;
+import io.leasehold.store.logging.QueuedLogger;
 import io.leasehold.time.Ticker;
 import io.leasehold.time.Timer;
 import java.time.Duration;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Logs lost leases: a limited number per interval, then a count. Confined to the strand. */
 final class LossLog {
@@ -14,7 +13,7 @@ final class LossLog {
   private static final Duration INTERVAL = Duration.ofSeconds(10);
 
   /** Applications configure this logger by name, so the name does not follow the class. */
-  private static final Logger LOG = LoggerFactory.getLogger("io.leasehold.raft.Claimant");
+  private static final QueuedLogger LOG = QueuedLogger.of("io.leasehold.raft.Claimant");
 
   private static final String LINE = "Lost lease '{}' of '{}': {} ({})";
 

@@ -2,6 +2,7 @@ package io.leasehold.raft.internal.lease;
 
 import io.leasehold.LeaseLost;
 import io.leasehold.Subscription;
+import io.leasehold.store.logging.QueuedLogger;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -9,13 +10,11 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The loss handlers of a client's leases. Thread-safe. */
 final class LossNotifier {
 
-  private static final Logger LOG = LoggerFactory.getLogger(LossNotifier.class);
+  private static final QueuedLogger LOG = QueuedLogger.of(LossNotifier.class);
 
   private final Executor executor;
 

@@ -1,6 +1,7 @@
 package io.leasehold.raft.internal.remote;
 
 import io.leasehold.store.codec.proto.ClientProtos.Topology;
+import io.leasehold.store.logging.QueuedLogger;
 import io.leasehold.text.Quoted;
 import io.leasehold.time.Ticker;
 import java.time.Duration;
@@ -11,8 +12,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Keeps a client with the first cluster that it reaches. Another cluster of that name is accepted
@@ -21,7 +20,7 @@ import org.slf4j.LoggerFactory;
  */
 final class ClusterIdentity {
 
-  private static final Logger LOG = LoggerFactory.getLogger(ClusterIdentity.class);
+  private static final QueuedLogger LOG = QueuedLogger.of(ClusterIdentity.class);
 
   /**
    * How long the client's cluster must be unreachable before another cluster at one of its

@@ -2,6 +2,7 @@ package io.leasehold.raft.internal.remote;
 
 import io.leasehold.raft.internal.runtime.ClientRuntime;
 import io.leasehold.store.codec.proto.ClientProtos.Endpoint;
+import io.leasehold.store.logging.QueuedLogger;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -20,8 +21,6 @@ import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The seeds, the advertised addresses and their last known IP addresses. Confined to the strand.
@@ -34,7 +33,7 @@ import org.slf4j.LoggerFactory;
  */
 final class MemberAddresses {
 
-  private static final Logger LOG = LoggerFactory.getLogger(MemberAddresses.class);
+  private static final QueuedLogger LOG = QueuedLogger.of(MemberAddresses.class);
 
   /** How long the reports outlast the last message of a stream that has failed. */
   private static final long REPORT_NANOS = 30_000_000_000L;

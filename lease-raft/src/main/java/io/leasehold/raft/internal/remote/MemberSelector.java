@@ -6,6 +6,7 @@ import io.leasehold.store.codec.proto.ClientProtos.Failure;
 import io.leasehold.store.codec.proto.ClientProtos.Read;
 import io.leasehold.store.codec.proto.ClientProtos.Request;
 import io.leasehold.store.codec.proto.ClientProtos.Response;
+import io.leasehold.store.logging.QueuedLogger;
 import io.leasehold.text.Quoted;
 import io.leasehold.time.Timer;
 import java.time.Duration;
@@ -15,8 +16,6 @@ import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the client connected to a member that serves it. A member that still responds stays in use
@@ -25,7 +24,7 @@ import org.slf4j.LoggerFactory;
  */
 final class MemberSelector implements MemberSearch.Owner, MemberStream.Owner {
 
-  private static final Logger LOG = LoggerFactory.getLogger(MemberSelector.class);
+  private static final QueuedLogger LOG = QueuedLogger.of(MemberSelector.class);
 
   /** Longer than a first connection takes in a JVM that is starting on a busy machine. */
   private static final Duration WARN_AFTER = Duration.ofSeconds(15);

@@ -7,20 +7,19 @@ import io.leasehold.raft.internal.remote.FailoverPolicy.Failures;
 import io.leasehold.raft.internal.remote.FailoverPolicy.State;
 import io.leasehold.raft.internal.runtime.ClientRuntime;
 import io.leasehold.store.codec.proto.ClientProtos.Response;
+import io.leasehold.store.logging.QueuedLogger;
 import io.leasehold.time.Timer;
 import java.time.Duration;
 import java.util.List;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * An idle stream to a second member, so that a failover needs no handshake. A client has one while
  * it holds or awaits leases. Confined to the strand.
  */
 final class Standby implements MemberStream.Owner {
-  private static final Logger LOG = LoggerFactory.getLogger(Standby.class);
+  private static final QueuedLogger LOG = QueuedLogger.of(Standby.class);
 
   /**
    * A nonexistent member id, sent in a standby's first message. Members that run release 3 do not

@@ -9,6 +9,7 @@ import io.leasehold.store.codec.proto.ClientProtos.Response;
 import io.leasehold.store.codec.proto.ClientProtos.Topology;
 import io.leasehold.store.codec.proto.ClientProtos.Watch;
 import io.leasehold.store.core.Event;
+import io.leasehold.store.logging.QueuedLogger;
 import io.leasehold.text.Quoted;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -17,8 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Delivers events to subscribers in log order, and restores their watches on each new stream.
@@ -26,7 +25,7 @@ import org.slf4j.LoggerFactory;
  */
 final class Subscriptions {
 
-  private static final Logger LOG = LoggerFactory.getLogger(Subscriptions.class);
+  private static final QueuedLogger LOG = QueuedLogger.of(Subscriptions.class);
   private static final NameFilter ALL = NameFilter.prefix("");
 
   private final Set<LeaseStore.Watcher> subscribers = new LinkedHashSet<>();

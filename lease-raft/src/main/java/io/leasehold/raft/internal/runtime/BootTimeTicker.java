@@ -1,5 +1,6 @@
 package io.leasehold.raft.internal.runtime;
 
+import io.leasehold.store.logging.QueuedLogger;
 import io.leasehold.time.Ticker;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
@@ -9,8 +10,6 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Map;
 import java.util.Optional;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Reads Linux' {@code CLOCK_BOOTTIME}, which includes suspends, through the foreign function API of
@@ -19,7 +18,7 @@ import org.slf4j.LoggerFactory;
  */
 final class BootTimeTicker implements Ticker {
 
-  private static final Logger LOG = LoggerFactory.getLogger(BootTimeTicker.class);
+  private static final QueuedLogger LOG = QueuedLogger.of(BootTimeTicker.class);
   private static final int CLOCK_BOOTTIME = 7;
   private static final int FIRST_JAVA_WITH_FOREIGN_FUNCTIONS = 22;
   private static final long NANOS_PER_SECOND = 1_000_000_000L;

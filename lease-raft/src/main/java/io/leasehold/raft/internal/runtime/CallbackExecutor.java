@@ -1,6 +1,7 @@
 package io.leasehold.raft.internal.runtime;
 
 import io.leasehold.concurrent.Threads;
+import io.leasehold.store.logging.QueuedLogger;
 import io.leasehold.time.Timer;
 import java.time.Duration;
 import java.util.Queue;
@@ -11,8 +12,6 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A pool for tasks that may block. It takes {@link WorkerThreads} on demand. Thread-safe.
@@ -25,7 +24,7 @@ public final class CallbackExecutor implements Executor, AutoCloseable {
 
   static final Duration TICK = Duration.ofMillis(50);
 
-  private static final Logger LOG = LoggerFactory.getLogger(CallbackExecutor.class);
+  private static final QueuedLogger LOG = QueuedLogger.of(CallbackExecutor.class);
   private static final int THREADS = 256;
 
   /**

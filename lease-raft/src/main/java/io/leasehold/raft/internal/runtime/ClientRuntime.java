@@ -2,6 +2,7 @@ package io.leasehold.raft.internal.runtime;
 
 import io.leasehold.concurrent.Futures;
 import io.leasehold.concurrent.Strand;
+import io.leasehold.store.logging.QueuedLogger;
 import io.leasehold.time.Ticker;
 import io.leasehold.time.Timer;
 import java.time.Duration;
@@ -14,8 +15,6 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The clock, timer, strand and executors of one client. Thread-safe.
@@ -28,7 +27,7 @@ public final class ClientRuntime {
   /** The cause in the messages of calls that fail because of a shutdown. */
   public static final String CLOSED = "the provider was closed";
 
-  private static final Logger LOG = LoggerFactory.getLogger(ClientRuntime.class);
+  private static final QueuedLogger LOG = QueuedLogger.of(ClientRuntime.class);
 
   /** The most tasks that the strand runs in a row on a submitting thread, which has other work. */
   private static final int TASKS_PER_DRAIN = 1_024;

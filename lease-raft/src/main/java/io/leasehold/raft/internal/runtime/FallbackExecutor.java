@@ -1,5 +1,6 @@
 package io.leasehold.raft.internal.runtime;
 
+import io.leasehold.store.logging.QueuedLogger;
 import io.leasehold.time.Timer;
 import java.time.Duration;
 import java.util.Queue;
@@ -10,8 +11,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs tasks on the application's executor, or on a fallback if that rejects them or is blocked. An
@@ -32,7 +31,7 @@ public final class FallbackExecutor implements Executor {
   /** Waits are counted in ticks, so that a pause of the whole process counts as only one. */
   private static final int TICKS_PER_WAIT = 5;
 
-  private static final Logger LOG = LoggerFactory.getLogger(FallbackExecutor.class);
+  private static final QueuedLogger LOG = QueuedLogger.of(FallbackExecutor.class);
 
   private final Executor primary;
   private final Executor fallback;

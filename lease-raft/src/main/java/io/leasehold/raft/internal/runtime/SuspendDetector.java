@@ -1,6 +1,7 @@
 package io.leasehold.raft.internal.runtime;
 
 import io.leasehold.Subscription;
+import io.leasehold.store.logging.QueuedLogger;
 import io.leasehold.time.Ticker;
 import io.leasehold.time.Timer;
 import java.io.IOException;
@@ -11,8 +12,6 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Detects a machine suspend, after which the uptime is ahead of the monotonic clock. A grant may
@@ -21,7 +20,7 @@ import org.slf4j.LoggerFactory;
  */
 final class SuspendDetector implements Subscription {
 
-  private static final Logger LOG = LoggerFactory.getLogger(SuspendDetector.class);
+  private static final QueuedLogger LOG = QueuedLogger.of(SuspendDetector.class);
   private static final Duration PERIOD = Duration.ofMillis(100);
   private static final long TOLERANCE_NANOS = 50_000_000L;
   private static final long NANOS_PER_CENTISECOND = 10_000_000L;

@@ -8,12 +8,11 @@ import io.leasehold.raft.meters.ClientMetrics.AttemptFailure;
 import io.leasehold.store.ProposeException;
 import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.BatchReply;
+import io.leasehold.store.logging.QueuedLogger;
 import io.leasehold.time.Timer;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Sends one batch at a time and retries it. Every batch is also a renewal.
@@ -28,7 +27,7 @@ import org.slf4j.LoggerFactory;
  */
 final class BatchSender {
 
-  private static final Logger LOG = LoggerFactory.getLogger(BatchSender.class);
+  private static final QueuedLogger LOG = QueuedLogger.of(BatchSender.class);
 
   private static final long BACKOFF_NANOS_FIRST = 5_000_000L;
   private static final long BACKOFF_NANOS_MAX = 250_000_000L;

@@ -5,12 +5,11 @@ import io.leasehold.raft.internal.transport.Transport;
 import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.Command;
 import io.leasehold.store.core.SessionId;
+import io.leasehold.store.logging.QueuedLogger;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Completes the releases that earlier runs of a member could not commit. It sends the batches that
@@ -18,7 +17,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class PendingReleases {
 
-  private static final Logger LOG = LoggerFactory.getLogger(PendingReleases.class);
+  private static final QueuedLogger LOG = QueuedLogger.of(PendingReleases.class);
   private static final int COMMANDS_PER_BATCH = 500;
   private static final int BATCHES_MAX = 100;
 

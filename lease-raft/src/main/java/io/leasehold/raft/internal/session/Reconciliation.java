@@ -10,13 +10,12 @@ import io.leasehold.store.core.Event;
 import io.leasehold.store.core.Placeholders;
 import io.leasehold.store.core.Reply;
 import io.leasehold.store.core.SessionId;
+import io.leasehold.store.logging.QueuedLogger;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Applies each response to the client's grants in the only safe order: report the ended grants,
@@ -28,7 +27,7 @@ import org.slf4j.LoggerFactory;
  */
 final class Reconciliation {
 
-  private static final Logger LOG = LoggerFactory.getLogger(Reconciliation.class);
+  private static final QueuedLogger LOG = QueuedLogger.of(Reconciliation.class);
 
   private final SessionListener listener;
   private final Sender sender;

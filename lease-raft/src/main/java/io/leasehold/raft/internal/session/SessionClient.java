@@ -15,6 +15,7 @@ import io.leasehold.store.core.Event;
 import io.leasehold.store.core.Placeholders;
 import io.leasehold.store.core.Reply;
 import io.leasehold.store.core.SessionId;
+import io.leasehold.store.logging.QueuedLogger;
 import io.leasehold.time.Timer;
 import java.util.Arrays;
 import java.util.Iterator;
@@ -27,8 +28,6 @@ import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Opens, renews and closes the client's session, and groups its commands into batches.
@@ -42,7 +41,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class SessionClient implements BatchSender.Owner, Reconciliation.Sender {
 
-  private static final Logger LOG = LoggerFactory.getLogger(SessionClient.class);
+  private static final QueuedLogger LOG = QueuedLogger.of(SessionClient.class);
 
   private final Transport transport;
   private final ClientRuntime runtime;
