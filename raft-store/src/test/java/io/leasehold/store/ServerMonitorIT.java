@@ -112,6 +112,14 @@ final class ServerMonitorIT {
     }
   }
 
+  @Test
+  void requestedElectionSkipsOnlyItsFirstPreVote() throws Exception {
+    startAlone(Duration.ofSeconds(3));
+    try (ElectionRaces races = new ElectionRaces(n1, n2)) {
+      assertThat(races.preVotesAfterARequestedRound()).isTrue();
+    }
+  }
+
   /** Shows that a cause changes the term or role, but only once the monitor is free. */
   private static void assertWaits(RaftServer.Division server, String inClass, Callable<?> cause)
       throws Exception {
@@ -136,8 +144,11 @@ final class ServerMonitorIT {
 
   /** Leaves n1 as the only running member of a group that has had no election. */
   private void startAlone() {
-    Duration never = Duration.ofMinutes(1);
-    cluster = StoreCluster.start(root, config -> config.withElectionTimeout(never, never));
+    startAlone(Duration.ofMinutes(1));
+  }
+
+  private void startAlone(Duration timeout) {
+    cluster = StoreCluster.start(root, config -> config.withElectionTimeout(timeout, timeout));
     n1 = division("n1");
     n2 = n1.getRaftConf().getPeer(division("n2").getId());
     cluster.stop("n2");

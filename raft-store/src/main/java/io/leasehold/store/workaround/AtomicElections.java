@@ -22,6 +22,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Ratis has no callback for the start of an election, but each election thread first starts a
  * timer. This class uses that call to replace the thread's view of the server.
+ *
+ * <p>That view also lets a requested election skip only its first pre-vote. A candidate that cannot
+ * win would otherwise raise the term in every round, and so defeat each rival's campaign.
  */
 public final class AtomicElections {
 
@@ -31,6 +34,7 @@ public final class AtomicElections {
   private final AtomicReference<?> current;
   private final Field thread;
   private final Field view;
+  private final Field skipsPreVote;
 
   private AtomicElections(RaftServer.Division division) throws ReflectiveOperationException {
     lock = RatisInternals.lock(division);
@@ -42,6 +46,7 @@ public final class AtomicElections {
         Class.forName(server.getPackageName() + ".LeaderElection", false, server.getClassLoader());
     thread = RatisInternals.accessible(election, "daemon");
     view = RatisInternals.accessible(election, "server");
+    skipsPreVote = RatisInternals.accessible(election, "skipPreVote");
   }
 
   /** Guards the elections of a server that has not started one yet. */
@@ -81,6 +86,9 @@ public final class AtomicElections {
         view.getType().getClassLoader(),
         new Class<?>[] {view.getType()},
         (proxy, method, arguments) -> {
+          if (method.getName().equals("getRandomElectionTimeout")) {
+            skipsPreVote.setBoolean(election, false); // A round has begun, on the election thread.
+          }
           if (!CHANGES.contains(method.getName())) {
             return invoke(method, server, arguments);
           }

@@ -36,6 +36,7 @@ public final class ElectionRaces implements AutoCloseable {
   private final RaftServer.Division server;
   private final RaftPeer voter;
   private final Server port;
+  private final BlockingQueue<RequestVoteRequestProto> requests = new LinkedBlockingQueue<>();
   private final BlockingQueue<Runnable> grants = new LinkedBlockingQueue<>();
 
   public ElectionRaces(RaftServer.Division server, RaftPeer voter) throws IOException {
@@ -86,6 +87,17 @@ public final class ElectionRaces implements AutoCloseable {
     return server.getInfo().isLeader();
   }
 
+  /** Requests an election that gets no response, and returns whether a pre-vote follows it. */
+  public boolean preVotesAfterARequestedRound() throws Exception {
+    synchronized (server) {
+      ScriptedPeer leader = new ScriptedPeer(voter.getId(), term() + 1, server.getMemberId());
+      var unused = RatisInternals.append(server, leader.append(ScriptedPeer.at(1, 99), -1));
+      campaign(true);
+    }
+    await().atMost(LIMIT).until(requests::poll, first -> first != null && !first.getPreVote());
+    return await().atMost(LIMIT).until(requests::poll, Objects::nonNull).getPreVote();
+  }
+
   /** Returns a thread that waits for a server's monitor within a class. */
   public static Optional<ThreadInfo> blockedIn(String className, RaftServer.Division server) {
     return Arrays.stream(ManagementFactory.getThreadMXBean().dumpAllThreads(false, false))
@@ -106,9 +118,13 @@ public final class ElectionRaces implements AutoCloseable {
 
   /** Does what the election timer does. */
   private void timeOut() throws ReflectiveOperationException {
+    campaign(false);
+  }
+
+  private void campaign(boolean requested) throws ReflectiveOperationException {
     Method change = server.getClass().getDeclaredMethod("changeToCandidate", boolean.class);
     change.setAccessible(true);
-    change.invoke(server, false);
+    change.invoke(server, requested);
   }
 
   private Runnable nextGrant() throws InterruptedException {
@@ -129,6 +145,7 @@ public final class ElectionRaces implements AutoCloseable {
     @Override
     public void requestVote(
         RequestVoteRequestProto request, StreamObserver<RequestVoteReplyProto> reply) {
+      requests.add(request);
       grants.add(
           () -> {
             reply.onNext(
