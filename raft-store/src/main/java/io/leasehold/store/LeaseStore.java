@@ -103,6 +103,15 @@ public interface LeaseStore {
   }
 
   /**
+   * Returns how often this node learned, as a follower, of a decision to replace a slow leader.
+   *
+   * @since release 6
+   */
+  default long leaderReplacements() {
+    return 0;
+  }
+
+  /**
    * Returns the time until this node's certificate, an intermediate or its CA expires: negative
    * afterwards, and empty without TLS. Does no I/O.
    *

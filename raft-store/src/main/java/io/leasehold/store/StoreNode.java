@@ -111,6 +111,11 @@ public final class StoreNode implements LeaseStore, AutoCloseable {
   }
 
   @Override
+  public long leaderReplacements() {
+    return replica.leaderReplacements();
+  }
+
+  @Override
   public String node() {
     return replica.node();
   }

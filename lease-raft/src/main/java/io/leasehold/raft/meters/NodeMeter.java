@@ -96,6 +96,12 @@ public enum NodeMeter {
       "",
       "",
       "Times this member learned of a leader, including the same leader again"),
+  LEADER_REPLACEMENTS(
+      "leasehold.leader.replacements",
+      Kind.COUNTER,
+      "",
+      "",
+      "Times this follower made or learned of a decision to replace a leader that does not serve"),
   MEMBERS("leasehold.members", Kind.GAUGE, "members", "", "Members known to this node"),
   MEMBERS_AILING(
       "leasehold.members.ailing",

@@ -91,6 +91,7 @@ public final class NodeMeters implements AutoCloseable {
           MicrometerClientMetrics.tag("kind", kind),
           () -> store.refused(kind));
     }
+    registrations.counter(NodeMeter.LEADER_REPLACEMENTS, Tags.empty(), store::leaderReplacements);
     registrations.gauge(NodeMeter.CLIENTS, Tags.empty(), store::connectedClients);
     registrations.counter(NodeMeter.CLIENTS_REJECTED, Tags.empty(), store::clientRejections);
     status(registrations, NodeMeter.APPLIED, store, StoreStatus::appliedIndex);

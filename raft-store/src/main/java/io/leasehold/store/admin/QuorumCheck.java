@@ -2,11 +2,9 @@ package io.leasehold.store.admin;
 
 import io.leasehold.store.LeaseStore;
 import io.leasehold.store.StoreStatus;
-import io.leasehold.store.core.Batch;
-import io.leasehold.store.core.SessionId;
+import io.leasehold.store.core.Placeholders;
 import io.leasehold.time.Timer;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -17,9 +15,6 @@ import java.util.concurrent.CompletableFuture;
 final class QuorumCheck {
 
   private static final Duration RETRY_DELAY = Duration.ofMillis(100);
-
-  /** No session has this id, so the batch changes nothing but the lease time. */
-  private static final Batch EMPTY = Batch.of(new SessionId(0, 0), 1, List.of());
 
   private final LeaseStore replica;
   private final Timer timer;
@@ -48,7 +43,7 @@ final class QuorumCheck {
     }
     var unused =
         replica
-            .propose(EMPTY, 0)
+            .propose(Placeholders.PROBE, 0)
             .thenCompose(reply -> replica.readAt(reply.index()))
             .whenComplete(
                 (applied, failure) -> {

@@ -1,6 +1,7 @@
 package io.leasehold.store.core;
 
 import io.leasehold.Internal;
+import java.util.List;
 import java.util.regex.Pattern;
 
 /**
@@ -14,6 +15,9 @@ public final class Placeholders {
 
   /** A read barrier: reading at its log index is linearizable. No grant has token 0. */
   public static final Command BARRIER = new Command.Confirm("barrier", 0);
+
+  /** Passes through the log without effect, because its session does not exist. */
+  public static final Batch PROBE = Batch.of(new SessionId(0, 0), 1, List.of());
 
   /**
    * Replaces an acquire that some member could not read. Its reply is {@link Reply.NotHeld}, which

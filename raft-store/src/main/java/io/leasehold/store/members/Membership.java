@@ -86,6 +86,9 @@ public final class Membership implements AutoCloseable {
 
     void membersChanged();
 
+    /** A member has called, and waits for the leader. */
+    void waits(String member, LeaderWait wait);
+
     /** This node was removed from the cluster. */
     void dismissed();
 
@@ -188,6 +191,9 @@ public final class Membership implements AutoCloseable {
               duplicates.called(caller, source);
               if (member.peer().equals(caller.peer()) && member.member().equals(listed)) {
                 routes.hint(listed.id(), listed, source);
+              }
+              if (member.peer().equals(caller.peer())) {
+                caller.leaderWait().ifPresent(wait -> listener.waits(member.member().id(), wait));
               }
             });
   }

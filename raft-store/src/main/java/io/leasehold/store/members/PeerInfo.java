@@ -75,6 +75,10 @@ record PeerInfo(
         Optional.empty());
   }
 
+  Optional<LeaderWait> leaderWait() {
+    return condition.flatMap(ReplicaCondition::leaderWait);
+  }
+
   Optional<Long> runId() {
     return run.map(Run::id);
   }

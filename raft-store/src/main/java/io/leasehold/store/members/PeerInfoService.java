@@ -6,6 +6,7 @@ import io.leasehold.store.Member;
 import io.leasehold.store.codec.proto.ConnectionsProto;
 import io.leasehold.store.codec.proto.IntroductionProto;
 import io.leasehold.store.codec.proto.IntroductionQuestionProto;
+import io.leasehold.store.codec.proto.LeaderWaitProto;
 import io.leasehold.store.codec.proto.MemberProto;
 import io.leasehold.store.codec.proto.RunProto;
 import io.leasehold.store.folder.PeerIdentity;
@@ -232,9 +233,31 @@ final class PeerInfoService {
         .condition()
         .map(ReplicaCondition::avoidsLeadership)
         .ifPresent(proto::setAvoidsLeadership);
+    peerInfo
+        .condition()
+        .flatMap(ReplicaCondition::leaderWait)
+        .map(PeerInfoService::proto)
+        .ifPresent(proto::setLeaderWait);
     peerInfo.connected().map(PeerInfoService::proto).ifPresent(proto::setConnections);
     peerInfo.run().map(PeerInfoService::proto).ifPresent(proto::setRun);
     return proto.build();
+  }
+
+  private static LeaderWaitProto proto(LeaderWait wait) {
+    return LeaderWaitProto.newBuilder()
+        .setTerm(wait.term())
+        .setWaitedMillis(wait.waited().toMillis())
+        .setDoublings(wait.doublings())
+        .setReplacing(wait.replacing())
+        .build();
+  }
+
+  private static LeaderWait leaderWait(LeaderWaitProto proto) {
+    return new LeaderWait(
+        proto.getTerm(),
+        Duration.ofMillis(Math.max(0, proto.getWaitedMillis())),
+        Math.max(0, proto.getDoublings()),
+        proto.getReplacing());
   }
 
   private static RunProto proto(PeerInfo.Run run) {
@@ -328,7 +351,8 @@ final class PeerInfoService {
         proto.hasSyncNanos()
             ? Optional.of(Duration.ofNanos(proto.getSyncNanos()))
             : Optional.empty(),
-        proto.getAvoidsLeadership());
+        proto.getAvoidsLeadership(),
+        proto.hasLeaderWait() ? Optional.of(leaderWait(proto.getLeaderWait())) : Optional.empty());
   }
 
   /** Rejects invalid member names, so that they never reach a log or terminal. */

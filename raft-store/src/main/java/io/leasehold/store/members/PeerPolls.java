@@ -176,6 +176,20 @@ public final class PeerPolls implements AutoCloseable {
             });
   }
 
+  /** Polls one member, and completes with its wait for the leader, if it reports one. */
+  public CompletableFuture<Optional<LeaderWait>> askWait(String member) {
+    return roster
+        .link(member)
+        .map(link -> poll(link, timers.response()))
+        .orElseGet(() -> CompletableFuture.completedFuture(Optional.empty()))
+        .thenApply(
+            answer ->
+                answer
+                    .filter(info -> info.peer().equals(roster.peer(member)))
+                    .filter(info -> info.groupId().equals(self.get().groupId()))
+                    .flatMap(PeerInfo::leaderWait));
+  }
+
   /** Like {@link #ask()}, but completes with the responses by member name. */
   CompletableFuture<Map<String, PeerInfo>> poll() {
     askedNanos = ticker.nanos();

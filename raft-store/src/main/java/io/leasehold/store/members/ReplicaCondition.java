@@ -9,15 +9,17 @@ import java.util.Optional;
  * @param problem why it does not serve, as a phrase that follows its name
  * @param syncTime the slowest of its latest log syncs; empty before the first, and up to release 4
  * @param avoidsLeadership whether it would be likely to give leadership away again
+ * @param leaderWait empty unless it is a fit follower that waits, and up to release 5
  */
 public record ReplicaCondition(
     long appliedIndex,
     Optional<String> problem,
     Optional<Duration> syncTime,
-    boolean avoidsLeadership) {
+    boolean avoidsLeadership,
+    Optional<LeaderWait> leaderWait) {
 
   /** The condition as release 4 reports it. */
   public ReplicaCondition(long appliedIndex, Optional<String> problem) {
-    this(appliedIndex, problem, Optional.empty(), false);
+    this(appliedIndex, problem, Optional.empty(), false, Optional.empty());
   }
 }

@@ -51,6 +51,7 @@ final class LocalServer
         AtomicAppends.Server,
         SnapshotTaker.Log,
         DiskStallDetector.Server,
+        Fitness.Log,
         Membership.Server,
         ReportedRole.Server,
         Watchdog.Server,
@@ -253,11 +254,30 @@ final class LocalServer
 
   /** Whether the local log's own commit index has reached an index. */
   boolean hasCommitted(long index) {
+    return ownCommittedIndex() >= index;
+  }
+
+  /** Returns -1 unless the log is open. */
+  @Override
+  public long ownCommittedIndex() {
     try {
-      return isBound() && division().getRaftLog().getLastCommittedIndex() >= index;
+      return isBound()
+          ? division().getRaftLog().getLastCommittedIndex()
+          : RaftLog.INVALID_LOG_INDEX;
     } catch (IllegalStateException e) {
       LOG.debug("the log is not open yet, or closed", e);
-      return false;
+      return RaftLog.INVALID_LOG_INDEX;
+    }
+  }
+
+  /** Returns -1 until the server has started. */
+  @Override
+  public long appliedIndex() {
+    try {
+      return info().getLastAppliedIndex();
+    } catch (IllegalStateException e) {
+      LOG.debug("the apply thread does not exist yet", e);
+      return RaftLog.INVALID_LOG_INDEX;
     }
   }
 
@@ -281,7 +301,7 @@ final class LocalServer
   @Override
   public long entriesToApply() {
     TermIndex last = lastEntry();
-    return last == null ? 0 : last.getIndex() - info().getLastAppliedIndex();
+    return last == null ? 0 : last.getIndex() - appliedIndex();
   }
 
   @Override

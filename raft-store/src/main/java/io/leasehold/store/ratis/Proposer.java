@@ -7,6 +7,7 @@ import io.leasehold.store.codec.CombinedCodec;
 import io.leasehold.store.codec.MalformedReplyException;
 import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.BatchReply;
+import io.leasehold.store.core.Placeholders;
 import io.leasehold.store.folder.PeerIdentity;
 import io.leasehold.store.members.MemberLink;
 import io.leasehold.store.members.Roster;
@@ -44,6 +45,7 @@ final class Proposer {
   private final Supplier<Optional<String>> knownLeader;
   private final Roster roster;
   private final BatchCodec batches;
+  private final ForwardedProposals forwarded;
   private final ClientId clientId = ClientId.randomId();
   private final AtomicLong callIds = new AtomicLong();
   private final AttemptTargets targets;
@@ -58,7 +60,9 @@ final class Proposer {
       RaftClientAsynchronousProtocol server,
       Supplier<Optional<String>> knownLeader,
       Roster roster,
-      BatchCodec batches) {
+      BatchCodec batches,
+      ForwardedProposals forwarded) {
+    this.forwarded = forwarded;
     this.node = node;
     this.group = group;
     this.server = server;
@@ -124,6 +128,14 @@ final class Proposer {
   CompletableFuture<BatchReply> proposeHere(Batch batch) {
     return submit(new ProposedMessage(List.of(batch), encode(batch)))
         .thenApply(replies -> replies.get(0));
+  }
+
+  /** Forwards a batch only to see whether it commits. */
+  void probe(String leader) {
+    if (roster.link(leader).isPresent()) {
+      Batch probe = Placeholders.PROBE;
+      var unused = send(new ProposedMessage(List.of(probe), encode(probe)), leader);
+    }
   }
 
   private CompletableFuture<List<BatchReply>> submit(ProposedMessage message) {
@@ -198,12 +210,15 @@ final class Proposer {
   }
 
   private CompletableFuture<List<BatchReply>> send(Message message, String member) {
+    long sent = forwarded.sent();
     return link(member)
         .send(request(member, message, false))
         .handle(
             (answer, failure) -> {
               if (failure == null) {
-                return result(answer, true);
+                List<BatchReply> replies = result(answer, true);
+                forwarded.committed(sent);
+                return replies;
               }
               Throwable cause = Futures.unwrap(failure);
               boolean neverSent =

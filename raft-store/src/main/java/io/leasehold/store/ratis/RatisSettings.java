@@ -8,8 +8,8 @@ import io.leasehold.store.guard.MemberTls;
 import io.leasehold.store.workaround.AtomicAppends;
 import io.leasehold.store.workaround.LiteralProperties;
 import io.leasehold.store.workaround.OutgoingTlsFactory;
+import io.leasehold.store.workaround.PreVoteFilter;
 import io.leasehold.store.workaround.SentVotes;
-import io.leasehold.store.workaround.TiedPreVotes;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -50,7 +50,7 @@ final class RatisSettings {
       AtomicAppends.Server server,
       List<ServerServiceDefinition> services,
       SentVotes votes,
-      TiedPreVotes ties,
+      PreVoteFilter preVotes,
       CallerGuard callers,
       ConnectionFilter filter,
       Optional<MemberTls> tls) {
@@ -63,7 +63,7 @@ final class RatisSettings {
             callers // added last, so it runs before AtomicAppends
                 .applyTo(
                     filter.applyTo(
-                        guard.customize(builder, types).intercept(votes).intercept(ties)))
+                        guard.customize(builder, types).intercept(votes).intercept(preVotes)))
                 .addServices(services));
     return parameters;
   }

@@ -260,6 +260,11 @@ public final class Replica implements LeaseStore, AutoCloseable {
   }
 
   @Override
+  public long leaderReplacements() {
+    return parts.slowLeader.replacements();
+  }
+
+  @Override
   public String node() {
     return parts.config.nodeId();
   }

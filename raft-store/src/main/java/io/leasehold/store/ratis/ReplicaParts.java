@@ -30,6 +30,7 @@ import io.leasehold.store.guard.RefusalLog;
 import io.leasehold.store.members.Admission;
 import io.leasehold.store.members.AutoReplacement;
 import io.leasehold.store.members.LeaderView;
+import io.leasehold.store.members.LeaderWait;
 import io.leasehold.store.members.MemberChannels;
 import io.leasehold.store.members.MemberLink;
 import io.leasehold.store.members.Membership;
@@ -50,6 +51,7 @@ import io.leasehold.store.workaround.EventLoops;
 import io.leasehold.store.workaround.LeaderWatch;
 import io.leasehold.store.workaround.LogAppenders;
 import io.leasehold.store.workaround.PeerTimers;
+import io.leasehold.store.workaround.PreVoteFilter;
 import io.leasehold.store.workaround.RatisThreads;
 import io.leasehold.store.workaround.SentVotes;
 import io.leasehold.store.workaround.ServerStart;
@@ -68,6 +70,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
@@ -107,6 +110,7 @@ final class ReplicaParts {
   final MembershipChange membershipChange;
   final SnapshotTaker snapshots;
   private final LeaderWatch leaderWatch;
+  final SlowLeaderDetector slowLeader;
   final RefusalLog refusals;
   final Optional<MemberTls> tls;
   final ReplicaReport report;
@@ -194,9 +198,16 @@ final class ReplicaParts {
             options.fencingTokenFloor(),
             membership.polls()::sharedFormat,
             this::events);
+    ForwardedProposals forwarded = new ForwardedProposals(ticker);
     this.proposer =
         new Proposer(
-            config.nodeId(), directory.identity()::groupId, local, local::leader, roster, batches);
+            config.nodeId(),
+            directory.identity()::groupId,
+            local,
+            local::leader,
+            roster,
+            batches,
+            forwarded);
     this.operations = new Operations(config, local, roster, proposer, ticker, timer);
     this.memberCalls = new MemberCalls(channels, membership::clientAddress);
     this.accounts =
@@ -263,6 +274,18 @@ final class ReplicaParts {
             timers,
             timer,
             ticker);
+    Fitness fitness = new Fitness(local, ReplicaMonitor.TICK, ticker);
+    Followers followers =
+        new Followers(
+            local,
+            roster,
+            fitness,
+            this::commitTime,
+            proposer,
+            membership.polls(),
+            leaderWatch,
+            this::heard);
+    this.slowLeader = new SlowLeaderDetector(config, forwarded, followers, ticker);
     SyncTimes syncTimes = new SyncTimes(ticker);
     directory.logEvents().timeSyncs(syncTimes);
     DiskStallDetector diskStalls =
@@ -293,6 +316,7 @@ final class ReplicaParts {
             routes,
             reconnector,
             diskStalls,
+            slowLeader,
             syncTimes,
             tls,
             snapshotSchedule,
@@ -336,6 +360,8 @@ final class ReplicaParts {
                 watchdog::tick,
                 new ReplicationCheck(node, local, roster, appenders::replicatesTo)::tick,
                 diskStalls::tick,
+                fitness::tick,
+                slowLeader::tick,
                 corruptionStepDown::tick,
                 this::watchMembers,
                 network::tick,
@@ -364,6 +390,15 @@ final class ReplicaParts {
     timer.execute(() -> leaderWatch.leaderChanged(leader));
     proposer.leaderChanged(leader);
     watchers.leaderChanged(leader);
+  }
+
+  private void heard(String member, Optional<LeaderWait> wait) {
+    var unused = timer.schedule(Duration.ZERO, () -> slowLeader.heard(member, wait));
+  }
+
+  private boolean isJustReplaced(RequestVoteRequestProto preVote) {
+    RaftPeerId candidate = RaftPeerId.valueOf(preVote.getServerRequest().getRequestorId());
+    return slowLeader.rejectsPreVoteOf(PeerIdentity.nameOf(candidate));
   }
 
   private ReplicaCondition condition() {
@@ -428,13 +463,14 @@ final class ReplicaParts {
             identity.peer(),
             new KnownGroup(identity, local, roster, addresses, membership.callers()),
             refusals);
+    TiedPreVotes ties = new TiedPreVotes(local);
     RaftProperties properties = RatisSettings.properties(config, directory.raft());
     Parameters parameters =
         RatisSettings.parameters(
             local,
             List.of(membership.peerInfoService(), admin),
             new SentVotes(local::voteSent),
-            new TiedPreVotes(local),
+            new PreVoteFilter(preVote -> isJustReplaced(preVote) || ties.losesTie(preVote)),
             callers,
             new ConnectionFilter(
                 config.nodeId(), tls, membership.callers()::connectionOpened, refusals, ticker),
@@ -473,6 +509,11 @@ final class ReplicaParts {
     @Override
     public void membersChanged() {
       timer.execute(() -> leaderWatch.leaderChanged(report.leader()));
+    }
+
+    @Override
+    public void waits(String member, LeaderWait wait) {
+      heard(member, Optional.of(wait));
     }
 
     @Override

@@ -41,6 +41,7 @@ record ReplicaReport(
     Routes routes,
     Reconnector reconnector,
     DiskStallDetector diskStalls,
+    SlowLeaderDetector slowLeader,
     SyncTimes syncTimes,
     Optional<MemberTls> tls,
     SnapshotSchedule snapshotSchedule,
@@ -117,6 +118,7 @@ record ReplicaReport(
         .or(() -> tls.flatMap(MemberTls::warning))
         .or(() -> Membership.warning(behind))
         .or(diskStalls::slowWarning)
+        .or(slowLeader::warning)
         .or(stateMachine.stamp()::floorWarning)
         .or(usage::warning)
         .or(options::warning);
@@ -128,7 +130,8 @@ record ReplicaReport(
         stateMachine.appliedIndex(),
         problem(),
         syncTimes.slowest(),
-        diskStalls.avoidsLeadership() || snapshots.warning().isPresent());
+        diskStalls.avoidsLeadership() || snapshots.warning().isPresent(),
+        slowLeader.report());
   }
 
   private Optional<String> problem() {

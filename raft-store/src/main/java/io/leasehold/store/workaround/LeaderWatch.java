@@ -18,8 +18,8 @@ import java.util.function.Supplier;
  *
  * <p>An unnecessary election is safe and brief, but a lost one costs an election timeout because it
  * raises the term. So followers take turns, and one whose log is too old does not campaign. One
- * with many unapplied entries goes last, since it could not serve immediately. Each campaigns at
- * most every ten seconds, so partitioned members do not keep deposing leaders.
+ * with many unapplied entries goes last, since it could not serve immediately. Each reacts to a
+ * refusal at most every ten seconds, so partitioned members do not keep deposing leaders.
  */
 public final class LeaderWatch {
 
@@ -146,17 +146,24 @@ public final class LeaderWatch {
       return;
     }
     if (gone && ticker.nanos() - campaignedNanos >= PAUSE.toNanos()) {
-      ended(leader);
+      LOG.info(
+          "node {}: leader {} refuses connections; its process or store has stopped",
+          node,
+          leader.id());
+      takeTurn(leader);
     } else if (gone || !network.isConnected(leader)) {
       later(pause, () -> probe(leader, probeId, AGAIN));
     }
   }
 
-  private void ended(Member leader) {
-    LOG.info(
-        "node {}: leader {} refuses connections; its process or store has stopped",
-        node,
-        leader.id());
+  /** Treats a leader as dead although it is connected. The caller limits how often. */
+  public void replace(String leader) {
+    voters.get().stream()
+        .filter(member -> member.id().equals(leader) && follows(member))
+        .forEach(this::takeTurn);
+  }
+
+  private void takeTurn(Member leader) {
     List<String> followers = followersOf(leader);
     long term = server.term();
     int position = followers.indexOf(node);
@@ -199,7 +206,6 @@ public final class LeaderWatch {
   }
 
   private void turn(Member leader, long term, List<String> followers, boolean once) {
-
     var unused =
         server
             .wouldLose(others(followers))

@@ -41,7 +41,9 @@ final class FakeProcess {
         false,
         Map.of(),
         Optional.empty(),
-        Optional.of(new ReplicaCondition(index, Optional.empty(), Optional.empty(), false)),
+        Optional.of(
+            new ReplicaCondition(
+                index, Optional.empty(), Optional.empty(), false, Optional.empty())),
         Optional.empty(),
         Optional.of(new PeerInfo.Run(run, uptime, index)).filter(any -> reportsRun));
   }

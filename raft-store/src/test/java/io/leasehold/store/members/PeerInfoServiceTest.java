@@ -46,7 +46,11 @@ final class PeerInfoServiceTest {
         Optional.of(""),
         Optional.of(
             new ReplicaCondition(
-                7, Optional.of("has a stalled disk"), Optional.of(Duration.ofMillis(3)), true)),
+                7,
+                Optional.of("has a stalled disk"),
+                Optional.of(Duration.ofMillis(3)),
+                true,
+                Optional.of(new LeaderWait(4, Duration.ofMillis(1_600), 2, true)))),
         Optional.empty(),
         Optional.empty());
   }

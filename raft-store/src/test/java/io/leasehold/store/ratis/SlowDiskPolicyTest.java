@@ -307,7 +307,11 @@ final class SlowDiskPolicyTest {
     private ReplicaCondition report() {
       return reportsSyncs
           ? new ReplicaCondition(
-              flushed, Optional.empty(), syncs.slowest(), detector.avoidsLeadership())
+              flushed,
+              Optional.empty(),
+              syncs.slowest(),
+              detector.avoidsLeadership(),
+              Optional.empty())
           : new ReplicaCondition(flushed, Optional.empty());
     }
 

@@ -8,6 +8,7 @@ import io.leasehold.store.LeaseStore;
 import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.BatchReply;
 import io.leasehold.store.core.Command;
+import io.leasehold.store.core.Placeholders;
 import io.leasehold.store.core.SessionId;
 import java.time.Duration;
 import java.util.List;
@@ -28,8 +29,8 @@ import java.util.function.ObjLongConsumer;
  */
 final class HoldBatches {
 
-  /** Has no effect, because its session does not exist. Its reply has the index of its entry. */
-  private static final Batch BARRIER = Batch.of(new SessionId(0, 0), 1, List.of());
+  /** Has no effect. Its reply has the index of its entry. */
+  private static final Batch BARRIER = Placeholders.PROBE;
 
   /** Lets a barrier wait for the batch that follows it, so that they share an entry. */
   private static final Duration BARRIER_DELAY = Duration.ofMillis(100);

@@ -1,0 +1,13 @@
+package io.leasehold.store.members;
+
+import java.time.Duration;
+
+/**
+ * A fit follower's report that it waits for the leader.
+ *
+ * @param term the leader's term
+ * @param waited the age of the follower's oldest proposal that has not committed
+ * @param doublings how often the follower has doubled its limit for that age
+ * @param replacing whether it has found a majority, and starts an election
+ */
+public record LeaderWait(long term, Duration waited, int doublings, boolean replacing) {}
