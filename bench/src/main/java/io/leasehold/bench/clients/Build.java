@@ -2,6 +2,7 @@ package io.leasehold.bench.clients;
 
 import io.leasehold.bench.process.ChildProcess;
 import io.leasehold.bench.process.ClassPaths;
+import io.leasehold.bench.process.CpuLimit;
 import io.leasehold.bench.process.Jvm;
 import java.io.IOException;
 import java.nio.file.Path;

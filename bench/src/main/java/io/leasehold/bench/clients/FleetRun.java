@@ -3,6 +3,7 @@ package io.leasehold.bench.clients;
 import io.leasehold.bench.cluster.ClusterPlan;
 import io.leasehold.bench.compare.Certificates;
 import io.leasehold.bench.process.ChildProcess;
+import io.leasehold.bench.process.CpuLimit;
 import io.leasehold.harness.process.Patience;
 import io.leasehold.harness.process.PauseGuard;
 import java.io.IOException;

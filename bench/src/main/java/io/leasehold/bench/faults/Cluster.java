@@ -68,10 +68,15 @@ final class Cluster implements AutoCloseable {
   }
 
   void launch(String id) throws IOException {
+    launch(id, subject);
+  }
+
+  /** Starts a node of another build. */
+  void launch(String id, Subject build) throws IOException {
     Files.createDirectories(directory);
     ProcessBuilder launcher =
         Jvm.launcher(
-            List.of(), subject.classPath(), subject.main(), id, Member.textOf(members), directory);
+            List.of(), build.classPath(), build.main(), id, Member.textOf(members), directory);
     launcher.command().addAll(0, hosts.prefix(id));
     running.put(id, new ChildProcess(name() + " " + id, launcher, LIMIT));
   }
@@ -139,6 +144,10 @@ final class Cluster implements AutoCloseable {
     long pid = process(id).pid();
     await(id + " to exit", () -> ProcessHandle.of(pid).isEmpty());
     requireNonNull(running.remove(id)).close();
+  }
+
+  long pid(String id) {
+    return process(id).pid();
   }
 
   private ProcessHandle handle(String id) {

@@ -11,8 +11,14 @@ import picocli.CommandLine.Command;
     mixinStandardHelpOptions = true,
     showDefaultValues = true,
     scope = CommandLine.ScopeType.INHERIT,
-    description = "Compares builds under faults of the network and the disk.",
-    subcommands = {LeaderKill.class, SnapshotTransfer.class, Rollout.class, SlowDisk.class})
+    description = "Compares builds under faults of the network, the disk and the application.",
+    subcommands = {
+      LeaderKill.class,
+      SnapshotTransfer.class,
+      Rollout.class,
+      SlowDisk.class,
+      SickInstance.class
+    })
 public final class Faults {
 
   private Faults() {}

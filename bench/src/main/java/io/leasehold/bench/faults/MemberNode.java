@@ -28,6 +28,7 @@ final class MemberNode implements NodeCommands.Store {
 
   private final RaftLeases leases;
   private final String id;
+  private final Illness illness = new Illness();
   private final NodeCommands common = new NodeCommands(this);
 
   private MemberNode(RaftLeases leases, String id) {
@@ -63,6 +64,11 @@ final class MemberNode implements NodeCommands.Store {
       case "snapshot" -> join(leases.snapshot());
       case "fill" -> fill(Long.parseLong(words[1]));
       case "latency" -> medianAcquireNanos(Duration.parse(words[1]));
+      case "timed" -> acquireTimed(Duration.parse(words[1]));
+      case "console" -> illness.addConsole(words[1]);
+      case "block-console" -> illness.blockConsole(Duration.parse(words[1]));
+      case "spin" -> illness.spin(Integer.parseInt(words[1]), Duration.parse(words[2]));
+      case "flood" -> flood(Integer.parseInt(words[1]), Duration.parse(words[2]));
       default -> common.run(words);
     };
   }
@@ -100,6 +106,33 @@ final class MemberNode implements NodeCommands.Store {
         .acquire()
         .thenAccept(MemberNode::requireGranted)
         .thenApply(granted -> lease::checkAlive);
+  }
+
+  private long acquireTimed(Duration duration) {
+    return join(
+            leases
+                .timedLease(common.newName(), id)
+                .orElseThrow()
+                .acquire(duration)
+                .exceptionally(failure -> false))
+        ? 1
+        : 0;
+  }
+
+  /** Starts callers that acquire and release without a pause. */
+  private long flood(int callers, Duration duration) {
+    long endNanos = System.nanoTime() + duration.toNanos();
+    for (int i = 0; i < callers; i++) {
+      cycleUntil(endNanos);
+    }
+    return callers;
+  }
+
+  private void cycleUntil(long endNanos) {
+    if (System.nanoTime() - endNanos < 0) {
+      var unused =
+          acquire(common.newName()).whenCompleteAsync((granted, failure) -> cycleUntil(endNanos));
+    }
   }
 
   /** Holds leases with random values, which RocksDB cannot compress, of about this many bytes. */

@@ -3,10 +3,8 @@ package io.leasehold.bench.faults;
 import io.leasehold.harness.chaos.FaultNotPossibleException;
 import io.leasehold.harness.chaos.Shims;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -29,25 +27,6 @@ final class SlowDisk extends FaultBenchmark {
       description = "Duration of one more round in which all disks are slow; 0s for none.")
   Duration allSlow = Duration.ofSeconds(20);
 
-  /** Preloads the shim, with a control directory per node. */
-  private record Disks(Shims shims, Path directory) implements Hosts {
-
-    @Override
-    public List<String> prefix(String node) {
-      List<String> words = new ArrayList<>(List.of("env"));
-      shims.environment(control(node), 1).forEach((name, value) -> words.add(name + "=" + value));
-      return words;
-    }
-
-    void slow(String node, Duration sync) throws IOException, FaultNotPossibleException {
-      shims.setFsyncFault(Files.createDirectories(control(node)), "delay " + sync.toMillis());
-    }
-
-    private Path control(String node) {
-      return directory.resolve(node + "-control");
-    }
-  }
-
   SlowDisk() {
     super(3);
   }
@@ -57,7 +36,7 @@ final class SlowDisk extends FaultBenchmark {
     Shims shims = Shims.compile(work);
     for (int round = 0; round < rounds + (allSlow.isZero() ? 0 : 1); round++) {
       for (Subject subject : subjects) {
-        Disks disks = new Disks(shims, work.resolve(subject.name() + "-" + round));
+        ShimmedDisks disks = new ShimmedDisks(shims, work.resolve(subject.name() + "-" + round));
         try (Cluster cluster = closeLater(new Cluster(subject, disks.directory(), disks))) {
           cluster.start();
           if (round < rounds) {
@@ -70,7 +49,7 @@ final class SlowDisk extends FaultBenchmark {
     }
   }
 
-  private void slowLeader(Cluster cluster, Disks disks)
+  private void slowLeader(Cluster cluster, ShimmedDisks disks)
       throws IOException, FaultNotPossibleException {
     String row = cluster.name();
     String leader = cluster.leader();
@@ -95,7 +74,8 @@ final class SlowDisk extends FaultBenchmark {
     results.sample(row, "New terms", (double) (cluster.term() - term), 0);
   }
 
-  private void slowAll(Cluster cluster, Disks disks) throws IOException, FaultNotPossibleException {
+  private void slowAll(Cluster cluster, ShimmedDisks disks)
+      throws IOException, FaultNotPossibleException {
     String follower = Cluster.others(cluster.leader()).get(0);
     millis(cluster, follower, WARM_UP);
     long term = cluster.term();

@@ -74,6 +74,7 @@ record Part(String name, String command, int maxExitCode) {
               "faults.Faults snapshot --round-trip 0ms --megabytes 50 --rounds 2"),
           of("rollout", "faults.Faults rollout"),
           of("slow-disk", "faults.Faults disk --rounds 2"),
+          of("sick-instance", "faults.Faults sick --rounds 3"),
           of("http-renewals", "compare.HttpRenewals --warm-up 40"),
           new Part("http-two-connections", "clients.HttpFleets", 1),
           new Part("http-one-connection", "clients.HttpFleets --connections single", 1),

@@ -1,4 +1,4 @@
-package io.leasehold.bench.clients;
+package io.leasehold.bench.process;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -9,7 +9,7 @@ import java.util.List;
  * A Linux control group that limits its processes' CPU time, as a container runtime does. Needs
  * root. The JVM sees the limit, and sizes its thread pools and its collector for it.
  */
-final class CpuLimit implements AutoCloseable {
+public final class CpuLimit implements AutoCloseable {
 
   private static final Path ROOT = Path.of("/sys/fs/cgroup");
   private static final int PERIOD_MICROS = 100_000;
@@ -17,7 +17,7 @@ final class CpuLimit implements AutoCloseable {
   private final Path group;
 
   /** Creates the group of one process. */
-  CpuLimit(String name, double cores) throws IOException {
+  public CpuLimit(String name, double cores) throws IOException {
     boolean version1 = Files.exists(ROOT.resolve("cpu/cpu.cfs_quota_us"));
     long quota = Math.round(cores * PERIOD_MICROS);
     group =
@@ -33,16 +33,21 @@ final class CpuLimit implements AutoCloseable {
     } catch (IOException e) {
       close();
       throw new IOException(
-          "cannot limit CPU time with the control group %s (%s); run as root on Linux, or omit --member-cpu"
+          "cannot limit CPU time with the control group %s (%s); this option needs root on Linux"
               .formatted(group, e),
           e);
     }
   }
 
   /** Returns the prefix that runs a command in this group, under the same process id. */
-  List<String> prefix() {
+  public List<String> prefix() {
     return List.of(
         "sh", "-c", "echo $$ > \"$0\" && exec \"$@\"", group.resolve("cgroup.procs").toString());
+  }
+
+  /** Moves a running process into this group. */
+  public void add(long pid) throws IOException {
+    Files.writeString(group.resolve("cgroup.procs"), Long.toString(pid));
   }
 
   /** Removes the group. Its processes must have ended. */
