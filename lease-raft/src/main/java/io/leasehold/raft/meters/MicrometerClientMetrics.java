@@ -1,6 +1,7 @@
 package io.leasehold.raft.meters;
 
 import io.leasehold.LeaseLost;
+import io.leasehold.concurrent.LogQueue;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.DistributionSummary;
 import io.micrometer.core.instrument.Tags;
@@ -53,6 +54,7 @@ final class MicrometerClientMetrics implements ClientMetrics {
     registrations.gauge(NodeMeter.HELD, Tags.empty(), () -> held);
     registrations.gauge(NodeMeter.WAITING, Tags.empty(), () -> waiting);
     registrations.gauge(NodeMeter.UNSENT, Tags.empty(), () -> unsent);
+    registrations.counter(NodeMeter.LOG_DROPPED, Tags.empty(), LogQueue.SHARED::dropped);
   }
 
   /** The meters of one lease, or of all leases together. */

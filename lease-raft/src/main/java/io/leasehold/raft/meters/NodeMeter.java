@@ -65,6 +65,12 @@ public enum NodeMeter {
       "",
       "cause",
       "Watches that missed events and restarted from the current state"),
+  LOG_DROPPED(
+      "leasehold.log.dropped",
+      Kind.COUNTER,
+      "",
+      "",
+      "Log lines that this process dropped because its log was blocked, too slow or failing"),
   EVENTS(
       "leasehold.events", Kind.COUNTER, "", "kind", "Cluster-wide events applied by this member"),
   LEASES("leasehold.leases", Kind.GAUGE, "leases", "", "Leases held in the cluster"),

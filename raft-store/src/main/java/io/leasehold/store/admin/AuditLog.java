@@ -1,10 +1,14 @@
 package io.leasehold.store.admin;
 
+import io.leasehold.LeaseUnavailableException;
 import io.leasehold.concurrent.Futures;
+import io.leasehold.concurrent.LogQueue;
+import io.leasehold.store.ProposeException;
 import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.Command;
 import io.leasehold.store.logging.QueuedLogger;
 import io.leasehold.text.Quoted;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -14,8 +18,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Logs one caller's administrative requests. A request is logged before it is executed, so that no
- * change is missing if the member fails meanwhile. Thread-safe.
+ * Logs one caller's administrative requests. A request's line is queued before the request is
+ * executed, and is never dropped. No thread waits for the write, because requests arrive on event
+ * loops and in batches with renewals; a {@linkplain #rejection backlog} rejects new requests
+ * instead. Thread-safe.
  */
 public final class AuditLog {
 
@@ -58,9 +64,22 @@ public final class AuditLog {
     return new AuditLog(node, "HTTP client " + Quoted.line(address), attributed);
   }
 
+  /** Returns the reason if audited requests must be rejected now. */
+  public static Optional<String> rejection() {
+    return LogQueue.SHARED.isBacklogged()
+        ? Optional.of(
+            "the audit log has a backlog of at least %s lines; unblock the log's console or disk, or use another member"
+                .formatted(LogQueue.LINES_MAX))
+        : Optional.empty();
+  }
+
   /** Logs a revocation and runs it. Its batch is not logged again as a request of this process. */
   public <T> CompletionStage<T> revocation(
       Command.Revoke revoke, Supplier<CompletionStage<T>> request) {
+    Optional<String> rejection = rejection();
+    if (rejection.isPresent()) {
+      return CompletableFuture.failedFuture(new LeaseUnavailableException(rejection.get()));
+    }
     requested(describe(revoke));
     attributed.add(revoke);
     return CompletableFuture.completedFuture(request)
@@ -92,6 +111,10 @@ public final class AuditLog {
 
   /** Logs a request, runs it, and logs its outcome. */
   <T> CompletionStage<T> record(String what, Supplier<CompletionStage<T>> request) {
+    Optional<String> rejection = rejection();
+    if (rejection.isPresent()) {
+      return CompletableFuture.failedFuture(new ProposeException(rejection.get(), true, null));
+    }
     requested(what);
     CompletionStage<T> result;
     try {

@@ -1,5 +1,6 @@
 package io.leasehold.store.clients;
 
+import io.leasehold.store.admin.AuditLog;
 import io.leasehold.store.admission.PermittedNames;
 import io.leasehold.store.admission.Rights;
 import io.leasehold.store.core.Batch;
@@ -57,7 +58,7 @@ record CommandPolicy(SessionRange sessions, Rights rights, String name, int leas
     List<Command> commands = new ArrayList<>(batch.commands().size());
     int acquires = 0;
     for (Command command : batch.commands()) {
-      if (missingRight(command).isPresent()) {
+      if (obstacle(command).isPresent()) {
         commands.add(Placeholders.DENIED);
       } else if (command instanceof Command.Acquire acquire) {
         commands.add(++acquires <= claimsLeft ? scoped(acquire) : Placeholders.DENIED);
@@ -114,10 +115,16 @@ record CommandPolicy(SessionRange sessions, Rights rights, String name, int leas
   }
 
   private String reason(Command command, boolean isRetry, Optional<String> identityLimit) {
-    return missingRight(command)
+    return obstacle(command)
         .or(() -> identityLimit.filter(any -> command instanceof Command.Acquire))
         .orElseGet(
             () -> isRetry || !(command instanceof Command.Acquire) ? unknownReason() : overLimit());
+  }
+
+  /** Returns why a command must not reach the log, whatever the client's limits. */
+  private Optional<String> obstacle(Command command) {
+    return missingRight(command)
+        .or(() -> command instanceof Command.Revoke ? AuditLog.rejection() : Optional.empty());
   }
 
   /**

@@ -14,6 +14,7 @@ import io.leasehold.holder.NameFilter;
 import io.leasehold.raft.internal.transport.Transport;
 import io.leasehold.store.LeaseReading;
 import io.leasehold.store.LeaseStore;
+import io.leasehold.store.admin.AuditLog;
 import io.leasehold.store.core.Command;
 import io.leasehold.store.core.Reply;
 import java.time.Duration;
@@ -132,6 +133,12 @@ final class RaftInspector implements LeaseInspector, AcquireAndList {
       String name, long expectedToken, String reason, boolean unsafe) {
     checkName(name);
     Arguments.check("reason", LeaseLimits.faultInReason(reason));
+    // Rejected here, because the store could reject only the whole batch, with its renewal.
+    Optional<String> rejection = AuditLog.rejection();
+    if (rejection.isPresent()) {
+      return CompletableFuture.failedFuture(
+          Rejections.of("Cannot revoke lease '%s'".formatted(name), rejection.get()));
+    }
     return onCallbacks(
         client
             .admin()
