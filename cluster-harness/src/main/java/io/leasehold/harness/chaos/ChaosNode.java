@@ -60,6 +60,10 @@ final class ChaosNode {
     return launch.control();
   }
 
+  Path logBlocker() {
+    return launch.logBlocker();
+  }
+
   Path logFile() {
     return env.settings().folder().resolve(id + ".log");
   }

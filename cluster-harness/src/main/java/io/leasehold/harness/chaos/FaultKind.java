@@ -25,6 +25,7 @@ enum FaultKind {
   POWER("one or all nodes lose power and their unsynced writes"),
   WIPE("a node loses its data directory and is added again"),
   HEAP("the application fills a node's heap for a few seconds"),
+  LOG("a node's console blocks, and with it every thread that writes there"),
   LARGE_SESSION("a follower holds 11,000 leases and receives a burst of hand-overs"),
   CLIENT_KILL("a remote client is killed with SIGKILL and restarted"),
   CLIENT_PAUSE("a remote client is paused"),

@@ -280,6 +280,13 @@ record FaultPlan(List<Planned> faults, Duration end) {
               yield millis(1_500, 6_000);
             }
             case DISK, HEAP -> millis(1_500, 5_000);
+            case LOG -> {
+              if (random.nextBoolean()) {
+                parameters.put(AT, LEADER);
+              }
+              // Some outlast the TTL of the steady leases.
+              yield millis(5_000, 12_000);
+            }
             // The process runs on beside later faults; see Duplicates.
             case STRAY, CLONE -> Duration.ZERO;
             case POWER -> {

@@ -4,6 +4,8 @@ import io.leasehold.harness.chaos.FaultPlan.Planned;
 import io.leasehold.harness.chaos.Network.Undo;
 import io.leasehold.harness.check.history.HistoryEvent.Fault;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -188,6 +190,7 @@ final class FaultRunner {
           DRIFT,
           FSYNC,
           DISK,
+          LOG,
           LARGE_SESSION,
           STRAY,
           CLONE ->
@@ -206,7 +209,18 @@ final class FaultRunner {
           false;
       case CLIENT_PAUSE, CLIENT_PARTITION, CLIENT_LINK -> true;
       case POWER -> fault.parameter("scope").equals("all");
-      case PAUSE, PARTITION, HOLDER, LEADER, SLOW, DELAY, LOSSY, FSYNC, DISK, RESTART_ALL, HEAP ->
+      case PAUSE,
+          PARTITION,
+          HOLDER,
+          LEADER,
+          SLOW,
+          DELAY,
+          LOSSY,
+          FSYNC,
+          DISK,
+          RESTART_ALL,
+          HEAP,
+          LOG ->
           true;
     };
   }
@@ -288,6 +302,10 @@ final class FaultRunner {
           restart(victim);
         };
       }
+      case LOG -> {
+        Path blocker = Files.writeString(victim.logBlocker(), "");
+        yield () -> Files.deleteIfExists(blocker);
+      }
       default -> throw new IllegalStateException(fault.kind() + " is done to processes");
     };
   }
@@ -338,6 +356,7 @@ final class FaultRunner {
       case TRANSFER, LARGE_SESSION -> "the node's API";
       case WALL, FSYNC -> "a preloaded library";
       case DISK -> "a small ext4, filled";
+      case LOG -> "a standard error stream that blocks";
       case DRIFT -> "libfaketime";
       case KILL, PAUSE, RESTART, RESTART_ALL, CLIENT_KILL, CLIENT_PAUSE -> "signals";
       case WIPE -> "a signal, then deletion of the data directory";

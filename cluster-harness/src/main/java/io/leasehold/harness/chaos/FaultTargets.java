@@ -60,7 +60,8 @@ final class FaultTargets {
       // Any node counts as a holder, since all hold leases nearly all the time. Prefer a follower,
       // which is more likely to expose a bug.
       case HOLDER, LARGE_SESSION -> chosenOr(chosen, node -> node.isReady() && !node.leads());
-      case PARTITION, SLOW, DELAY, LOSSY, WALL, DRIFT, FSYNC, DISK, STRAY, CLONE -> List.of(chosen);
+      case PARTITION, SLOW, DELAY, LOSSY, WALL, DRIFT, FSYNC, DISK, LOG, STRAY, CLONE ->
+          List.of(chosen);
     };
   }
 

@@ -21,6 +21,11 @@ record NodeLaunch(String id, int place, double rate, @Nullable NodeDisk disk, Ru
     return env.work().resolve(id + "-control");
   }
 
+  /** The file whose existence blocks the process' standard error. */
+  Path logBlocker() {
+    return control().resolve("log-blocked");
+  }
+
   /** The command for one start, which records its history in {@code part}. */
   List<String> command(int run, Path part) {
     List<String> command = new ArrayList<>(env.network().prefix(id));
@@ -37,6 +42,7 @@ record NodeLaunch(String id, int place, double rate, @Nullable NodeDisk disk, Ru
             "--run", String.valueOf(run),
             "--position", String.valueOf(place + 1),
             "--history", part.toString(),
+            "--log-blocker", logBlocker().toString(),
             "--guarded", env.guarded().toString(),
             "--leases", String.valueOf(env.settings().leases()),
             "--ttl-millis", String.valueOf(env.settings().ttl().toMillis()),

@@ -100,6 +100,7 @@ final class ReplacementTally {
       limited++;
     } else if (state != State.MISSED) {
       automatic++;
+      started.add(member); // A blocked log may have held back the leader's line.
     }
     state = State.NONE;
   }

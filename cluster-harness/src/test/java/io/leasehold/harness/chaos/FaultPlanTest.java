@@ -127,6 +127,15 @@ class FaultPlanTest {
   }
 
   @Test
+  void aboutHalfOfBlockedLogsTargetTheLeader() {
+    List<Planned> faults =
+        FaultPlan.of(7, Duration.ofMinutes(10), Set.of(FaultKind.LOG), 3).faults();
+    int third = faults.size() / 3;
+
+    assertThat(faults).filteredOn(Planned::targetsLeader).hasSizeBetween(third, 2 * third);
+  }
+
+  @Test
   void onlyLongRunsHaveLongPauses() {
     Set<FaultKind> pauses = EnumSet.of(FaultKind.PAUSE);
 

@@ -1,6 +1,7 @@
 package io.leasehold.harness.chaos.workload;
 
 import io.leasehold.LeaseProvider;
+import io.leasehold.concurrent.LogQueue;
 import io.leasehold.raft.RaftLeases;
 import io.leasehold.store.Member;
 import io.leasehold.store.StoreStatus;
@@ -103,6 +104,7 @@ final class MemberRole implements Role {
                 responses.println("@dismissed");
               }
               responses.println("@failed " + why.replace('\n', ' '));
+              LogQueue.SHARED.flush();
               Runtime.getRuntime().halt(WorkloadCommand.STORE_FAILED);
             });
   }

@@ -94,6 +94,9 @@ public final class WorkloadCommand implements Callable<Integer> {
   @Option(names = "--history", required = true)
   private Path history;
 
+  @Option(names = "--log-blocker", required = true)
+  private Path logBlocker;
+
   @Option(names = "--guarded", required = true)
   private Path guarded;
 
@@ -124,6 +127,7 @@ public final class WorkloadCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
+    BlockableConsole.install(logBlocker);
     responses.println("@hello " + ProcessHandle.current().pid() + " " + System.nanoTime());
     List<Member> all = Member.parseAll(members);
     HistoryWriter writer = HistoryWriter.fragment(history);
