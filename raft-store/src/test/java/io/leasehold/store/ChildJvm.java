@@ -3,6 +3,7 @@ package io.leasehold.store;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leasehold.concurrent.LogQueue;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -86,8 +87,10 @@ public final class ChildJvm {
       main.invoke(null, arguments);
     } catch (ReflectiveOperationException e) {
       e.printStackTrace();
+      LogQueue.SHARED.flush();
       System.exit(1);
     }
+    LogQueue.SHARED.flush();
     System.exit(0);
   }
 }

@@ -2,6 +2,7 @@ package io.leasehold.raft.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leasehold.concurrent.LogQueue;
 import io.leasehold.raft.RaftLeases;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -81,12 +82,12 @@ final class QuietLoggingIT {
 
     @Override
     public void run(Path root) {
-      System.out.println("START");
+      mark("START");
       List<RaftLeases> nodes = Nodes.cluster(root, IDS.toArray(String[]::new));
       RaftLeases leader = nodes.get(0);
       Nodes.makeLeader(leader);
 
-      System.out.println("DOWN");
+      mark("DOWN");
       nodes.get(2).close();
       Duration down = Duration.ofSeconds(Long.getLong("down.seconds"));
       Nodes.await("n3 has been down for " + down)
@@ -94,15 +95,20 @@ final class QuietLoggingIT {
           .atMost(down.plusMinutes(1))
           .until(() -> Nodes.health(leader).serves());
 
-      System.out.println("BACK");
+      mark("BACK");
       RaftLeases back = Nodes.start(root, "n3", leader.status().members());
       Nodes.awaitServing(back);
 
-      System.out.println("CLOSE");
+      mark("CLOSE");
       leader.close();
       nodes.get(1).close();
       back.close();
-      System.out.println("END");
+      mark("END");
+    }
+
+    private static void mark(String phase) {
+      LogQueue.SHARED.flush();
+      System.out.println(phase);
     }
   }
 }
