@@ -155,6 +155,42 @@ final class LauncherIT {
   }
 
   @Test
+  void nodeLoadsItsClassesFromTheArchive() throws Exception {
+    HostPort http = new HostPort(HostPort.LOOPBACK, FreePorts.next());
+    environment.put(OPTIONS, "-Xshare:on -Xlog:class+load");
+    String members = "--members=n1=127.0.0.1:" + FreePorts.next();
+
+    start("node", LAUNCHER, "node", "--id=n1", members, "--dir=data", "--http=" + http);
+
+    await().atMost(Duration.ofMinutes(1)).until(NodeClient.of(http)::isHealthy);
+    List<String> archived =
+        Pattern.compile("(\\S+) source: shared objects file")
+            .matcher(Files.readString(directory.resolve("node.out")))
+            .results()
+            .map(line -> line.group(1))
+            .toList();
+    assertThat(archived)
+        .contains(
+            "io.leasehold.store.ratis.LeaseStateMachine",
+            "org.apache.ratis.server.impl.RaftServerImpl",
+            "org.rocksdb.RocksDB",
+            "io.vertx.core.impl.VertxImpl");
+  }
+
+  @Test
+  void failedTrainingRunKeepsThePreviousArchiveAndLeavesNoFiles() throws Exception {
+    Path home = copyLauncher(); // without the jar
+    Path archive = Files.writeString(home.resolve("leasehold-server.jsa"), "previous");
+
+    Result result = run(home.resolve("leasehold"), "--create-archive");
+
+    assertThat(result.code()).isNotZero();
+    assertThat(result.err()).contains("TrainingRun");
+    assertThat(archive).hasContent("previous");
+    assertThat(home.toFile().list()).containsOnly("leasehold", "leasehold-server.jsa");
+  }
+
+  @Test
   void ignoresAStaleClassDataArchiveSilently() throws Exception {
     Path home = copyLauncher();
     Files.copy(
