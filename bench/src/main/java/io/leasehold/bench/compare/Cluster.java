@@ -19,6 +19,7 @@ final class Cluster implements Subject, AutoCloseable {
   private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
   private static final Duration RECIPE_TIMEOUT = Duration.ofSeconds(90);
+  private static final Duration HOLD_TIMEOUT = Duration.ofMinutes(30);
 
   /**
    * The parameters of a round.
@@ -26,8 +27,9 @@ final class Cluster implements Subject, AutoCloseable {
    * @param window the measured time, which follows a ramp-up of a quarter of its length
    * @param connections the number of clients that remote callers share
    * @param blocking whether each caller has a thread
+   * @param held the number of other leases that the cluster holds throughout
    */
-  record Load(Duration window, int connections, boolean blocking) {}
+  record Load(Duration window, int connections, boolean blocking, int held) {}
 
   private final Candidate candidate;
   private final Load load;
@@ -69,8 +71,21 @@ final class Cluster implements Subject, AutoCloseable {
       worker.processes().forEach(processes::add);
     }
     leader(false);
+    if (load.held > 0) {
+      hold(workers.subList(0, store.isEmbedded() ? Site.NODES : 1));
+    }
     for (ProcessHandle process : processes) {
       cpu.add(process.pid());
+    }
+  }
+
+  /** Spreads the held leases, so that no holder's heap is much larger than the others'. */
+  private void hold(List<WorkerProcess> holders) throws IOException, InterruptedException {
+    for (int i = 0; i < holders.size(); i++) {
+      holders.get(i).send(new Worker.Hold((load.held + i) / holders.size()));
+    }
+    for (WorkerProcess holder : holders) {
+      holder.receive(Boolean.class, HOLD_TIMEOUT);
     }
   }
 

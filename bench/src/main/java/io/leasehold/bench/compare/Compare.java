@@ -93,6 +93,9 @@ public final class Compare implements Callable<Integer> {
   @Option(names = "--blocking", description = "Give each caller a thread.")
   private boolean blocking;
 
+  @Option(names = "--held", description = "Other leases that each cluster holds throughout.")
+  private int held;
+
   @Option(
       names = "--jvm-option",
       paramLabel = "[STORE:]OPTION",
@@ -222,7 +225,7 @@ public final class Compare implements Callable<Integer> {
         new Comparison.Plan(
             candidates,
             rows.stream().distinct().sorted().toList(),
-            new Cluster.Load(duration, connections, blocking),
+            new Cluster.Load(duration, connections, blocking, held),
             rounds,
             warmUp,
             coldRounds,
@@ -287,6 +290,7 @@ public final class Compare implements Callable<Integer> {
               + "'; use -OPTION, or STORE:-OPTION with one of "
               + names());
     }
+    require(held >= 0, "--held is " + held + "; use 0 or more");
     require(rounds >= 1 && rounds <= 1000, "--rounds is " + rounds + "; use 1 to 1000");
     require(
         coldRounds >= 1 && coldRounds <= 1000,

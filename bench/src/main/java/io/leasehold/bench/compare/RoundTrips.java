@@ -178,7 +178,7 @@ public final class RoundTrips implements Callable<Integer> {
       return;
     }
     settings.get(0).applyTo(delays);
-    try (Cluster cluster = new Cluster(candidate, new Cluster.Load(duration, 1, true))) {
+    try (Cluster cluster = new Cluster(candidate, new Cluster.Load(duration, 1, true, 0))) {
       cluster.start(folder, List.of(Scenario.REMOTE_64));
       var unusedFirst = cluster.runLatency(LatencyRow.READ, 0);
       var unused = cluster.runLatency(LatencyRow.FOLLOWER_40, (int) warmUp.dividedBy(duration));

@@ -12,6 +12,7 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -35,10 +36,12 @@ final class Worker {
 
   private static final Duration GRACE = Duration.ofSeconds(5);
   private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(15);
+  private static final int HOLDS_IN_FLIGHT = 200;
 
   @JsonTypeInfo(use = JsonTypeInfo.Id.NAME)
   @JsonSubTypes({
     @JsonSubTypes.Type(FindLeader.class),
+    @JsonSubTypes.Type(Hold.class),
     @JsonSubTypes.Type(Prepare.class),
     @JsonSubTypes.Type(Run.class),
     @JsonSubTypes.Type(RunPaced.class),
@@ -50,6 +53,9 @@ final class Worker {
 
   /** Returns the leader's node number. */
   record FindLeader(boolean restore) implements Request {}
+
+  /** Acquires leases and keeps them until the worker exits. */
+  record Hold(int count) implements Request {}
 
   /** Connects callers, so that the round does not include connection setup. */
   record Prepare(List<CallerId> callers) implements Request {}
@@ -82,6 +88,7 @@ final class Worker {
   private final Endpoint endpoint;
   private final RecipeCalls recipeCalls;
   private final Map<CallerId, Contender> contenders = new HashMap<>();
+  private final List<Contender> held = new ArrayList<>();
 
   private Worker(Site site) {
     number = site.worker();
@@ -127,6 +134,12 @@ final class Worker {
       }
       return Patience.until("an election", ELECTION_TIMEOUT, endpoint::leader);
     }
+    if (request instanceof Hold hold) {
+      while (held.size() < hold.count) {
+        hold(Math.min(HOLDS_IN_FLIGHT, hold.count - held.size()));
+      }
+      return true;
+    }
     if (request instanceof Prepare prepare) {
       prepare.callers.forEach(this::contender);
       return true;
@@ -156,6 +169,18 @@ final class Worker {
       }
     }
     return loop.finish(GRACE);
+  }
+
+  private void hold(int count) {
+    List<CompletableFuture<Boolean>> grants = new ArrayList<>();
+    for (int i = 0; i < count; i++) {
+      Contender holder = endpoint.contender(0, "held" + number + "-" + held.size(), "holder");
+      held.add(holder);
+      grants.add(holder.acquire().toCompletableFuture());
+    }
+    if (!grants.stream().allMatch(CompletableFuture::join)) {
+      throw new IllegalStateException("a lease of --held was denied");
+    }
   }
 
   private Contender contender(CallerId caller) {

@@ -41,11 +41,14 @@ public final class Waits implements Callable<Integer> {
     CLOSE,
     FAILOVER,
     HEAP,
+    LOG_HEAP,
     RESTART
   }
 
   private static final int WARM_UP_CYCLES = 2_000;
   private static final int HEAP_LEASES = 20_000;
+  private static final int LOG_HEAP_LOCKS = 200_000;
+  private static final int LOCKS_PER_SAMPLE = 10_000;
   private static final Duration BETWEEN_CALLS = Duration.ofMillis(30);
   private static final Duration IDLE_WINDOW = Duration.ofSeconds(5);
 
@@ -56,7 +59,7 @@ public final class Waits implements Callable<Integer> {
   @Nullable Path otherJar;
 
   @Option(names = "--rows", split = ",", description = "The rows to measure.")
-  Set<Row> rows = EnumSet.allOf(Row.class);
+  Set<Row> rows = EnumSet.complementOf(EnumSet.of(Row.LOG_HEAP));
 
   @Option(names = "--rounds", description = "Rounds per row.")
   int rounds = 3;
@@ -127,6 +130,13 @@ public final class Waits implements Callable<Integer> {
     }
     if (rows.contains(Row.HEAP)) {
       compare("holder's heap per lease, bytes", own, other, Waits::heapPerLease);
+    }
+    if (rows.contains(Row.LOG_HEAP)) {
+      for (int locks = LOCKS_PER_SAMPLE; locks <= LOG_HEAP_LOCKS; locks += LOCKS_PER_SAMPLE) {
+        Pairs pairs = new Pairs();
+        pairs.add(heapAfterLocks(own), other == null ? Double.NaN : heapAfterLocks(other));
+        print("largest live heap after " + locks + " single locks, MB", pairs);
+      }
     }
   }
 
@@ -211,6 +221,13 @@ public final class Waits implements Callable<Integer> {
     nodes.ask(holder, "hold " + HEAP_LEASES);
     long after = nodes.ask(holder, "heap") - nodes.ask(followers.get(1), "heap");
     return (after - before) / (double) HEAP_LEASES;
+  }
+
+  /** Runs one caller on the leader, and returns the largest live heap of a member, in MB. */
+  private static double heapAfterLocks(Nodes nodes) {
+    nodes.start();
+    nodes.ask(nodes.leader(), "lock " + LOCKS_PER_SAMPLE);
+    return nodes.ids().stream().mapToLong(id -> nodes.ask(id, "heap")).max().orElseThrow() / 1e6;
   }
 
   private void compareRestarts(Path work) {

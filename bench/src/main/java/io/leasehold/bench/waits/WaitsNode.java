@@ -60,6 +60,7 @@ final class WaitsNode {
       case "health" -> nanos(() -> require(leases.health().thenApply(NodeHealth::serves)));
       case "watch" -> watch();
       case "warm" -> nanos(() -> warmUp(Integer.parseInt(words[1])));
+      case "lock" -> nanos(() -> lock(Integer.parseInt(words[1])));
       case "hold" -> nanos(() -> hold(Integer.parseInt(words[1])));
       case "held" -> join(find("shard-" + words[1])) ? 1 : 0;
       case "heap" -> liveHeap();
@@ -111,6 +112,12 @@ final class WaitsNode {
   private void warmUp(int cycles) {
     for (int i = 0; i < cycles; i++) {
       var unused = i % 2 == 0 ? find("free") : leases.health();
+      acquire();
+    }
+  }
+
+  private void lock(int count) {
+    for (int i = 0; i < count; i++) {
       acquire();
     }
   }

@@ -17,6 +17,7 @@ final class CompareTest {
     "--recipes --stores=floor, No recipes for store 'floor'",
     "--recipes --rows=dc-1, --rows does not apply",
     "--rounds=0, --rounds is 0",
+    "--held=-1, --held is -1",
     "--duration=1ms, at least 50ms",
     "--build=old=missing.jar, No Leasehold classes in 'missing.jar'",
     "--build=floor=old.jar, Invalid build name 'floor'",
