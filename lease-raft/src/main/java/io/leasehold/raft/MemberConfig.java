@@ -205,7 +205,7 @@ public final class MemberConfig {
     return with(base.store().withReadTimeout(timeout));
   }
 
-  /** Returns the log growth that triggers a snapshot. */
+  /** Returns the log growth that triggers a snapshot. Many small entries trigger one sooner. */
   public long snapshotLogBytes() {
     return base.store().snapshotLogBytes();
   }

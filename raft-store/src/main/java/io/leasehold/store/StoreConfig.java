@@ -32,8 +32,9 @@ import org.jspecify.annotations.Nullable;
  *     starts an election; the heartbeat interval is half of it
  * @param electionTimeoutMax the maximum of that time
  * @param readTimeout how long a read waits for this replica to catch up
- * @param snapshotLogBytes the log growth that triggers a snapshot. The log is compacted up to the
- *     previous snapshot, so it occupies two to three times this size
+ * @param snapshotLogBytes the log growth that triggers a snapshot. So does one entry per KiB of
+ *     this size, but no fewer than 16,384 entries. The log is compacted up to the previous
+ *     snapshot, so it occupies up to three times this size
  * @param closeTimeout how long closing waits for a leadership transfer
  * @param listener whether this node is a non-voting member. It serves requests like any other. The
  *     role is fixed for the life of the data directory

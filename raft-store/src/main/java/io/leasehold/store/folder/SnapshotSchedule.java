@@ -4,8 +4,11 @@ import io.leasehold.time.Ticker;
 import java.time.Duration;
 
 /**
- * Decides when a snapshot is due: after a number of log bytes, or after an interval if the log has
- * grown. Thread-safe, except for {@link #applied}.
+ * Decides when a snapshot is due: after a number of log bytes or entries, or after an interval if
+ * the log has grown. Thread-safe, except for {@link #applied}.
+ *
+ * <p>The entries are limited because Ratis keeps an index record on the heap for each one until the
+ * log is purged. That record is several times as large as the entry of a single acquire.
  */
 public final class SnapshotSchedule {
 
@@ -14,12 +17,21 @@ public final class SnapshotSchedule {
 
   private static final long REST_NANOS_MAX = Duration.ofSeconds(3).toNanos();
 
+  /** The lowest limit on entries, so that a small byte limit alone decides. */
+  private static final long ENTRIES_LEAST = 16_384;
+
+  /** A larger byte limit raises the limit on entries, so that it still retains a longer log. */
+  private static final long BYTES_PER_ENTRY = 1_024;
+
   private final long logBytesMax;
+  private final long entriesMax;
   private final long intervalNanos;
   private final Ticker ticker;
 
   private volatile long logged;
   private volatile long loggedBefore;
+  private volatile long entries;
+  private volatile long entriesBefore;
   private volatile long beganNanos;
   private volatile long newestNanos;
   private volatile long restedNanos;
@@ -30,6 +42,7 @@ public final class SnapshotSchedule {
 
   public SnapshotSchedule(long logBytesMax, Duration interval, Ticker ticker) {
     this.logBytesMax = logBytesMax;
+    this.entriesMax = Math.max(ENTRIES_LEAST, logBytesMax / BYTES_PER_ENTRY);
     this.intervalNanos = interval.toNanos();
     this.ticker = ticker;
     this.beganNanos = ticker.nanos();
@@ -37,15 +50,18 @@ public final class SnapshotSchedule {
     this.restedNanos = ticker.nanos();
   }
 
-  /** Counts applied log bytes. Called only on the apply thread. */
+  /** Counts an applied entry of this size. Called only on the apply thread. */
   @SuppressWarnings("NonAtomicVolatileUpdate") // one thread writes
   public void applied(long bytes) {
     logged += bytes;
+    entries++;
   }
 
   boolean isDue() {
     long since = logged - loggedBefore;
-    return since >= logBytesMax || (since > 0 && ticker.nanos() - beganNanos >= intervalNanos);
+    return since >= logBytesMax
+        || entries - entriesBefore >= entriesMax
+        || (since > 0 && ticker.nanos() - beganNanos >= intervalNanos);
   }
 
   /** Returns how long a requested snapshot must wait; not positive if it may start. */
@@ -56,6 +72,7 @@ public final class SnapshotSchedule {
   /** Records the start of a snapshot; later entries count toward the next one. */
   void begun() {
     loggedBefore = logged;
+    entriesBefore = entries;
     beganNanos = ticker.nanos();
   }
 

@@ -26,7 +26,9 @@ import org.apache.ratis.util.TimeDuration;
 /** Sets every relevant Ratis option explicitly, because defaults can change between versions. */
 final class RatisSettings {
 
+  private static final long SEGMENT_BYTES = 512 << 10;
   private static final long SEGMENT_BYTES_MAX = 8 << 20;
+  private static final int SEGMENTS_PER_SNAPSHOT = 32;
 
   private RatisSettings() {}
 
@@ -125,8 +127,7 @@ final class RatisSettings {
     // If Ratis chains appends ("compose"), one failed append, such as one reordered by a reconnect,
     // fails all later ones until a restart. Appends would also escape the lock of AtomicAppends.
     RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(properties, false);
-    // The log is dropped segment by segment.
-    long segment = Math.min(SEGMENT_BYTES_MAX, config.snapshotLogBytes() / 2);
+    long segment = segmentBytes(config.snapshotLogBytes());
     RaftServerConfigKeys.Log.setSegmentSizeMax(properties, SizeInBytes.valueOf(segment));
     // Each term preallocates a segment; 64 kB keeps an idle node's data directory small.
     RaftServerConfigKeys.Log.setPreallocatedSize(
@@ -137,6 +138,16 @@ final class RatisSettings {
     RaftServerConfigKeys.Log.setSegmentCacheSizeMax(properties, SizeInBytes.valueOf("16MB"));
     RaftServerConfigKeys.Log.setQueueElementLimit(properties, 4_096);
     RaftServerConfigKeys.Log.setQueueByteLimit(properties, SizeInBytes.valueOf("32MB"));
+  }
+
+  /**
+   * Ratis caches and purges whole segments, and never the open one, so small segments keep the heap
+   * small. They grow with a log that is longer than the default, to limit the number of files. The
+   * size applies only to writing: a larger entry or an existing larger segment is valid.
+   */
+  private static long segmentBytes(long snapshotLogBytes) {
+    long small = Math.min(SEGMENT_BYTES, snapshotLogBytes / 2);
+    return Math.min(SEGMENT_BYTES_MAX, Math.max(small, snapshotLogBytes / SEGMENTS_PER_SNAPSHOT));
   }
 
   private static void replication(RaftProperties properties) {

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.leasehold.time.VirtualTime;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class SnapshotScheduleTest {
 
@@ -17,6 +19,29 @@ final class SnapshotScheduleTest {
     assertThat(schedule.isDue()).isFalse();
     schedule.applied(1);
     assertThat(schedule.isDue()).isTrue();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "16777216, 64, 16384",
+    "16777216, 1024, 16384",
+    "16777216, 4096, 4096",
+    "268435456, 64, 262144",
+    "4194304, 64, 16384",
+    "1048576, 128, 8192",
+    "4096, 64, 64"
+  })
+  void isDueAtTheFirstOfTheByteAndEntryLimits(long logBytes, int entryBytes, int entries) {
+    SnapshotSchedule limited = new SnapshotSchedule(logBytes, Duration.ofHours(1), time);
+    for (int snapshot = 0; snapshot < 2; snapshot++) {
+      for (int i = 1; i < entries; i++) {
+        limited.applied(entryBytes);
+      }
+      assertThat(limited.isDue()).isFalse();
+      limited.applied(entryBytes);
+      assertThat(limited.isDue()).isTrue();
+      limited.begun();
+    }
   }
 
   @Test
