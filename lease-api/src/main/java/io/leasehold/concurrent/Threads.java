@@ -47,5 +47,39 @@ public final class Threads {
     return task -> daemon(prefix + "-" + created.incrementAndGet(), task);
   }
 
+  /**
+   * Starts a thread, or returns false if the process is at its limit of threads. The same thread
+   * may then be started later.
+   */
+  public static boolean tryStart(Thread thread) {
+    try {
+      thread.start();
+      return true;
+    } catch (OutOfMemoryError e) {
+      if (isShortage(e)) {
+        return false;
+      }
+      throw e;
+    }
+  }
+
+  /**
+   * Returns whether the operating system has refused a thread. The JVM reports that with the same
+   * type as a full heap, but it can happen only where a thread is started.
+   */
+  public static boolean isShortage(Throwable failure) {
+    if (!(failure instanceof OutOfMemoryError)) {
+      return false;
+    }
+    try {
+      StackTraceElement[] frames = failure.getStackTrace();
+      return frames.length > 0
+          && frames[0].getClassName().equals(Thread.class.getName())
+          && frames[0].getMethodName().startsWith("start");
+    } catch (OutOfMemoryError heapIsFull) {
+      return false;
+    }
+  }
+
   private Threads() {}
 }

@@ -91,7 +91,12 @@ record Contender(
     CompletableFuture<Boolean> due = new CompletableFuture<>();
     var unused =
         due.completeOnTimeout(true, delay.toNanos(), TimeUnit.NANOSECONDS)
-            .thenRun(() -> Threads.daemon("lease-timeout", task).start());
+            .thenRun(
+                () -> {
+                  if (!Threads.tryStart(Threads.daemon("lease-timeout", task))) {
+                    task.run();
+                  }
+                });
     return () -> due.cancel(false);
   }
 }

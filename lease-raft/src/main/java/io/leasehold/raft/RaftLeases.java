@@ -43,6 +43,7 @@ import io.leasehold.time.ExecutorTimer;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -488,6 +489,8 @@ public final class RaftLeases implements LeaseProvider {
       ClientMetrics metrics = measure(store, assembly);
       ExecutorTimer timer = new ExecutorTimer("lease-timer-" + store.node(), store::abort);
       assembly.closeLast(timer);
+      var unused =
+          timer.schedule(Duration.ZERO, () -> {}); // Starts its thread while that is possible.
       ClientRuntime runtime =
           assembly.startRuntime(timer, new WorkerThreads(), callbacks, store::abort);
       assembly.closeLast(JvmExitBlocker.start(store.node()));

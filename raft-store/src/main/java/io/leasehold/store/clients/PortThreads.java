@@ -41,6 +41,9 @@ final class PortThreads implements Executor, Timer, AutoCloseable {
             : loop;
     this.reader = Executors.newSingleThreadExecutor(Threads.daemons(name + "-reads"));
     this.counter = Executors.newSingleThreadExecutor(Threads.daemons(name + "-quotas"));
+    // Start the threads now, so that no request depends on the process having one to spare.
+    reader.execute(() -> {});
+    counter.execute(() -> {});
   }
 
   @Override

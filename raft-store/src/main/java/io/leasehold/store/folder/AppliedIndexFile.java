@@ -58,7 +58,13 @@ final class AppliedIndexFile implements AutoCloseable {
   /** Records an index asynchronously, unless a later one is recorded. */
   void advanceTo(long entry) {
     if (entry > index) {
-      writer.execute(() -> write(Math.max(entry, index)));
+      try {
+        writer.execute(() -> write(Math.max(entry, index)));
+      } catch (OutOfMemoryError e) {
+        if (!Threads.isShortage(e)) { // The next call retries.
+          throw e;
+        }
+      }
     }
   }
 

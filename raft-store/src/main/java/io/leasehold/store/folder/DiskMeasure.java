@@ -55,7 +55,10 @@ public final class DiskMeasure {
     if (refresh
         && ticker.nanos() - measuredNanos >= PAUSE.toNanos()
         && measuring.compareAndSet(false, true)) {
-      Threads.daemon("leasehold-" + node + "-disk", this::measure).start();
+      if (!Threads.tryStart(Threads.daemon("leasehold-" + node + "-disk", this::measure))) {
+        measuredNanos = ticker.nanos();
+        measuring.set(false);
+      }
     }
     return found;
   }

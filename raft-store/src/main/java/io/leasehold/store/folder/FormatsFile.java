@@ -59,7 +59,7 @@ public final class FormatsFile {
   public synchronized void save(Map<String, Integer> formats) {
     if (!closed && !formats.equals(saved) && (writer == null || !writer.isAlive())) {
       writer = Threads.named("leasehold-" + node + "-formats", () -> write(formats));
-      writer.start();
+      boolean unused = Threads.tryStart(writer);
     }
   }
 

@@ -57,7 +57,10 @@ public final class ReleasesFile {
   /** Replaces the file, or deletes it if there are no batches. Gives up on a stalled disk. */
   public void save(List<Batch> batches) {
     Thread writer = Threads.daemon("leasehold-" + node + "-releases", () -> write(batches));
-    writer.start();
+    if (!Threads.tryStart(writer)) {
+      write(batches);
+      return;
+    }
     try {
       writer.join(WRITE_MILLIS_MAX);
     } catch (InterruptedException e) {

@@ -94,7 +94,9 @@ final class SentSnapshot implements SnapshotInfo {
     CompletableFuture<List<FileInfo>> known = verified;
     if (known == null || (!awaited && now - askedNanos > IDLE_MAX.toNanos())) {
       CompletableFuture<List<FileInfo>> read = new CompletableFuture<>();
-      Threads.daemon("leasehold-snapshot-check", () -> read(read)).start();
+      if (!Threads.tryStart(Threads.daemon("leasehold-snapshot-check", () -> read(read)))) {
+        throw new NotSentException(this + " cannot be verified until a thread is available");
+      }
       awaited = true;
       known = read;
       verified = read;

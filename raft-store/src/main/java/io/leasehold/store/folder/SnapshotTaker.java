@@ -142,7 +142,11 @@ public final class SnapshotTaker implements AutoCloseable {
       }
       Thread taking =
           Threads.daemon("leasehold-" + nodeId + "-snapshot", () -> take(taken, replacements));
-      taking.start();
+      if (!Threads.tryStart(taking)) {
+        refuse(
+            taken, "no thread is available for a snapshot; check the process's thread limit", null);
+        return taken;
+      }
       inProgress = taken;
       thread = taking;
       schedule.begun();

@@ -27,7 +27,9 @@ public final class HandshakeThreads {
   private final Deque<Runnable> first = new ArrayDeque<>();
   private final Queue<Runnable> later = new ArrayDeque<>();
 
-  /** The pool's tasks that have not started; never fewer than the queued steps. */
+  /**
+   * The pool's tasks that have not started; fewer than the queued steps only for lack of threads.
+   */
   private int scheduled;
 
   HandshakeThreads(Executor pool) {
@@ -64,9 +66,15 @@ public final class HandshakeThreads {
 
   private synchronized void submit(Queue<Runnable> queue, Runnable step) {
     queue.add(step);
-    if (scheduled < first.size() + later.size()) {
-      pool.execute(() -> next().ifPresent(Runnable::run));
-      scheduled++;
+    try {
+      while (scheduled < first.size() + later.size()) {
+        pool.execute(() -> next().ifPresent(Runnable::run));
+        scheduled++;
+      }
+    } catch (OutOfMemoryError e) {
+      if (!Threads.isShortage(e)) { // The next step schedules this one too.
+        throw e;
+      }
     }
   }
 

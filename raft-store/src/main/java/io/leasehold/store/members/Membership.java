@@ -2,7 +2,6 @@ package io.leasehold.store.members;
 
 import static java.util.stream.Collectors.joining;
 
-import io.leasehold.concurrent.Threads;
 import io.leasehold.store.Member;
 import io.leasehold.store.StoreConfig;
 import io.leasehold.store.StoreOptions;
@@ -57,6 +56,7 @@ public final class Membership implements AutoCloseable {
   private final long startNanos;
   private final long runId = UUID.randomUUID().getLeastSignificantBits();
   private final PeerDiscovery search;
+  private final BackgroundTasks background;
   private final MemberWatch watch;
   private final Supplier<ReplicaCondition> condition;
   private final boolean bootstrap;
@@ -128,6 +128,7 @@ public final class Membership implements AutoCloseable {
     this.duplicates = new DuplicateCallers(config.nodeId(), ticker);
     this.ticker = ticker;
     this.startNanos = ticker.nanos();
+    this.background = new BackgroundTasks("leasehold-" + config.nodeId() + "-members", timer);
     this.search = new PeerDiscovery(config, options, directory.identity(), callers, roster, timer);
     this.polls =
         new PeerPolls(
@@ -349,7 +350,7 @@ public final class Membership implements AutoCloseable {
     // A node that has yet to be added keeps the membership that it discovered, which is newer.
     if (members.getLogEntryIndex() >= 0
         && (before || roster.isMember() || directory.identity().isNamed())) {
-      inBackground(this::note);
+      background.execute(this::note);
     }
     if (roster.isMember()) {
       logMembers();
@@ -386,11 +387,7 @@ public final class Membership implements AutoCloseable {
     MemberLink link = roster.connect(member);
     // Asynchronous, because closing blocks, and so does saving the result.
     return link.fetchInfo(PROBE_LIMIT)
-        .whenCompleteAsync((info, failure) -> link.close(), this::inBackground);
-  }
-
-  private void inBackground(Runnable task) {
-    Threads.named("leasehold-" + config.nodeId() + "-members", task).start();
+        .whenCompleteAsync((info, failure) -> link.close(), background);
   }
 
   private void moved(RaftPeerId peer, Member member) {

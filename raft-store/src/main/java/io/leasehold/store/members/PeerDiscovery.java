@@ -1,6 +1,5 @@
 package io.leasehold.store.members;
 
-import io.leasehold.concurrent.Threads;
 import io.leasehold.store.StoreConfig;
 import io.leasehold.store.StoreOptions;
 import io.leasehold.store.folder.NodeIdentity;
@@ -234,7 +233,8 @@ final class PeerDiscovery implements AutoCloseable {
 
   /** Uses its own thread, because the disk must not block a network thread. */
   private void write(CheckedRunnable<IOException> step, Found found) {
-    Threads.named("leasehold-" + config.nodeId() + "-enter", () -> run(step, found)).start();
+    new BackgroundTasks("leasehold-" + config.nodeId() + "-enter", timer)
+        .execute(() -> run(step, found));
   }
 
   private void run(CheckedRunnable<IOException> step, Found found) {

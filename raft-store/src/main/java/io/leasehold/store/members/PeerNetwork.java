@@ -112,9 +112,15 @@ public record PeerNetwork(
   @Override
   public CompletableFuture<Search> search(
       Member member, List<Optional<InetAddress>> candidates, Predicate<Found> accepts) {
-    return CompletableFuture.supplyAsync(
+    CompletableFuture<Search> search = new CompletableFuture<>();
+    return search
+        .completeAsync(
             () -> searchNow(member, candidates, accepts),
-            task -> Threads.daemon("leasehold-" + node + "-reconnect", task).start())
+            task -> {
+              if (!Threads.tryStart(Threads.daemon("leasehold-" + node + "-reconnect", task))) {
+                search.complete(new Search(true, false, Optional.empty())); // inconclusive
+              }
+            })
         .exceptionally(
             failure -> {
               LOG.debug("node {} cannot search for {}", node, member.id(), failure);

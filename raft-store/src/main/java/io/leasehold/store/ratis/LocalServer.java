@@ -7,11 +7,13 @@ import io.leasehold.store.logging.QueuedLogger;
 import io.leasehold.store.members.LeaderView;
 import io.leasehold.store.members.Membership;
 import io.leasehold.store.members.Watchdog;
+import io.leasehold.store.workaround.AppendCompletions;
 import io.leasehold.store.workaround.AtomicAppends;
 import io.leasehold.store.workaround.AtomicElections;
 import io.leasehold.store.workaround.ConfigurationHistory;
 import io.leasehold.store.workaround.RatisInternals;
 import io.leasehold.store.workaround.RoleSnapshot;
+import io.leasehold.store.workaround.RoleThreads;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Objects;
@@ -65,6 +67,7 @@ final class LocalServer
   private static final Duration RESPONDED_WITHIN = Duration.ofSeconds(5);
 
   private final Function<String, RaftPeerId> peers;
+  private final RoleThreads roleThreads = new RoleThreads(this);
   private volatile RaftServer.@Nullable Division division;
   private volatile @Nullable ConfigurationHistory configurations;
   private volatile CompletableFuture<Boolean> nextVote = new CompletableFuture<>();
@@ -84,8 +87,14 @@ final class LocalServer
   /** Applies the workarounds that replace parts of the server. Called right after {@link #bind}. */
   void correct() throws IOException {
     configurations = new ConfigurationHistory(division());
-    AtomicElections.install(division());
+    roleThreads.install();
+    AtomicElections.install(division(), roleThreads::watchElection);
+    AppendCompletions.install(division());
     RatisInternals.campaignWithoutPenalty(division());
+  }
+
+  RoleThreads roleThreads() {
+    return roleThreads;
   }
 
   ConfigurationHistory configurations() {
@@ -136,7 +145,9 @@ final class LocalServer
     long term = term();
     RaftPeerRole role = info().getCurrentRole();
     return term > leaderTerm
-        || (term == leaderTerm && (role == RaftPeerRole.FOLLOWER || role == RaftPeerRole.LISTENER));
+        || (term == leaderTerm
+            && (role == RaftPeerRole.FOLLOWER || role == RaftPeerRole.LISTENER)
+            && !roleThreads.hasUnsavedTerm());
   }
 
   /** Whether the request would truncate the log. False once the log is closed. */

@@ -27,9 +27,10 @@ record MemberLinks(Roster roster, Routes routes, PeerTimers timers) implements L
   @Override
   public CompletableFuture<Boolean> refuses(Member member) {
     CompletableFuture<Boolean> refused = new CompletableFuture<>();
-    Threads.daemon("leasehold-look-at-" + member.id(), () -> refused.complete(refusesNow(member)))
-        .start();
-    return refused;
+    Thread probe =
+        Threads.daemon(
+            "leasehold-look-at-" + member.id(), () -> refused.complete(refusesNow(member)));
+    return Threads.tryStart(probe) ? refused : CompletableFuture.completedFuture(false);
   }
 
   /** Only a live host refuses; a dead or partitioned one does not respond. */

@@ -23,7 +23,8 @@ final class NodeTimer implements Timer, Executor, AutoCloseable {
   private final Consumer<Throwable> fatal;
 
   /**
-   * @param fatal receives a task's {@link Error} and anything that ends the thread
+   * @param fatal receives a task's {@link Error} and anything that ends the thread. A lack of
+   *     threads only ends the task
    */
   NodeTimer(String name, Consumer<Throwable> fatal) {
     this.fatal = fatal;
@@ -88,6 +89,11 @@ final class NodeTimer implements Timer, Executor, AutoCloseable {
       task.run();
     } catch (RuntimeException e) {
       LOG.error("Timer task failed", e);
+    } catch (OutOfMemoryError e) {
+      if (!Threads.isShortage(e)) {
+        throw e;
+      }
+      LOG.warn("A timer task cannot start a thread; check the process's thread limit", e);
     }
   }
 

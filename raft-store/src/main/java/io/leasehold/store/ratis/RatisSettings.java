@@ -9,6 +9,7 @@ import io.leasehold.store.workaround.AtomicAppends;
 import io.leasehold.store.workaround.LiteralProperties;
 import io.leasehold.store.workaround.OutgoingTlsFactory;
 import io.leasehold.store.workaround.PreVoteFilter;
+import io.leasehold.store.workaround.RoleThreads;
 import io.leasehold.store.workaround.SentVotes;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -51,6 +52,7 @@ final class RatisSettings {
   static Parameters parameters(
       AtomicAppends.Server server,
       List<ServerServiceDefinition> services,
+      RoleThreads roles,
       SentVotes votes,
       PreVoteFilter preVotes,
       CallerGuard callers,
@@ -65,7 +67,11 @@ final class RatisSettings {
             callers // added last, so it runs before AtomicAppends
                 .applyTo(
                     filter.applyTo(
-                        guard.customize(builder, types).intercept(votes).intercept(preVotes)))
+                        guard
+                            .customize(builder, types)
+                            .intercept(roles)
+                            .intercept(votes)
+                            .intercept(preVotes)))
                 .addServices(services));
     return parameters;
   }

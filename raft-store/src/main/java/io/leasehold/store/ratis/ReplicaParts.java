@@ -101,7 +101,7 @@ final class ReplicaParts {
   private final Successors successors;
   final LocalServer local;
   final Membership membership;
-  final WatchHub watchers = new WatchHub();
+  final WatchHub watchers;
   final ReplicaReads reads;
   private final LogAppenders appenders;
   private final LeaseStateMachine stateMachine;
@@ -141,6 +141,7 @@ final class ReplicaParts {
     this.options = options;
     this.directory = directory;
     this.supervisor = supervisor;
+    this.watchers = new WatchHub(supervisor::abort);
     this.routes = new Routes(ticker);
     this.timer = new NodeTimer("leasehold-" + config.nodeId(), supervisor::abort);
     opened.push(timer::close);
@@ -417,7 +418,10 @@ final class ReplicaParts {
   /** Throws if an essential thread has ended. Runs on the supervisor's thread. */
   void checkThreads() {
     eventLoops.check();
-    ratisThreads.check();
+    boolean roleResumed = local.roleThreads().resume();
+    if (!appenders.resume() && !roleResumed) {
+      ratisThreads.check();
+    }
   }
 
   ReplicaBackup newBackups(Clock wallClock) {
@@ -469,6 +473,7 @@ final class ReplicaParts {
         RatisSettings.parameters(
             local,
             List.of(membership.peerInfoService(), admin),
+            local.roleThreads(),
             new SentVotes(local::voteSent),
             new PreVoteFilter(preVote -> isJustReplaced(preVote) || ties.losesTie(preVote)),
             callers,

@@ -84,11 +84,20 @@ final class ReplicaShutdown {
     this.ratisGlobals = ratisGlobals;
   }
 
+  /** Runs on the supervisor's thread, which retries if this throws. Needs no other thread. */
   void stopAborted(String why, Throwable cause) {
     FatalErrorHandler errors = stateMachine.fatalErrors();
     errors.abort(why, cause);
     // Stop even if the error was already known, because an earlier stop may have failed.
-    errors.reason().ifPresent(this::stop);
+    if (stopped.compareAndSet(false, true)) {
+      try {
+        announceStop(errors.reason().orElse(why));
+        stopServer();
+      } catch (Error e) {
+        stopped.set(false);
+        throw e;
+      }
+    }
   }
 
   /**
@@ -100,14 +109,18 @@ final class ReplicaShutdown {
       return;
     }
     try {
-      LOG.error("node {} stops serving: {}", config.nodeId(), why);
-      reads.close(why);
-      watchers.stopped(why);
+      announceStop(why);
       Threads.daemon("leasehold-" + config.nodeId() + "-stop", this::stopServer).start();
     } catch (Error e) {
       stopped.set(false);
       supervisor.abort(e); // the supervisor retries the stop
     }
+  }
+
+  private void announceStop(String why) {
+    LOG.error("node {} stops serving: {}", config.nodeId(), why);
+    reads.close(why);
+    watchers.stopped(why);
   }
 
   private void stopServer() {
@@ -164,7 +177,7 @@ final class ReplicaShutdown {
       snapshots.stop();
       try {
         // Close the server before the remaining steps, so that this node stops leading.
-        server.close();
+        ServerClosing.close(server, local);
         if (local.isBound()) {
           RatisInternals.awaitClosed(local.division(), Duration.ofSeconds(4));
           directory.keepTerm(local.term());

@@ -56,6 +56,11 @@ final class Supervisor implements AutoCloseable {
   }
 
   private static String describe(Throwable failure) {
+    if (Threads.isShortage(failure)) {
+      return "a thread could not be started ("
+          + failure
+          + "); raise the thread limit and restart the process";
+    }
     return failure instanceof OutOfMemoryError
         ? "the JVM ran out of memory (" + failure + "); fix the shortage and restart the process"
         : "an essential thread failed (" + failure + "); restart the process";

@@ -27,7 +27,10 @@ final class UsageScan {
   /** Call it before the next entry is applied. Closes the view when done. */
   static void start(String node, TableReader view, Accounts accounts) {
     Consumer<Tally> result = accounts.recount();
-    Threads.daemon("leasehold-" + node + "-usage", () -> scan(node, view, result)).start();
+    Runnable scan = () -> scan(node, view, result);
+    if (!Threads.tryStart(Threads.daemon("leasehold-" + node + "-usage", scan))) {
+      scan.run();
+    }
   }
 
   private static void scan(String node, TableReader view, Consumer<Tally> result) {

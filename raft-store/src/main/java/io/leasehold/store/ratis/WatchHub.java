@@ -1,6 +1,7 @@
 package io.leasehold.store.ratis;
 
 import io.leasehold.Subscription;
+import io.leasehold.concurrent.Threads;
 import io.leasehold.store.LeaseStore.Watcher;
 import io.leasehold.store.core.Event;
 import io.leasehold.store.logging.QueuedLogger;
@@ -19,6 +20,14 @@ final class WatchHub {
 
   private final List<Registration> watchers = new CopyOnWriteArrayList<>();
   private volatile Optional<String> stopped = Optional.empty();
+  private final Consumer<Throwable> fatal;
+
+  /**
+   * @param fatal is told when a full heap has made a watcher miss a notification
+   */
+  WatchHub(Consumer<Throwable> fatal) {
+    this.fatal = fatal;
+  }
 
   /** Compared by identity, so that duplicate subscriptions can be closed independently. */
   private final class Registration implements Subscription {
@@ -62,12 +71,18 @@ final class WatchHub {
     notifyWatchers(watcher -> watcher.stopped(why));
   }
 
-  /** A failing watcher must not affect the replica or other watchers. */
+  /**
+   * A watcher's bug must not affect the replica or other watchers. A full heap is different: the
+   * node's own sessions are watchers, and must not continue with a gap.
+   */
   private void notifyWatchers(Consumer<Watcher> notification) {
     for (Registration each : watchers) {
       try {
         notification.accept(each.watcher);
       } catch (RuntimeException | Error e) {
+        if (e instanceof OutOfMemoryError && !Threads.isShortage(e)) {
+          fatal.accept(e);
+        }
         LOG.error("A watcher threw an exception and may have missed events", e);
       }
     }

@@ -49,8 +49,12 @@ public final class AtomicElections {
     skipsPreVote = RatisInternals.accessible(election, "skipPreVote");
   }
 
-  /** Guards the elections of a server that has not started one yet. */
-  public static void install(RaftServer.Division division) throws IOException {
+  /**
+   * Guards the elections of a server that has not started one yet.
+   *
+   * @param onElection runs on each election thread when it begins
+   */
+  public static void install(RaftServer.Division division, Runnable onElection) throws IOException {
     try {
       AtomicElections elections = new AtomicElections(division);
       Object metrics = RatisInternals.field(division, "leaderElectionMetrics");
@@ -59,6 +63,7 @@ public final class AtomicElections {
       Timekeeper guarding =
           () -> {
             elections.guardThisThread();
+            onElection.run();
             return timer.time();
           };
       field.set(metrics, guarding);

@@ -86,7 +86,8 @@ public final class ElectionTrigger implements LeaderWatch.Server {
           } catch (IOException | RuntimeException e) {
             LOG.info("{} cannot start an election now", candidate, e);
           }
-        });
+        },
+        () -> LOG.info("{} cannot start an election now: no thread is available", candidate));
   }
 
   private RaftRpcRequestProto.Builder between(RaftPeerId from, RaftPeerId to) {
@@ -123,7 +124,8 @@ public final class ElectionTrigger implements LeaderWatch.Server {
             if (unanswered.decrementAndGet() == 0) {
               loses.complete(false);
             }
-          });
+          },
+          () -> loses.complete(true)); // An election needs threads too.
     }
     return loses.completeOnTimeout(
         false, timers.lastEntryRequest().toMillis(), TimeUnit.MILLISECONDS);
@@ -148,13 +150,16 @@ public final class ElectionTrigger implements LeaderWatch.Server {
             if (unanswered.decrementAndGet() == 0) {
               result.complete(lagging);
             }
-          });
+          },
+          () -> result.complete(List.of()));
     }
     return result;
   }
 
-  private static void inBackground(String name, Runnable task) {
-    Threads.daemon(name, task).start();
+  private static void inBackground(String name, Runnable task, Runnable withoutThread) {
+    if (!Threads.tryStart(Threads.daemon(name, task))) {
+      withoutThread.run();
+    }
   }
 
   /** Whether the peer has a newer log, or a newer term in which it has already voted. */

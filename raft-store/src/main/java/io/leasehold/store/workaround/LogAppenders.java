@@ -1,5 +1,6 @@
 package io.leasehold.store.workaround;
 
+import io.leasehold.concurrent.Threads;
 import io.leasehold.store.logging.QueuedLogger;
 import java.io.IOException;
 import java.time.Duration;
@@ -86,6 +87,15 @@ public final class LogAppenders {
         .anyMatch(each -> each.getFollowerId().equals(peer) && each.isRunning());
   }
 
+  /** Tries to start the appenders that got no thread, and returns whether there were any. */
+  public boolean resume() {
+    boolean any = false;
+    for (Appender appender : appenders) {
+      any |= appender.starting.resume();
+    }
+    return any;
+  }
+
   /** Whether a snapshot transfer to this peer is in progress. */
   public boolean sendsSnapshotTo(RaftPeerId peer) {
     return appenders.stream()
@@ -154,6 +164,7 @@ public final class LogAppenders {
     private final AwaitForSignal signal = new LatchedSignal(this);
     private final AppendPacing.Follower pace = pacing.add();
     private final FollowerMembership membership = new FollowerMembership(this);
+    private final AppenderStart starting = new AppenderStart();
     private final SnapshotSender snapshots =
         new SnapshotSender(this, super::shouldInstallSnapshot, System::nanoTime);
 
@@ -206,6 +217,9 @@ public final class LogAppenders {
         }
         throw e;
       } catch (Error e) {
+        if (Threads.isShortage(e)) {
+          throw new IOException("cannot start a thread; check the process's thread limit", e);
+        }
         fatal.accept(e);
         throw e;
       } finally {
@@ -375,10 +389,15 @@ public final class LogAppenders {
     }
 
     @Override
+    public void start() {
+      starting.start(this, super::start);
+    }
+
+    @Override
     public CompletableFuture<LifeCycle.State> stopAsync() {
       appenders.remove(this);
       pacing.remove(pace);
-      return super.stopAsync();
+      return starting.stop(super::stopAsync);
     }
   }
 }

@@ -2,9 +2,11 @@ package io.leasehold.store.workaround;
 
 import io.leasehold.concurrent.Threads;
 import io.leasehold.store.logging.QueuedLogger;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.Arrays;
 import org.apache.ratis.grpc.GrpcUtil;
+import org.apache.ratis.server.RaftServer;
 
 /**
  * Closes a Raft server in bounded time. Confined to the thread that closes the node.
@@ -27,6 +29,7 @@ public final class ServerClosing {
   private final ServerView local;
   private final ThreadGroup group;
   private final Thread thread;
+  private final Runnable close;
 
   /**
    * @param name the closing thread's name
@@ -35,12 +38,19 @@ public final class ServerClosing {
   public ServerClosing(String name, ServerView local, Runnable close) {
     this.local = local;
     group = new ThreadGroup(name);
+    this.close = close;
     thread = Threads.create(group, name, true, close);
   }
 
-  /** Waits for the close, which continues in the background after a timeout. */
+  /**
+   * Waits for the close, which continues in the background after a timeout. If no thread can be
+   * started, it closes on this one, without a timeout.
+   */
   public void run() {
-    thread.start();
+    if (!Threads.tryStart(thread)) {
+      close.run();
+      return;
+    }
     try {
       for (long waited = 0; thread.isAlive() && waited < LIMIT.toMillis(); ) {
         stopLogWorker();
@@ -55,6 +65,26 @@ public final class ServerClosing {
     }
     if (thread.isAlive()) {
       LOG.warn("{} continues in the background", thread.getName());
+    }
+  }
+
+  /**
+   * Closes a server on this thread. Ratis closes its groups and its connections on new threads. If
+   * it gets none, it gives up and ignores later calls, while the member still votes and
+   * acknowledges entries.
+   */
+  public static void close(RaftServer server, ServerView local) throws IOException {
+    try {
+      server.close();
+    } catch (OutOfMemoryError e) {
+      if (!Threads.isShortage(e)) {
+        throw e;
+      }
+      if (local.isBound()) {
+        local.division().close();
+      }
+      server.close(); // only stops the pause monitor
+      server.getServerRpc().close();
     }
   }
 

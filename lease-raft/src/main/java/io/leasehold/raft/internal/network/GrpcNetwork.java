@@ -92,9 +92,10 @@ public final class GrpcNetwork implements Network {
 
   @Override
   public CompletionStage<List<Address>> resolve(Address address) {
+    // Unlike supplyAsync, thenApplyAsync fails the stage if no thread can be started.
     return NetUtil.isValidIpV4Address(address.host())
         ? CompletableFuture.completedFuture(List.of(address))
-        : CompletableFuture.supplyAsync(() -> lookUp(address), BLOCKING);
+        : CompletableFuture.completedFuture(address).thenApplyAsync(GrpcNetwork::lookUp, BLOCKING);
   }
 
   static List<Address> lookUp(Address address) {

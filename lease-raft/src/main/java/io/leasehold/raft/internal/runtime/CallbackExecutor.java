@@ -226,7 +226,9 @@ public final class CallbackExecutor implements Executor, AutoCloseable {
   public void close() {
     closed = true;
     if (!tasks.isEmpty()) {
-      Threads.daemon(name + "-close", this::tickUntilEmpty).start();
+      if (!Threads.tryStart(Threads.daemon(name + "-close", this::tickUntilEmpty))) {
+        shutDown();
+      }
     } else if (workers.get() == 0) {
       shutDown();
     }

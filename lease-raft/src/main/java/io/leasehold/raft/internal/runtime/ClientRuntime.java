@@ -2,6 +2,7 @@ package io.leasehold.raft.internal.runtime;
 
 import io.leasehold.concurrent.Futures;
 import io.leasehold.concurrent.Strand;
+import io.leasehold.concurrent.Threads;
 import io.leasehold.store.logging.QueuedLogger;
 import io.leasehold.time.Ticker;
 import io.leasehold.time.Timer;
@@ -20,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  * The clock, timer, strand and executors of one client. Thread-safe.
  *
  * <p>The strand runs the client's tasks one at a time on the submitting thread, which may be Ratis'
- * apply thread or a Netty event loop. Tasks must not block or call application code.
+ * apply thread or a Netty event loop. A virtual thread leaves them to the client's own threads.
+ * Tasks must not block or call application code.
  */
 public final class ClientRuntime {
 
@@ -177,7 +179,14 @@ public final class ClientRuntime {
    * Like {@link #callback}, but on the client's own threads, which the application cannot exhaust.
    */
   public void offload(Runnable task) {
-    execute(overflow, task);
+    try {
+      execute(overflow, task);
+    } catch (OutOfMemoryError e) {
+      if (!Threads.isShortage(e)) {
+        throw e;
+      }
+      execute(pools.reads(), task); // queues the task until there is a thread
+    }
   }
 
   private static void execute(Executor executor, Runnable task) {

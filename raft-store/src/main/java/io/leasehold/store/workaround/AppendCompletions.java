@@ -1,0 +1,64 @@
+package io.leasehold.store.workaround;
+
+import io.leasehold.concurrent.Threads;
+import java.io.IOException;
+import java.lang.reflect.Field;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import org.apache.ratis.server.RaftServer;
+
+/**
+ * Replaces the cached pool on which a follower completes appends with one that loses no task. If
+ * Ratis cannot start a thread there, the append counts as pending forever, and the follower never
+ * campaigns.
+ */
+public final class AppendCompletions extends ThreadPoolExecutor {
+
+  /** Queues the appends in flight while no thread can be started. */
+  private final ThreadPoolExecutor spare;
+
+  private AppendCompletions(ThreadPoolExecutor original, String name) {
+    super(
+        0,
+        Integer.MAX_VALUE,
+        original.getKeepAliveTime(TimeUnit.NANOSECONDS),
+        TimeUnit.NANOSECONDS,
+        new SynchronousQueue<>(),
+        original.getThreadFactory());
+    spare =
+        new ThreadPoolExecutor(
+            1, 1, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), Threads.daemons(name));
+    boolean unused = spare.prestartCoreThread();
+  }
+
+  /** Replaces the pool of a server that has not used it yet. */
+  public static void install(RaftServer.Division division) throws IOException {
+    try {
+      Field pool = RatisInternals.accessible(division.getClass(), "serverExecutor");
+      ThreadPoolExecutor original = (ThreadPoolExecutor) pool.get(division);
+      pool.set(division, new AppendCompletions(original, division.getId() + "-server-spare"));
+      original.shutdown();
+    } catch (ReflectiveOperationException e) {
+      throw new IOException("cannot access Ratis' server; use a supported version", e);
+    }
+  }
+
+  @Override
+  public void execute(Runnable task) {
+    try {
+      super.execute(task);
+    } catch (OutOfMemoryError e) {
+      if (!Threads.isShortage(e)) {
+        throw e;
+      }
+      spare.execute(task);
+    }
+  }
+
+  @Override
+  protected void terminated() {
+    spare.shutdown();
+  }
+}
