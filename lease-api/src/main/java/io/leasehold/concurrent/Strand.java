@@ -6,7 +6,9 @@ import io.leasehold.Internal;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -16,7 +18,9 @@ import org.jspecify.annotations.Nullable;
  * exception is reported and does not stop later tasks. Thread-safe.
  *
  * <p>A thread that finds the strand idle runs tasks until the queue is empty, including those that
- * other threads add, unless a {@linkplain #Strand(Consumer, int, Executor) limit} is set.
+ * other threads add, unless a {@linkplain #Strand(Consumer, int, Executor) limit} is set. A strand
+ * with a limit also leaves the tasks of {@linkplain VirtualThreads virtual threads} to its
+ * executor.
  *
  * @hidden
  */
@@ -26,10 +30,17 @@ public final class Strand implements Executor {
   private static final System.Logger LOGGER = ShutdownSafeLogger.of(Strand.class);
 
   private final Queue<Runnable> queue = new ConcurrentLinkedQueue<>();
-  private final AtomicInteger waiting = new AtomicInteger();
+
+  /** The calls that the current drain has yet to cover; 0 if the strand is idle. */
+  private final AtomicLong waiting = new AtomicLong();
+
   private final Consumer<Throwable> failures;
   private final int tasksPerDrain;
   private final @Nullable Executor overflow;
+  private final BooleanSupplier onVirtualThread;
+
+  /** Whether the executor is about to run the tasks of virtual threads. */
+  private final AtomicBoolean requested = new AtomicBoolean();
 
   /** Creates a strand for user handlers, whose exceptions are logged. */
   public Strand() {
@@ -45,6 +56,7 @@ public final class Strand implements Executor {
     this.failures = requireNonNull(failures, "failures");
     this.tasksPerDrain = Integer.MAX_VALUE;
     this.overflow = null;
+    this.onVirtualThread = () -> false;
   }
 
   /**
@@ -58,12 +70,21 @@ public final class Strand implements Executor {
    *     the strand stalls permanently
    */
   public Strand(Consumer<Throwable> failures, int tasksPerDrain, Executor overflow) {
+    this(failures, tasksPerDrain, overflow, VirtualThreads::isCurrent);
+  }
+
+  Strand(
+      Consumer<Throwable> failures,
+      int tasksPerDrain,
+      Executor overflow,
+      BooleanSupplier onVirtualThread) {
     if (tasksPerDrain < 1) {
       throw new IllegalArgumentException("tasksPerDrain must be at least 1: " + tasksPerDrain);
     }
     this.failures = requireNonNull(failures, "failures");
     this.tasksPerDrain = tasksPerDrain;
     this.overflow = requireNonNull(overflow, "overflow");
+    this.onVirtualThread = onVirtualThread;
   }
 
   /** Runs a task after all earlier ones, on this thread or the one that is draining the queue. */
@@ -80,23 +101,55 @@ public final class Strand implements Executor {
 
   /** Runs the next task, or leaves it to the thread that is running one. */
   public void runOne() {
+    if (overflow != null && onVirtualThread.getAsBoolean()) {
+      requestDrain(overflow);
+    } else {
+      drainUnlessBusy();
+    }
+  }
+
+  /**
+   * Does not claim the strand, because the executor may park this thread. A platform thread that
+   * arrives meanwhile runs all queued tasks.
+   */
+  private void requestDrain(Executor executor) {
+    boolean busy = waiting.getAndUpdate(calls -> calls == 0 ? 0 : calls + 1) > 0;
+    if (!busy && requested.compareAndSet(false, true)) {
+      try {
+        executor.execute(this::drainAsRequested);
+      } catch (Throwable rejectedOrOutOfMemory) {
+        drainAsRequested();
+      }
+    }
+  }
+
+  private void drainAsRequested() {
+    requested.set(false);
+    drainUnlessBusy();
+  }
+
+  private void drainUnlessBusy() {
     if (waiting.getAndIncrement() == 0) {
       drain();
     }
   }
 
   private void drain() {
+    int left = tasksPerDrain;
+    long calls;
     do {
-      for (int i = 0; i < tasksPerDrain; i++) {
-        Runnable next = queue.poll();
-        if (next != null) {
-          run(next);
-        }
-        if (waiting.decrementAndGet() == 0) {
-          return;
+      calls = waiting.get();
+      for (Runnable next = queue.poll(); next != null; next = queue.poll()) {
+        run(next);
+        left = Math.max(0, left - 1);
+        if (left == 0 && overflow != null && !queue.isEmpty()) {
+          if (continueOn(overflow)) {
+            return;
+          }
+          left = tasksPerDrain;
         }
       }
-    } while (overflow == null || !continueOn(overflow));
+    } while (waiting.addAndGet(-calls) != 0);
   }
 
   /** Returns whether the executor has taken over the drain. */

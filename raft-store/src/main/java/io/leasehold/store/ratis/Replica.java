@@ -1,5 +1,7 @@
 package io.leasehold.store.ratis;
 
+import static io.leasehold.concurrent.VirtualThreads.callOnPlatform;
+
 import io.leasehold.Subscription;
 import io.leasehold.store.LeaseStore;
 import io.leasehold.store.LeaseStore.Reading;
@@ -52,7 +54,7 @@ import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
 /**
  * One running replica. {@link ReplicaParts} wires its components, {@link ReplicaEvents} dispatches
  * their events, {@link ReplicaMonitor} checks them and {@link ReplicaShutdown} stops them.
- * Thread-safe.
+ * Thread-safe. A call that may take one of Ratis' locks never runs on a virtual thread.
  */
 public final class Replica implements LeaseStore, AutoCloseable {
 
@@ -251,7 +253,7 @@ public final class Replica implements LeaseStore, AutoCloseable {
 
   @Override
   public int failureTolerance() {
-    return parts.report.failureTolerance();
+    return callOnPlatform(parts.report::failureTolerance);
   }
 
   @Override
@@ -329,10 +331,13 @@ public final class Replica implements LeaseStore, AutoCloseable {
 
   /** Refreshes the membership first: this node may have been added since the last tick. */
   private CompletionStage<Void> changingMembers(Supplier<CompletionStage<Void>> change) {
-    if (parts.local.isBound() && !parts.report.isOver()) {
-      parts.membership.follow();
-    }
-    return serving(change);
+    return callOnPlatform(
+        () -> {
+          if (parts.local.isBound() && !parts.report.isOver()) {
+            parts.membership.follow();
+          }
+          return unlessStopped(change);
+        });
   }
 
   @Override
@@ -342,6 +347,10 @@ public final class Replica implements LeaseStore, AutoCloseable {
 
   /** Makes a call unless this replica has stopped. */
   private <T> CompletionStage<T> serving(Supplier<CompletionStage<T>> call) {
+    return callOnPlatform(() -> unlessStopped(call));
+  }
+
+  private <T> CompletionStage<T> unlessStopped(Supplier<CompletionStage<T>> call) {
     Optional<String> no = parts.report.failure().or(parts.report::waitsFor);
     if (no.isPresent()) {
       return CompletableFuture.failedFuture(new ProposeException(no.get(), true, null));
@@ -360,12 +369,12 @@ public final class Replica implements LeaseStore, AutoCloseable {
 
   @Override
   public CompletionStage<Reading> readAt(long index) {
-    return parts.reads.readAt(index);
+    return callOnPlatform(() -> parts.reads.readAt(index));
   }
 
   @Override
   public CompletionStage<TableDigest> digestAt(long index) {
-    return parts.reads.digestAt(index);
+    return callOnPlatform(() -> parts.reads.digestAt(index));
   }
 
   @Override
@@ -380,7 +389,7 @@ public final class Replica implements LeaseStore, AutoCloseable {
 
   @Override
   public StoreStatus status() {
-    return parts.report.status();
+    return callOnPlatform(parts.report::status);
   }
 
   @Override
@@ -390,7 +399,7 @@ public final class Replica implements LeaseStore, AutoCloseable {
 
   @Override
   public StoreFigures figures() {
-    return parts.report.figures();
+    return callOnPlatform(parts.report::figures);
   }
 
   /** Transfers leadership if possible, then stops. Bounded in time and idempotent. */
