@@ -3,6 +3,7 @@ package io.leasehold.raft;
 import io.leasehold.Internal;
 import io.leasehold.store.StoreInternals;
 import io.leasehold.store.admin.AuditLog;
+import java.util.Optional;
 
 /**
  * Lets the server administer its member on behalf of HTTP clients.
@@ -15,6 +16,14 @@ public record MemberInternals(RaftLeases leases) {
   /** Returns the internals of the member's store. */
   public StoreInternals store() {
     return new StoreInternals(leases.storeNode());
+  }
+
+  /** Returns why only a restart helps; empty if the member runs, or was removed or closed. */
+  public Optional<String> restartReason() {
+    NodeHealth health = NodeHealth.of(leases.status());
+    return health.needsRestart() && !leases.isClosed()
+        ? health.status().failure()
+        : Optional.empty();
   }
 
   /** Returns a view of the member whose administrative requests are logged for a caller. */

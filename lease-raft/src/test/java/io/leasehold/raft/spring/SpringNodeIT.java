@@ -22,6 +22,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.availability.ApplicationAvailability;
+import org.springframework.boot.availability.AvailabilityChangeEvent;
+import org.springframework.boot.availability.LivenessState;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
@@ -74,8 +77,12 @@ final class SpringNodeIT {
     }
   }
 
-  private ConfigurableApplicationContext run() {
-    return new SpringApplicationBuilder(Application.class)
+  @Configuration(proxyBeanMethods = false)
+  @EnableAutoConfiguration
+  static class PlainApplication {}
+
+  private ConfigurableApplicationContext run(Class<?> application) {
+    return new SpringApplicationBuilder(application)
         .properties(
             "leasehold.cluster=spring",
             "leasehold.id=n1",
@@ -90,7 +97,7 @@ final class SpringNodeIT {
   void applicationBecomesHealthyAcquiresLocksAndLeaksNoThread() {
     Set<Thread> before = Thread.getAllStackTraces().keySet();
 
-    try (ConfigurableApplicationContext application = run()) {
+    try (ConfigurableApplicationContext application = run(Application.class)) {
       HealthIndicator health =
           application.getBean("leaseholdHealthIndicator", HealthIndicator.class);
       await("the node is healthy").until(() -> isUp(health));
@@ -111,6 +118,28 @@ final class SpringNodeIT {
         .hasValue(true);
     await("all threads of the node have ended")
         .untilAsserted(() -> assertThat(nodeThreadsExcept(before)).isEmpty());
+  }
+
+  @Test
+  void livenessBreaksWhenTheMemberNeedsARestart() {
+    try (ConfigurableApplicationContext application = run(PlainApplication.class)) {
+      ApplicationAvailability availability = application.getBean(ApplicationAvailability.class);
+      HealthIndicator health =
+          application.getBean("leaseholdHealthIndicator", HealthIndicator.class);
+      await("the node is healthy").until(() -> isUp(health));
+      assertThat(availability.getLivenessState()).isEqualTo(LivenessState.CORRECT);
+
+      Thread.getAllStackTraces().keySet().stream()
+          .filter(thread -> thread.getName().matches("n1@.*-StateMachineUpdater"))
+          .forEach(Thread::interrupt);
+
+      await("liveness is broken")
+          .until(() -> availability.getLivenessState() == LivenessState.BROKEN);
+      // Boot publishes this at the end of a start, even if the member has already failed.
+      AvailabilityChangeEvent.publish(application, LivenessState.CORRECT);
+      await("it is broken again")
+          .until(() -> availability.getLivenessState() == LivenessState.BROKEN);
+    }
   }
 
   private static long acquired(String lease) {

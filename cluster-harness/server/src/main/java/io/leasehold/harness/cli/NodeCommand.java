@@ -82,6 +82,12 @@ final class NodeCommand implements Callable<Integer> {
   private LogLevel logLevel;
 
   @Option(
+      names = "--exit-on-failure",
+      description =
+          "Exit with code 1 when the member needs a restart, instead of reporting that at /live.")
+  private boolean exitOnFailure;
+
+  @Option(
       names = "--end-with-stdin",
       hidden = true,
       description = "Exit when stdin closes, which means that the parent process has exited.")
@@ -150,6 +156,7 @@ final class NodeCommand implements Callable<Integer> {
           choice.log(Optional.of(dir));
           return sources.hasOnlyFlags() ? node : node.explainedBy(values);
         },
+        exitOnFailure,
         out,
         spec.commandLine().getErr());
   }

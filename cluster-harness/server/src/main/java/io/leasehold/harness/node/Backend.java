@@ -20,6 +20,11 @@ interface Backend extends AutoCloseable {
   /** Returns the leader's id, if this node is a serving member that knows one. */
   Optional<String> leaderIfServing();
 
+  /** Returns why only a restart helps, if so. A client never needs one. */
+  default Optional<String> restartReason() {
+    return Optional.empty();
+  }
+
   @Override
   void close();
 }

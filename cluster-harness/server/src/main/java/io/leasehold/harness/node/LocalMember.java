@@ -61,6 +61,11 @@ final class LocalMember implements Backend, MemberControl {
   }
 
   @Override
+  public Optional<String> restartReason() {
+    return new MemberInternals(leases).restartReason();
+  }
+
+  @Override
   public void close() {
     leases.close();
   }

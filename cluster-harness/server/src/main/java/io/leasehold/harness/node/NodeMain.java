@@ -49,6 +49,23 @@ public final class NodeMain {
    */
   public static int run(
       ProcessSettings process, Supplier<NodeSettings> settings, PrintWriter out, PrintWriter err) {
+    return run(process, settings, false, out, err);
+  }
+
+  /**
+   * Runs a node. Returns only if it cannot start.
+   *
+   * @param settings may throw {@link IllegalArgumentException}
+   * @param exitOnFailure whether the process exits with code 1 when its member needs a restart
+   * @return the exit code: 2 if a setting is invalid, otherwise 1
+   * @since release 6
+   */
+  public static int run(
+      ProcessSettings process,
+      Supplier<NodeSettings> settings,
+      boolean exitOnFailure,
+      PrintWriter out,
+      PrintWriter err) {
     String id = process.id();
     if (!startLogging(process)) {
       err.printf(
@@ -88,11 +105,15 @@ public final class NodeMain {
     LOG.info("node {} is ready at {}", id, node.http());
     try {
       if (waitsFor.isPresent()) {
-        String leader = awaitServing(node);
+        String leader = awaitServing(node, exitOnFailure);
         out.println(id + " serves: " + leader + " is the leader");
         out.flush();
       }
-      new CountDownLatch(1).await();
+      CountDownLatch never = new CountDownLatch(1);
+      while (exitOnFailure && !never.await(1, TimeUnit.SECONDS)) {
+        exitIfFailed(node);
+      }
+      never.await();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
@@ -118,14 +139,31 @@ public final class NodeMain {
   }
 
   /** Waits until the node serves, and returns the leader's id. */
-  private static String awaitServing(ServerNode node) throws InterruptedException {
+  private static String awaitServing(ServerNode node, boolean exitOnFailure)
+      throws InterruptedException {
     CountDownLatch never = new CountDownLatch(1);
     while (true) {
       Optional<String> leader = node.backend().leaderIfServing();
       if (leader.isPresent()) {
         return leader.get();
       }
+      if (exitOnFailure) {
+        exitIfFailed(node);
+      }
       boolean unused = never.await(POLL_MILLIS, TimeUnit.MILLISECONDS);
+    }
+  }
+
+  /** Skips the shutdown hook, which needs a thread and exits with 0. The member has stopped. */
+  private static void exitIfFailed(ServerNode node) {
+    Optional<String> failure = node.backend().restartReason();
+    if (failure.isPresent()) {
+      try {
+        LOG.error("exiting, because the member needs a restart: {}", failure.get());
+        LogQueue.SHARED.flush();
+      } finally {
+        Runtime.getRuntime().halt(1);
+      }
     }
   }
 

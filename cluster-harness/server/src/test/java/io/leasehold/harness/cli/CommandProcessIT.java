@@ -5,11 +5,15 @@ import static org.awaitility.Awaitility.await;
 
 import io.leasehold.harness.Main;
 import io.leasehold.harness.http.HttpNodes;
+import io.leasehold.testing.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -81,6 +85,32 @@ final class CommandProcessIT {
   void sigtermDuringASaveFromAClientPortLeavesNoFile() throws Exception {
     try (ServerSocket silent = new ServerSocket(0, 10, InetAddress.getByName("127.0.0.1"))) {
       assertTerminatedSaveLeavesNothing("--connect=127.0.0.1:" + silent.getLocalPort());
+    }
+  }
+
+  @Test
+  void nodeExitsWithOneWhenItsMemberNeedsARestart() throws Exception {
+    Process node =
+        start(
+            "C",
+            "node --id=n1 --dir=n1 --http=0 --log-to=stderr --exit-on-failure --members=n1=127.0.0.1:"
+                + FreePorts.next());
+    Path out = directory.resolve("out");
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .until(() -> Files.exists(out) && Files.readString(out).contains("n1 ready"));
+    Path lock = directory.resolve("n1/store/node.lock");
+
+    // The member stops when another process has taken over its data directory.
+    Path other = directory.resolve("other.lock");
+    try (FileChannel channel =
+        FileChannel.open(other, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+      var unused = channel.lock();
+      Files.move(other, lock, StandardCopyOption.ATOMIC_MOVE);
+
+      Run run = finish(node);
+      assertThat(run.err()).contains("exiting, because the member needs a restart", "node.lock");
+      assertThat(run.code()).isEqualTo(1);
     }
   }
 

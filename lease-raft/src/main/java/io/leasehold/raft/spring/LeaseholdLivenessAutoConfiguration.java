@@ -1,0 +1,34 @@
+package io.leasehold.raft.spring;
+
+import io.leasehold.Internal;
+import io.leasehold.raft.RaftLeases;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.availability.ApplicationAvailabilityAutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
+import org.springframework.boot.availability.ApplicationAvailability;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Lazy;
+
+/**
+ * Fails Boot's liveness probe when the member needs a restart.
+ *
+ * @hidden
+ */
+@Internal
+@AutoConfiguration(
+    after = {LeaseholdAutoConfiguration.class, ApplicationAvailabilityAutoConfiguration.class})
+@ConditionalOnSingleCandidate(RaftLeases.class)
+@ConditionalOnBean(ApplicationAvailability.class)
+@ConditionalOnProperty(name = "management.health.leasehold.liveness", matchIfMissing = true)
+public final class LeaseholdLivenessAutoConfiguration {
+
+  @Bean(destroyMethod = "close")
+  @Lazy(false)
+  MemberLiveness leaseholdLiveness(
+      RaftLeases member, ApplicationAvailability availability, ApplicationContext context) {
+    return MemberLiveness.start(member, availability, context);
+  }
+}

@@ -1,0 +1,61 @@
+package io.leasehold.raft.spring;
+
+import io.leasehold.raft.MemberInternals;
+import io.leasehold.raft.RaftLeases;
+import io.leasehold.time.ExecutorTimer;
+import java.time.Duration;
+import org.springframework.boot.availability.ApplicationAvailability;
+import org.springframework.boot.availability.AvailabilityChangeEvent;
+import org.springframework.boot.availability.LivenessState;
+import org.springframework.context.ApplicationEventPublisher;
+
+/**
+ * Keeps the application's liveness state {@code BROKEN} while its member needs a restart.
+ *
+ * <p>It polls, because Boot publishes {@code CORRECT} at the end of the start, even after a
+ * failure. It has its own thread, because listeners may block, and a failed process may get no new
+ * one.
+ */
+final class MemberLiveness implements AutoCloseable {
+
+  private static final Duration PERIOD = Duration.ofSeconds(1);
+
+  private final ExecutorTimer timer = new ExecutorTimer("leasehold-liveness");
+  private final MemberInternals member;
+  private final ApplicationAvailability availability;
+  private final ApplicationEventPublisher events;
+
+  private MemberLiveness(
+      RaftLeases member, ApplicationAvailability availability, ApplicationEventPublisher events) {
+    this.member = new MemberInternals(member);
+    this.availability = availability;
+    this.events = events;
+  }
+
+  static MemberLiveness start(
+      RaftLeases member, ApplicationAvailability availability, ApplicationEventPublisher events) {
+    MemberLiveness liveness = new MemberLiveness(member, availability, events);
+    liveness.scheduleCheck();
+    return liveness;
+  }
+
+  private void scheduleCheck() {
+    var unused = timer.schedule(PERIOD, this::check);
+  }
+
+  private void check() {
+    try {
+      if (availability.getLivenessState() == LivenessState.CORRECT
+          && member.restartReason().isPresent()) {
+        AvailabilityChangeEvent.publish(events, member.leases(), LivenessState.BROKEN);
+      }
+    } finally {
+      scheduleCheck();
+    }
+  }
+
+  @Override
+  public void close() {
+    timer.close();
+  }
+}
