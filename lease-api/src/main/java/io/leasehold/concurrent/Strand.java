@@ -99,7 +99,7 @@ public final class Strand implements Executor {
     queue.add(requireNonNull(task, "task"));
   }
 
-  /** Runs the next task, or leaves it to the thread that is running one. */
+  /** Runs the queued tasks, or leaves them to the thread that is running one. */
   public void runOne() {
     if (overflow != null && onVirtualThread.getAsBoolean()) {
       requestDrain(overflow);

@@ -91,12 +91,14 @@ record Contender(
     CompletableFuture<Boolean> due = new CompletableFuture<>();
     var unused =
         due.completeOnTimeout(true, delay.toNanos(), TimeUnit.NANOSECONDS)
-            .thenRun(
-                () -> {
-                  if (!Threads.tryStart(Threads.daemon("lease-timeout", task))) {
-                    task.run();
-                  }
-                });
+            .thenRun(() -> startWhenPossible(task));
     return () -> due.cancel(false);
+  }
+
+  /** The task must not run here, where it could block every timeout of the JVM. */
+  private static void startWhenPossible(Runnable task) {
+    if (!Threads.tryStart(Threads.daemon("lease-timeout", task))) {
+      var unused = scheduleInRealTime(Duration.ofMillis(100), task);
+    }
   }
 }

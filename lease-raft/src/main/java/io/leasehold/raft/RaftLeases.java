@@ -12,6 +12,7 @@ import io.leasehold.LeaseSettings;
 import io.leasehold.LeaseUnavailableException;
 import io.leasehold.Subscription;
 import io.leasehold.TimedLease;
+import io.leasehold.concurrent.VirtualThreads;
 import io.leasehold.raft.internal.hold.Holds;
 import io.leasehold.raft.internal.lease.WarmUp;
 import io.leasehold.raft.internal.runtime.ClientRuntime;
@@ -258,7 +259,7 @@ public final class RaftLeases implements LeaseProvider {
    *     readiness probe, and only {@link NodeHealth#needsRestart} for a liveness probe
    */
   public CompletionStage<NodeHealth> health() {
-    return onCallbacks(healthCheck.run());
+    return onCallbacks(VirtualThreads.callOnPlatform(healthCheck::run));
   }
 
   /**

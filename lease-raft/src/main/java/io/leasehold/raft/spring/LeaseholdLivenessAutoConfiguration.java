@@ -2,6 +2,7 @@ package io.leasehold.raft.spring;
 
 import io.leasehold.Internal;
 import io.leasehold.raft.RaftLeases;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.availability.ApplicationAvailabilityAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
@@ -28,7 +29,9 @@ public final class LeaseholdLivenessAutoConfiguration {
   @Bean(destroyMethod = "close")
   @Lazy(false)
   MemberLiveness leaseholdLiveness(
-      RaftLeases member, ApplicationAvailability availability, ApplicationContext context) {
-    return MemberLiveness.start(member, availability, context);
+      ConfigurableListableBeanFactory beans,
+      ApplicationAvailability availability,
+      ApplicationContext context) {
+    return MemberLiveness.start(beans, availability, context);
   }
 }

@@ -4,6 +4,8 @@ import io.leasehold.raft.MemberInternals;
 import io.leasehold.raft.RaftLeases;
 import io.leasehold.time.ExecutorTimer;
 import java.time.Duration;
+import java.util.List;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.availability.ApplicationAvailability;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.LivenessState;
@@ -21,20 +23,26 @@ final class MemberLiveness implements AutoCloseable {
   private static final Duration PERIOD = Duration.ofSeconds(1);
 
   private final ExecutorTimer timer = new ExecutorTimer("leasehold-liveness");
-  private final MemberInternals member;
+  private final ConfigurableListableBeanFactory beans;
+  private final List<String> names;
   private final ApplicationAvailability availability;
   private final ApplicationEventPublisher events;
 
   private MemberLiveness(
-      RaftLeases member, ApplicationAvailability availability, ApplicationEventPublisher events) {
-    this.member = new MemberInternals(member);
+      ConfigurableListableBeanFactory beans,
+      ApplicationAvailability availability,
+      ApplicationEventPublisher events) {
+    this.beans = beans;
+    this.names = List.of(beans.getBeanNamesForType(RaftLeases.class, false, false));
     this.availability = availability;
     this.events = events;
   }
 
   static MemberLiveness start(
-      RaftLeases member, ApplicationAvailability availability, ApplicationEventPublisher events) {
-    MemberLiveness liveness = new MemberLiveness(member, availability, events);
+      ConfigurableListableBeanFactory beans,
+      ApplicationAvailability availability,
+      ApplicationEventPublisher events) {
+    MemberLiveness liveness = new MemberLiveness(beans, availability, events);
     liveness.scheduleCheck();
     return liveness;
   }
@@ -45,9 +53,13 @@ final class MemberLiveness implements AutoCloseable {
 
   private void check() {
     try {
-      if (availability.getLivenessState() == LivenessState.CORRECT
-          && member.restartReason().isPresent()) {
-        AvailabilityChangeEvent.publish(events, member.leases(), LivenessState.BROKEN);
+      // Only members that exist already, so that a lazy one is not started early.
+      for (String name : names) {
+        if (availability.getLivenessState() == LivenessState.CORRECT
+            && beans.getSingleton(name) instanceof RaftLeases member
+            && new MemberInternals(member).restartReason().isPresent()) {
+          AvailabilityChangeEvent.publish(events, member, LivenessState.BROKEN);
+        }
       }
     } finally {
       scheduleCheck();

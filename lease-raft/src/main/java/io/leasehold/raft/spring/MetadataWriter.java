@@ -26,6 +26,12 @@ final class MetadataWriter {
             Syntax.BOOLEAN,
             "Whether to enable the Leasehold health indicator.",
             "true"));
+    json.add(
+        entry(
+            "management.health.leasehold.liveness",
+            Syntax.BOOLEAN,
+            "Whether a member that needs a restart breaks the application's liveness state.",
+            "true"));
     Files.writeString(Path.of(args[0]), json.toString());
   }
 

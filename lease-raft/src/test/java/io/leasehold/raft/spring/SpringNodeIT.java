@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.springframework.beans.factory.DisposableBean;
+import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.availability.ApplicationAvailability;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
@@ -32,6 +33,7 @@ import org.springframework.boot.health.contributor.Status;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Lazy;
 
 /**
  * A Spring Boot application as a one-member cluster, on loopback and on disk. Runs in isolation
@@ -80,6 +82,28 @@ final class SpringNodeIT {
   @Configuration(proxyBeanMethods = false)
   @EnableAutoConfiguration
   static class PlainApplication {}
+
+  @Configuration(proxyBeanMethods = false)
+  @EnableAutoConfiguration
+  static class LazyApplication {
+    @Bean
+    @Lazy
+    RaftLeases member() {
+      throw new AssertionError("the lazy member was started");
+    }
+  }
+
+  @Test
+  void livenessCheckDoesNotStartALazyMember() {
+    try (ConfigurableApplicationContext application =
+        new SpringApplicationBuilder(LazyApplication.class)
+            .web(WebApplicationType.NONE)
+            .properties("management.health.leasehold.enabled=false")
+            .run()) {
+      assertThat(application.containsBean("leaseholdLiveness")).isTrue();
+      assertThat(application.getBeanFactory().containsSingleton("member")).isFalse();
+    }
+  }
 
   private ConfigurableApplicationContext run(Class<?> application) {
     return new SpringApplicationBuilder(application)

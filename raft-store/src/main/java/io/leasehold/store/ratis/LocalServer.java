@@ -20,6 +20,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -69,6 +70,7 @@ final class LocalServer
   private final Function<String, RaftPeerId> peers;
   private final RoleThreads roleThreads = new RoleThreads(this);
   private volatile RaftServer.@Nullable Division division;
+  private volatile @Nullable ExecutorService appendCompletions;
   private volatile @Nullable ConfigurationHistory configurations;
   private volatile CompletableFuture<Boolean> nextVote = new CompletableFuture<>();
 
@@ -89,7 +91,7 @@ final class LocalServer
     configurations = new ConfigurationHistory(division());
     roleThreads.install();
     AtomicElections.install(division(), roleThreads::watchElection);
-    AppendCompletions.install(division());
+    appendCompletions = AppendCompletions.install(division());
     RatisInternals.campaignWithoutPenalty(division());
   }
 
@@ -437,6 +439,7 @@ final class LocalServer
 
   /** Ends threads that the closed server has leaked. */
   void endStrays() {
+    Optional.ofNullable(appendCompletions).ifPresent(ExecutorService::shutdown);
     if (division != null) {
       RatisInternals.interruptThreads(division());
     }

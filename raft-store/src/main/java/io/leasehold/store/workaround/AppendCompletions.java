@@ -3,6 +3,7 @@ package io.leasehold.store.workaround;
 import io.leasehold.concurrent.Threads;
 import java.io.IOException;
 import java.lang.reflect.Field;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -33,13 +34,19 @@ public final class AppendCompletions extends ThreadPoolExecutor {
     boolean unused = spare.prestartCoreThread();
   }
 
-  /** Replaces the pool of a server that has not used it yet. */
-  public static void install(RaftServer.Division division) throws IOException {
+  /**
+   * Replaces the pool of a server that has not used it yet. A server that fails to start does not
+   * shut the result down.
+   */
+  public static ExecutorService install(RaftServer.Division division) throws IOException {
     try {
       Field pool = RatisInternals.accessible(division.getClass(), "serverExecutor");
       ThreadPoolExecutor original = (ThreadPoolExecutor) pool.get(division);
-      pool.set(division, new AppendCompletions(original, division.getId() + "-server-spare"));
+      ExecutorService replacement =
+          new AppendCompletions(original, division.getId() + "-server-spare");
+      pool.set(division, replacement);
       original.shutdown();
+      return replacement;
     } catch (ReflectiveOperationException e) {
       throw new IOException("cannot access Ratis' server; use a supported version", e);
     }

@@ -14,6 +14,7 @@ import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.thirdparty.io.grpc.ServerCall;
 import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
 import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
+import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -128,9 +129,12 @@ public final class RoleThreads implements ServerInterceptor {
 
   private @Nullable Thread unstartedFollower() {
     Roles known = roles;
-    return known != null && known.follower().get() instanceof Thread thread && isNew(thread)
-        ? thread
-        : null;
+    // A starting server creates its first follower without the monitor.
+    if (known == null
+        || local.division().getInfo().getLifeCycleState() == LifeCycle.State.STARTING) {
+      return null;
+    }
+    return known.follower().get() instanceof Thread thread && isNew(thread) ? thread : null;
   }
 
   private boolean cannotLeadOrCampaign() {

@@ -84,7 +84,19 @@ public final class ServerClosing {
         local.division().close();
       }
       server.close(); // only stops the pause monitor
+      closePort(server);
+    }
+  }
+
+  /** Ratis closes the port first, and needs threads only for its own connections afterwards. */
+  private static void closePort(RaftServer server) throws IOException {
+    try {
       server.getServerRpc().close();
+    } catch (OutOfMemoryError e) {
+      if (!Threads.isShortage(e)) {
+        throw e;
+      }
+      LOG.debug("No thread closes the connections to the other members", e);
     }
   }
 
