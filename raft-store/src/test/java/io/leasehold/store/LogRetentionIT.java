@@ -9,7 +9,6 @@ import static org.awaitility.Awaitility.await;
 import io.leasehold.store.StoreCluster.Client;
 import io.leasehold.store.core.Command;
 import java.io.File;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -76,25 +75,6 @@ final class LogRetentionIT {
                 grantAndSnapshot(cluster.leader());
                 return segments("n1").stream().allMatch(file -> file.length() <= SEGMENT_BYTES);
               });
-    }
-  }
-
-  @Test
-  void memberStartsAfterACrashDuringAPurge() throws Exception {
-    try (StoreCluster cluster = StoreCluster.start(root, alone, config -> config)) {
-      client.open(cluster.leader(), TTL);
-      while (segments("n1").size() < 4) {
-        grant(cluster.leader(), 500);
-      }
-      grantAndSnapshot(cluster.leader());
-      cluster.stopAll();
-      List<File> segments = segments("n1");
-      Files.delete(segments.get(2).toPath()); // Ratis deletes the newest obsolete segment first.
-
-      cluster.startAll();
-
-      assertHasEveryLease(cluster.leader());
-      assertThat(segments("n1")).doesNotContain(segments.get(0), segments.get(1));
     }
   }
 

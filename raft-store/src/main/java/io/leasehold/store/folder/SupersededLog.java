@@ -9,10 +9,8 @@ import java.nio.file.Path;
 import java.util.Map;
 
 /**
- * Log segments that the newest snapshot covers, and that a crash has left behind. After a crash
- * during a purge, they precede a gap. After one during the snapshot's installation, the whole log
- * ends before the snapshot: Ratis would keep the open segment, and reject every later entry as a
- * gap.
+ * A log that ends before the newest snapshot, as after a crash during its installation. Ratis would
+ * keep the open segment, and reject every entry after the snapshot as a gap.
  */
 final class SupersededLog {
 
@@ -20,17 +18,10 @@ final class SupersededLog {
 
   private SupersededLog() {}
 
-  /**
-   * Deletes such segments. Keeps a whole log if the snapshot is damaged, since a recovery may need
-   * it.
-   */
+  /** Deletes such a log, unless the snapshot is damaged and a recovery may need the log. */
   static void delete(Path group) throws IOException {
     Map.Entry<Long, Path> newest = SnapshotNames.inGroup(group).lastEntry();
-    if (newest == null) {
-      return;
-    }
-    LogTail.finishPurge(group, newest.getKey());
-    if (LogTail.lastIndex(group).orElse(LogTail.UNKNOWN_END) >= newest.getKey()) {
+    if (newest == null || LogTail.lastIndex(group).orElse(LogTail.UNKNOWN_END) >= newest.getKey()) {
       return;
     }
     Path snapshot = newest.getValue();

@@ -96,24 +96,6 @@ public final class LogTail {
     }
   }
 
-  /**
-   * Deletes the segments before a gap that the snapshot covers. Ratis purges the newest segment
-   * first, so a crash during a purge leaves such a gap, and Ratis then refuses to open the log.
-   */
-  public static void finishPurge(Path groupFolder, long snapshotIndex) throws IOException {
-    List<Segment> all = segments(groupFolder);
-    for (int i = 1; i < all.size(); i++) {
-      long missing = all.get(i - 1).first() - 1;
-      if (missing <= snapshotIndex && all.get(i).last().orElse(UNKNOWN_END) < missing) {
-        LOG.info("completing an interrupted purge of the Raft log up to index {}", missing);
-        for (Segment segment : all.subList(i, all.size())) {
-          Files.delete(segment.file());
-        }
-        return;
-      }
-    }
-  }
-
   /** Returns the first retained index; empty if there is no log. */
   public static OptionalLong firstIndex(Path groupFolder) throws IOException {
     return segments(groupFolder).stream().mapToLong(Segment::first).min();

@@ -15,8 +15,6 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Torn writes are truncated from the open segment. Other corruption is left for Ratis to reject.
@@ -187,28 +185,6 @@ public final class LogTailTest {
     LogTail.repair(group);
 
     assertThat(closed).hasBinaryContent(torn);
-  }
-
-  @ParameterizedTest
-  @CsvSource({
-    "0-4 5-9 inprogress_10, 12, 0-4 5-9 inprogress_10",
-    "0-4 5-9 inprogress_20, 19, inprogress_20",
-    "0-4 5-9 inprogress_20, 18, 0-4 5-9 inprogress_20",
-    "0-4 6-9 15-19 inprogress_20, 22, 15-19 inprogress_20",
-    "0-4 6-9 15-19 inprogress_20, 7, 6-9 15-19 inprogress_20",
-    "inprogress_0 inprogress_20, 22, inprogress_0 inprogress_20"
-  })
-  void onlySegmentsBeforeAGapThatTheSnapshotCoversArePurged(
-      String before, long snapshotIndex, String after) throws IOException {
-    for (String name : before.split(" ")) {
-      Files.write(segment.resolveSibling("log_" + name), header());
-    }
-
-    LogTail.finishPurge(group, snapshotIndex);
-
-    assertThat(group.resolve("current").toFile().list())
-        .extracting(name -> name.substring("log_".length()))
-        .containsExactlyInAnyOrder(after.split(" "));
   }
 
   private void assertKept(byte[] bytes) throws IOException {
