@@ -159,7 +159,7 @@ record CommandPolicy(SessionRange sessions, Rights rights, String name, int leas
    */
   private String unknownReason() {
     return overLimit()
-        + "; or an earlier attempt lacked a right in client-prefixes or client-revokers, exceeded client-quotas, or found the store nearly full";
+        + "; or an earlier attempt lacked a right in client-prefixes or client-revokers, exceeded client-quotas, or found the store nearly full or the audit log blocked";
   }
 
   private String overLimit() {
