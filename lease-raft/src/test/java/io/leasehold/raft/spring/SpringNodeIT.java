@@ -98,7 +98,8 @@ final class SpringNodeIT {
     try (ConfigurableApplicationContext application =
         new SpringApplicationBuilder(LazyApplication.class)
             .web(WebApplicationType.NONE)
-            .properties("management.health.leasehold.enabled=false")
+            .properties(
+                "spring.main.lazy-initialization=true", "management.health.leasehold.enabled=false")
             .run()) {
       assertThat(application.containsBean("leaseholdLiveness")).isTrue();
       assertThat(application.getBeanFactory().containsSingleton("member")).isFalse();
