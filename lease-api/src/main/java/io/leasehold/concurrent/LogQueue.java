@@ -29,6 +29,7 @@ public final class LogQueue {
 
   private static final String THREAD = "leasehold-log";
   private static final long LATE_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long BLOCKED_NANOS = TimeUnit.SECONDS.toNanos(5);
   private static final long FLUSH_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   /** The queue of all loggers. It is shared because loggers are constants and share appenders. */
@@ -114,6 +115,13 @@ public final class LogQueue {
   public boolean isBacklogged() {
     synchronized (lock) {
       return added - written >= 2 * LINES_MAX;
+    }
+  }
+
+  /** Whether one line has been due for five seconds. */
+  public boolean isBlocked() {
+    synchronized (lock) {
+      return written < added && nanos.getAsLong() - busySinceNanos >= BLOCKED_NANOS;
     }
   }
 

@@ -55,6 +55,21 @@ final class LogQueueTest {
   }
 
   @Test
+  void queueIsBlockedOnlyWhileALineHasTakenFiveSeconds() {
+    nanos.addAndGet(Duration.ofMinutes(1).toNanos());
+    block();
+    nanos.addAndGet(Duration.ofMillis(4_999).toNanos());
+    assertThat(queue.isBlocked()).isFalse();
+    nanos.addAndGet(Duration.ofMillis(1).toNanos());
+    assertThat(queue.isBlocked()).isTrue();
+
+    unblocked.complete(null);
+    await().until(() -> !queue.isBlocked());
+    nanos.addAndGet(Duration.ofMinutes(1).toNanos());
+    assertThat(queue.isBlocked()).isFalse();
+  }
+
+  @Test
   void linesBeyondTheLimitAreCountedAndReportedOnceWhereTheyAreMissing() {
     block();
     numbers(LINES_MAX + 9).forEach(this::add);

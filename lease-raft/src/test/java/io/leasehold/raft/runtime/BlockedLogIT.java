@@ -171,6 +171,8 @@ final class BlockedLogIT {
       }
       assertThatThrownBy(() -> join(member.snapshot())).hasMessageContaining("audit log");
       acquire(client, "another");
+      Nodes.await("health names the log")
+          .until(() -> join(member.health()).reasons().toString().contains("the log is blocked"));
       assertThat(held.checkAlive()).isTrue();
       // The blocker and the two other lines have taken the places of three fillers.
       assertThat(meters.get("leasehold.log.dropped").functionCounter().count())

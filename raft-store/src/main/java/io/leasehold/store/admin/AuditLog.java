@@ -68,8 +68,7 @@ public final class AuditLog {
   public static Optional<String> rejection() {
     return LogQueue.SHARED.isBacklogged()
         ? Optional.of(
-            "the audit log has a backlog of at least %s lines; unblock the log's console or disk, or use another member"
-                .formatted(LogQueue.LINES_MAX))
+            "this member's audit log has a backlog; unblock the log's console or disk, or use another member")
         : Optional.empty();
   }
 

@@ -1,5 +1,6 @@
 package io.leasehold.store.ratis;
 
+import io.leasehold.concurrent.LogQueue;
 import io.leasehold.store.Member;
 import io.leasehold.store.StoreConfig;
 import io.leasehold.store.StoreFigures;
@@ -119,9 +120,16 @@ record ReplicaReport(
         .or(() -> Membership.warning(behind))
         .or(diskStalls::slowWarning)
         .or(slowLeader::warning)
+        .or(ReplicaReport::logWarning)
         .or(stateMachine.stamp()::floorWarning)
         .or(usage::warning)
         .or(options::warning);
+  }
+
+  private static Optional<String> logWarning() {
+    return LogQueue.SHARED.isBlocked()
+        ? Optional.of("the log is blocked, so lines are late or dropped; check its console or disk")
+        : Optional.empty();
   }
 
   /** Takes no lock that a stalled disk could hold. Omits details, because non-members may ask. */
