@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
@@ -58,7 +59,7 @@ public final class MemberTls implements AutoCloseable {
       StoreConfig config,
       TlsFiles files,
       AddressBook addresses,
-      RefusalLog refusals,
+      BiConsumer<String, String> onRejected,
       Ticker ticker,
       Clock wallClock)
       throws IOException {
@@ -71,7 +72,7 @@ public final class MemberTls implements AutoCloseable {
     PemFiles pem = PemFiles.read(files);
     TlsCheck.requireOwn(pem, config, files, wallClock.instant());
     this.authorities = pem.authorities();
-    MemberTrust trust = new MemberTrust(config, addresses, refusals, () -> authorities);
+    MemberTrust trust = new MemberTrust(config, addresses, onRejected, () -> authorities);
     keys.updateIdentityCredentials(pem.chain().toArray(X509Certificate[]::new), pem.key());
     this.validity = Validity.of(pem, files);
     this.outgoing = RotatingContext.outgoing(keys, trust, wallClock);
@@ -97,11 +98,11 @@ public final class MemberTls implements AutoCloseable {
       StoreConfig config,
       TlsFiles files,
       AddressBook addresses,
-      RefusalLog refusals,
+      BiConsumer<String, String> onRejected,
       Ticker ticker,
       Clock wallClock) {
     try {
-      return new MemberTls(config, files, addresses, refusals, ticker, wallClock);
+      return new MemberTls(config, files, addresses, onRejected, ticker, wallClock);
     } catch (IOException e) {
       throw new StoreStartException(
           "node %s cannot set up TLS: %s".formatted(config.nodeId(), e.getMessage()), e);

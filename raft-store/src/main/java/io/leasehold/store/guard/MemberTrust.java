@@ -1,11 +1,11 @@
 package io.leasehold.store.guard;
 
-import io.leasehold.store.PeerRefusal;
 import io.leasehold.store.StoreConfig;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.Collections;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509TrustManager;
@@ -19,22 +19,22 @@ final class MemberTrust extends EngineTrust {
 
   private final StoreConfig config;
   private final AddressBook addresses;
-  private final RefusalLog refusals;
+  private final BiConsumer<String, String> onRejected;
 
   MemberTrust(
       StoreConfig config,
       AddressBook addresses,
-      RefusalLog refusals,
+      BiConsumer<String, String> onRejected,
       Supplier<X509TrustManager> authorities) {
     super(authorities);
     this.config = config;
     this.addresses = addresses;
-    this.refusals = refusals;
+    this.onRejected = onRejected;
   }
 
   /**
-   * Checks a client without logging a rejection. {@link ConnectionFilter} logs it, since it knows
-   * the client's address.
+   * Checks a client without logging a rejection. The port's filter logs it, since it knows the
+   * client's address.
    */
   @Override
   public void checkClientTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
@@ -57,7 +57,7 @@ final class MemberTrust extends EngineTrust {
                 .formatted(host, engine.getPeerPort(), expected, nodes));
       }
     } catch (CertificateException e) {
-      refusals.refused(PeerRefusal.CERTIFICATE, host, "outgoing connection: " + e.getMessage());
+      onRejected.accept(host, String.valueOf(e.getMessage()));
       throw e;
     }
   }

@@ -81,6 +81,11 @@ public final class RefusalLog {
     record(kind, from, () -> "%s (%s)".formatted(meaning.apply(kind), Quoted.line(detail)));
   }
 
+  /** Records that this node rejected the certificate of a member that it called. */
+  public void serverRejected(String host, String reason) {
+    refused(PeerRefusal.CERTIFICATE, host, "outgoing connection: " + reason);
+  }
+
   /** Counts as {@link PeerRefusal#UNREADABLE}, but the peer may well use the right protocol. */
   void handshakeTimedOut(@Nullable SocketAddress from) {
     record(PeerRefusal.UNREADABLE, host(from), () -> ConnectCause.SLOW_HANDSHAKE);

@@ -2,13 +2,11 @@ package io.leasehold.store.ratis;
 
 import io.leasehold.store.StoreConfig;
 import io.leasehold.store.logging.QueuedLogger;
-import io.leasehold.store.members.LeaderView;
 import io.leasehold.time.DurationText;
 import io.leasehold.time.Ticker;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 
 /**
  * Transfers leadership when the leader's disk stalls or is slow. Its heartbeats would otherwise
@@ -38,7 +36,7 @@ final class DiskStallDetector {
   private final String nodeId;
   private final Path directory;
   private final SlowDiskPolicy slowDisk;
-  private final Server server;
+  private final FlushingServer server;
   private final Ticker ticker;
   private final Duration limit;
 
@@ -52,7 +50,8 @@ final class DiskStallDetector {
   private Duration avoidance = FIRST_AVOIDANCE;
   private volatile long avoidsUntilNanos;
 
-  DiskStallDetector(StoreConfig config, Server server, SlowDiskPolicy slowDisk, Ticker ticker) {
+  DiskStallDetector(
+      StoreConfig config, FlushingServer server, SlowDiskPolicy slowDisk, Ticker ticker) {
     this.nodeId = config.nodeId();
     this.directory = config.folder();
     this.slowDisk = slowDisk;
@@ -62,20 +61,6 @@ final class DiskStallDetector {
     this.limit = config.electionTimeoutMax();
     this.movedNanos = ticker.nanos();
     this.transferNanos = ticker.nanos() - TRANSFER_INTERVAL.toNanos();
-  }
-
-  /** The local Raft server. */
-  interface Server {
-
-    /** Returns the last log index, flushed or not; -1 if the log is empty. */
-    long lastIndex();
-
-    long flushedIndex();
-
-    /** Empty unless this node is the leader. */
-    Optional<LeaderView> lead();
-
-    CompletableFuture<Boolean> transfer(String to, Duration limit);
   }
 
   void tick() {

@@ -17,7 +17,7 @@ final class Fitness {
   private static final int SLIGHT = 1;
   private static final int SEVERE = 2;
 
-  private final Log log;
+  private final LogProgress log;
   private final long intervalNanos;
   private final Ticker ticker;
   private final int[] faults = new int[TICKS];
@@ -28,24 +28,10 @@ final class Fitness {
   private volatile long tickedNanos;
   private volatile boolean fit;
 
-  /** The local log. */
-  interface Log {
-
-    /** Returns the last log index, flushed or not; -1 if the log is empty. */
-    long lastIndex();
-
-    long flushedIndex();
-
-    /** Returns the index up to which this member may apply entries. */
-    long ownCommittedIndex();
-
-    long appliedIndex();
-  }
-
   /**
    * @param interval the intended time between calls of {@link #tick}
    */
-  Fitness(Log log, Duration interval, Ticker ticker) {
+  Fitness(LogProgress log, Duration interval, Ticker ticker) {
     this.log = log;
     this.intervalNanos = interval.toNanos();
     this.ticker = ticker;

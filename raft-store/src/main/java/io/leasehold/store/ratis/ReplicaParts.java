@@ -155,7 +155,10 @@ final class ReplicaParts {
     this.tls =
         config
             .tls()
-            .map(files -> MemberTls.open(config, files, addresses, refusals, ticker, wallClock));
+            .map(
+                files ->
+                    MemberTls.open(
+                        config, files, addresses, refusals::serverRejected, ticker, wallClock));
     tls.ifPresent(own -> opened.push(own::close));
     MemberChannels channels =
         new MemberChannels(

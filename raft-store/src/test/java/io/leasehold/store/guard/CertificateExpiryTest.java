@@ -290,7 +290,7 @@ final class CertificateExpiryTest {
         StoreConfig.of("test", "expiry-test", members, directory).withTls(files),
         files,
         new AddressBook(() -> members),
-        new RefusalLog("expiry-test", time),
+        new RefusalLog("expiry-test", time)::serverRejected,
         time,
         wallClock.withZone(ZoneOffset.UTC));
   }

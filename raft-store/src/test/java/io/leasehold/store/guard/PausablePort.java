@@ -37,7 +37,12 @@ public final class PausablePort implements AutoCloseable {
     StoreConfig config = StoreConfig.of("test", "n1", members, directory).withTls(files);
     tls =
         MemberTls.open(
-            config, files, new AddressBook(() -> members), refusals, nanos::get, Clock.systemUTC());
+            config,
+            files,
+            new AddressBook(() -> members),
+            refusals::serverRejected,
+            nanos::get,
+            Clock.systemUTC());
     server =
         ConnectionFilter.forClients("n1", Optional.of(tls), 1_000, admission, refusals, nanos::get)
             .applyTo(NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0)))

@@ -208,7 +208,7 @@ final class SessionResumptionTest {
             StoreConfig.of("test", NODE, members, directory).withTls(files),
             files,
             new AddressBook(() -> members),
-            new RefusalLog(NODE, time),
+            new RefusalLog(NODE, time)::serverRejected,
             time,
             wallClock.withZone(ZoneOffset.UTC));
     member.start();

@@ -142,7 +142,7 @@ final class DiskStallDetectorTest {
     return new LeaderView.Follower(id, true, Duration.ofMillis(10), matchIndex);
   }
 
-  private static final class Server implements DiskStallDetector.Server {
+  private static final class Server implements FlushingServer {
     long last = 10;
     long flushed = 10;
     Optional<LeaderView> lead = Optional.empty();

@@ -244,7 +244,7 @@ final class SlowDiskPolicyTest {
   }
 
   /** A member that syncs at most ten times a second. */
-  private final class Node implements DiskStallDetector.Server {
+  private final class Node implements FlushingServer {
     final String id = "n" + (nodes.size() + 1);
     final SyncTimes syncs = new SyncTimes(time);
     final DiskStallDetector detector =

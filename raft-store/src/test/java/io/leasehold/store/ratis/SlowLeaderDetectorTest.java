@@ -43,7 +43,7 @@ final class SlowLeaderDetectorTest {
   private long startNanos;
   private int messages;
 
-  private final class Node implements SlowLeaderDetector.Cluster, Fitness.Log {
+  private final class Node implements SlowLeaderDetector.Cluster, LogProgress {
     final String id;
     final ForwardedProposals proposals = new ForwardedProposals(time);
     final Fitness fitness = new Fitness(this, ReplicaMonitor.TICK, time);
