@@ -22,7 +22,7 @@ import io.leasehold.raft.meters.ClientMetrics;
 import io.leasehold.raft.meters.RemoteMeters;
 import io.leasehold.store.StoreFigures;
 import io.leasehold.store.admin.AdminEndpoint;
-import io.leasehold.store.guard.ClientTls;
+import io.leasehold.store.tls.ClientTls;
 import io.leasehold.text.ProcessName;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.security.SecureRandom;

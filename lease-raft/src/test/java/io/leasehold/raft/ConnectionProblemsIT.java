@@ -43,7 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Error messages for expiring certificates and wrong ports, on real sockets. */
 final class ConnectionProblemsIT {
 
-  @AutoClose private final RecordedLog log = RecordedLog.of("io.leasehold.store.guard");
+  @AutoClose private final RecordedLog log = RecordedLog.of("io.leasehold.store");
 
   private static TestCertificates certificates;
   private static TlsFiles ofMember;

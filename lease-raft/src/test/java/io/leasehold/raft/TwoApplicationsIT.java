@@ -38,7 +38,7 @@ import io.leasehold.store.core.BatchReply;
 import io.leasehold.store.core.Command;
 import io.leasehold.store.core.Reply;
 import io.leasehold.store.core.SessionId;
-import io.leasehold.store.guard.ClientTls;
+import io.leasehold.store.tls.ClientTls;
 import io.leasehold.testing.RecordedLog;
 import io.leasehold.vertx.LeaseLocks;
 import io.micrometer.core.instrument.MeterRegistry;

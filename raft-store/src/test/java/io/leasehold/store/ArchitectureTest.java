@@ -147,6 +147,7 @@ final class ArchitectureTest {
                 "admission",
                 "members",
                 "guard",
+                "tls",
                 "folder",
                 "workaround",
                 "disk",

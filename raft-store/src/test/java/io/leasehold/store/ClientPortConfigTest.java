@@ -3,7 +3,7 @@ package io.leasehold.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.leasehold.store.guard.PlaintextCheck;
+import io.leasehold.store.tls.PlaintextCheck;
 import java.nio.file.Path;
 import java.util.Set;
 import org.junit.jupiter.api.Test;

@@ -158,7 +158,7 @@ final class TlsIT {
     TlsFiles ofSecond = copy(certificates.node("n2", "retired"), secondTls, both);
     int firstPort = FreeMembers.named("first").port();
     int secondPort = FreeMembers.named("n2").port();
-    try (RecordedLog log = RecordedLog.of("io.leasehold.store.guard");
+    try (RecordedLog log = RecordedLog.of("io.leasehold.store.tls");
         CuttableLink toFirst = CuttableLink.to(firstPort);
         CuttableLink toSecond = CuttableLink.to(secondPort)) {
       List<Member> members =

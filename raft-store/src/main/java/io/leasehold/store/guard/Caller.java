@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.leasehold.store.PeerRefusal;
 import io.leasehold.store.StoreConfig;
+import io.leasehold.store.tls.NodeNames;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.Optional;

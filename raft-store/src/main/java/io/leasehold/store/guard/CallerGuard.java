@@ -4,6 +4,7 @@ import io.leasehold.store.Member;
 import io.leasehold.store.PeerRefusal;
 import io.leasehold.store.StoreConfig;
 import io.leasehold.store.folder.PeerIdentity;
+import io.leasehold.store.tls.NodeNames;
 import io.leasehold.text.Quoted;
 import java.io.IOException;
 import java.security.cert.X509Certificate;

@@ -1,5 +1,6 @@
 package io.leasehold.store.guard;
 
+import io.leasehold.store.tls.RejectedCertificateException;
 import io.leasehold.text.Quoted;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;

@@ -1,6 +1,7 @@
 package io.leasehold.store.guard;
 
 import io.leasehold.Subscription;
+import io.leasehold.store.tls.MemberTls;
 import io.leasehold.time.Ticker;
 import java.time.Duration;
 import java.util.Optional;

@@ -4,7 +4,7 @@ import io.leasehold.store.StoreConfig;
 import io.leasehold.store.disk.Layout;
 import io.leasehold.store.guard.CallerGuard;
 import io.leasehold.store.guard.ConnectionFilter;
-import io.leasehold.store.guard.MemberTls;
+import io.leasehold.store.tls.MemberTls;
 import io.leasehold.store.workaround.AtomicAppends;
 import io.leasehold.store.workaround.LiteralProperties;
 import io.leasehold.store.workaround.OutgoingTlsFactory;

@@ -4,6 +4,8 @@ import io.leasehold.store.Member;
 import io.leasehold.store.PeerRefusal;
 import io.leasehold.store.StoreConfig;
 import io.leasehold.store.TlsFiles;
+import io.leasehold.store.tls.AddressBook;
+import io.leasehold.store.tls.MemberTls;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;

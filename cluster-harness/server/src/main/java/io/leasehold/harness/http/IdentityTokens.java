@@ -2,8 +2,8 @@ package io.leasehold.harness.http;
 
 import io.leasehold.Internal;
 import io.leasehold.store.clients.ClientProtocol;
-import io.leasehold.store.guard.FileWatch;
 import io.leasehold.store.logging.QueuedLogger;
+import io.leasehold.store.tls.FileWatch;
 import io.leasehold.text.Padding;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

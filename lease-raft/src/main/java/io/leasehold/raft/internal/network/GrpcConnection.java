@@ -8,7 +8,7 @@ import io.leasehold.raft.internal.remote.StreamFailure;
 import io.leasehold.store.clients.ClientProtocol;
 import io.leasehold.store.codec.proto.ClientProtos.Request;
 import io.leasehold.store.codec.proto.ClientProtos.Response;
-import io.leasehold.store.guard.ClientTls;
+import io.leasehold.store.tls.ClientTls;
 import io.leasehold.time.Ticker;
 import java.io.IOException;
 import java.time.Duration;

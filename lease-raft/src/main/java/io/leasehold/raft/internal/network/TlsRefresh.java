@@ -1,6 +1,6 @@
 package io.leasehold.raft.internal.network;
 
-import io.leasehold.store.guard.ClientTls;
+import io.leasehold.store.tls.ClientTls;
 import io.leasehold.time.Timer;
 import java.time.Duration;
 import java.util.concurrent.Executor;

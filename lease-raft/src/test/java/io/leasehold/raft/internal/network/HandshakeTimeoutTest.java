@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.store.TestCertificates;
 import io.leasehold.store.TlsFiles;
-import io.leasehold.store.guard.ClientTls;
+import io.leasehold.store.tls.ClientTls;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,4 +1,4 @@
-package io.leasehold.store.guard;
+package io.leasehold.store.tls;
 
 import io.leasehold.Subscription;
 import io.leasehold.store.StoreConfig;
@@ -90,6 +90,8 @@ public final class MemberTls implements AutoCloseable {
   /**
    * Loads the TLS files.
    *
+   * @param onRejected receives the host and the reason when a called member's certificate is
+   *     rejected
    * @param wallClock for the dates of this node's certificates, session resumption and expiry
    *     warnings
    * @throws StoreStartException if the files are unusable
@@ -174,7 +176,7 @@ public final class MemberTls implements AutoCloseable {
   }
 
   /** Watches the expiry of a client's certificate until the returned subscription is closed. */
-  Subscription clientConnected(SSLSession session) {
+  public Subscription clientConnected(SSLSession session) {
     try {
       List<X509Certificate> chain =
           Stream.of(session.getPeerCertificates()).map(X509Certificate.class::cast).toList();
@@ -198,14 +200,14 @@ public final class MemberTls implements AutoCloseable {
   }
 
   /** For incoming connections. */
-  SslContext forBeingCalled() {
+  public SslContext forBeingCalled() {
     return raftPort;
   }
 
   /**
    * For the client port. Its own context keeps a client from resuming a session on the Raft port.
    */
-  SslContext forClients() {
+  public SslContext forClients() {
     return clientPort;
   }
 

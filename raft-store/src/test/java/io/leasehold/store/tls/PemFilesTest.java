@@ -1,4 +1,4 @@
-package io.leasehold.store.guard;
+package io.leasehold.store.tls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,13 +1,13 @@
-package io.leasehold.store.guard;
+package io.leasehold.store.tls;
 
 import java.security.cert.CertificateException;
 
 /** Rejects a peer's certificate with a message that is complete, so it has no cause. */
-final class RejectedCertificateException extends CertificateException {
+public final class RejectedCertificateException extends CertificateException {
 
   private static final long serialVersionUID = 1L;
 
-  RejectedCertificateException(String message) {
+  public RejectedCertificateException(String message) {
     super(message);
   }
 }

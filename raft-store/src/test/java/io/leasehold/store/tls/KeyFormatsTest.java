@@ -1,4 +1,4 @@
-package io.leasehold.store.guard;
+package io.leasehold.store.tls;
 
 import static io.leasehold.store.TlsFixtures.file;
 import static io.leasehold.store.TlsFixtures.files;

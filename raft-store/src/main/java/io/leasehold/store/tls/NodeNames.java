@@ -1,4 +1,4 @@
-package io.leasehold.store.guard;
+package io.leasehold.store.tls;
 
 import io.leasehold.store.ClientPortConfig;
 import io.leasehold.store.StoreConfig;
@@ -64,7 +64,7 @@ public final class NodeNames {
   }
 
   /** Returns the client identity that a certificate authenticates. */
-  static String requireClient(X509Certificate certificate, StoreConfig config)
+  public static String requireClient(X509Certificate certificate, StoreConfig config)
       throws CertificateException {
     Set<String> ids = clientIds(certificate, config);
     if (ids.size() != 1

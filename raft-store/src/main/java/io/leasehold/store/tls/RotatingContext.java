@@ -1,4 +1,4 @@
-package io.leasehold.store.guard;
+package io.leasehold.store.tls;
 
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;

@@ -1,4 +1,4 @@
-package io.leasehold.store.guard;
+package io.leasehold.store.tls;
 
 import io.leasehold.store.TlsFiles;
 import io.leasehold.store.TlsPassword;

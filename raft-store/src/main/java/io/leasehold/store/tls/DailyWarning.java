@@ -1,4 +1,4 @@
-package io.leasehold.store.guard;
+package io.leasehold.store.tls;
 
 import java.time.Duration;
 import java.time.Instant;

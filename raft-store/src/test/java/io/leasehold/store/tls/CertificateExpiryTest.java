@@ -1,4 +1,4 @@
-package io.leasehold.store.guard;
+package io.leasehold.store.tls;
 
 import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -10,6 +10,7 @@ import io.leasehold.store.Member;
 import io.leasehold.store.StoreConfig;
 import io.leasehold.store.TestCertificates;
 import io.leasehold.store.TlsFiles;
+import io.leasehold.store.guard.RefusalLog;
 import io.leasehold.testing.RecordedLog;
 import io.leasehold.time.VirtualTime;
 import java.io.IOException;
@@ -44,7 +45,7 @@ final class CertificateExpiryTest {
   private volatile Instant now = Instant.now();
   private final InstantSource wallClock = () -> now;
   private final VirtualTime time = new VirtualTime();
-  @AutoClose private final RecordedLog log = RecordedLog.of("io.leasehold.store.guard");
+  @AutoClose private final RecordedLog log = RecordedLog.of("io.leasehold.store.tls");
 
   @BeforeAll
   static void issue(@TempDir Path issued) {
