@@ -766,7 +766,8 @@
               io.leasehold.store.admin:io.leasehold.store.admission:io.leasehold.store.clients:
               io.leasehold.store.codec:io.leasehold.store.codec.*:io.leasehold.store.disk:io.leasehold.store.folder:
               io.leasehold.store.guard:io.leasehold.store.logging:io.leasehold.store.members:io.leasehold.store.meters:
-              io.leasehold.store.ratis:io.leasehold.store.rocks:io.leasehold.store.tls:io.leasehold.store.workaround</excludePackageNames>
+              io.leasehold.store.ratis:io.leasehold.store.replica:io.leasehold.store.rocks:
+              io.leasehold.store.tls:io.leasehold.store.workaround</excludePackageNames>
             <failOnWarnings>true</failOnWarnings>
             <notimestamp>true</notimestamp>
             <quiet>true</quiet>

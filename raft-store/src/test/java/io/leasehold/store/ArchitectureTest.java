@@ -141,6 +141,7 @@ final class ArchitectureTest {
   static void packagesAreLayered(JavaClasses classes) {
     String[] order =
         Stream.of(
+                "replica",
                 "ratis",
                 "clients",
                 "admin",
@@ -178,7 +179,7 @@ final class ArchitectureTest {
     @Override
     public SliceIdentifier getIdentifierOf(JavaClass type) {
       return type.getPackageName()
-              .matches("io.leasehold.store.(ratis|members|folder|workaround|disk)")
+              .matches("io.leasehold.store.(replica|ratis|members|folder|workaround|disk)")
           ? SliceIdentifier.of(type.getName().replaceFirst("[$].*", ""))
           : SliceIdentifier.ignore();
     }

@@ -7,7 +7,7 @@ import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.BatchReply;
 import io.leasehold.store.core.EntryOutcome;
 import io.leasehold.store.core.MapLeaseTable;
-import io.leasehold.store.ratis.LeaderDuties;
+import io.leasehold.store.replica.LeaderDuties;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -14,7 +14,7 @@ import io.leasehold.store.core.Claim;
 import io.leasehold.store.core.ClaimPage;
 import io.leasehold.store.core.Limits;
 import io.leasehold.store.core.SessionId;
-import io.leasehold.store.ratis.Combiner;
+import io.leasehold.store.replica.Combiner;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -10,7 +10,7 @@ import java.util.function.Supplier;
  * Records why this member must stop permanently. Only the first reason is kept, since later ones
  * are consequences. Thread-safe.
  */
-final class FatalErrorHandler {
+public final class FatalErrorHandler {
 
   private static final QueuedLogger LOG = QueuedLogger.of(FatalErrorHandler.class);
 
@@ -29,21 +29,21 @@ final class FatalErrorHandler {
   }
 
   /** Returns the cause and remedy; empty if there was no fatal error. */
-  Optional<String> reason() {
+  public Optional<String> reason() {
     return reason;
   }
 
   /** Whether the reason is this node's removal from the cluster. */
-  boolean isDismissal() {
+  public boolean isDismissal() {
     return dismissed;
   }
 
-  void fail(String what, Throwable cause) {
+  public void fail(String what, Throwable cause) {
     abort(directory.explain(what, cause), cause);
   }
 
   /** Like {@link #fail}, with a complete explanation. */
-  void abort(String why, Throwable cause) {
+  public void abort(String why, Throwable cause) {
     because(
         () -> {
           LOG.error("{}", why, cause);
@@ -52,7 +52,7 @@ final class FatalErrorHandler {
   }
 
   /** Reports this node's removal from the cluster. */
-  void dismissed() {
+  public void dismissed() {
     because(
         () -> {
           dismissed = true;
@@ -61,7 +61,7 @@ final class FatalErrorHandler {
   }
 
   /** Reports that the Raft server stopped for an unknown reason. */
-  void stopped() {
+  public void stopped() {
     because(
         () ->
             directory.explain(

@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** The local Raft server, as far as a check of the leader's disk needs it. */
-interface FlushingServer {
+public interface FlushingServer {
 
   /** Returns the last log index, flushed or not; -1 if the log is empty. */
   long lastIndex();

@@ -10,7 +10,7 @@ import java.util.Deque;
  * until it or a later one commits: a leader that rejects everything does not serve either, and the
  * commit of an earlier one says nothing about it. Thread-safe.
  */
-final class ForwardedProposals {
+public final class ForwardedProposals {
 
   /** Further proposals are not tracked, which can only shorten a wait. */
   static final int TRACKED_MAX = 1_024;
@@ -18,12 +18,12 @@ final class ForwardedProposals {
   private final Ticker ticker;
   private final Deque<Long> sentNanos = new ArrayDeque<>();
 
-  ForwardedProposals(Ticker ticker) {
+  public ForwardedProposals(Ticker ticker) {
     this.ticker = ticker;
   }
 
   /** Notes a proposal, and returns the argument for {@link #committed}. */
-  synchronized long sent() {
+  public synchronized long sent() {
     long now = ticker.nanos();
     if (sentNanos.size() < TRACKED_MAX) {
       sentNanos.addLast(now);
@@ -31,18 +31,18 @@ final class ForwardedProposals {
     return now;
   }
 
-  synchronized void committed(long sent) {
+  public synchronized void committed(long sent) {
     while (!sentNanos.isEmpty() && sentNanos.getFirst() - sent <= 0) {
       sentNanos.removeFirst();
     }
   }
 
-  synchronized void clear() {
+  public synchronized void clear() {
     sentNanos.clear();
   }
 
   /** Returns the age of the oldest proposal, or zero. */
-  synchronized Duration longestWait() {
+  public synchronized Duration longestWait() {
     return Duration.ofNanos(sentNanos.isEmpty() ? 0 : ticker.nanos() - sentNanos.getFirst());
   }
 }

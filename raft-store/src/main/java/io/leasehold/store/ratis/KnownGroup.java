@@ -13,7 +13,7 @@ import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
 
 /** This replica's view of its Raft group, with which {@link CallerGuard} authorizes requests. */
-record KnownGroup(
+public record KnownGroup(
     NodeIdentity identity, LocalServer local, Roster roster, AddressBook addresses, Callers callers)
     implements CallerGuard.Group {
 

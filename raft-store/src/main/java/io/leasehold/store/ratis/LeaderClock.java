@@ -18,7 +18,7 @@ import java.util.function.LongSupplier;
  * does not expire sessions ahead of their queued renewals. Running slow is always safe. To keep
  * pace, the leader must read the clock at least that often.
  */
-final class LeaderClock {
+public final class LeaderClock {
 
   /** The largest advance between two readings. */
   static final Duration STEP_MAX = Duration.ofMillis(500);
@@ -40,13 +40,13 @@ final class LeaderClock {
   /**
    * @param appliedLeaseTime the lease time of the last applied entry
    */
-  LeaderClock(Leadership leadership, LongSupplier appliedLeaseTime, Ticker ticker) {
+  public LeaderClock(Leadership leadership, LongSupplier appliedLeaseTime, Ticker ticker) {
     this.leadership = leadership;
     this.appliedLeaseTime = appliedLeaseTime;
     this.ticker = ticker;
   }
 
-  interface Leadership {
+  public interface Leadership {
 
     /** Returns the current term, which never decreases. */
     long term();
@@ -56,10 +56,10 @@ final class LeaderClock {
   }
 
   /** A lease time, valid only in the given term. */
-  record Reading(long nanos, long term) {}
+  public record Reading(long nanos, long term) {}
 
   /** Reads the clock; throws unless this node leads. */
-  Reading read() {
+  public Reading read() {
     synchronized (lock) {
       long term = leadership.term();
       if (term == anchoredTerm) {
@@ -72,7 +72,7 @@ final class LeaderClock {
   }
 
   /** Advances and reads the clock; empty unless this node is a ready leader. */
-  OptionalLong tick() {
+  public OptionalLong tick() {
     if (!leadership.isReady()) {
       return OptionalLong.empty();
     }
@@ -109,7 +109,7 @@ final class LeaderClock {
     readAtNanos = nanos;
   }
 
-  static final class NotLeadingException extends RuntimeException {
+  public static final class NotLeadingException extends RuntimeException {
 
     private static final long serialVersionUID = 1L;
 

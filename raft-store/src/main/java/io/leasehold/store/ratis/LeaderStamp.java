@@ -29,7 +29,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
  * @param sharedFormat the newest entry format that all members read
  * @param lastToken the last token granted by an applied entry, or 0
  */
-record LeaderStamp(
+public record LeaderStamp(
     DataDirectory directory,
     BatchCodec batches,
     EntryCodec entries,
@@ -107,12 +107,12 @@ record LeaderStamp(
   }
 
   /** Whether this member has a floor that the cluster's tokens have not reached. */
-  boolean hasPendingFloor() {
+  public boolean hasPendingFloor() {
     return ownFloor() > lastToken.getAsLong();
   }
 
   /** Returns a warning while the cluster grants tokens that do not exceed the configured floor. */
-  Optional<String> floorWarning() {
+  public Optional<String> floorWarning() {
     long last = lastToken.getAsLong();
     return last == 0 || last >= configuredFloor
         ? Optional.empty()

@@ -50,7 +50,7 @@ import org.jspecify.annotations.Nullable;
  * decode, decide, write, notify. It throws only for a faulty table or log, which stops this member.
  * Every client error is returned as a reply.
  */
-final class LeaseStateMachine extends BaseStateMachine {
+public final class LeaseStateMachine extends BaseStateMachine {
 
   private static final QueuedLogger LOG = QueuedLogger.of(LeaseStateMachine.class);
 
@@ -70,7 +70,7 @@ final class LeaseStateMachine extends BaseStateMachine {
    * See {@link LeaderStamp} for {@code wallClock}, {@code configuredFloor} and {@code
    * sharedFormat}.
    */
-  LeaseStateMachine(
+  public LeaseStateMachine(
       DataDirectory directory,
       LeaseMachine machine,
       BatchCodec batches,
@@ -100,7 +100,7 @@ final class LeaseStateMachine extends BaseStateMachine {
   }
 
   /** Receives events on Ratis' threads; must not block. */
-  interface Listener {
+  public interface Listener {
 
     /** The local server is about to start from its data directory. */
     void begins(RaftServer server, RaftGroupId group) throws IOException;
@@ -139,35 +139,35 @@ final class LeaseStateMachine extends BaseStateMachine {
     void failed(String why);
   }
 
-  LeaderClock clock() {
+  public LeaderClock clock() {
     return clock;
   }
 
-  LeaderStamp stamp() {
+  public LeaderStamp stamp() {
     return stamp;
   }
 
-  StoreState appliedState() {
+  public StoreState appliedState() {
     return applied;
   }
 
-  FatalErrorHandler fatalErrors() {
+  public FatalErrorHandler fatalErrors() {
     return fatalErrors;
   }
 
   /** Opens a view of the table, which has to be closed. */
-  TableReader reader() {
+  public TableReader reader() {
     return table().reader();
   }
 
   /** Returns the last applied index, including entries without a batch. */
-  long appliedIndex() {
+  public long appliedIndex() {
     RocksLeaseTable current = table;
     long inTable = current == null ? 0 : current.appliedIndex();
     return Math.max(inTable, getLastAppliedTermIndex().getIndex());
   }
 
-  SnapshotFiles snapshots() {
+  public SnapshotFiles snapshots() {
     return snapshots;
   }
 
@@ -176,7 +176,7 @@ final class LeaseStateMachine extends BaseStateMachine {
    *
    * @throws IllegalStateException while there is none
    */
-  RocksLeaseTable table() {
+  public RocksLeaseTable table() {
     RocksLeaseTable current = table;
     if (current == null) {
       throw new IllegalStateException("the table is not open");

@@ -49,7 +49,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Late binding breaks a cycle: the server is built from the state machine, which queries the
  * server's leadership.
  */
-final class LocalServer
+public final class LocalServer
     implements LeaderClock.Leadership,
         AtomicAppends.Server,
         SnapshotTaker.Log,
@@ -77,17 +77,17 @@ final class LocalServer
   /**
    * @param peers maps member names to peer ids
    */
-  LocalServer(Function<String, RaftPeerId> peers) {
+  public LocalServer(Function<String, RaftPeerId> peers) {
     this.peers = peers;
   }
 
   /** Called once, before the server exchanges any message with its group. */
-  void bind(RaftServer server, RaftGroupId group) throws IOException {
+  public void bind(RaftServer server, RaftGroupId group) throws IOException {
     division = server.getDivision(group);
   }
 
   /** Applies the workarounds that replace parts of the server. Called right after {@link #bind}. */
-  void correct() throws IOException {
+  public void correct() throws IOException {
     configurations = new ConfigurationHistory(division());
     roleThreads.install();
     AtomicElections.install(division(), roleThreads::watchElection);
@@ -95,11 +95,11 @@ final class LocalServer
     RatisInternals.campaignWithoutPenalty(division());
   }
 
-  RoleThreads roleThreads() {
+  public RoleThreads roleThreads() {
     return roleThreads;
   }
 
-  ConfigurationHistory configurations() {
+  public ConfigurationHistory configurations() {
     return Objects.requireNonNull(configurations, "the server has not joined a group yet");
   }
 
@@ -266,7 +266,7 @@ final class LocalServer
   }
 
   /** Whether the local log's own commit index has reached an index. */
-  boolean hasCommitted(long index) {
+  public boolean hasCommitted(long index) {
     return ownCommittedIndex() >= index;
   }
 
@@ -295,7 +295,7 @@ final class LocalServer
   }
 
   /** Returns the highest commit index known of any member; -1 unless the log is open. */
-  long committedIndex() {
+  public long committedIndex() {
     if (!isBound()) {
       return RaftLog.INVALID_LOG_INDEX;
     }
@@ -364,7 +364,7 @@ final class LocalServer
    *
    * @return whether it succeeded; immediately false if there is no candidate
    */
-  CompletableFuture<Boolean> yieldLeadership(Set<String> candidates, Duration limit) {
+  public CompletableFuture<Boolean> yieldLeadership(Set<String> candidates, Duration limit) {
     Optional<LeaderView> lead = lead();
     Optional<String> successor = lead.flatMap(known -> known.mostUpToDate(candidates));
     if (successor.isEmpty()) {
@@ -378,7 +378,7 @@ final class LocalServer
   }
 
   /** Notes that this server has sent its vote to a candidate. */
-  void voteSent() {
+  public void voteSent() {
     nextVote.complete(true);
   }
 
@@ -406,7 +406,8 @@ final class LocalServer
   }
 
   /** Builds a transfer request; a null {@code to} names no successor. */
-  TransferLeadershipRequest toTransfer(RaftPeerId leader, @Nullable String to, Duration limit) {
+  public TransferLeadershipRequest toTransfer(
+      RaftPeerId leader, @Nullable String to, Duration limit) {
     return new TransferLeadershipRequest(
         ClientId.randomId(),
         leader,
@@ -438,7 +439,7 @@ final class LocalServer
   }
 
   /** Ends threads that the closed server has leaked. */
-  void endStrays() {
+  public void endStrays() {
     Optional.ofNullable(appendCompletions).ifPresent(ExecutorService::shutdown);
     if (division != null) {
       RatisInternals.interruptThreads(division());

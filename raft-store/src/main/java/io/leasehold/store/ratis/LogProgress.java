@@ -1,7 +1,7 @@
 package io.leasehold.store.ratis;
 
 /** How far the local log has been appended, flushed, committed and applied. */
-interface LogProgress {
+public interface LogProgress {
 
   /** Returns the last log index, flushed or not; -1 if the log is empty. */
   long lastIndex();

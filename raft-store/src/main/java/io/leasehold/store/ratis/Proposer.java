@@ -37,7 +37,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
  * rejected query has no effect, whereas a rejected batch may have been appended by a leader that
  * was then deposed.
  */
-final class Proposer {
+public final class Proposer {
 
   private final String node;
   private final Supplier<RaftGroupId> group;
@@ -54,7 +54,7 @@ final class Proposer {
    * @param server the local server
    * @param knownLeader the leader according to that server
    */
-  Proposer(
+  public Proposer(
       String node,
       Supplier<RaftGroupId> group,
       RaftClientAsynchronousProtocol server,
@@ -73,18 +73,18 @@ final class Proposer {
   }
 
   /** Makes one attempt; see {@link io.leasehold.store.LeaseStore#propose}. */
-  CompletableFuture<BatchReply> propose(Batch batch, int attempt) {
+  public CompletableFuture<BatchReply> propose(Batch batch, int attempt) {
     return propose(batch, encode(batch), attempt);
   }
 
   /** Like {@link #propose(Batch, int)}, for a batch that is already encoded. */
-  CompletableFuture<BatchReply> propose(Batch batch, ByteString bytes, int attempt) {
+  public CompletableFuture<BatchReply> propose(Batch batch, ByteString bytes, int attempt) {
     return route(new ProposedMessage(List.of(batch), bytes), batch.origin(), attempt)
         .thenApply(replies -> replies.get(0));
   }
 
-  /** Makes one attempt with a combined entry; see {@link Combiner.Log#proposeAll}. */
-  CompletableFuture<List<BatchReply>> proposeAll(
+  /** Makes one attempt with a combined entry; see {@code Combiner.Log.proposeAll}. */
+  public CompletableFuture<List<BatchReply>> proposeAll(
       List<Batch> contents, ByteString bytes, int attempt) {
     // Route as a first attempt if the leader is known, so that one client's retry does not divert
     // the other batches to another member.
@@ -125,13 +125,13 @@ final class Proposer {
   }
 
   /** Makes one attempt through the local server. */
-  CompletableFuture<BatchReply> proposeHere(Batch batch) {
+  public CompletableFuture<BatchReply> proposeHere(Batch batch) {
     return submit(new ProposedMessage(List.of(batch), encode(batch)))
         .thenApply(replies -> replies.get(0));
   }
 
   /** Forwards a batch only to see whether it commits. */
-  void probe(String leader) {
+  public void probe(String leader) {
     if (roster.link(leader).isPresent()) {
       Batch probe = Placeholders.PROBE;
       var unused = send(new ProposedMessage(List.of(probe), encode(probe)), leader);
@@ -157,7 +157,7 @@ final class Proposer {
   }
 
   /** Discards leader hints and fails requests pending at members other than the new leader. */
-  void leaderChanged(Optional<String> leader) {
+  public void leaderChanged(Optional<String> leader) {
     targets.leaderChanged();
     leader.ifPresent(
         id ->
@@ -172,7 +172,7 @@ final class Proposer {
   }
 
   /** Completes on any response from a member. Has no timeout. */
-  CompletableFuture<RaftClientReply> reach(String member) {
+  public CompletableFuture<RaftClientReply> reach(String member) {
     return link(member)
         .send(request(member, Message.EMPTY, true))
         .exceptionally(
@@ -182,7 +182,7 @@ final class Proposer {
   }
 
   /** Queries the leader, if another member leads. It then sends its commit index. */
-  CompletableFuture<?> queryLeader() {
+  public CompletableFuture<?> queryLeader() {
     return knownLeader
         .get()
         .filter(leader -> !leader.equals(node))
@@ -199,7 +199,7 @@ final class Proposer {
   }
 
   /** Succeeds only if the member is a ready leader. Changes no state. */
-  CompletableFuture<Void> ask(String member) {
+  public CompletableFuture<Void> ask(String member) {
     return reach(member)
         .thenAccept(
             answer -> {
@@ -238,7 +238,7 @@ final class Proposer {
                     null));
   }
 
-  ByteString encode(Batch batch) {
+  public ByteString encode(Batch batch) {
     return UnsafeByteOperations.unsafeWrap(batches.encode(batch));
   }
 

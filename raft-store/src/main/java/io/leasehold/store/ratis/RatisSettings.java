@@ -25,7 +25,7 @@ import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
 
 /** Sets every relevant Ratis option explicitly, because defaults can change between versions. */
-final class RatisSettings {
+public final class RatisSettings {
 
   private static final long SEGMENT_BYTES = 512 << 10;
   private static final long SEGMENT_BYTES_MAX = 8 << 20;
@@ -33,7 +33,7 @@ final class RatisSettings {
 
   private RatisSettings() {}
 
-  static RaftProperties properties(StoreConfig config, Path raftFolder) {
+  public static RaftProperties properties(StoreConfig config, Path raftFolder) {
     RaftProperties properties = new LiteralProperties();
     network(properties, config);
     elections(properties, config);
@@ -49,7 +49,7 @@ final class RatisSettings {
    *
    * @param tls empty for plaintext
    */
-  static Parameters parameters(
+  public static Parameters parameters(
       AtomicAppends.Server server,
       List<ServerServiceDefinition> services,
       RoleThreads roles,

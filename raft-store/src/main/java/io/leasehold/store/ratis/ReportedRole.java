@@ -13,7 +13,7 @@ import java.util.Optional;
  * partitioned. A member therefore names itself only while it is <em>confirmed</em>: it has applied
  * an entry of its own term, and a majority has responded recently. Otherwise it is a candidate.
  */
-record ReportedRole(Role role, Optional<String> leader, long term) {
+public record ReportedRole(Role role, Optional<String> leader, long term) {
 
   /** The local Raft server, whose state may change between any two calls. */
   interface Server {
@@ -34,7 +34,7 @@ record ReportedRole(Role role, Optional<String> leader, long term) {
   /**
    * @param silenceMax how long a majority may be unresponsive
    */
-  static ReportedRole of(String node, Server server, Duration silenceMax) {
+  public static ReportedRole of(String node, Server server, Duration silenceMax) {
     long term = server.term();
     Role role = server.role();
     Optional<String> leader = server.leader();

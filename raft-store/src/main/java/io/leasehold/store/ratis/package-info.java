@@ -1,7 +1,6 @@
 /**
- * Replicates batches with Apache Ratis, applies them to the table and publishes their events. Start
- * with {@link io.leasehold.store.ratis.LeaseStateMachine} and {@link
- * io.leasehold.store.ratis.Replica}.
+ * Adapts Apache Ratis: the state machine, the local server and the proposals. Start with {@link
+ * io.leasehold.store.ratis.LeaseStateMachine}.
  */
 @Internal
 @NullMarked

@@ -24,7 +24,7 @@ import io.leasehold.raft.Setting;
 import io.leasehold.raft.Setting.Scope;
 import io.leasehold.raft.SettingSource.Value;
 import io.leasehold.store.StoreConfig;
-import io.leasehold.store.ratis.ConfigWarnings;
+import io.leasehold.store.replica.ConfigWarnings;
 import io.leasehold.store.tls.ClientTls;
 import io.leasehold.store.tls.PlaintextCheck;
 import io.leasehold.store.tls.TlsCheck;

@@ -1,0 +1,71 @@
+package io.leasehold.store.replica;
+
+import io.leasehold.store.Member;
+import io.leasehold.store.members.LeaderWait;
+import io.leasehold.store.members.PeerPolls;
+import io.leasehold.store.members.Roster;
+import io.leasehold.store.ratis.LocalServer;
+import io.leasehold.store.ratis.Proposer;
+import io.leasehold.store.workaround.LeaderWatch;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
+
+/**
+ * Implements {@link SlowLeaderDetector}'s cluster with the local server and real connections.
+ *
+ * @param heard receives the members' reports, on any thread
+ */
+record Followers(
+    LocalServer local,
+    Roster roster,
+    Fitness fitness,
+    Supplier<Duration> commitTimes,
+    Proposer proposer,
+    PeerPolls polls,
+    LeaderWatch watch,
+    BiConsumer<String, Optional<LeaderWait>> heard)
+    implements SlowLeaderDetector.Cluster {
+
+  @Override
+  public long term() {
+    return local.term();
+  }
+
+  @Override
+  public Optional<String> leader() {
+    return local.leader();
+  }
+
+  @Override
+  public List<String> voters() {
+    return roster.voters().stream().map(Member::id).toList();
+  }
+
+  @Override
+  public boolean isFit() {
+    return fitness.isFit();
+  }
+
+  @Override
+  public Duration commitTime() {
+    return commitTimes.get();
+  }
+
+  @Override
+  public void probe(String leader) {
+    proposer.probe(leader);
+  }
+
+  @Override
+  public void exchangeReports(String member) {
+    var unused = polls.askWait(member).thenAccept(wait -> heard.accept(member, wait));
+  }
+
+  @Override
+  public void campaign(String leader) {
+    watch.replace(leader);
+  }
+}

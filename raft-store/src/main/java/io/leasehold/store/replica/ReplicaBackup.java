@@ -1,0 +1,46 @@
+package io.leasehold.store.replica;
+
+import io.leasehold.concurrent.Threads;
+import io.leasehold.store.ProposeException;
+import io.leasehold.store.StoreConfig;
+import io.leasehold.store.folder.BackupFile;
+import io.leasehold.store.folder.DataDirectory;
+import io.leasehold.store.ratis.LeaseStateMachine;
+import io.leasehold.store.ratis.LocalServer;
+import io.leasehold.store.rocks.TableException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** Writes backups of a running replica, each on its own thread. */
+record ReplicaBackup(
+    StoreConfig config,
+    DataDirectory directory,
+    LeaseStateMachine stateMachine,
+    LocalServer local,
+    Clock wallClock) {
+
+  CompletionStage<Long> write(Path file, boolean confirmed) {
+    return CompletableFuture.supplyAsync(
+        () -> backupNow(file, confirmed),
+        task -> Threads.named("leasehold-" + config.nodeId() + "-backup", task).start());
+  }
+
+  private long backupNow(Path file, boolean confirmed) {
+    try {
+      BackupFile.Source source =
+          new BackupFile.Source(
+              config.cluster(),
+              directory.identity().origin().tokenFloor(),
+              stateMachine.table(),
+              confirmed ? Optional.empty() : Optional.of(local.division().getRaftLog()));
+      return new BackupFile(file).write(source, directory.unfinishedBackup(), wallClock);
+    } catch (IOException | TableException | IllegalStateException e) {
+      throw new ProposeException(
+          "no backup was written to %s: %s".formatted(file, e.getMessage()), true, e);
+    }
+  }
+}

@@ -1,0 +1,562 @@
+package io.leasehold.store.replica;
+
+import io.leasehold.Subscription;
+import io.leasehold.store.LeaseStore;
+import io.leasehold.store.Member;
+import io.leasehold.store.StoreConfig;
+import io.leasehold.store.StoreOptions;
+import io.leasehold.store.admin.ClientUsage;
+import io.leasehold.store.admin.MemberCalls;
+import io.leasehold.store.admin.ServingCheck;
+import io.leasehold.store.admission.Accounts;
+import io.leasehold.store.admission.Overload;
+import io.leasehold.store.codec.BatchCodec;
+import io.leasehold.store.core.Command;
+import io.leasehold.store.core.ExpiryView;
+import io.leasehold.store.core.LeaseMachine;
+import io.leasehold.store.core.Limits;
+import io.leasehold.store.disk.SyncTimes;
+import io.leasehold.store.folder.DataDirectory;
+import io.leasehold.store.folder.DiskMeasure;
+import io.leasehold.store.folder.NodeIdentity;
+import io.leasehold.store.folder.PeerIdentity;
+import io.leasehold.store.folder.SnapshotSchedule;
+import io.leasehold.store.folder.SnapshotTaker;
+import io.leasehold.store.guard.CallerGuard;
+import io.leasehold.store.guard.ConnectionFilter;
+import io.leasehold.store.guard.RefusalLog;
+import io.leasehold.store.members.Admission;
+import io.leasehold.store.members.AutoReplacement;
+import io.leasehold.store.members.LeaderView;
+import io.leasehold.store.members.LeaderWait;
+import io.leasehold.store.members.MemberChannels;
+import io.leasehold.store.members.MemberLink;
+import io.leasehold.store.members.Membership;
+import io.leasehold.store.members.MembershipChange;
+import io.leasehold.store.members.PauseDetector;
+import io.leasehold.store.members.PeerNetwork;
+import io.leasehold.store.members.Reconnector;
+import io.leasehold.store.members.ReplicaCondition;
+import io.leasehold.store.members.ReplicationCheck;
+import io.leasehold.store.members.Roster;
+import io.leasehold.store.members.Routes;
+import io.leasehold.store.members.Successors;
+import io.leasehold.store.members.Watchdog;
+import io.leasehold.store.meters.MicrometerRegistries;
+import io.leasehold.store.ratis.ForwardedProposals;
+import io.leasehold.store.ratis.KnownGroup;
+import io.leasehold.store.ratis.LeaseStateMachine;
+import io.leasehold.store.ratis.LocalServer;
+import io.leasehold.store.ratis.Proposer;
+import io.leasehold.store.ratis.RatisSettings;
+import io.leasehold.store.rocks.TableReader;
+import io.leasehold.store.tls.AddressBook;
+import io.leasehold.store.tls.MemberTls;
+import io.leasehold.store.workaround.ElectionTrigger;
+import io.leasehold.store.workaround.EventLoops;
+import io.leasehold.store.workaround.LeaderWatch;
+import io.leasehold.store.workaround.LogAppenders;
+import io.leasehold.store.workaround.PeerTimers;
+import io.leasehold.store.workaround.PreVoteFilter;
+import io.leasehold.store.workaround.RatisThreads;
+import io.leasehold.store.workaround.SentVotes;
+import io.leasehold.store.workaround.ServerStart;
+import io.leasehold.store.workaround.TiedPreVotes;
+import io.leasehold.store.workaround.UnreadableLog;
+import io.leasehold.time.Ticker;
+import java.io.IOException;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.apache.ratis.conf.Parameters;
+import org.apache.ratis.conf.RaftProperties;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.statemachine.StateMachine;
+import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
+
+/**
+ * Creates and connects the components of a replica. Only {@link Replica} refers to this class;
+ * every component is given the others that it uses.
+ */
+final class ReplicaParts {
+
+  /** The longest time between snapshots, unless the log is idle. */
+  private static final Duration SNAPSHOT_INTERVAL = Duration.ofHours(1);
+
+  final StoreConfig config;
+  final StoreOptions options;
+  final DataDirectory directory;
+  final Supervisor supervisor;
+  private final EventLoops eventLoops = new EventLoops();
+  private final RatisThreads ratisThreads;
+  final NodeTimer timer;
+  final MemberCalls memberCalls;
+  private final Roster roster;
+  private final Routes routes;
+  private final PeerTimers timers = new PeerTimers();
+  private final Successors successors;
+  final LocalServer local;
+  final Membership membership;
+  final WatchHub watchers;
+  final ReplicaReads reads;
+  private final LogAppenders appenders;
+  private final LeaseStateMachine stateMachine;
+  final Proposer proposer;
+  final Operations operations;
+  final MembershipChange membershipChange;
+  final SnapshotTaker snapshots;
+  private final LeaderWatch leaderWatch;
+  final SlowLeaderDetector slowLeader;
+  final RefusalLog refusals;
+  final Optional<MemberTls> tls;
+  final ReplicaReport report;
+  final Accounts accounts;
+  final ClientUsage clientUsage;
+  final UsageMonitor usage;
+  private final Subscription ratisMeters;
+  private final AddressBook addresses;
+  private final LeaseStateMachine.Listener events;
+  private final ReplicaMonitor monitor;
+
+  /**
+   * @param stop stops the replica after a fatal error
+   * @param opened collects the steps that undo a construction that fails halfway
+   */
+  ReplicaParts(
+      StoreConfig config,
+      StoreOptions options,
+      DataDirectory directory,
+      Ticker ticker,
+      Clock wallClock,
+      Supervisor supervisor,
+      Consumer<String> stop,
+      BooleanSupplier closing,
+      BooleanSupplier closed,
+      Deque<Runnable> opened) {
+    this.config = config;
+    this.options = options;
+    this.directory = directory;
+    this.supervisor = supervisor;
+    this.watchers = new WatchHub(supervisor::abort);
+    this.routes = new Routes(ticker);
+    this.timer = new NodeTimer("leasehold-" + config.nodeId(), supervisor::abort);
+    opened.push(timer::close);
+    SnapshotSchedule snapshotSchedule =
+        new SnapshotSchedule(config.snapshotLogBytes(), SNAPSHOT_INTERVAL, ticker);
+    RaftPeerId self = directory.identity().peer();
+    this.ratisMeters = MicrometerRegistries.retainGlobally(self.toString());
+    opened.push(ratisMeters::close);
+    this.refusals = new RefusalLog(config.nodeId(), ticker);
+    this.addresses = new AddressBook(this::groupMembers);
+    this.tls =
+        config
+            .tls()
+            .map(
+                files ->
+                    MemberTls.open(
+                        config, files, addresses, refusals::serverRejected, ticker, wallClock));
+    tls.ifPresent(own -> opened.push(own::close));
+    MemberChannels channels =
+        new MemberChannels(
+            self.toString(), Optional.of(config.self()), tls.map(MemberTls::forCalling), routes);
+    Function<Member, MemberLink> connect =
+        member -> {
+          addresses.add(member);
+          return new MemberLink(member, channels, ticker, timer);
+        };
+    this.roster = new Roster(config, self, directory.identity()::addressOf, connect);
+    opened.push(roster::close);
+    this.successors = new Successors(roster, timer);
+    this.local = new LocalServer(roster::peer);
+    directory.logEvents().useTerm(local::term);
+    this.ratisThreads = new RatisThreads(local);
+    PauseDetector pauses = new PauseDetector(config.nodeId(), ticker);
+    this.membership =
+        new Membership(
+            config,
+            options,
+            directory,
+            local,
+            roster,
+            routes,
+            timers,
+            pauses,
+            ticker,
+            timer,
+            this::condition,
+            new MemberEvents());
+    Limits limits = Limits.DEFAULT;
+    BatchCodec batches = new BatchCodec(limits);
+    this.stateMachine =
+        new LeaseStateMachine(
+            directory,
+            new LeaseMachine(limits),
+            batches,
+            local,
+            ticker,
+            wallClock,
+            options.fencingTokenFloor(),
+            membership.polls()::sharedFormat,
+            this::events);
+    ForwardedProposals forwarded = new ForwardedProposals(ticker);
+    this.proposer =
+        new Proposer(
+            config.nodeId(),
+            directory.identity()::groupId,
+            local,
+            local::leader,
+            roster,
+            batches,
+            forwarded);
+    this.operations = new Operations(config, local, roster, proposer, ticker, timer);
+    this.memberCalls = new MemberCalls(channels, membership::clientAddress);
+    this.accounts =
+        new Accounts(
+            options,
+            config.clientPort(),
+            stateMachine::appliedState,
+            new Overload(this::commitTime, ticker));
+    this.clientUsage = new ClientUsage(config.nodeId(), accounts, roster::members, memberCalls);
+    this.usage = new UsageMonitor(config.nodeId(), accounts, clientUsage::ofCluster, ticker);
+    this.membershipChange =
+        new MembershipChange(
+            membership,
+            local,
+            roster,
+            operations,
+            new Admission(config, membership, roster, timer),
+            new ServingCheck(memberCalls, ticker, timer)::await,
+            ticker,
+            timer);
+    Optional<AutoReplacement> autoReplacement =
+        options
+            .autoReplaceAfter()
+            .map(
+                delay ->
+                    new AutoReplacement(
+                        config.nodeId(),
+                        delay,
+                        membership,
+                        local,
+                        roster,
+                        membershipChange,
+                        ticker,
+                        timer));
+    CommitRequests commits = new CommitRequests(local::hasCommitted, proposer::queryLeader, timer);
+    this.reads = new ReplicaReads(config, stateMachine::reader, commits, timer);
+    this.snapshots =
+        new SnapshotTaker(
+            config.nodeId(),
+            stateMachine::table,
+            stateMachine.snapshots(),
+            snapshotSchedule,
+            local,
+            stateMachine.fatalErrors()::fail,
+            timer);
+    ExpiryLog expiryLog = new ExpiryLog(config.nodeId());
+    ExpiryProposer expiry =
+        new ExpiryProposer(stateMachine.clock(), this::look, proposer::proposeHere, timer);
+    // A leader with a corrupt log cannot catch followers up, so it must stop.
+    this.appenders =
+        new LogAppenders(
+            new UnreadableLog(
+                ticker, e -> stateMachine.fatalErrors().fail("this member cannot read its log", e)),
+            timers,
+            peer -> routes.target(Member.at(PeerIdentity.nameOf(peer.getId()), peer.getAddress())),
+            supervisor::abort);
+    ElectionTrigger elections = new ElectionTrigger(local, roster::peer, timers);
+    this.leaderWatch =
+        new LeaderWatch(
+            config.nodeId(),
+            roster::voters,
+            elections,
+            new MemberLinks(roster, routes, timers),
+            timers,
+            timer,
+            ticker);
+    Fitness fitness = new Fitness(local, ReplicaMonitor.TICK, ticker);
+    Followers followers =
+        new Followers(
+            local,
+            roster,
+            fitness,
+            this::commitTime,
+            proposer,
+            membership.polls(),
+            leaderWatch,
+            this::heard);
+    this.slowLeader = new SlowLeaderDetector(config, forwarded, followers, ticker);
+    SyncTimes syncTimes = new SyncTimes(ticker);
+    directory.logEvents().timeSyncs(syncTimes);
+    DiskStallDetector diskStalls =
+        new DiskStallDetector(
+            config,
+            local,
+            new SlowDiskPolicy(
+                syncTimes, membership.polls()::askConditions, ReplicaMonitor.TICK, ticker),
+            ticker);
+    CorruptionStepDown corruptionStepDown =
+        new CorruptionStepDown(
+            config,
+            () -> snapshots.warning().isPresent(),
+            new Leadership(local, elections),
+            ticker);
+    PeerNetwork network =
+        new PeerNetwork(
+            config.nodeId(), local, roster, channels, membership.polls(), timers, appenders);
+    Reconnector reconnector = network.reconnector(local, ticker, timer);
+    this.report =
+        new ReplicaReport(
+            config,
+            options,
+            local,
+            stateMachine,
+            roster,
+            membership,
+            routes,
+            reconnector,
+            diskStalls,
+            slowLeader,
+            syncTimes,
+            tls,
+            snapshotSchedule,
+            snapshots,
+            new DiskMeasure(config.nodeId(), directory, ticker),
+            usage,
+            supervisor,
+            closing,
+            closed);
+    Watchdog watchdog = new Watchdog(config, local, roster, pauses, ticker);
+    String node = config.nodeId();
+    LeaderAnnouncer leader = new LeaderAnnouncer(node, report::leader, this::leaderChanged);
+    this.events =
+        new ReplicaEvents(
+            node,
+            timer,
+            local,
+            stateMachine,
+            roster,
+            membership,
+            proposer,
+            appenders,
+            expiry,
+            expiryLog,
+            snapshotSchedule,
+            watchers,
+            accounts,
+            reads,
+            leader,
+            stop);
+    this.monitor =
+        new ReplicaMonitor(
+            directory,
+            local,
+            stateMachine,
+            membership,
+            expiryLog,
+            leader,
+            List.of(pauses::tick, () -> tls.ifPresent(MemberTls::tick), expiry::tick),
+            List.of(
+                watchdog::tick,
+                new ReplicationCheck(node, local, roster, appenders::replicatesTo)::tick,
+                diskStalls::tick,
+                fitness::tick,
+                slowLeader::tick,
+                corruptionStepDown::tick,
+                this::watchMembers,
+                network::tick,
+                reconnector::tick,
+                membership.polls()::tick,
+                () -> autoReplacement.ifPresent(AutoReplacement::tick),
+                usage::tick,
+                snapshots::tick),
+            closed);
+  }
+
+  /**
+   * Estimates the longest commit without queueing: a round trip to the leader and one from there to
+   * a follower, a sync that is in progress, and the entry's own.
+   */
+  Duration commitTime() {
+    return timers.roundTrip().plus(report.syncTimes().median()).multipliedBy(2);
+  }
+
+  /** The state machine exists before its listener, and has no event until the server starts. */
+  private LeaseStateMachine.Listener events() {
+    return events;
+  }
+
+  private void leaderChanged(Optional<String> leader) {
+    timer.execute(() -> leaderWatch.leaderChanged(leader));
+    proposer.leaderChanged(leader);
+    watchers.leaderChanged(leader);
+  }
+
+  private void heard(String member, Optional<LeaderWait> wait) {
+    var unused = timer.schedule(Duration.ZERO, () -> slowLeader.heard(member, wait));
+  }
+
+  private boolean isJustReplaced(RequestVoteRequestProto preVote) {
+    RaftPeerId candidate = RaftPeerId.valueOf(preVote.getServerRequest().getRequestorId());
+    return slowLeader.rejectsPreVoteOf(PeerIdentity.nameOf(candidate));
+  }
+
+  private ReplicaCondition condition() {
+    return report.condition();
+  }
+
+  private void watchMembers() {
+    membership.watch().tick(stateMachine.appliedIndex(), local.leader().isPresent(), local.lead());
+  }
+
+  void startChecks() {
+    monitor.start(timer);
+    supervisor.start();
+  }
+
+  /** Throws if an essential thread has ended. Runs on the supervisor's thread. */
+  void checkThreads() {
+    eventLoops.check();
+    boolean roleResumed = local.roleThreads().resume();
+    if (!appenders.resume() && !roleResumed) {
+      ratisThreads.check();
+    }
+  }
+
+  ReplicaBackup newBackups(Clock wallClock) {
+    return new ReplicaBackup(config, directory, stateMachine, local, wallClock);
+  }
+
+  ClientBackend newClientBackend(LeaseStore store) {
+    return new ClientBackend(store, directory, stateMachine, membership, report);
+  }
+
+  ReplicaShutdown newShutdown(RaftServer server, Subscription ratisGlobals) {
+    return new ReplicaShutdown(
+        config,
+        directory,
+        supervisor,
+        timer,
+        local,
+        stateMachine,
+        roster,
+        successors,
+        membership,
+        reads,
+        watchers,
+        snapshots,
+        tls,
+        ratisMeters,
+        server,
+        ratisGlobals);
+  }
+
+  private List<Command> look(Function<ExpiryView, List<Command>> question) {
+    try (TableReader view = stateMachine.reader()) {
+      return question.apply(view);
+    }
+  }
+
+  /** Builds the Raft server, which the caller must start and close. */
+  RaftServer newServer(Ticker ticker, ServerServiceDefinition admin) throws IOException {
+    NodeIdentity identity = directory.identity();
+    CallerGuard callers =
+        new CallerGuard(
+            config,
+            identity.peer(),
+            new KnownGroup(identity, local, roster, addresses, membership.callers()),
+            refusals);
+    TiedPreVotes ties = new TiedPreVotes(local);
+    RaftProperties properties = RatisSettings.properties(config, directory.raft());
+    Parameters parameters =
+        RatisSettings.parameters(
+            local,
+            List.of(membership.peerInfoService(), admin),
+            local.roleThreads(),
+            new SentVotes(local::voteSent),
+            new PreVoteFilter(preVote -> isJustReplaced(preVote) || ties.losesTie(preVote)),
+            callers,
+            new ConnectionFilter(
+                config.nodeId(), tls, membership.callers()::connectionOpened, refusals, ticker),
+            tls);
+    appenders.addTo(properties, parameters);
+    RaftServer.Builder builder =
+        RaftServer.newBuilder()
+            .setServerId(identity.peer())
+            .setProperties(properties)
+            .setParameters(parameters)
+            // Formats an unused directory. DataDirectory has rejected a used one that lost its
+            // state.
+            .setOption(RaftStorage.StartupOption.RECOVER);
+    if (identity.hasGroup()) {
+      builder.setGroup(identity.groupToStart());
+    }
+    return ServerStart.build(config.nodeId(), builder, this::stateMachine);
+  }
+
+  /** Ratis lets callers add further groups to a server; reject them. */
+  private StateMachine stateMachine(RaftGroupId group) {
+    NodeIdentity identity = directory.identity();
+    if (!identity.hasGroup() || !identity.groupId().equals(group)) {
+      throw new IllegalArgumentException(
+          "this node hosts a single Raft group and cannot join " + group);
+    }
+    return stateMachine;
+  }
+
+  private List<Member> groupMembers() {
+    return local.isBound() ? roster.membersOf(local.division().getRaftConf()) : List.of();
+  }
+
+  private final class MemberEvents implements Membership.Listener {
+
+    @Override
+    public void membersChanged() {
+      timer.execute(() -> leaderWatch.leaderChanged(report.leader()));
+    }
+
+    @Override
+    public void waits(String member, LeaderWait wait) {
+      heard(member, Optional.of(wait));
+    }
+
+    @Override
+    public void dismissed() {
+      stateMachine.fatalErrors().dismissed();
+    }
+
+    @Override
+    public void failed(Exception cause) {
+      stateMachine.fatalErrors().fail("this node cannot join its Raft group", cause);
+    }
+  }
+
+  private record Leadership(LocalServer server, ElectionTrigger elections)
+      implements CorruptionStepDown.Server {
+
+    @Override
+    public Optional<LeaderView> lead() {
+      return server.lead();
+    }
+
+    @Override
+    public CompletableFuture<Boolean> transfer(String to, Duration limit) {
+      return server.transfer(to, limit);
+    }
+
+    @Override
+    public void requestCampaign(String other) {
+      elections.requestCampaign(other);
+    }
+  }
+}

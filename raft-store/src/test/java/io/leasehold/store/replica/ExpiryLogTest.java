@@ -1,0 +1,59 @@
+package io.leasehold.store.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.leasehold.store.core.Event;
+import io.leasehold.store.core.Holder;
+import io.leasehold.store.core.SessionId;
+import io.leasehold.testing.RecordedLog;
+import io.leasehold.time.VirtualTime;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+
+/** Logging of expired leases. */
+final class ExpiryLogTest {
+
+  private final VirtualTime time = new VirtualTime();
+  private final ExpiryLog log = new ExpiryLog("n1", time);
+  @AutoClose private final RecordedLog logged = RecordedLog.of(ExpiryLog.class);
+
+  @Test
+  void expiriesReplayedDuringCatchUpAreNotLogged() {
+    expire(4);
+    log.beginAfter(() -> 5);
+    expire(5);
+
+    assertThat(logged.messages()).isEmpty();
+  }
+
+  @Test
+  void followerThatAlwaysLagsByOneEntryStillLogsExpiries() {
+    log.beginAfter(() -> 5);
+    log.beginAfter(() -> 7);
+    expire(6);
+
+    assertThat(logged.messages())
+        .singleElement()
+        .asString()
+        .contains("'first' did not renew in time: lease 'job', acquired through");
+  }
+
+  @Test
+  void massExpiryLogsTenLinesAndACount() {
+    log.beginAfter(() -> 0);
+    LongStream.rangeClosed(1, 200).forEach(this::expire);
+
+    time.advance(Duration.ofMinutes(1));
+    log.applied(201, List.of());
+
+    assertThat(logged.messages()).hasSize(11).last().asString().contains("190 more leases expired");
+  }
+
+  private void expire(long index) {
+    Holder holder = new Holder(new SessionId(1, 1), "n2", "first");
+    log.applied(index, List.of(new Event.Expired("job", holder, 1)));
+  }
+}
