@@ -764,7 +764,7 @@
             <excludePackageNames>io.leasehold.holder:io.leasehold.text:
               io.leasehold.raft.internal.*:io.leasehold.raft.meters:
               io.leasehold.store.admin:io.leasehold.store.admission:io.leasehold.store.clients:
-              io.leasehold.store.codec:io.leasehold.store.codec.*:io.leasehold.store.disk:io.leasehold.store.folder:
+              io.leasehold.store.codec:io.leasehold.store.codec.*:io.leasehold.store.directory:io.leasehold.store.disk:
               io.leasehold.store.guard:io.leasehold.store.logging:io.leasehold.store.members:io.leasehold.store.meters:
               io.leasehold.store.ratis:io.leasehold.store.replica:io.leasehold.store.rocks:
               io.leasehold.store.tls:io.leasehold.store.workaround</excludePackageNames>

@@ -39,7 +39,7 @@ import io.leasehold.store.StoreStartException;
 import io.leasehold.store.StoreStatus;
 import io.leasehold.store.TableDigest;
 import io.leasehold.store.core.SessionId;
-import io.leasehold.store.folder.ReleasesFile;
+import io.leasehold.store.directory.ReleasesFile;
 import io.leasehold.time.ExecutorTimer;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.nio.file.Path;

@@ -3,7 +3,7 @@ package io.leasehold.raft;
 import io.leasehold.Internal;
 import io.leasehold.raft.internal.remote.Address;
 import io.leasehold.store.Member;
-import io.leasehold.store.folder.StoreLocation;
+import io.leasehold.store.directory.StoreLocation;
 import io.leasehold.store.logging.QueuedLogger;
 import io.leasehold.text.Quoted;
 import java.nio.file.Path;

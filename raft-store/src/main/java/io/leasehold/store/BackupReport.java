@@ -2,7 +2,7 @@ package io.leasehold.store;
 
 import static java.util.Objects.requireNonNull;
 
-import io.leasehold.store.folder.BackupFile;
+import io.leasehold.store.directory.BackupFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;

@@ -5,7 +5,7 @@ import io.leasehold.store.admin.AuditLog;
 import io.leasehold.store.admin.BackupSender;
 import io.leasehold.store.admission.Accounts;
 import io.leasehold.store.admission.UsageReport;
-import io.leasehold.store.folder.ReleasesFile;
+import io.leasehold.store.directory.ReleasesFile;
 import java.util.function.Consumer;
 
 /**

@@ -149,7 +149,7 @@ final class ArchitectureTest {
                 "members",
                 "guard",
                 "tls",
-                "folder",
+                "directory",
                 "workaround",
                 "disk",
                 "meters",
@@ -179,7 +179,7 @@ final class ArchitectureTest {
     @Override
     public SliceIdentifier getIdentifierOf(JavaClass type) {
       return type.getPackageName()
-              .matches("io.leasehold.store.(replica|ratis|members|folder|workaround|disk)")
+              .matches("io.leasehold.store.(replica|ratis|members|directory|workaround|disk)")
           ? SliceIdentifier.of(type.getName().replaceFirst("[$].*", ""))
           : SliceIdentifier.ignore();
     }

@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.leasehold.store.StoreCluster.Client;
 import io.leasehold.store.core.BatchReply;
-import io.leasehold.store.folder.DataDirectory;
+import io.leasehold.store.directory.DataDirectory;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -13,7 +13,7 @@ import io.leasehold.store.core.Command;
 import io.leasehold.store.core.HeldLease;
 import io.leasehold.store.core.Reply;
 import io.leasehold.store.core.Waiter;
-import io.leasehold.store.folder.BackupFile;
+import io.leasehold.store.directory.BackupFile;
 import io.leasehold.testing.ZipFixtures;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,6 +1,6 @@
 package io.leasehold.store;
 
-import io.leasehold.store.folder.PeerIdentity;
+import io.leasehold.store.directory.PeerIdentity;
 import io.leasehold.store.guard.CallerGuard;
 import java.lang.reflect.Field;
 import java.util.Arrays;

@@ -3,7 +3,7 @@ package io.leasehold.store.guard;
 import io.leasehold.store.Member;
 import io.leasehold.store.PeerRefusal;
 import io.leasehold.store.StoreConfig;
-import io.leasehold.store.folder.PeerIdentity;
+import io.leasehold.store.directory.PeerIdentity;
 import io.leasehold.store.tls.NodeNames;
 import io.leasehold.text.Quoted;
 import java.io.IOException;

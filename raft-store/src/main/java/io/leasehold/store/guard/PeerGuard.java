@@ -1,6 +1,6 @@
 package io.leasehold.store.guard;
 
-import io.leasehold.store.folder.PeerIdentity;
+import io.leasehold.store.directory.PeerIdentity;
 import io.leasehold.store.logging.QueuedLogger;
 import io.leasehold.text.Quoted;
 import java.io.IOException;

@@ -4,7 +4,7 @@ import io.leasehold.store.Member;
 import io.leasehold.store.ProposeException;
 import io.leasehold.store.StoreConfig;
 import io.leasehold.store.codec.EntryCodec;
-import io.leasehold.store.folder.PeerIdentity;
+import io.leasehold.store.directory.PeerIdentity;
 import io.leasehold.store.tls.PlaintextCheck;
 import io.leasehold.store.workaround.HostResolverProvider;
 import io.leasehold.time.Timer;

@@ -3,8 +3,8 @@ package io.leasehold.store.members;
 import static java.util.stream.Collectors.joining;
 
 import io.leasehold.store.Member;
-import io.leasehold.store.folder.PeerIdentity;
-import io.leasehold.store.folder.Peers;
+import io.leasehold.store.directory.PeerIdentity;
+import io.leasehold.store.directory.Peers;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;

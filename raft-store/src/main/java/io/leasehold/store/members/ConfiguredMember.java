@@ -1,7 +1,7 @@
 package io.leasehold.store.members;
 
 import io.leasehold.store.Member;
-import io.leasehold.store.folder.PeerIdentity;
+import io.leasehold.store.directory.PeerIdentity;
 import java.util.Optional;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;

@@ -2,7 +2,7 @@ package io.leasehold.store.members;
 
 import io.leasehold.store.StoreConfig;
 import io.leasehold.store.StoreOptions;
-import io.leasehold.store.folder.NodeIdentity;
+import io.leasehold.store.directory.NodeIdentity;
 import io.leasehold.store.guard.MemberFailures;
 import io.leasehold.store.logging.QueuedLogger;
 import io.leasehold.time.Timer;

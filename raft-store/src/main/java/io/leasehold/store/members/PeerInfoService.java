@@ -9,7 +9,7 @@ import io.leasehold.store.codec.proto.IntroductionQuestionProto;
 import io.leasehold.store.codec.proto.LeaderWaitProto;
 import io.leasehold.store.codec.proto.MemberProto;
 import io.leasehold.store.codec.proto.RunProto;
-import io.leasehold.store.folder.PeerIdentity;
+import io.leasehold.store.directory.PeerIdentity;
 import io.leasehold.store.guard.CallerGuard;
 import io.leasehold.text.Quoted;
 import java.io.IOException;

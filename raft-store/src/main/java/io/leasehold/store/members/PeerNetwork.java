@@ -2,7 +2,7 @@ package io.leasehold.store.members;
 
 import io.leasehold.concurrent.Threads;
 import io.leasehold.store.Member;
-import io.leasehold.store.folder.PeerIdentity;
+import io.leasehold.store.directory.PeerIdentity;
 import io.leasehold.store.logging.QueuedLogger;
 import io.leasehold.store.members.Reconnector.Connection;
 import io.leasehold.store.members.Reconnector.Found;

@@ -2,8 +2,8 @@ package io.leasehold.store.members;
 
 import io.leasehold.store.StoreConfig;
 import io.leasehold.store.codec.EntryCodec;
-import io.leasehold.store.folder.FormatsFile;
-import io.leasehold.store.folder.PeerIdentity;
+import io.leasehold.store.directory.FormatsFile;
+import io.leasehold.store.directory.PeerIdentity;
 import io.leasehold.store.workaround.PeerTimers;
 import io.leasehold.store.workaround.ServerView;
 import io.leasehold.time.Ticker;

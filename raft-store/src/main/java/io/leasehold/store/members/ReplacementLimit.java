@@ -1,6 +1,6 @@
 package io.leasehold.store.members;
 
-import io.leasehold.store.folder.PeerIdentity;
+import io.leasehold.store.directory.PeerIdentity;
 import io.leasehold.time.Ticker;
 import java.time.Duration;
 import java.util.HashMap;

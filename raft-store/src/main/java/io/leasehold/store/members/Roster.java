@@ -2,7 +2,7 @@ package io.leasehold.store.members;
 
 import io.leasehold.store.Member;
 import io.leasehold.store.StoreConfig;
-import io.leasehold.store.folder.PeerIdentity;
+import io.leasehold.store.directory.PeerIdentity;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;

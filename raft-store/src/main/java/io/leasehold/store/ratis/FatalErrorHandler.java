@@ -1,6 +1,6 @@
 package io.leasehold.store.ratis;
 
-import io.leasehold.store.folder.DataDirectory;
+import io.leasehold.store.directory.DataDirectory;
 import io.leasehold.store.logging.QueuedLogger;
 import java.util.Optional;
 import java.util.function.Consumer;

@@ -1,8 +1,8 @@
 package io.leasehold.store.ratis;
 
 import io.leasehold.store.Member;
-import io.leasehold.store.folder.NodeIdentity;
-import io.leasehold.store.folder.PeerIdentity;
+import io.leasehold.store.directory.NodeIdentity;
+import io.leasehold.store.directory.PeerIdentity;
 import io.leasehold.store.guard.CallerGuard;
 import io.leasehold.store.members.Callers;
 import io.leasehold.store.members.Roster;

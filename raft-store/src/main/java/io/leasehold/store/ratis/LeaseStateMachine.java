@@ -8,10 +8,10 @@ import io.leasehold.store.core.BatchReply;
 import io.leasehold.store.core.EntryOutcome;
 import io.leasehold.store.core.LeaseMachine;
 import io.leasehold.store.core.StoreState;
-import io.leasehold.store.folder.DataDirectory;
-import io.leasehold.store.folder.PeerIdentity;
-import io.leasehold.store.folder.SnapshotFiles;
-import io.leasehold.store.folder.TableOpening;
+import io.leasehold.store.directory.DataDirectory;
+import io.leasehold.store.directory.PeerIdentity;
+import io.leasehold.store.directory.SnapshotFiles;
+import io.leasehold.store.directory.TableOpening;
 import io.leasehold.store.logging.QueuedLogger;
 import io.leasehold.store.rocks.RocksLeaseTable;
 import io.leasehold.store.rocks.TableReader;
@@ -383,7 +383,8 @@ public final class LeaseStateMachine extends BaseStateMachine {
   // Snapshots
 
   /**
-   * Only reports the latest snapshot; {@link io.leasehold.store.folder.SnapshotTaker} takes them.
+   * Only reports the latest snapshot; {@link io.leasehold.store.directory.SnapshotTaker} takes
+   * them.
    */
   @Override
   public long takeSnapshot() {

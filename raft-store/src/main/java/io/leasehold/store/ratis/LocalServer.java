@@ -1,8 +1,8 @@
 package io.leasehold.store.ratis;
 
 import io.leasehold.store.StoreStatus;
-import io.leasehold.store.folder.PeerIdentity;
-import io.leasehold.store.folder.SnapshotTaker;
+import io.leasehold.store.directory.PeerIdentity;
+import io.leasehold.store.directory.SnapshotTaker;
 import io.leasehold.store.logging.QueuedLogger;
 import io.leasehold.store.members.LeaderView;
 import io.leasehold.store.members.Membership;

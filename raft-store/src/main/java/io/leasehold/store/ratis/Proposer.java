@@ -8,7 +8,7 @@ import io.leasehold.store.codec.MalformedReplyException;
 import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.BatchReply;
 import io.leasehold.store.core.Placeholders;
-import io.leasehold.store.folder.PeerIdentity;
+import io.leasehold.store.directory.PeerIdentity;
 import io.leasehold.store.members.MemberLink;
 import io.leasehold.store.members.Roster;
 import io.leasehold.store.ratis.AttemptTargets.Target;

@@ -172,7 +172,9 @@ public final class RatisSettings {
     GrpcConfigKeys.Server.setLeaderOutstandingAppendsMax(properties, 8);
   }
 
-  /** {@link io.leasehold.store.folder.SnapshotTaker} takes snapshots and purges the log instead. */
+  /**
+   * {@link io.leasehold.store.directory.SnapshotTaker} takes snapshots and purges the log instead.
+   */
   private static void snapshots(RaftProperties properties) {
     RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(properties, false);
     // Keeps shutdown fast; the log is short enough to replay.

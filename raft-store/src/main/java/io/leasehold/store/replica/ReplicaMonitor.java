@@ -1,6 +1,6 @@
 package io.leasehold.store.replica;
 
-import io.leasehold.store.folder.DataDirectory;
+import io.leasehold.store.directory.DataDirectory;
 import io.leasehold.store.members.Membership;
 import io.leasehold.store.ratis.LeaseStateMachine;
 import io.leasehold.store.ratis.LocalServer;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.store.Member;
 import io.leasehold.store.StoreConfig;
-import io.leasehold.store.folder.PeerIdentity;
+import io.leasehold.store.directory.PeerIdentity;
 import io.leasehold.store.members.ClusterBootstrap.Enter;
 import io.leasehold.store.members.ClusterBootstrap.Propose;
 import io.leasehold.store.members.ClusterBootstrap.Self;

@@ -16,7 +16,7 @@ import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.BatchReply;
 import io.leasehold.store.core.Command;
 import io.leasehold.store.core.SessionId;
-import io.leasehold.store.folder.PeerIdentity;
+import io.leasehold.store.directory.PeerIdentity;
 import io.leasehold.store.guard.CallerGuard;
 import io.leasehold.store.guard.RefusalLog;
 import io.leasehold.testing.RecordedLog;

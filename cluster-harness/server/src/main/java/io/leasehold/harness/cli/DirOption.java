@@ -1,6 +1,6 @@
 package io.leasehold.harness.cli;
 
-import io.leasehold.store.folder.StoreLocation;
+import io.leasehold.store.directory.StoreLocation;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import picocli.CommandLine.Model.CommandSpec;

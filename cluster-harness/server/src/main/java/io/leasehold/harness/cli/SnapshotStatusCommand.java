@@ -1,6 +1,6 @@
 package io.leasehold.harness.cli;
 
-import io.leasehold.store.folder.BackupFile;
+import io.leasehold.store.directory.BackupFile;
 import io.leasehold.text.Quoted;
 import io.leasehold.text.ShortDuration;
 import java.io.IOException;

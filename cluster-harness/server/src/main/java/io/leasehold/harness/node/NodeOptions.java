@@ -5,7 +5,7 @@ import io.leasehold.raft.MemberConfig;
 import io.leasehold.raft.RaftLeasesConfig;
 import io.leasehold.store.Member;
 import io.leasehold.store.StoreConfig;
-import io.leasehold.store.folder.StoreLocation;
+import io.leasehold.store.directory.StoreLocation;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

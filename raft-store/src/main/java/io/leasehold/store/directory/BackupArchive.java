@@ -1,0 +1,133 @@
+package io.leasehold.store.directory;
+
+import io.leasehold.store.disk.DurableFiles;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import java.util.zip.CRC32;
+import java.util.zip.CheckedInputStream;
+import java.util.zip.Deflater;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
+import java.util.zip.ZipOutputStream;
+import org.apache.ratis.thirdparty.com.google.common.io.ByteStreams;
+
+/** The ZIP layout of a backup: the manifest, then the files of a table under {@code table/}. */
+final class BackupArchive implements AutoCloseable {
+
+  private static final String TABLE = "table/";
+  private static final Pattern TABLE_FILE =
+      Pattern.compile(TABLE + "[A-Za-z0-9][A-Za-z0-9._-]{0,99}");
+  private static final int FILES_MAX = 10_000;
+
+  /** Table files are already compressed, so a real backup expands far less. */
+  private static final int EXPANSION_MAX = 200;
+
+  private final ZipFile zip;
+  private final long unpackedBytesMax;
+
+  BackupArchive(Path file) throws IOException {
+    if (!Files.isRegularFile(file)) {
+      throw new IOException("there is no file " + file);
+    }
+    unpackedBytesMax = Files.size(file) * EXPANSION_MAX;
+    zip = new ZipFile(file.toFile());
+  }
+
+  static void write(Path file, BackupManifest manifest, Path table) throws IOException {
+    try (OutputStream out = Files.newOutputStream(file);
+        ZipOutputStream zip = new ZipOutputStream(out);
+        Stream<Path> files = Files.list(table)) {
+      zip.setLevel(Deflater.BEST_SPEED);
+      zip.putNextEntry(new ZipEntry(BackupManifest.FILE));
+      zip.write(manifest.encode());
+      for (Path each : files.sorted().toList()) {
+        zip.putNextEntry(new ZipEntry(TABLE + each.getFileName()));
+        Files.copy(each, zip);
+      }
+    }
+    DurableFiles.force(file);
+  }
+
+  BackupManifest manifest() throws IOException {
+    ZipEntry entry =
+        entries().stream()
+            .filter(BackupArchive::isManifest)
+            .findFirst()
+            .orElseThrow(() -> new IOException("the archive has no " + BackupManifest.FILE));
+    if (entry.getSize() > BackupManifest.BYTES_MAX) {
+      throw new IOException(
+          BackupManifest.FILE + " exceeds the limit of " + BackupManifest.BYTES_MAX + " bytes");
+    }
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    copy(entry, bytes);
+    return BackupManifest.decode(bytes.toByteArray());
+  }
+
+  void unpack(Path table) throws IOException {
+    Files.createDirectories(table);
+    for (ZipEntry entry : entries()) {
+      if (!isManifest(entry)) {
+        Path target = table.resolve(entry.getName().substring(TABLE.length()));
+        try (OutputStream out = Files.newOutputStream(target, StandardOpenOption.CREATE_NEW)) {
+          copy(entry, out);
+        }
+        DurableFiles.force(target);
+      }
+    }
+    DurableFiles.force(table);
+  }
+
+  /** Lists the entries after checking their number, names and declared sizes. */
+  private List<ZipEntry> entries() throws IOException {
+    if (zip.size() > FILES_MAX) {
+      throw new IOException("the archive exceeds the limit of " + FILES_MAX + " files");
+    }
+    List<ZipEntry> entries;
+    try {
+      entries = new ArrayList<>(Collections.list(zip.entries()));
+    } catch (IllegalArgumentException e) {
+      throw new IOException("the archive has a file name or comment that is not UTF-8", e);
+    }
+    long remaining = unpackedBytesMax;
+    for (ZipEntry entry : entries) {
+      if (!isManifest(entry) && !TABLE_FILE.matcher(entry.getName()).matches()) {
+        throw new IOException("the archive has a file that does not belong in a backup");
+      }
+      if (entry.getSize() < 0 || entry.getSize() > remaining) {
+        throw new IOException("the archive expands to over " + EXPANSION_MAX + " times its size");
+      }
+      remaining -= entry.getSize();
+    }
+    return entries;
+  }
+
+  private static boolean isManifest(ZipEntry entry) {
+    return entry.getName().equals(BackupManifest.FILE);
+  }
+
+  /** {@link ZipFile} enforces neither the declared size nor the checksum. */
+  private void copy(ZipEntry entry, OutputStream out) throws IOException {
+    CRC32 checksum = new CRC32();
+    try (InputStream in = new CheckedInputStream(zip.getInputStream(entry), checksum)) {
+      ByteStreams.limit(in, entry.getSize()).transferTo(out);
+      if (in.read() >= 0 || checksum.getValue() != entry.getCrc()) {
+        throw new IOException(entry.getName() + " is damaged: wrong size or checksum");
+      }
+    }
+  }
+
+  @Override
+  public void close() throws IOException {
+    zip.close();
+  }
+}

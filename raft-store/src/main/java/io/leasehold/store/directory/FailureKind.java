@@ -1,0 +1,59 @@
+package io.leasehold.store.directory;
+
+import io.leasehold.store.disk.Layout;
+import io.leasehold.store.rocks.TableException;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.apache.ratis.io.CorruptedFileException;
+import org.apache.ratis.protocol.exceptions.ChecksumException;
+import org.apache.ratis.thirdparty.com.google.common.base.Throwables;
+
+/**
+ * Classifies a failure by exception types, status codes and measurements. Messages are never
+ * inspected, because the operating system translates them.
+ */
+enum FailureKind {
+  NO_FILE_DESCRIPTORS,
+  DISK_FULL,
+  /** A class or method is missing, or a class failed to initialize. */
+  LINKAGE,
+  CORRUPT_TABLE,
+  CORRUPT_LOG,
+  OTHER_IO,
+  UNKNOWN;
+
+  /** Shortages take precedence: RocksDB reports some failures to open a file as corruption. */
+  static FailureKind of(Throwable failure, Path dataDirectory) {
+    List<Throwable> causes = Throwables.getCausalChain(failure);
+    boolean io = has(causes, IOException.class) || has(causes, TableException.class);
+    if (FileDescriptors.areExhausted()) {
+      return NO_FILE_DESCRIPTORS;
+    } else if (has(causes, LinkageError.class) || has(causes, ClassNotFoundException.class)) {
+      return LINKAGE;
+    } else if ((io && isFull(dataDirectory))
+        || causes.stream().anyMatch(e -> e instanceof TableException t && t.isOutOfSpace())) {
+      return DISK_FULL;
+    } else if (causes.stream().anyMatch(e -> e instanceof TableException t && t.isOfDamage())) {
+      return CORRUPT_TABLE;
+    } else if (has(causes, ChecksumException.class) || has(causes, CorruptedFileException.class)) {
+      return CORRUPT_LOG;
+    }
+    return io ? OTHER_IO : UNKNOWN;
+  }
+
+  /** Whether the disk lacks the space that a node needs; false if that cannot be measured. */
+  static boolean isFull(Path directory) {
+    File file = directory.toFile();
+    while (!file.exists() && file.getParentFile() != null) {
+      // A full disk may have prevented the directory's creation, so measure its parent.
+      file = file.getParentFile();
+    }
+    return file.getTotalSpace() > 0 && file.getUsableSpace() < Layout.FREE_BYTES_MIN;
+  }
+
+  private static boolean has(List<Throwable> causes, Class<? extends Throwable> type) {
+    return causes.stream().anyMatch(type::isInstance);
+  }
+}

@@ -1,0 +1,156 @@
+package io.leasehold.store.directory;
+
+import io.leasehold.store.disk.Layout;
+import io.leasehold.store.logging.QueuedLogger;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
+import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An exclusive lock on a data directory. Two nodes would overwrite each other's log and lose
+ * acknowledged entries.
+ *
+ * <p>Operators delete lock files that look stale, so locking also fails if the log or table is
+ * locked, and a running node recreates its lock file. Not thread-safe.
+ */
+final class FolderLock implements AutoCloseable {
+
+  static final String FILE = "node.lock";
+
+  private static final QueuedLogger LOG = QueuedLogger.of(FolderLock.class);
+
+  /**
+   * Directories locked by this process. Their files cannot be probed: closing any descriptor
+   * releases all of the process's fcntl locks on that file.
+   */
+  private static final Set<Path> TAKEN = ConcurrentHashMap.newKeySet();
+
+  private final Path folder;
+  private FileChannel channel;
+  private @Nullable Object fileKey;
+
+  private FolderLock(Path folder, FileChannel channel) throws IOException {
+    this.folder = folder;
+    this.channel = channel;
+    this.fileKey = fileKey(folder);
+  }
+
+  /** Locks a directory; empty if it is in use. */
+  static Optional<FolderLock> take(Path root) throws IOException {
+    Path folder = root.toRealPath();
+    if (!TAKEN.add(folder)) {
+      return Optional.empty();
+    }
+    FolderLock taken = null;
+    try {
+      FileChannel own = lock(folder.resolve(FILE));
+      if (own != null) {
+        if (isLockedBelow(folder)) {
+          own.close();
+        } else {
+          taken = new FolderLock(folder, own);
+        }
+      }
+    } finally {
+      if (taken == null) {
+        TAKEN.remove(folder);
+      }
+    }
+    return Optional.ofNullable(taken);
+  }
+
+  private static @Nullable FileChannel lock(Path file) throws IOException {
+    FileChannel channel =
+        FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+    FileLock lock = null;
+    try {
+      lock = channel.tryLock();
+    } catch (OverlappingFileLockException e) {
+      // Held by this process, so also in use.
+    } finally {
+      if (lock == null) {
+        channel.close();
+      }
+    }
+    return lock == null ? null : channel;
+  }
+
+  /** Whether the Raft log or the table is locked. */
+  private static boolean isLockedBelow(Path folder) throws IOException {
+    List<Path> locks = new ArrayList<>();
+    locks.add(Layout.table(folder).resolve("LOCK"));
+    Path raft = Layout.raft(folder);
+    if (Files.isDirectory(raft)) {
+      try (Stream<Path> groups = Files.list(raft)) {
+        groups.map(group -> group.resolve("in_use.lock")).forEach(locks::add);
+      }
+    }
+    for (Path each : locks) {
+      if (Files.exists(each)) {
+        FileChannel free = lock(each);
+        if (free == null) {
+          return true;
+        }
+        free.close();
+      }
+    }
+    return false;
+  }
+
+  /**
+   * Recreates a deleted lock file.
+   *
+   * @return false if another process has locked the directory in the meantime
+   */
+  boolean keep() throws IOException {
+    if (fileKey == null || fileKey.equals(fileKey(folder))) {
+      return true;
+    }
+    FileChannel again = lock(folder.resolve(FILE));
+    if (again == null) {
+      return false;
+    }
+    channel.close();
+    channel = again;
+    fileKey = fileKey(folder);
+    LOG.warn(
+        "{} was deleted while its node was running and has been recreated; it never needs removing, because the lock ends with the process",
+        folder.resolve(FILE));
+    return true;
+  }
+
+  /** Returns the lock file's identity, such as its inode; null if unavailable. */
+  private static @Nullable Object fileKey(Path folder) throws IOException {
+    Path file = folder.resolve(FILE);
+    return Files.exists(file)
+        ? Files.readAttributes(file, BasicFileAttributes.class).fileKey()
+        : null;
+  }
+
+  /** Releases the lock; idempotent. */
+  @Override
+  public void close() {
+    if (!channel.isOpen()) {
+      return;
+    }
+    try {
+      channel.close();
+    } catch (IOException e) {
+      throw new IllegalStateException("cannot release the data directory lock", e);
+    } finally {
+      TAKEN.remove(folder);
+    }
+  }
+}

@@ -1,0 +1,121 @@
+package io.leasehold.store.directory;
+
+import io.leasehold.store.StoreConfig;
+import io.leasehold.store.StoreStartException;
+import io.leasehold.store.disk.Layout;
+import io.leasehold.store.disk.Remedies;
+import java.io.IOException;
+import java.net.BindException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.UnknownHostException;
+import java.nio.file.Path;
+import org.apache.ratis.thirdparty.com.google.common.base.Throwables;
+
+/** Explains start failures. Advises deleting data only for positively identified corruption. */
+public final class StartFailures {
+
+  static final String CHECK_DEPENDENCIES =
+      "a class failed to load or link; compare the application's dependency versions with docs/embedding.md";
+
+  private StartFailures() {}
+
+  /** Rejects a port that is in use; Ratis would exit the process. */
+  public static void requireFreePort(StoreConfig config) {
+    int port = config.bindPort();
+    try (ServerSocket socket = new ServerSocket()) {
+      socket.setReuseAddress(true);
+      socket.bind(new InetSocketAddress(InetAddress.getByName(config.bindHost()), port));
+    } catch (UnknownHostException e) {
+      throw new StoreStartException(
+          "host %s of node %s cannot be resolved: correct the member's host"
+              .formatted(config.bindHost(), config.nodeId()),
+          e);
+    } catch (IOException e) {
+      throw isHere(config.bindHost()) ? cannotListen(config, e) : foreignAddress(config, e);
+    }
+  }
+
+  /** Whether the address is local, tested by binding an ephemeral port. */
+  private static boolean isHere(String host) {
+    try (ServerSocket socket = new ServerSocket()) {
+      socket.bind(new InetSocketAddress(InetAddress.getByName(host), 0));
+      return true;
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
+  private static StoreStartException foreignAddress(StoreConfig config, Throwable cause) {
+    if (config.bindHost().contains(":") && Boolean.getBoolean("java.net.preferIPv4Stack")) {
+      return new StoreStartException(
+          "node %s cannot listen on the IPv6 address %s because java.net.preferIPv4Stack is set: unset it, or use IPv4"
+              .formatted(config.nodeId(), config.bindHost()),
+          cause);
+    }
+    return new StoreStartException(
+        "node %s cannot listen on %s, which is not an address of this machine (%s): correct the member's host, or set bind-host to a local address"
+            .formatted(config.nodeId(), config.bindHost(), cause.getMessage()),
+        cause);
+  }
+
+  private static StoreStartException cannotListen(StoreConfig config, Throwable cause) {
+    return new StoreStartException(
+        "node %s cannot listen on %s port %s (%s): stop the process using the port, or configure another address"
+            .formatted(config.nodeId(), config.bindHost(), config.bindPort(), cause.getMessage()),
+        cause);
+  }
+
+  /** Returns the exception to throw for any failure of a start, errors included. */
+  public static StoreStartException explain(StoreConfig config, Throwable failure) {
+    for (Throwable each = failure; each != null; each = each.getCause()) {
+      if (each instanceof StoreStartException explained) {
+        return explained;
+      } else if (each instanceof BindException) {
+        return cannotListen(config, each);
+      }
+    }
+    Path root = Layout.root(config);
+    Throwable cause = Throwables.getRootCause(failure);
+    String problem =
+        switch (FailureKind.of(failure, root)) {
+          case NO_FILE_DESCRIPTORS ->
+              "cannot start (%s): %s".formatted(cause, FileDescriptors.EXHAUSTED);
+          case DISK_FULL -> fullDisk(config);
+          case LINKAGE -> "cannot start (%s): %s".formatted(cause, CHECK_DEPENDENCIES);
+          case CORRUPT_TABLE ->
+              "cannot use its table (%s): delete the directory %s; the table is rebuilt from the snapshot and the log"
+                  .formatted(cause.getMessage(), Layout.table(root));
+          case CORRUPT_LOG ->
+              "cannot read its Raft state in %s (%s): %s"
+                  .formatted(root, cause.getMessage(), Remedies.LOST_STATE);
+          case OTHER_IO, UNKNOWN ->
+              "cannot start with data directory %s: %s".formatted(root, cause);
+        };
+    return new StoreStartException("node " + config.nodeId() + " " + problem, failure);
+  }
+
+  private static String fullDisk(StoreConfig config) {
+    return "cannot start because the disk of %s is full: free some space and start it again"
+        .formatted(config.folder());
+  }
+
+  /** Rejects a start with less free space than Ratis requires. */
+  public static void requireRoom(StoreConfig config) {
+    if (FailureKind.isFull(Layout.root(config))) {
+      throw new StoreStartException("node " + config.nodeId() + " " + fullDisk(config), null);
+    }
+  }
+
+  /**
+   * Rejects a start with too few free file descriptors. Checks early, because a class that fails to
+   * initialize stays unusable until the JVM exits.
+   */
+  public static void requireFileDescriptors(StoreConfig config) {
+    if (FileDescriptors.areExhausted()) {
+      throw new StoreStartException(
+          "node %s cannot start: %s".formatted(config.nodeId(), FileDescriptors.EXHAUSTED), null);
+    }
+  }
+}
