@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
@@ -24,6 +25,9 @@ import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Fencing behaviour specific to {@link FencedFile}. */
 final class FencedFileTest {
@@ -156,5 +160,77 @@ final class FencedFileTest {
 
     assertThatThrownBy(() -> new FencedFile(path).write(49, DATA))
         .isInstanceOf(StaleTokenException.class);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "last run: never, UTF-8",
+    "Überblick 2026, UTF-8",
+    "Größe: 12 kB, UTF-8",
+    "Größe: 12 kB, ISO-8859-1",
+    "'a\tb\r\n1\t2\r\n', UTF-8",
+    "last run: never, UTF-16"
+  })
+  void textFileIsRejectedAndUnchanged(String text, String charset) throws IOException {
+    byte[] bytes = text.getBytes(charset);
+    FencedFile file = new FencedFile(Files.write(path, bytes));
+
+    for (long token : new long[] {1, 1L << 53, Long.MAX_VALUE}) {
+      assertThatThrownBy(() -> file.update(token, data -> data))
+          .isInstanceOf(IOException.class)
+          .hasMessageContainingAll("no fencing token header", path.toString());
+    }
+    assertThatThrownBy(file::read).hasMessageContaining("no fencing token header");
+
+    // An earlier release leaves a lock file when it tries to write.
+    Files.createFile(directory.resolve("report.lock"));
+    assertThatThrownBy(() -> file.write(1, DATA)).hasMessageContaining("no fencing token header");
+    assertThat(path).hasBinaryContent(bytes);
+  }
+
+  /** The first and last tokens of the backends, then nanoseconds since 1970 and the maximum. */
+  @ParameterizedTest
+  @ValueSource(
+      longs = {
+        1,
+        Integer.MAX_VALUE,
+        1_886_000_000_000_000L,
+        (1L << 53) + 1,
+        0x00_61_61_61_61_61_61_61L,
+        1_798_000_000_123_456_789L,
+        Long.MAX_VALUE
+      })
+  void releasedFormatIsReadAndWrittenEvenWithoutTheLockFile(long token) throws IOException {
+    byte[] released = withHeader(token);
+    FencedFile file = new FencedFile(Files.write(path, released));
+
+    assertThat(file.read()).hasValue(DATA);
+    file.update(token, data -> data);
+
+    assertThat(path).hasBinaryContent(released);
+  }
+
+  @Test
+  void ownTokenThatLooksLikeTextOpensBesideItsLockFile() throws IOException {
+    long token = 0x61_61_61_61_61_61_61_62L;
+    FencedFile file = new FencedFile(Files.write(path, withHeader(token)));
+    Files.createFile(directory.resolve("report.lock"));
+
+    assertThat(file.read()).hasValue(DATA);
+    assertThatThrownBy(() -> file.write(token - 1, DATA)).isInstanceOf(StaleTokenException.class);
+    file.update(token + 1, data -> data);
+
+    assertThat(path).hasBinaryContent(withHeader(token + 1));
+  }
+
+  @Test
+  void zeroedHeaderAdmitsEveryToken() throws IOException {
+    new FencedFile(Files.write(path, withHeader(0))).update(1, data -> data);
+
+    assertThat(path).hasBinaryContent(withHeader(1));
+  }
+
+  private static byte[] withHeader(long token) {
+    return ByteBuffer.allocate(Long.BYTES + DATA.length).putLong(token).put(DATA).array();
   }
 }
