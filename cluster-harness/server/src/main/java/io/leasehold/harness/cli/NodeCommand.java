@@ -122,7 +122,7 @@ final class NodeCommand implements Callable<Integer> {
     String id = values.get(Setting.ID, text -> text).orElseThrow();
     Path dir = values.get(Setting.DIR, store -> Path.of(store).resolveSibling("")).orElseThrow();
     DirOption.requireNotOfUp(spec, dir);
-    Optional<String> token = security.readToken();
+    Optional<String> token = security.readToken(this::warn);
     HttpProtection protection = security.readProtection(token);
     if (protection.identities().isPresent() && choice.chosen() != Role.MEMBER) {
       throw new IllegalArgumentException(

@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
@@ -82,14 +83,14 @@ final class NodeSources {
   /** Reads all sources. Input that has no effect causes a warning, or with strict an error. */
   ConfigReader read(Consumer<String> warnings) {
     List<String> ignored = new ArrayList<>();
-    TextSource all =
-        SettingFlags.defaults(
-            file != null ? Setting::property : fromEnvironment ? Setting::variable : Setting::flag);
+    Function<Setting, String> spelling =
+        file != null ? Setting::property : fromEnvironment ? Setting::variable : Setting::flag;
+    TextSource explicit = new TextSource(spelling);
     if (file != null) {
-      all.override(ConfigFile.read(file, ignored::add));
+      explicit.override(ConfigFile.read(file, ignored::add));
     }
     if (fromEnvironment) {
-      all.override(SettingFlags.variables(environment, name -> true));
+      explicit.override(SettingFlags.variables(environment, name -> true));
     } else {
       // Client variables cause only a warning, even in strict mode, because they may be set for
       // other commands in the same shell.
@@ -97,7 +98,17 @@ final class NodeSources {
       unreadVariables(ClientOptions.VARIABLES.asMatchPredicate().negate()).ifPresent(ignored::add);
     }
     TextSource given = flags.given(NodeSources::normalize);
-    all.override(given);
+    explicit.override(given);
+    // This is no error even in strict mode, because released versions start with it.
+    explicit
+        .findBlank(CLUSTER)
+        .map(
+            blank ->
+                "%s is blank, so the cluster's permanent name is the default, %s; set or remove it"
+                    .formatted(blank, NodeCommand.DEFAULT_CLUSTER))
+        .ifPresent(warnings);
+    TextSource all = SettingFlags.defaults(spelling);
+    all.override(explicit);
     if (electionTimeout != null) {
       addElectionTimeout(electionTimeout, given, all);
     }

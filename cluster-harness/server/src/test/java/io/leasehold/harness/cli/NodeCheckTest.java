@@ -222,6 +222,34 @@ final class NodeCheckTest {
         .isEmpty();
   }
 
+  @Test
+  void blankClusterCausesAWarningButStillStarts() throws IOException {
+    save(CLEAN + "leasehold.strict=true\nleasehold.cluster=");
+    Run inFile = check(Map.of());
+    assertThat(inFile.code()).isZero();
+    assertThat(inFile.err()).contains("warning: leasehold.cluster", "line 6", "is blank");
+    assertThat(check(Map.of(), "--cluster=shop").err()).isEmpty();
+
+    save(CLEAN);
+    Run inVariable = check(Map.of("LEASEHOLD_CLUSTER", " "), "--from-environment");
+    assertThat(inVariable.code()).isZero();
+    assertThat(inVariable.err()).contains("warning: LEASEHOLD_CLUSTER", "is blank");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"\"", "'", "`"})
+  void quotedTokenCausesAWarningThatOmitsTheToken(String quote) throws IOException {
+    save(CLEAN);
+    String secret = "0123456789abcdef";
+    Path token = Files.writeString(directory.resolve("token"), quote + secret + quote + "\n");
+
+    Run run = check(Map.of(), "--strict", "--http-token-file=" + token);
+
+    assertThat(run.code()).isZero();
+    assertThat(run.err()).contains("warning: the token in " + token + " is in quotes");
+    assertThat(run.err() + run.out()).doesNotContain(secret);
+  }
+
   private Path file() {
     return directory.resolve("node.properties");
   }

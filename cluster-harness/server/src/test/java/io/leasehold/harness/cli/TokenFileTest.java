@@ -27,6 +27,23 @@ final class TokenFileTest {
     assertThat(error(shorter)).contains("must be 16 to 512 printable characters");
   }
 
+  @Test
+  void commandWarnsOfAQuotedTokenWithoutShowingIt() throws IOException {
+    Path quoted = Files.writeString(folder.resolve("quoted"), "\"0123456789abcdef\"");
+    try (FakeServer server =
+        new FakeServer(
+            exchange -> {
+              exchange.sendResponseHeaders(401, -1);
+              exchange.close();
+            })) {
+      Run run = Run.of("leases", "--http=" + server.address(), "--token-file=" + quoted);
+
+      assertThat(run.err())
+          .contains("warning: the token in " + quoted + " is in quotes")
+          .doesNotContain("0123456789abcdef");
+    }
+  }
+
   private static String error(Path file) {
     Run run = Run.of("leases", "--http=1", "--token-file=" + file);
 
