@@ -416,7 +416,7 @@ public final class DataDirectory implements AutoCloseable {
                   .formatted(root, table());
           case CORRUPT_LOG -> ": check the disk of %s and start this node again".formatted(root);
           case OTHER_IO -> ": fix this I/O error in %s and start this node again".formatted(root);
-          case UNKNOWN -> "";
+          case INTERRUPTED, UNKNOWN -> "";
         };
     return what + " (" + reason(rootCause) + ")" + remedy;
   }

@@ -4,6 +4,9 @@ import io.leasehold.store.disk.Layout;
 import io.leasehold.store.rocks.TableException;
 import java.io.File;
 import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.nio.channels.ClosedByInterruptException;
+import java.nio.channels.FileLockInterruptionException;
 import java.nio.file.Path;
 import java.util.List;
 import org.apache.ratis.io.CorruptedFileException;
@@ -15,6 +18,7 @@ import org.apache.ratis.thirdparty.com.google.common.base.Throwables;
  * inspected, because the operating system translates them.
  */
 enum FailureKind {
+  INTERRUPTED,
   NO_FILE_DESCRIPTORS,
   DISK_FULL,
   /** A class or method is missing, or a class failed to initialize. */
@@ -28,7 +32,9 @@ enum FailureKind {
   static FailureKind of(Throwable failure, Path dataDirectory) {
     List<Throwable> causes = Throwables.getCausalChain(failure);
     boolean io = has(causes, IOException.class) || has(causes, TableException.class);
-    if (FileDescriptors.areExhausted()) {
+    if (isInterrupt(failure)) {
+      return INTERRUPTED;
+    } else if (FileDescriptors.areExhausted()) {
       return NO_FILE_DESCRIPTORS;
     } else if (has(causes, LinkageError.class) || has(causes, ClassNotFoundException.class)) {
       return LINKAGE;
@@ -41,6 +47,17 @@ enum FailureKind {
       return CORRUPT_LOG;
     }
     return io ? OTHER_IO : UNKNOWN;
+  }
+
+  /** Whether an interrupt caused the failure. Subclasses of InterruptedIOException are timeouts. */
+  static boolean isInterrupt(Throwable failure) {
+    return Throwables.getCausalChain(failure).stream()
+        .anyMatch(
+            e ->
+                e instanceof InterruptedException
+                    || e instanceof ClosedByInterruptException
+                    || e instanceof FileLockInterruptionException
+                    || e.getClass() == InterruptedIOException.class);
   }
 
   /** Whether the disk lacks the space that a node needs; false if that cannot be measured. */

@@ -70,7 +70,8 @@ public final class StartFailures {
   /** Returns the exception to throw for any failure of a start, errors included. */
   public static StoreStartException explain(StoreConfig config, Throwable failure) {
     for (Throwable each = failure; each != null; each = each.getCause()) {
-      if (each instanceof StoreStartException explained) {
+      // A step that was interrupted may have blamed the file that it was using.
+      if (each instanceof StoreStartException explained && !FailureKind.isInterrupt(each)) {
         return explained;
       } else if (each instanceof BindException) {
         return cannotListen(config, each);
@@ -80,6 +81,8 @@ public final class StartFailures {
     Throwable cause = Throwables.getRootCause(failure);
     String problem =
         switch (FailureKind.of(failure, root)) {
+          case INTERRUPTED ->
+              "did not start because its thread was interrupted: start it again on a thread that is not interrupted";
           case NO_FILE_DESCRIPTORS ->
               "cannot start (%s): %s".formatted(cause, FileDescriptors.EXHAUSTED);
           case DISK_FULL -> fullDisk(config);

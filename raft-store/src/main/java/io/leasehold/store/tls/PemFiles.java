@@ -16,6 +16,7 @@ import java.security.InvalidKeyException;
 import java.security.KeyStore;
 import java.security.NoSuchAlgorithmException;
 import java.security.PrivateKey;
+import java.security.Security;
 import java.security.Signature;
 import java.security.SignatureException;
 import java.security.cert.CertificateException;
@@ -24,6 +25,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
@@ -56,6 +58,16 @@ record PemFiles(PrivateKey key, List<X509Certificate> chain, X509TrustManager au
     char[] password = password(files.password());
     List<X509Certificate> chain =
         new ArrayList<>(extract(files.certificates(), password, Credentials::chain));
+    try {
+      return withKey(files, password, chain);
+    } catch (IOException e) {
+      requireEllipticCurves(files, chain, e);
+      throw e;
+    }
+  }
+
+  private static PemFiles withKey(TlsFiles files, char[] password, List<X509Certificate> chain)
+      throws IOException {
     PrivateKey key = extract(files.key(), password, Credentials::key);
     for (int i = 0; i < chain.size(); i++) {
       if (fits(key, chain.get(i))) {
@@ -66,6 +78,23 @@ record PemFiles(PrivateKey key, List<X509Certificate> chain, X509TrustManager au
     throw new IOException(
         "the key in %s does not match the certificate in %s"
             .formatted(files.key(), files.certificates()));
+  }
+
+  /**
+   * Explains a failure by a runtime without elliptic curves, if the chain uses them. Call it only
+   * after a failure, because such a runtime can still work with an RSA key.
+   */
+  private static void requireEllipticCurves(
+      TlsFiles files, List<X509Certificate> chain, Exception failure) throws IOException {
+    if (Security.getProviders("KeyFactory.EC") == null
+        && chain.stream()
+            .flatMap(it -> Stream.of(it.getPublicKey().getAlgorithm(), it.getSigAlgName()))
+            .anyMatch(algorithm -> algorithm.matches("EC|Ed.*|.*ECDSA"))) {
+      throw new IOException(
+          "this Java runtime lacks elliptic curves, which the certificate in %s uses; add the module jdk.crypto.ec to the runtime, and keep its provider SunEC enabled"
+              .formatted(files.certificates()),
+          failure);
+    }
   }
 
   /** Whether the certificate's public key verifies the private key's signatures. */
@@ -120,6 +149,7 @@ record PemFiles(PrivateKey key, List<X509Certificate> chain, X509TrustManager au
       authorities.checkServerTrusted(own, "UNKNOWN"); // the auth type of TLS 1.3
       authorities.checkClientTrusted(own, own[0].getPublicKey().getAlgorithm());
     } catch (CertificateException e) {
+      requireEllipticCurves(files, chain, e);
       throw new IOException(
           "the certificate in %s would be rejected by members that trust %s (%s): have one of those CAs sign it for client and server authentication, or add its CA on every member"
               .formatted(files.certificates(), files.trusted(), e.getMessage()),

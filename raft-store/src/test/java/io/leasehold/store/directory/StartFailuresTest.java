@@ -8,8 +8,12 @@ import io.leasehold.store.StoreConfig;
 import io.leasehold.store.StoreStartException;
 import io.leasehold.store.rocks.TableException;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.SocketTimeoutException;
+import java.nio.channels.ClosedByInterruptException;
+import java.nio.channels.FileLockInterruptionException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
 import java.util.List;
@@ -63,6 +67,25 @@ final class StartFailuresTest {
           .rootCause()
           .isSameAs(cause);
     }
+  }
+
+  @Test
+  void interruptIsNotBlamedOnTheDisk() {
+    List<Throwable> causes =
+        List.of(
+            new ClosedByInterruptException(),
+            new FileLockInterruptionException(),
+            new InterruptedIOException(),
+            new CompletionException(new InterruptedException()),
+            new StoreStartException("check the disk", new ClosedByInterruptException()));
+
+    for (Throwable cause : causes) {
+      assertThat(StartFailures.explain(config("127.0.0.1", 1), cause))
+          .hasMessageContaining("its thread was interrupted")
+          .hasMessageNotContainingAny("disk", "directory");
+    }
+    assertThat(StartFailures.explain(config("127.0.0.1", 1), new SocketTimeoutException()))
+        .hasMessageNotContaining("interrupted");
   }
 
   @Test
