@@ -18,7 +18,10 @@ final class OnLeaseholdCondition extends SpringBootCondition {
   @Override
   public ConditionOutcome getMatchOutcome(
       ConditionContext context, AnnotatedTypeMetadata annotated) {
-    Environment environment = context.getEnvironment();
+    return outcome(context.getEnvironment());
+  }
+
+  static ConditionOutcome outcome(Environment environment) {
     return Binder.get(environment)
         .bind("leasehold.enabled", Boolean.class)
         .map(enabled -> new ConditionOutcome(enabled, "leasehold.enabled is " + enabled))
