@@ -25,7 +25,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -39,7 +40,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>If the lease is lost, the task is cancelled immediately. This node competes again only
  *       after the task has stopped.
  *   <li>If the task returns or fails, the lease is released, so an idle node never holds it. This
- *       node competes again after the retry interval.
+ *       node competes again after the retry interval. A task that returns is therefore started
+ *       again, here or on another node, so a job that must run only once does not belong here.
  *   <li>{@link #stepDown}, {@link #close()} and closing the provider cancel the task, wait for it
  *       to stop, and only then release the lease. If the task outlasts the provider's close
  *       timeout, the lease is left to expire.
@@ -61,6 +63,7 @@ public final class Singleton implements AutoCloseable {
   private final LeaseProvider provider;
   private final BooleanSupplier onTaskThread;
   private final Restartable runs;
+  private final TaskCounts counts = new TaskCounts();
 
   /** The latest run; null before the first start. */
   private volatile @Nullable Run run;
@@ -68,12 +71,12 @@ public final class Singleton implements AutoCloseable {
   private Singleton(
       LeaseProvider provider,
       LeaseSettings settings,
-      Supplier<SingletonStateMachine> stateMachines,
+      Function<TaskCounts, SingletonStateMachine> stateMachines,
       BooleanSupplier onTaskThread) {
     this.settings = settings;
     this.provider = provider;
     this.onTaskThread = onTaskThread;
-    this.runs = new Restartable(settings.name(), () -> begin(stateMachines.get()));
+    this.runs = new Restartable(settings.name(), () -> begin(stateMachines.apply(counts)));
   }
 
   private Run begin(SingletonStateMachine stateMachine) {
@@ -99,6 +102,39 @@ public final class Singleton implements AutoCloseable {
         stopped = true;
       }
       return stateMachine.shutdown();
+    }
+  }
+
+  private final class Statistics implements SingletonStatistics {
+    @Override
+    public long taskStarts() {
+      return counts.starts.get();
+    }
+
+    @Override
+    public long taskFailures() {
+      return counts.failures.get();
+    }
+
+    @Override
+    public boolean failing() {
+      return latestRunIs(SingletonStateMachine::isFailing);
+    }
+
+    @Override
+    public boolean stuck() {
+      return latestRunIs(SingletonStateMachine::isStuck);
+    }
+
+    @Override
+    public boolean waiting() {
+      // A started singleton's run is closed only if its provider is.
+      return isStarted() && latestRunIs(it -> it.isWaiting() || it.state() == State.CLOSED);
+    }
+
+    private boolean latestRunIs(Predicate<SingletonStateMachine> condition) {
+      Run current = run;
+      return current != null && condition.test(current.stateMachine);
     }
   }
 
@@ -129,6 +165,24 @@ public final class Singleton implements AutoCloseable {
    */
   public static Builder builder(LeaseProvider provider, LeaseSettings settings) {
     return new Builder(provider, settings);
+  }
+
+  /**
+   * Returns the name of the singleton's lease.
+   *
+   * @since release 6
+   */
+  public String name() {
+    return settings.name();
+  }
+
+  /**
+   * Returns a live view of this node's counters and problems.
+   *
+   * @since release 6
+   */
+  public SingletonStatistics statistics() {
+    return new Statistics();
   }
 
   /** Returns the local state without blocking. */
@@ -315,7 +369,7 @@ public final class Singleton implements AutoCloseable {
     }
 
     /**
-     * Starts competing for the lease.
+     * Starts competing for the lease. The task is started again whenever it returns or throws.
      *
      * @throws IllegalStateException if the provider is closed
      */
@@ -358,20 +412,24 @@ public final class Singleton implements AutoCloseable {
       SingletonListener events = listener == null ? new SingletonLog(settings.name()) : listener;
       RetryDelay retryDelay = new RetryDelay(retryInterval, random);
       return new Singleton(
-          provider, settings, () -> stateMachine(task, events, shared, retryDelay), onTaskThread);
+          provider,
+          settings,
+          counts -> stateMachine(task, events, shared, retryDelay, counts),
+          onTaskThread);
     }
 
     private SingletonStateMachine stateMachine(
         AsyncSingletonTask task,
         SingletonListener events,
         @Nullable Timer shared,
-        RetryDelay retryDelay) {
+        RetryDelay retryDelay,
+        TaskCounts counts) {
       Lease lease = provider.lease(settings);
       if (shared != null) {
-        return new SingletonStateMachine(lease, task, events, shared, retryDelay, () -> {});
+        return new SingletonStateMachine(lease, task, events, shared, retryDelay, counts, () -> {});
       }
       ExecutorTimer own = new ExecutorTimer("singleton-" + settings.name());
-      return new SingletonStateMachine(lease, task, events, own, retryDelay, own::close);
+      return new SingletonStateMachine(lease, task, events, own, retryDelay, counts, own::close);
     }
   }
 }

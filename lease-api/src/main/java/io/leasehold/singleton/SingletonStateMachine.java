@@ -47,6 +47,8 @@ final class SingletonStateMachine {
   private final AsyncSingletonTask task;
   private final Timer timer;
   private final RetryDelay retryDelay;
+  private final TaskCounts counts;
+  private final FailureStreak streak;
   private final Runnable atEnd;
   private final EventQueue events = new EventQueue();
   private final List<Subscription> subscriptions = new ArrayList<>();
@@ -56,6 +58,13 @@ final class SingletonStateMachine {
 
   private volatile State state = State.COMPETING;
   private volatile @Nullable TaskRun taskRun;
+
+  /** The latest run that outlasted its cancellation by a TTL. */
+  private volatile @Nullable TaskRun overdue;
+
+  /** Whether this node is competing, or resting only because an acquire failed. */
+  private volatile boolean waiting = true;
+
   private Timer.Cancellable alarm = () -> {};
   private Duration rest = Duration.ZERO;
 
@@ -80,12 +89,15 @@ final class SingletonStateMachine {
       SingletonListener listener,
       Timer timer,
       RetryDelay retryDelay,
+      TaskCounts counts,
       Runnable atEnd) {
     this.lease = lease;
     this.listener = listener;
     this.task = task;
     this.timer = timer;
     this.retryDelay = retryDelay;
+    this.counts = counts;
+    this.streak = new FailureStreak(timer);
     this.atEnd = atEnd;
     this.checks =
         new Periodic(
@@ -99,6 +111,19 @@ final class SingletonStateMachine {
   /** Returns the current run, or null if no task is running. */
   @Nullable TaskRun taskRun() {
     return taskRun;
+  }
+
+  boolean isWaiting() {
+    return waiting;
+  }
+
+  boolean isFailing() {
+    return streak.isFailing();
+  }
+
+  boolean isStuck() {
+    TaskRun cancelled = overdue;
+    return cancelled != null && !cancelled.hasStopped();
   }
 
   void begin(LeaseProvider provider) {
@@ -138,6 +163,7 @@ final class SingletonStateMachine {
 
   private void enter(State next) {
     state = next;
+    waiting = next == State.COMPETING;
     inState = Duration.ZERO;
     grantSeen = false;
   }
@@ -206,6 +232,7 @@ final class SingletonStateMachine {
     if (granted == null) {
       Throwable cause = Futures.unwrap(requireNonNull(failure));
       rest(cause instanceof LeaseDeniedException ? retryDelay.afterDenial() : retryDelay.next());
+      waiting = true;
       listener.acquireFailed(cause);
     } else if (granted) {
       granted();
@@ -224,6 +251,7 @@ final class SingletonStateMachine {
     TaskRun begun = new TaskRun(lease, token);
     taskRun = begun;
     enter(State.RUNNING);
+    counts.starts.incrementAndGet();
     try {
       listener.started(begun);
       unobserved = requireNonNull(task.start(begun), "The task returned no stage");
@@ -266,6 +294,7 @@ final class SingletonStateMachine {
 
   private void reportStuck(TaskRun cancelled) {
     if (!cancelled.hasStopped()) {
+      overdue = cancelled;
       listener.stuck(lease.settings().ttl());
     }
   }
@@ -283,10 +312,22 @@ final class SingletonStateMachine {
     boolean expected = cancelled && failure != null && Interrupts.explain(failure);
     try {
       listener.ended(cancelled, expected ? null : failure);
+      if (!cancelled) {
+        countOutcome(failure);
+      }
     } finally {
       over.cancel();
       taskRun = null;
       release();
+    }
+  }
+
+  private void countOutcome(@Nullable Throwable failure) {
+    if (failure == null) {
+      streak.reset();
+    } else {
+      counts.failures.incrementAndGet();
+      streak.failed(rest);
     }
   }
 
@@ -371,6 +412,7 @@ final class SingletonStateMachine {
 
   private void close() {
     closing = true;
+    streak.reset();
     switch (state) {
       case RESTING -> {
         alarm.cancel();

@@ -10,7 +10,8 @@ public interface SingletonTask {
    * until then, so a task that ignores cancellation prevents this node from leading again.
    *
    * <p>Returning or throwing releases the lease. This node competes again after the {@linkplain
-   * Singleton.Builder#retryInterval retry interval}.
+   * Singleton.Builder#retryInterval retry interval}, so the task runs many times, here or on other
+   * nodes, until the singleton is stopped.
    *
    * @throws Exception on any failure, which is logged
    */
