@@ -1,15 +1,9 @@
 package io.leasehold.raft;
 
 import io.leasehold.partition.Partitions;
-import io.micrometer.core.instrument.FunctionCounter;
-import io.micrometer.core.instrument.Gauge;
-import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.function.Supplier;
-import java.util.function.ToDoubleFunction;
 
 /**
  * The meters of one {@link Partitions} worker, tagged with its {@code group}. It works with any
@@ -23,20 +17,17 @@ public final class PartitionMeters implements AutoCloseable {
   private static final String PREFIX = "leasehold.partitions.";
 
   private final Partitions worker;
-  private final MeterRegistry registry;
-  private final Tags tags;
-  private final List<Meter> meters = new ArrayList<>();
+  private final RecipeMeters meters;
 
   private PartitionMeters(Partitions worker, MeterRegistry registry, Tags tags) {
     this.worker = worker;
-    this.registry = registry;
-    this.tags = tags.and("group", worker.name());
-    gauge("owned", "Partitions whose task runs on this worker", () -> worker.owned().size());
-    gauge(
+    this.meters = new RecipeMeters(registry, PREFIX, tags.and("group", worker.name()));
+    meters.gauge("owned", "Partitions whose task runs on this worker", () -> worker.owned().size());
+    meters.gauge(
         "stopping",
         "Cancelled tasks that have not stopped yet",
         () -> worker.statistics().stopping());
-    gauge(
+    meters.gauge(
         "stuck",
         "Cancelled tasks that are still running after a TTL",
         () -> worker.statistics().stuck().size());
@@ -54,10 +45,15 @@ public final class PartitionMeters implements AutoCloseable {
         "Partitions that have been free for a TTL",
         () -> worker.statistics().unowned().size());
     whileRunning("workers", "Workers in the group", () -> worker.statistics().workers());
-    counter("starts", "Task starts on this worker", it -> (double) it.statistics().taskStarts());
-    counter(
+    meters.counter(
+        "starts",
+        "Task starts on this worker",
+        worker,
+        it -> (double) it.statistics().taskStarts());
+    meters.counter(
         "failures",
         "Tasks that threw without being cancelled",
+        worker,
         it -> (double) it.statistics().taskFailures());
   }
 
@@ -71,30 +67,17 @@ public final class PartitionMeters implements AutoCloseable {
     return new PartitionMeters(worker, registry, Tags.of(tags));
   }
 
-  private void gauge(String name, String description, Supplier<Number> value) {
-    meters.add(
-        Gauge.builder(PREFIX + name, value).description(description).tags(tags).register(registry));
-  }
-
   /**
    * Registers a gauge that reads 0 unless the worker is running, because the worker's view of the
    * group is otherwise empty or stale.
    */
   private void whileRunning(String name, String description, Supplier<Number> value) {
-    gauge(name, description, () -> worker.isStarted() ? value.get() : 0);
-  }
-
-  private void counter(String name, String description, ToDoubleFunction<Partitions> count) {
-    meters.add(
-        FunctionCounter.builder(PREFIX + name, worker, count)
-            .description(description)
-            .tags(tags)
-            .register(registry));
+    meters.gauge(name, description, () -> worker.isStarted() ? value.get() : 0);
   }
 
   /** Removes the meters from the registry. */
   @Override
   public void close() {
-    meters.forEach(registry::remove);
+    meters.remove();
   }
 }

@@ -9,6 +9,7 @@ import io.leasehold.partition.Partitions;
 import io.leasehold.raft.meters.IdentityMeters;
 import io.leasehold.raft.meters.NodeMeter;
 import io.leasehold.raft.meters.NodeMeters;
+import io.leasehold.singleton.Singleton;
 import io.leasehold.store.StoreOptions;
 import io.leasehold.store.admission.Accounts;
 import io.leasehold.store.core.Limits;
@@ -40,6 +41,7 @@ final class MetersDocumentTest {
   private static final String HARNESS = "leasehold.http.";
 
   private static final String PARTITIONS = "leasehold.partitions.";
+  private static final String SINGLETON = "leasehold.singleton.";
 
   private final MeterRegistry registry = new SimpleMeterRegistry();
 
@@ -97,7 +99,9 @@ final class MetersDocumentTest {
   }
 
   private static List<Row> documented() throws IOException {
-    return rows().stream().filter(row -> !row.name().startsWith(PARTITIONS)).toList();
+    return rows().stream()
+        .filter(row -> !row.name().startsWith(PARTITIONS) && !row.name().startsWith(SINGLETON))
+        .toList();
   }
 
   private static List<Row> rows() throws IOException {
@@ -143,6 +147,23 @@ final class MetersDocumentTest {
           .map(name -> registry.get(PARTITIONS + name).tag("group", "orders").meter())
           .map(meter -> meter.measure().iterator().next().getValue())
           .containsExactly(3.0, 0.0, 6.0, 1.0, 5.0, 2.0);
+      meters.close();
+      assertThat(registry.getMeters()).isEmpty();
+    }
+  }
+
+  @Test
+  void singletonExportsTheDocumentedMetersUntilTheyAreClosed() throws IOException {
+    try (InMemoryCluster cluster = InMemoryCluster.onVirtualTime(new VirtualTime())) {
+      LeaseSettings settings = LeaseSettings.of("poller", "a", Duration.ofSeconds(10));
+      Singleton singleton = Singleton.builder(cluster.node("a"), settings).build(context -> {});
+      SingletonMeters meters = SingletonMeters.register(singleton, registry);
+      singleton.close();
+
+      assertThat(registry.getMeters().stream().map(Row::of))
+          .isNotEmpty()
+          .containsExactlyInAnyOrderElementsOf(
+              rows().stream().filter(row -> row.name().startsWith(SINGLETON)).toList());
       meters.close();
       assertThat(registry.getMeters()).isEmpty();
     }

@@ -79,14 +79,14 @@ final class MetricsIT {
     return types;
   }
 
-  /** Returns the documented families of a partition worker, or else those of a node. */
-  private static Map<String, String> documented(boolean ofWorker) throws IOException {
+  /** Returns the documented families of partitions and singletons, or else those of a node. */
+  private static Map<String, String> documented(boolean ofRecipes) throws IOException {
     PrometheusNamingConvention naming = new PrometheusNamingConvention();
     return found(
             "(?m)^\\| `(leasehold\\.[^`]+)` \\| (\\w+) \\| ([\\w-]+) \\|",
             Files.readString(DOCS.resolve("metrics.md")))
         .stream()
-        .filter(row -> row.group(1).startsWith("leasehold.partitions.") == ofWorker)
+        .filter(row -> row.group(1).matches("leasehold[.](partitions|singleton)[.].*") == ofRecipes)
         .collect(
             toMap(
                 row -> {
@@ -137,7 +137,7 @@ final class MetricsIT {
       queried.addAll(metricNames(expression));
     }
 
-    // MetersDocumentTest checks that a partition worker exports its documented metrics.
+    // MetersDocumentTest checks that partitions and singletons export their documented metrics.
     series.addAll(documented(true).keySet());
     queried.remove("leasehold_remote_connected"); // only clients export it; see RemoteLeasesIT
 

@@ -28,17 +28,16 @@ record HealthReport(String status, Map<String, Object> details) {
    * one that matched a bean's condition.
    */
   static Callable<HealthReport> check(ConfigurableListableBeanFactory beans) {
-    WorkerBeans workers = new WorkerBeans(beans);
     RaftLeases member = beans.getBeanProvider(RaftLeases.class).getIfUnique();
     if (member != null) {
-      return () -> of(member.health()).with(workers);
+      return () -> of(member.health()).withTasksOf(beans);
     }
     RemoteLeases client = beans.getBean(RemoteLeases.class);
     List<String> ofSettings =
         beans.getBeanProvider(LeaseholdProperties.class).stream()
             .flatMap(it -> it.warning().stream())
             .toList();
-    return () -> of(client).with(ofSettings).with(workers);
+    return () -> of(client).with(ofSettings).withTasksOf(beans);
   }
 
   /** Waits for a health check. A node that serves is up, even if it is degraded. */
@@ -79,11 +78,12 @@ record HealthReport(String status, Map<String, Object> details) {
   }
 
   /**
-   * Adds the workers' problems as warnings. They never change the status: all instances see an
-   * unowned partition, so a probe would take all of them out of service.
+   * Adds the problems of the partition workers and singletons as warnings. They never change the
+   * status: all instances see an unowned partition or a task that always fails, so a probe would
+   * take all of them out of service.
    */
-  HealthReport with(WorkerBeans workers) {
-    return with(workers.warnings());
+  HealthReport withTasksOf(ConfigurableListableBeanFactory beans) {
+    return with(new WorkerBeans(beans).warnings()).with(new SingletonBeans(beans).warnings());
   }
 
   private HealthReport with(List<String> warnings) {

@@ -23,8 +23,8 @@ import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
 import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
 
 /**
- * Shows this instance's health and partitions, and the status of all members. The response consists
- * of maps, which every JSON library can serialize.
+ * Shows this instance's health, partitions and singletons, and the status of all members. The
+ * response consists of maps, which every JSON library can serialize.
  */
 @Endpoint(id = "leasehold")
 final class LeaseholdEndpoint {
@@ -36,6 +36,7 @@ final class LeaseholdEndpoint {
   private final Callable<HealthReport> health;
   private final ClusterAdmin admin;
   private final WorkerBeans workers;
+  private final SingletonBeans singletons;
 
   LeaseholdEndpoint(ConfigurableListableBeanFactory beans) {
     RaftLeases member = beans.getBeanProvider(RaftLeases.class).getIfUnique();
@@ -43,6 +44,7 @@ final class LeaseholdEndpoint {
     this.admin = member != null ? member.admin() : beans.getBean(RemoteLeases.class).admin();
     this.health = HealthReport.check(beans);
     this.workers = new WorkerBeans(beans);
+    this.singletons = new SingletonBeans(beans);
   }
 
   @ReadOperation
@@ -53,6 +55,7 @@ final class LeaseholdEndpoint {
     fields.put("role", role.toString());
     fields.put("health", Map.of("status", own.status(), "details", own.details()));
     fields.put("partitions", workers.describe());
+    fields.put("singletons", singletons.describe());
     try {
       fields.put("cluster", describe(cluster.get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)));
     } catch (ExecutionException e) {

@@ -41,7 +41,6 @@ public final class LeaseholdHealthAutoConfiguration {
   @ConditionalOnBean(LeaseProvider.class)
   @Conditional(OnHealthNameFreeCondition.class)
   HealthIndicator otherProviderHealthIndicator(ConfigurableListableBeanFactory beans) {
-    return new LeaseholdHealthIndicator(
-        () -> HealthReport.unchecked().with(new WorkerBeans(beans)));
+    return new LeaseholdHealthIndicator(() -> HealthReport.unchecked().withTasksOf(beans));
   }
 }

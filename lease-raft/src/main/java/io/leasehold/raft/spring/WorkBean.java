@@ -23,6 +23,16 @@ record WorkBean(String name, Runnable start, Supplier<CompletionStage<Void>> sto
     return Optional.empty();
   }
 
+  /** Skips the beans that do not exist yet, because creating one could start its tasks. */
+  static <T> List<T> existing(ConfigurableListableBeanFactory beans, Class<T> type) {
+    return Stream.of(beans.getBeanNamesForType(type, false, false))
+        .filter(beans::containsSingleton)
+        .map(beans::getBean)
+        .filter(type::isInstance) // a bean method may return null
+        .map(type::cast)
+        .toList();
+  }
+
   /** Returns the existing singleton-scoped beans of this factory, without those of its parent. */
   static List<WorkBean> in(ConfigurableListableBeanFactory beans) {
     return Stream.of(Singleton.class, Partitions.class)

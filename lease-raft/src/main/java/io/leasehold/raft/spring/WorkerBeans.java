@@ -8,7 +8,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 
 /** Reports on the application's {@link Partitions} beans, without I/O. */
@@ -20,14 +19,8 @@ final class WorkerBeans {
     this.beans = beans;
   }
 
-  /** Skips the beans that do not exist yet, because creating one could start its tasks. */
   List<Partitions> existing() {
-    return Stream.of(beans.getBeanNamesForType(Partitions.class, false, false))
-        .filter(beans::containsSingleton)
-        .map(beans::getBean)
-        .filter(Partitions.class::isInstance) // a bean method may return null
-        .map(Partitions.class::cast)
-        .toList();
+    return WorkBean.existing(beans, Partitions.class);
   }
 
   /** Returns one message per lasting problem. */

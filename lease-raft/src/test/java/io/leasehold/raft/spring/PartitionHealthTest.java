@@ -66,7 +66,7 @@ final class PartitionHealthTest {
   }
 
   private String warning() {
-    HealthReport report = new HealthReport("UP", Map.of()).with(workers);
+    HealthReport report = new HealthReport("UP", Map.of()).withTasksOf(beans);
     assertThat(report.status()).isEqualTo("UP");
     return report.details().getOrDefault("warning", "").toString();
   }
@@ -108,7 +108,7 @@ final class PartitionHealthTest {
 
     assertThat(warning())
         .startsWith("group \"mail\": unowned partitions: " + Ranges.of(worker.unassigned()));
-    assertThat(new HealthReport("UP", Map.of("warning", "slow disk")).with(workers).details())
+    assertThat(new HealthReport("UP", Map.of("warning", "slow disk")).withTasksOf(beans).details())
         .containsEntry("warning", "slow disk; " + warning());
     assertThat(gauge("unowned")).isEqualTo(3);
     assertThat(workers.describe().get(0))

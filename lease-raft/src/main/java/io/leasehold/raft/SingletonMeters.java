@@ -1,0 +1,69 @@
+package io.leasehold.raft;
+
+import io.leasehold.singleton.Singleton;
+import io.leasehold.singleton.SingletonStatistics;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Tags;
+import java.util.function.BooleanSupplier;
+
+/**
+ * The meters of one {@link Singleton}, with its lease's name in the tag {@code singleton}. It works
+ * with any provider; docs/metrics.md lists the meters. Spring Boot registers them for each such
+ * bean that is created at startup.
+ *
+ * @since release 6
+ */
+public final class SingletonMeters implements AutoCloseable {
+
+  private static final String PREFIX = "leasehold.singleton.";
+
+  private final RecipeMeters meters;
+
+  private SingletonMeters(Singleton singleton, MeterRegistry registry, Tags tags) {
+    this.meters = new RecipeMeters(registry, PREFIX, tags.and("singleton", singleton.name()));
+    SingletonStatistics statistics = singleton.statistics();
+    flag("started", "1 while the singleton is started on this instance", singleton::isStarted);
+    flag(
+        "running",
+        "1 while the task runs on this instance and is not cancelled",
+        () -> singleton.fencingToken().isPresent());
+    flag(
+        "waiting",
+        "1 while this instance would start the task if it had the lease",
+        statistics::waiting);
+    flag("stuck", "1 while a cancelled task is still running after a TTL", statistics::stuck);
+    flag("failing", "1 while the task keeps failing on this instance", statistics::failing);
+    meters.counter(
+        "starts",
+        "Task starts on this instance",
+        singleton,
+        it -> (double) it.statistics().taskStarts());
+    meters.counter(
+        "failures",
+        "Tasks that threw without being cancelled",
+        singleton,
+        it -> (double) it.statistics().taskFailures());
+  }
+
+  /**
+   * Registers a singleton's meters until the result is closed. Closing the singleton does not
+   * remove them, so that a task that does not stop stays visible.
+   *
+   * @param tags alternating keys and values; needed if one registry has several singletons of a
+   *     name
+   */
+  public static SingletonMeters register(
+      Singleton singleton, MeterRegistry registry, String... tags) {
+    return new SingletonMeters(singleton, registry, Tags.of(tags));
+  }
+
+  private void flag(String name, String description, BooleanSupplier value) {
+    meters.gauge(name, description, () -> value.getAsBoolean() ? 1 : 0);
+  }
+
+  /** Removes the meters from the registry. */
+  @Override
+  public void close() {
+    meters.remove();
+  }
+}

@@ -1,0 +1,54 @@
+package io.leasehold.raft.spring;
+
+import io.leasehold.singleton.Singleton;
+import io.leasehold.text.Quoted;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+
+/** Reports on the application's {@link Singleton} beans, without I/O. */
+final class SingletonBeans {
+
+  private final ConfigurableListableBeanFactory beans;
+
+  SingletonBeans(ConfigurableListableBeanFactory beans) {
+    this.beans = beans;
+  }
+
+  List<Singleton> existing() {
+    return WorkBean.existing(beans, Singleton.class);
+  }
+
+  /** Returns one message per lasting problem. */
+  List<String> warnings() {
+    List<String> messages = new ArrayList<>();
+    for (Singleton singleton : existing()) {
+      String subject = "singleton " + Quoted.text(singleton.name()) + ": ";
+      if (singleton.statistics().failing()) {
+        messages.add(subject + "failing task (this instance's log has the cause)");
+      }
+      if (singleton.statistics().stuck()) {
+        messages.add(
+            subject + "stuck task (it ignores cancellation; unblock it or restart this instance)");
+      }
+    }
+    return messages;
+  }
+
+  /** Returns the endpoint's fields for each singleton. */
+  List<Map<String, Object>> describe() {
+    return existing().stream().map(SingletonBeans::describe).toList();
+  }
+
+  private static Map<String, Object> describe(Singleton singleton) {
+    Map<String, Object> fields = new LinkedHashMap<>();
+    fields.put("name", singleton.name());
+    fields.put("started", singleton.isStarted());
+    fields.put("state", singleton.state().name());
+    fields.put("failing", singleton.statistics().failing());
+    fields.put("stuck", singleton.statistics().stuck());
+    return fields;
+  }
+}

@@ -1,0 +1,218 @@
+package io.leasehold.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.leasehold.LeaseSettings;
+import io.leasehold.memory.InMemoryCluster;
+import io.leasehold.singleton.AsyncSingletonTask;
+import io.leasehold.singleton.Singleton;
+import io.leasehold.singleton.SingletonContext;
+import io.leasehold.time.VirtualTime;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The meters of one singleton's instances, as the alerts read them. */
+final class SingletonMetersTest {
+
+  private static final Duration TTL = Duration.ofSeconds(10);
+  private static final Duration RETRY = Duration.ofSeconds(5);
+
+  private final VirtualTime time = new VirtualTime();
+  private final InMemoryCluster cluster = InMemoryCluster.onVirtualTime(time);
+  private final MeterRegistry registry = new SimpleMeterRegistry();
+  private final CompletableFuture<Void> repaired = new CompletableFuture<>();
+
+  @AfterEach
+  void close() {
+    repaired.complete(null);
+    cluster.close();
+  }
+
+  private Singleton build(String node, Duration retryInterval, AsyncSingletonTask task) {
+    Singleton singleton =
+        Singleton.builder(cluster.node(node), LeaseSettings.of("poller", node, TTL))
+            .retryInterval(retryInterval)
+            .timer(time)
+            .random(new SplittableRandom(node.hashCode()))
+            .buildAsync(task);
+    var unused = SingletonMeters.register(singleton, registry, "instance", node);
+    return singleton;
+  }
+
+  private Singleton start(String node, Duration retryInterval, AsyncSingletonTask task) {
+    Singleton singleton = build(node, retryInterval, task);
+    singleton.start();
+    time.advance(Duration.ofMillis(100));
+    return singleton;
+  }
+
+  private static CompletableFuture<Void> untilCancelled(SingletonContext context) {
+    CompletableFuture<Void> ended = new CompletableFuture<>();
+    context.onCancel(() -> ended.completeExceptionally(new IOException("socket closed")));
+    return ended;
+  }
+
+  private CompletableFuture<Void> failUntilRepaired(SingletonContext context) throws IOException {
+    if (!repaired.isDone()) {
+      throw new IOException("planned");
+    }
+    return untilCancelled(context);
+  }
+
+  private double value(String node, String name) {
+    return registry
+        .get("leasehold.singleton." + name)
+        .tags("singleton", "poller", "instance", node)
+        .meter()
+        .measure()
+        .iterator()
+        .next()
+        .getValue();
+  }
+
+  /** Returns the gauges that are 1. */
+  private List<String> raised(String node) {
+    return Stream.of("started", "running", "waiting", "stuck", "failing")
+        .filter(name -> value(node, name) == 1)
+        .toList();
+  }
+
+  private void assertRaisedFor(Duration duration, String node, String... gauges) {
+    for (long second = 0; second < duration.toSeconds(); second++) {
+      assertThat(raised(node)).as("%s in second %s", node, second).containsExactly(gauges);
+      time.advance(Duration.ofSeconds(1));
+    }
+  }
+
+  @Test
+  void handOverAndRestartCountNoFailureAndKeepTheTotals() {
+    Singleton a = build("a", RETRY, SingletonMetersTest::untilCancelled);
+    assertRaisedFor(TTL, "a");
+    a.start();
+    time.advance(TTL);
+    Singleton b = start("b", RETRY, SingletonMetersTest::untilCancelled);
+    assertRaisedFor(TTL, "a", "started", "running");
+    assertRaisedFor(TTL, "b", "started", "waiting");
+
+    var unusedStop = a.stop();
+    assertRaisedFor(TTL.multipliedBy(2), "a");
+    assertRaisedFor(TTL, "b", "started", "running");
+    a.start();
+    var unusedShutdown = b.shutdown();
+    assertRaisedFor(TTL.multipliedBy(2), "b");
+
+    assertThat(raised("a")).containsExactly("started", "running");
+    assertThat(value("a", "starts")).isEqualTo(2);
+    assertThat(value("a", "failures") + value("b", "failures")).isZero();
+  }
+
+  @Test
+  void cooldownIsNotWaiting() {
+    Singleton a = start("a", RETRY, SingletonMetersTest::untilCancelled);
+    var unused = a.stepDown(Duration.ofMinutes(10));
+
+    assertRaisedFor(Duration.ofMinutes(9), "a", "started");
+  }
+
+  @Test
+  void taskThatReturnsIsNeitherFailingNorWaitingBetweenItsRuns() {
+    start("a", Duration.ofHours(1), context -> CompletableFuture.completedFuture(null));
+
+    assertRaisedFor(Duration.ofMinutes(45), "a", "started");
+    time.advance(Duration.ofMinutes(30));
+    assertThat(value("a", "starts")).isEqualTo(2);
+    assertThat(value("a", "failures")).isZero();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {5, 600})
+  void taskThatAlwaysThrowsIsFailingAtEveryScrapeOfEveryInstance(int retrySeconds) {
+    Duration retry = Duration.ofSeconds(retrySeconds);
+    List<String> nodes = List.of("a", "b", "c");
+    nodes.forEach(node -> start(node, retry, this::failUntilRepaired));
+    assertThat(nodes).map(node -> value(node, "failing")).containsOnly(0.0);
+    time.advance(retry.multipliedBy(3));
+
+    for (int scrape = 0; scrape < 120; scrape++) {
+      assertThat(nodes).map(node -> value(node, "failing")).containsOnly(1.0);
+      time.advance(Duration.ofSeconds(15));
+    }
+    assertThat(value("a", "failures")).isGreaterThan(3).isEqualTo(value("a", "starts"));
+  }
+
+  @Test
+  void failingEndsOnTheHolderAndTheWaiterAMinuteAfterTheRetry() {
+    start("a", RETRY, this::failUntilRepaired);
+    start("b", RETRY, this::failUntilRepaired);
+    time.advance(Duration.ofSeconds(30));
+    repaired.complete(null);
+    time.advance(Duration.ofSeconds(55));
+    assertThat(value("a", "failing") + value("b", "failing")).isEqualTo(2);
+    time.advance(Duration.ofSeconds(12));
+
+    assertThat(List.of(raised("a"), raised("b")))
+        .containsExactlyInAnyOrder(List.of("started", "running"), List.of("started", "waiting"));
+  }
+
+  @Test
+  void failingEndsWhenTheTaskReturns() {
+    start("a", RETRY, context -> repaired.isDone() ? repaired : failUntilRepaired(context));
+    time.advance(Duration.ofSeconds(30));
+    assertThat(value("a", "failing")).isOne();
+    repaired.complete(null);
+    time.advance(Duration.ofSeconds(7));
+
+    assertThat(value("a", "failing")).isZero();
+  }
+
+  @Test
+  void failingEndsWhenTheSingletonStops() {
+    Singleton a = start("a", RETRY, this::failUntilRepaired);
+    time.advance(Duration.ofSeconds(30));
+    assertThat(value("a", "failing")).isOne();
+    var unused = a.stop();
+
+    assertRaisedFor(TTL, "a");
+  }
+
+  @Test
+  void taskIsStuckAfterATtlEvenIfItsSingletonIsClosed() {
+    Singleton a = start("a", RETRY, context -> repaired);
+    start("b", RETRY, SingletonMetersTest::untilCancelled);
+    var unused = a.shutdown();
+    assertRaisedFor(TTL, "a");
+    assertRaisedFor(TTL, "a", "stuck");
+    assertThat(raised("b")).containsExactly("started", "waiting");
+
+    repaired.complete(null);
+    assertRaisedFor(TTL, "a");
+  }
+
+  @Test
+  void instanceWithoutAStoreIsWaitingAlsoBetweenItsAttempts() {
+    start("a", RETRY, SingletonMetersTest::untilCancelled);
+    cluster.disconnect("a");
+    time.advance(TTL.multipliedBy(6));
+
+    assertRaisedFor(Duration.ofMinutes(5), "a", "started", "waiting");
+  }
+
+  @Test
+  void instanceWhoseProviderWasClosedIsWaiting() {
+    start("a", RETRY, SingletonMetersTest::untilCancelled);
+    cluster.node("a").close();
+    time.advance(TTL);
+
+    assertRaisedFor(TTL, "a", "started", "waiting");
+  }
+}

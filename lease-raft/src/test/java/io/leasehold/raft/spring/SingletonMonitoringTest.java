@@ -1,0 +1,118 @@
+package io.leasehold.raft.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.leasehold.LeaseProvider;
+import io.leasehold.LeaseSettings;
+import io.leasehold.memory.InMemoryCluster;
+import io.leasehold.singleton.AsyncSingletonTask;
+import io.leasehold.singleton.Singleton;
+import io.leasehold.time.VirtualTime;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.context.annotation.ImportCandidates;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.ConfigurableApplicationContext;
+
+/** The meters, health and endpoint fields of {@link Singleton} beans. */
+final class SingletonMonitoringTest {
+
+  private static final Duration TTL = Duration.ofSeconds(10);
+  private static final AsyncSingletonTask THROWS =
+      context -> CompletableFuture.failedFuture(new IOException("planned"));
+
+  private final VirtualTime time = new VirtualTime();
+  private final InMemoryCluster cluster = InMemoryCluster.onVirtualTime(time);
+  private final LeaseProvider leases = cluster.node("a");
+  private final MeterRegistry registry = new SimpleMeterRegistry();
+  private final ApplicationContextRunner runner =
+      new ApplicationContextRunner()
+          .withConfiguration(AutoConfigurations.of(LeaseholdSingletonAutoConfiguration.class));
+
+  @AfterEach
+  void close() {
+    cluster.close();
+  }
+
+  private Singleton start(String name, AsyncSingletonTask task) {
+    return Singleton.builder(leases, LeaseSettings.of(name, "a", TTL)).timer(time).startAsync(task);
+  }
+
+  private static HealthReport health(ConfigurableApplicationContext context) {
+    return new HealthReport("UP", Map.of()).withTasksOf(context.getBeanFactory());
+  }
+
+  @Test
+  void bootFindsTheAutoConfiguration() {
+    assertThat(ImportCandidates.load(AutoConfiguration.class, getClass().getClassLoader()))
+        .contains(LeaseholdSingletonAutoConfiguration.class.getName());
+  }
+
+  @Test
+  void eagerBeansHaveMetersUntilTheContextCloses() {
+    runner
+        .withBean(MeterRegistry.class, () -> registry)
+        .withBean("poller", Singleton.class, () -> start("poller", THROWS))
+        .withBean("lazy", Singleton.class, () -> start("lazy", THROWS), it -> it.setLazyInit(true))
+        .run(
+            context -> {
+              time.advance(TTL.multipliedBy(2));
+              assertThat(registry.getMeters())
+                  .map(meter -> meter.getId().getTag("singleton"))
+                  .containsOnly("poller");
+              assertThat(registry.get("leasehold.singleton.failing").gauge().value()).isOne();
+            });
+    assertThat(registry.getMeters()).isEmpty();
+  }
+
+  @Test
+  void failingTaskIsAWarningEvenWithoutARegistry() {
+    runner
+        .withBean(Singleton.class, () -> start("poller", THROWS))
+        .run(
+            context -> {
+              assertThat(health(context).details()).isEmpty();
+              time.advance(TTL.multipliedBy(2));
+
+              assertThat(health(context).status()).isEqualTo("UP");
+              assertThat(health(context).details().get("warning"))
+                  .asString()
+                  .startsWith("singleton \"poller\": failing task (");
+              assertThat(new SingletonBeans(context.getBeanFactory()).describe().get(0))
+                  .containsEntry("name", "poller")
+                  .containsEntry("started", true)
+                  .containsEntry("failing", true)
+                  .containsEntry("stuck", false);
+            });
+  }
+
+  @Test
+  void stuckTaskIsAWarningUntilItStops() {
+    CompletableFuture<Void> blocked = new CompletableFuture<>();
+    runner
+        .withBean(Singleton.class, () -> start("poller", context -> blocked))
+        .run(
+            context -> {
+              time.advance(TTL);
+              var unused = context.getBean(Singleton.class).stop();
+              time.advance(TTL.plusSeconds(1));
+
+              assertThat(health(context).details().get("warning"))
+                  .asString()
+                  .startsWith("singleton \"poller\": stuck task (");
+              assertThat(new SingletonBeans(context.getBeanFactory()).describe().get(0))
+                  .containsEntry("state", "STOPPING")
+                  .containsEntry("stuck", true);
+              blocked.complete(null);
+              assertThat(health(context).details()).isEmpty();
+            });
+  }
+}
