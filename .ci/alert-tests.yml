@@ -481,3 +481,220 @@ tests:
             exp_annotations:
               summary: "The clients of shop would not fit after one member fails; jobs has the most connections"
               remedy: "Clients without a connection lose their leases. Raise client-max-connections, add members, or close unused clients; leasehold clients shows their identities."
+
+  - name: a singleton is handed over slowly, and later runs nowhere for minutes
+    interval: 1m
+    input_series:
+      - series: 'leasehold_singleton_running{singleton="poller", instance="a"}'
+        values: 1 1 0x14
+      - series: 'leasehold_singleton_waiting{singleton="poller", instance="a"}'
+        values: 0 0 0 1x13
+      - series: 'leasehold_singleton_running{singleton="poller", instance="b"}'
+        values: 0x3 1x3 0x4 1x3
+      - series: 'leasehold_singleton_waiting{singleton="poller", instance="b"}'
+        values: 1x3 0x3 1x4 0x3
+      - series: 'leasehold_singleton_starts_total{singleton="poller", instance="b"}'
+        values: 0x3 1x8 2x3
+    alert_rule_test:
+      - {alertname: LeaseholdSingletonUnowned, eval_time: 3m, exp_alerts: []}
+      - {alertname: LeaseholdSingletonUnowned, eval_time: 4m, exp_alerts: []}
+      - {alertname: LeaseholdSingletonUnowned, eval_time: 7m, exp_alerts: []}
+      - {alertname: LeaseholdSingletonUnowned, eval_time: 9m, exp_alerts: []}
+      - alertname: LeaseholdSingletonUnowned
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: {severity: critical, singleton: poller}
+            exp_annotations:
+              summary: "Singleton poller runs on no scraped instance"
+              remedy: &SingletonUnowned "Run leasehold leases to find the lease's holder. If there is one, its task is stuck or its instance is not scraped. Otherwise check the instances' logs and health for failed or rejected acquires."
+      - {alertname: LeaseholdSingletonUnowned, eval_time: 13m, exp_alerts: []}
+
+  - name: a singleton's task returns between all scrapes, and then is not started any more
+    interval: 1m
+    input_series:
+      - series: 'leasehold_singleton_running{singleton="poller", instance="a"}'
+        values: 0x20
+      - series: 'leasehold_singleton_waiting{singleton="poller", instance="a"}'
+        values: 1x20
+      - series: 'leasehold_singleton_starts_total{singleton="poller", instance="a"}'
+        values: 0+6x10 60x9
+      - series: 'leasehold_singleton_failures_total{singleton="poller", instance="a"}'
+        values: 0x20
+      - series: 'leasehold_singleton_failing{singleton="poller", instance="a"}'
+        values: 0x20
+    alert_rule_test:
+      - {alertname: LeaseholdSingletonUnowned, eval_time: 10m, exp_alerts: []}
+      - {alertname: LeaseholdSingletonFailing, eval_time: 10m, exp_alerts: []}
+      - alertname: LeaseholdSingletonUnowned
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: {severity: critical, singleton: poller}
+            exp_annotations:
+              summary: "Singleton poller runs on no scraped instance"
+              remedy: *SingletonUnowned
+
+  - name: a singleton rests for a long retry interval, and then is closed on purpose
+    interval: 1m
+    input_series:
+      - series: 'leasehold_singleton_started{singleton="poller", instance="a"}'
+        values: 1x19 0x20
+      - series: 'leasehold_singleton_running{singleton="poller", instance="a"}'
+        values: 0x40
+      - series: 'leasehold_singleton_waiting{singleton="poller", instance="a"}'
+        values: 0x40
+      - series: 'leasehold_singleton_starts_total{singleton="poller", instance="a"}'
+        values: 1x40
+    alert_rule_test:
+      - {alertname: LeaseholdSingletonUnowned, eval_time: 19m, exp_alerts: []}
+      - {alertname: LeaseholdSingletonUnowned, eval_time: 40m, exp_alerts: []}
+      - {alertname: LeaseholdSingletonInstancesGone, eval_time: 40m, exp_alerts: []}
+
+  - name: a singleton runs in only one of two clusters, whose instances then exit
+    interval: 1m
+    input_series:
+      - series: 'leasehold_singleton_waiting{cluster="shop", singleton="poller", instance="a"}'
+        values: 1x20
+      - series: 'leasehold_singleton_running{cluster="shop", singleton="poller", instance="a"}'
+        values: 0x20
+      - series: 'leasehold_singleton_started{cluster="shop", singleton="poller", instance="a"}'
+        values: 1x20
+      - series: 'leasehold_singleton_waiting{cluster="other", singleton="poller", instance="b"}'
+        values: 1x4 stale
+      - series: 'leasehold_singleton_running{cluster="other", singleton="poller", instance="c"}'
+        values: 1x4 stale
+      - series: 'leasehold_singleton_started{cluster="other", singleton="poller", instance="c"}'
+        values: 1x4 stale
+    alert_rule_test:
+      - alertname: LeaseholdSingletonUnowned
+        eval_time: 4m
+        exp_alerts:
+          - exp_labels: {severity: critical, singleton: poller, cluster: shop}
+            exp_annotations:
+              summary: "Singleton poller runs on no scraped instance"
+              remedy: *SingletonUnowned
+      - alertname: LeaseholdSingletonInstancesGone
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: {severity: critical, singleton: poller, cluster: other}
+            exp_annotations:
+              summary: "No instance of singleton poller is running, or none can be scraped"
+              remedy: &SingletonInstancesGone "Start the instances, or fix the scrape. If the singleton was retired or renamed, silence this alert for its name for seven days."
+
+  - name: a singleton's task throws at once on every instance, until it is repaired
+    interval: 1m
+    input_series:
+      - series: 'leasehold_singleton_running{singleton="poller", instance="a"}'
+        values: 0x10 1x5
+      - series: 'leasehold_singleton_failing{singleton="poller", instance="a"}'
+        values: 0 1x10 0x4
+      - series: 'leasehold_singleton_failures_total{singleton="poller", instance="a"}'
+        values: 0+12x10 120x5
+      - series: 'leasehold_singleton_running{singleton="poller", instance="b"}'
+        values: 0x16
+      - series: 'leasehold_singleton_failing{singleton="poller", instance="b"}'
+        values: 0 1x10 0x4
+      - series: 'leasehold_singleton_failures_total{singleton="poller", instance="b"}'
+        values: 0+12x10 120x5
+    alert_rule_test:
+      - {alertname: LeaseholdSingletonFailing, eval_time: 5m, exp_alerts: []}
+      - alertname: LeaseholdSingletonFailing
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {severity: warning, singleton: poller}
+            exp_annotations:
+              summary: "The task of singleton poller keeps failing"
+              remedy: &SingletonFailing "The instances' logs have the exceptions, and leasehold_singleton_failures_total shows where they occur. If only one instance fails, repair or replace it. If all do, check the services that the task uses."
+      - {alertname: LeaseholdSingletonFailing, eval_time: 15m, exp_alerts: []}
+
+  - name: a singleton's task fails once on each instance in turn
+    interval: 1m
+    input_series:
+      - series: 'leasehold_singleton_failures_total{singleton="poller", instance="a"}'
+        values: 0 1x5 2x3
+      - series: 'leasehold_singleton_failures_total{singleton="poller", instance="b"}'
+        values: 0x2 1x7
+      - series: 'leasehold_singleton_failures_total{singleton="poller", instance="c"}'
+        values: 0x4 1x5
+      - series: 'leasehold_singleton_failing{singleton="poller", instance="a"}'
+        values: 0x10
+    alert_rule_test:
+      - alertname: LeaseholdSingletonFailing
+        eval_time: 8m
+        exp_alerts:
+          - exp_labels: {severity: warning, singleton: poller}
+            exp_annotations:
+              summary: "The task of singleton poller keeps failing"
+              remedy: *SingletonFailing
+
+  - name: a singleton's task keeps failing with a long retry interval
+    interval: 1m
+    input_series:
+      - series: 'leasehold_singleton_failures_total{singleton="poller", instance="a"}'
+        values: 3x10
+      - series: 'leasehold_singleton_failing{singleton="poller", instance="a"}'
+        values: 1x10
+    alert_rule_test:
+      - alertname: LeaseholdSingletonFailing
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: {severity: warning, singleton: poller}
+            exp_annotations:
+              summary: "The task of singleton poller keeps failing"
+              remedy: *SingletonFailing
+
+  - name: a singleton's task fails for a minute, and then its instance restarts
+    interval: 1m
+    input_series:
+      - series: 'leasehold_singleton_failures_total{singleton="poller", instance="a"}'
+        values: 0 12 14x2 0x5
+      - series: 'leasehold_singleton_failing{singleton="poller", instance="a"}'
+        values: 0 1 1 0x7
+    alert_rule_test:
+      - {alertname: LeaseholdSingletonFailing, eval_time: 5m, exp_alerts: []}
+      - {alertname: LeaseholdSingletonFailing, eval_time: 6m, exp_alerts: []}
+      - {alertname: LeaseholdSingletonFailing, eval_time: 7m, exp_alerts: []}
+      - {alertname: LeaseholdSingletonFailing, eval_time: 10m, exp_alerts: []}
+
+  - name: a singleton's task stops late, and later stays stuck
+    interval: 1m
+    input_series:
+      - series: 'leasehold_singleton_stuck{singleton="poller", instance="a"}'
+        values: 0 1 0 1x3 0
+    alert_rule_test:
+      - {alertname: LeaseholdSingletonStuck, eval_time: 1m, exp_alerts: []}
+      - {alertname: LeaseholdSingletonStuck, eval_time: 3m, exp_alerts: []}
+      - alertname: LeaseholdSingletonStuck
+        eval_time: 4m
+        exp_alerts:
+          - exp_labels: {severity: critical, singleton: poller, instance: a}
+            exp_annotations:
+              summary: "The cancelled task of singleton poller does not stop on a"
+              remedy: &SingletonStuck "While this instance holds the lease, no other can run the task. Take a thread dump, then restart it. Give blocking calls a timeout, or close their sockets in onCancel."
+      - {alertname: LeaseholdSingletonStuck, eval_time: 7m, exp_alerts: []}
+
+  - name: a singleton's instance is replaced, then exits, and returns
+    interval: 1m
+    input_series:
+      - series: 'leasehold_singleton_started{singleton="poller", instance="a"}'
+        values: 1x4 stale
+      - series: 'leasehold_singleton_started{singleton="poller", instance="b"}'
+        values: _x8 1x6 stale _x105 1x5
+    alert_rule_test:
+      - {alertname: LeaseholdSingletonInstancesGone, eval_time: 7m, exp_alerts: []}
+      - {alertname: LeaseholdSingletonInstancesGone, eval_time: 11m, exp_alerts: []}
+      - {alertname: LeaseholdSingletonInstancesGone, eval_time: 19m, exp_alerts: []}
+      - alertname: LeaseholdSingletonInstancesGone
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: critical, singleton: poller}
+            exp_annotations:
+              summary: "No instance of singleton poller is running, or none can be scraped"
+              remedy: *SingletonInstancesGone
+      - alertname: LeaseholdSingletonInstancesGone
+        eval_time: 120m
+        exp_alerts:
+          - exp_labels: {severity: critical, singleton: poller}
+            exp_annotations:
+              summary: "No instance of singleton poller is running, or none can be scraped"
+              remedy: *SingletonInstancesGone
+      - {alertname: LeaseholdSingletonInstancesGone, eval_time: 122m, exp_alerts: []}

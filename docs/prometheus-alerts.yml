@@ -1,4 +1,4 @@
-# Prometheus alerts for Leasehold members, clients and partition workers. metrics.md describes the meters.
+# Prometheus alerts for Leasehold members, clients, partition workers and singletons. metrics.md describes the meters.
 groups:
   - name: leasehold
     rules:
@@ -173,3 +173,51 @@ groups:
         annotations:
           summary: "No worker of {{ $labels.group }} is running, or none can be scraped"
           remedy: "Start the workers, or fix the scrape. If the group was retired or renamed, silence this alert for its name for seven days."
+
+      # An instance wants the lease, and no task runs. The last line covers short runs that every scrape misses.
+      - alert: LeaseholdSingletonUnowned
+        expr: |
+          max by (cluster, singleton) (leasehold_singleton_waiting) > 0
+          unless on (cluster, singleton) leasehold_singleton_running > 0
+          unless on (cluster, singleton) increase(leasehold_singleton_starts_total[2m]) > 0
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: "Singleton {{ $labels.singleton }} runs on no scraped instance"
+          remedy: "Run leasehold leases to find the lease's holder. If there is one, its task is stuck or its instance is not scraped. Otherwise check the instances' logs and health for failed or rejected acquires."
+
+      # The gauge covers long retry intervals. The counter covers a task that moves on after each failure,
+      # so that no single instance fails often.
+      - alert: LeaseholdSingletonFailing
+        expr: |
+          max by (cluster, singleton) (
+            max_over_time(leasehold_singleton_failing[2m]) > 0 or increase(leasehold_singleton_failures_total[2m]) > 0)
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The task of singleton {{ $labels.singleton }} keeps failing"
+          remedy: "The instances' logs have the exceptions, and leasehold_singleton_failures_total shows where they occur. If only one instance fails, repair or replace it. If all do, check the services that the task uses."
+
+      - alert: LeaseholdSingletonStuck
+        expr: leasehold_singleton_stuck > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "The cancelled task of singleton {{ $labels.singleton }} does not stop on {{ $labels.instance }}"
+          remedy: "While this instance holds the lease, no other can run the task. Take a thread dump, then restart it. Give blocking calls a timeout, or close their sockets in onCancel."
+
+      # A stopped process exports nothing, so this compares with the singletons of the last seven days.
+      # A singleton that its application stopped or closed still exports 0, and causes no alert.
+      - alert: LeaseholdSingletonInstancesGone
+        expr: |
+          max by (cluster, singleton) (max_over_time(leasehold_singleton_started[7d])) > 0
+          unless on (cluster, singleton) leasehold_singleton_started
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: "No instance of singleton {{ $labels.singleton }} is running, or none can be scraped"
+          remedy: "Start the instances, or fix the scrape. If the singleton was retired or renamed, silence this alert for its name for seven days."
