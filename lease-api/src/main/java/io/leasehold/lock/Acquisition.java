@@ -50,6 +50,7 @@ final class Acquisition<T extends HeldLease> {
   private final Contender contender;
   private final LeaseSettings settings;
   private final String subject;
+  private final Function<LocalHolds, Optional<String>> localConflict;
   private final Duration maxWait;
   private final CompletableFuture<T> result = new Result<>();
   private volatile Timer.Cancellable deadline = () -> {};
@@ -68,10 +69,15 @@ final class Acquisition<T extends HeldLease> {
   /** Marks the future whose cancellation withdraws the call. Derived stages have another class. */
   static final class Result<T> extends CompletableFuture<T> {}
 
-  private Acquisition(Contender contender, String subject, Duration maxWait) {
+  private Acquisition(
+      Contender contender,
+      String subject,
+      Function<LocalHolds, Optional<String>> localConflict,
+      Duration maxWait) {
     this.contender = contender;
     this.settings = contender.newCaller();
     this.subject = subject;
+    this.localConflict = localConflict;
     this.maxWait = maxWait;
   }
 
@@ -79,15 +85,18 @@ final class Acquisition<T extends HeldLease> {
    * Runs a recipe. Completing the returned future, as by cancelling it, withdraws the call.
    *
    * @param subject names the requested resource at the start of error messages
+   * @param localConflict finds a lease of this process that the call competes for, to name it in a
+   *     timeout
    * @param recipe the steps, of which the last is {@link #keep}
    */
   static <T extends HeldLease> CompletableFuture<T> start(
       Contender contender,
       String subject,
+      Function<LocalHolds, Optional<String>> localConflict,
       Duration maxWait,
       Function<Acquisition<T>, CompletionStage<T>> recipe) {
     Arguments.check("maxWait", LeaseLimits.faultInMaxWait(maxWait));
-    return new Acquisition<T>(contender, subject, maxWait).run(recipe);
+    return new Acquisition<T>(contender, subject, localConflict, maxWait).run(recipe);
   }
 
   /** Starts an acquisition and blocks until it ends. An interrupt withdraws it. */
@@ -361,11 +370,18 @@ final class Acquisition<T extends HeldLease> {
 
   /** Returns the failure of a call whose wait is over. */
   TimeoutException timeout() {
-    return timeout(subject, maxWait);
+    return timeout(subject, maxWait, localConflict.apply(LocalHolds.of(contender.provider())));
   }
 
-  static TimeoutException timeout(String subject, Duration maxWait) {
-    return new TimeoutException(subject + " was not acquired within " + DurationText.of(maxWait));
+  static TimeoutException timeout(String subject, Duration maxWait, Optional<String> heldLocally) {
+    String message = subject + " was not acquired within " + DurationText.of(maxWait);
+    if (heldLocally.isPresent()) {
+      message +=
+          ": this process holds lease "
+              + Quoted.text(heldLocally.get())
+              + ". Scopes and permits are not reentrant; if the calls are nested, use the outer one";
+    }
+    return new TimeoutException(message);
   }
 
   private void succeed(T held) {
@@ -379,6 +395,7 @@ final class Acquisition<T extends HeldLease> {
       // Release any lease that a background step has requested since keep() ran.
       var unusedLate =
           releaseAllExcept(held.grants().stream().map(HeldLease.Grant::lease).toList());
+      LocalHolds.of(contender.provider()).add(held);
       if (!result.complete(held)) {
         var unused = held.release();
       }

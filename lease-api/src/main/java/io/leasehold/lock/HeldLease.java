@@ -36,6 +36,7 @@ public abstract sealed class HeldLease implements AutoCloseable permits LeaseSco
   private final CompletableFuture<LeaseLost> loss = new CompletableFuture<>();
   private final List<Consumer<LeaseLost>> handlers = new CopyOnWriteArrayList<>();
   private final AtomicBoolean released = new AtomicBoolean();
+  private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
   /** One lease, with the token that it had when it was acquired. */
   record Grant(Lease lease, long token, Subscription losses) {
@@ -100,7 +101,13 @@ public abstract sealed class HeldLease implements AutoCloseable permits LeaseSco
     return () -> handlers.remove(registered);
   }
 
+  /** Runs an action, which must not block, at the release or the first loss. */
+  void whenEnded(Runnable action) {
+    var unused = ended.thenRun(action);
+  }
+
   private void reportLoss() {
+    ended.complete(null);
     // Unsubscribe now, because the application might never close a lost lease.
     grants.forEach(grant -> grant.losses().close());
     handlers.forEach(this::callOnce);
@@ -147,6 +154,7 @@ public abstract sealed class HeldLease implements AutoCloseable permits LeaseSco
   private List<CompletableFuture<Void>> releaseAll() {
     List<CompletableFuture<Void>> outcomes = new ArrayList<>();
     if (released.compareAndSet(false, true)) {
+      ended.complete(null);
       for (Grant grant : grants) {
         grant.losses().close();
         if (grant.isAlive()) {

@@ -15,10 +15,12 @@ import io.leasehold.time.Timer;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +37,8 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>Each scope has its own generated owner, so scopes exclude each other within one process too,
- * and are not reentrant. If the provider closes while a scope is open, the lease is left to expire.
+ * and are not reentrant. A timeout's message says so if another scope of the same provider holds
+ * the lease. If the provider closes while a scope is open, the lease is left to expire.
  *
  * @since release 2
  */
@@ -66,18 +69,71 @@ public final class LeaseScope extends HeldLease {
     if (maxWait == null || maxWait.isNegative()) {
       throw new InvalidLeaseArgumentException("maxWait", "must be zero or more: " + maxWait);
     }
-    Lease lease =
-        leases.lease(
-            LeaseSettings.of(name, "scope-" + UUID.randomUUID(), ttl).withAcquireRetries(1));
+    Lease lease = newHandle(leases, name, ttl);
     // Use LeaseLock because, unlike acquireAll, it works even if all callback threads are busy.
-    if (new LeaseLock(lease).tryLock(NANOSECONDS.convert(maxWait), NANOSECONDS)) {
-      LeaseScope scope = new LeaseScope(List.of(lease));
-      if (scope.checkAlive()) {
-        return scope;
-      }
-      var unused = scope.release();
+    boolean granted = new LeaseLock(lease).tryLock(NANOSECONDS.convert(maxWait), NANOSECONDS);
+    Optional<LeaseScope> scope = granted ? open(leases, lease) : Optional.empty();
+    return scope.orElseThrow(
+        () ->
+            Acquisition.timeout(
+                "Lease " + Quoted.text(name), maxWait, LocalHolds.of(leases).named(name)));
+  }
+
+  /**
+   * Runs a block under the lease if the lease is free, and otherwise skips the block. Makes one
+   * attempt, and waits uninterruptibly for the store's response.
+   *
+   * <pre>{@code
+   * boolean ran = LeaseScope.tryAcquire(leases, "report", ttl, lease -> write(lease.fencingToken()));
+   * }</pre>
+   *
+   * <p>The lease is released when the block ends, so an instance whose schedule fires a moment
+   * later runs the block again. To run it once per tick, begin the block by acquiring a {@link
+   * io.leasehold.TimedLease} of another name, for longer than the clocks differ. Return if that
+   * lease is held, and never release it.
+   *
+   * @param ttl how long the lease outlives its last renewal; renewal is automatic
+   * @param block runs on the calling thread; its exceptions are thrown after the release
+   * @return whether the block ran
+   * @throws LockLostException if the lease was lost before the block ended
+   * @throws LeaseException if the store is unavailable, or did not confirm the {@linkplain #close()
+   *     release} after the block
+   * @since release 6
+   */
+  public static boolean tryAcquire(
+      LeaseProvider leases, String name, Duration ttl, Consumer<? super LeaseScope> block) {
+    Arguments.checkNotNull("block", block);
+    Optional<LeaseScope> acquired = tryAcquire(leases, name, ttl);
+    if (acquired.isEmpty()) {
+      return false;
     }
-    throw Acquisition.timeout("Lease " + Quoted.text(name), maxWait);
+    try (LeaseScope scope = acquired.get()) {
+      block.accept(scope);
+    }
+    return true;
+  }
+
+  /**
+   * Like {@link #tryAcquire(LeaseProvider, String, Duration, Consumer)}, for work that returns a
+   * value or throws checked exceptions. The caller must close the scope.
+   *
+   * <pre>{@code
+   * Optional<LeaseScope> acquired = LeaseScope.tryAcquire(leases, "report", ttl);
+   * if (acquired.isPresent()) {
+   *   try (LeaseScope lease = acquired.get()) {
+   *     write(lease.fencingToken());
+   *   }
+   * }
+   * }</pre>
+   *
+   * @param ttl how long the lease outlives its last renewal; renewal is automatic
+   * @return empty if the lease is held, even by this thread, or if the grant was lost on arrival
+   * @throws LeaseException if the store is unavailable; the lease is not held
+   * @since release 6
+   */
+  public static Optional<LeaseScope> tryAcquire(LeaseProvider leases, String name, Duration ttl) {
+    Lease lease = newHandle(leases, name, ttl);
+    return new LeaseLock(lease).tryLock() ? open(leases, lease) : Optional.empty();
   }
 
   /**
@@ -136,6 +192,7 @@ public final class LeaseScope extends HeldLease {
     return Acquisition.start(
         new Contender(leases, LeaseSettings.of(first, "scope", ttl), timer, random),
         "Lease " + Quoted.text(first) + others,
+        holds -> sorted.stream().flatMap(name -> holds.named(name).stream()).findFirst(),
         maxWait,
         call -> takeInOrder(call, sorted.stream().map(call::lease).toList()));
   }
@@ -185,6 +242,22 @@ public final class LeaseScope extends HeldLease {
   /** Ends an acquisition with a scope of the given leases. */
   static CompletionStage<LeaseScope> keep(Acquisition<LeaseScope> call, List<Lease> leases) {
     return call.keep(leases, () -> new LeaseScope(leases));
+  }
+
+  private static Lease newHandle(LeaseProvider leases, String name, Duration ttl) {
+    return leases.lease(
+        LeaseSettings.of(name, "scope-" + UUID.randomUUID(), ttl).withAcquireRetries(1));
+  }
+
+  /** Returns the scope of a granted lease, or empty if the lease is already lost. */
+  private static Optional<LeaseScope> open(LeaseProvider leases, Lease granted) {
+    LeaseScope scope = new LeaseScope(List.of(granted));
+    if (!scope.checkAlive()) {
+      var unused = scope.release();
+      return Optional.empty();
+    }
+    LocalHolds.of(leases).add(scope);
+    return Optional.of(scope);
   }
 
   private static CompletionStage<LeaseScope> takeInOrder(

@@ -131,6 +131,7 @@ public final class LeaseSemaphore {
     return Acquisition.start(
         contender,
         "A permit of " + Quoted.text(name),
+        holds -> holds.startingWith(name + PERMITS),
         maxWait,
         call ->
             call.waits()

@@ -146,7 +146,12 @@ public final class ReadWriteLease {
    * Cancelling its {@linkplain CompletionStage#toCompletableFuture() future} withdraws the request.
    */
   public CompletionStage<LeaseScope> acquireReadAsync(Duration maxWait) {
-    return Acquisition.start(contender, "Read access to " + Quoted.text(name), maxWait, this::read);
+    return Acquisition.start(
+        contender,
+        "Read access to " + Quoted.text(name),
+        holds -> holds.named(name + WRITER),
+        maxWait,
+        this::read);
   }
 
   /**
@@ -155,7 +160,11 @@ public final class ReadWriteLease {
    */
   public CompletionStage<LeaseScope> acquireWriteAsync(Duration maxWait) {
     return Acquisition.start(
-        contender, "Write access to " + Quoted.text(name), maxWait, this::write);
+        contender,
+        "Write access to " + Quoted.text(name),
+        holds -> holds.named(name + WRITER).or(() -> holds.startingWith(name + READERS)),
+        maxWait,
+        this::write);
   }
 
   private CompletionStage<LeaseScope> read(Acquisition<LeaseScope> call) {

@@ -57,7 +57,10 @@ final class AcquisitionTest {
 
     /** Acquires leases that make the recipe wait, and returns an action that releases them. */
     Runnable block(RecipeFixture fixture) {
-      LeaseProvider node = fixture.node("blocker");
+      return block(fixture, fixture.node("blocker"));
+    }
+
+    Runnable block(RecipeFixture fixture, LeaseProvider node) {
       List<? extends HeldLease> held =
           switch (this) {
             case PERMIT ->
@@ -124,6 +127,29 @@ final class AcquisitionTest {
   @EnumSource
   void closingTheProviderAtAnyStepLeavesNothing(Recipe recipe) {
     assertCleanAtEachStep(recipe, TTL, (fixture, call) -> fixture.node("n1").close());
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void timeoutSaysWhetherThisProcessHoldsTheLease(Recipe recipe) {
+    LeaseProvider node = fixture.node("n1");
+    Runnable unblock = recipe.block(fixture, node);
+    var nested =
+        LeaseScope.use(
+            recipe.start(fixture, node, STEP), held -> CompletableFuture.completedFuture(true));
+    fixture.time.advance(STEP);
+
+    assertThat(failure(nested))
+        .isInstanceOf(TimeoutException.class)
+        .hasMessageContaining("this process holds lease");
+    assertThat(failure(recipe.start(fixture, node, ZERO)))
+        .hasMessageContaining("this process holds lease");
+
+    unblock.run();
+    Runnable unused = recipe.block(fixture);
+    assertThat(failure(recipe.start(fixture, node, ZERO)))
+        .isInstanceOf(TimeoutException.class)
+        .hasMessageNotContaining("this process");
   }
 
   @ParameterizedTest

@@ -9,7 +9,10 @@ import io.leasehold.LeaseProvider;
 import io.leasehold.memory.InMemoryCluster;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
@@ -47,6 +50,62 @@ final class LeaseScopeTest {
           .hasMessageContaining("printer");
       assertThat(held.checkAlive()).isTrue();
     }
+  }
+
+  @Test
+  void timeoutSaysWhetherThisProcessHoldsTheLease() throws Exception {
+    try (LeaseScope outer = acquire(ZERO)) {
+      assertThatThrownBy(() -> acquire(Duration.ofMillis(20)))
+          .hasMessageContaining("this process holds lease \"printer\"");
+      assertThat(outer.checkAlive()).isTrue();
+    }
+    try (LeaseScope remote = LeaseScope.acquire(cluster.node("n2"), "printer", TTL, ZERO)) {
+      assertThatThrownBy(() -> acquire(ZERO))
+          .isInstanceOf(TimeoutException.class)
+          .hasMessageNotContaining("this process");
+      assertThat(remote.checkAlive()).isTrue();
+    }
+  }
+
+  @Test
+  void tryAcquireSkipsTheBlockOnlyWhileTheLeaseIsHeld() {
+    List<Boolean> aliveInBlock = new ArrayList<>();
+    Consumer<LeaseScope> block = scope -> aliveInBlock.add(scope.checkAlive());
+
+    try (LeaseScope held = LeaseScope.tryAcquire(leases, "printer", TTL).orElseThrow()) {
+      assertThat(LeaseScope.tryAcquire(leases, "printer", TTL)).isEmpty();
+      assertThat(LeaseScope.tryAcquire(cluster.node("n2"), "printer", TTL, block)).isFalse();
+      assertThat(held.checkAlive()).isTrue();
+    }
+    assertThat(LeaseScope.tryAcquire(leases, "printer", TTL, block)).isTrue();
+    assertThat(LeaseScope.tryAcquire(leases, "printer", TTL, block)).isTrue();
+
+    assertThat(aliveInBlock).containsExactly(true, true);
+  }
+
+  @Test
+  void tryAcquireReleasesWhenTheBlockThrows() {
+    RuntimeException failure = new IllegalStateException("no paper");
+    Consumer<LeaseScope> block =
+        scope -> {
+          throw failure;
+        };
+
+    assertThatThrownBy(() -> LeaseScope.tryAcquire(leases, "printer", TTL, block))
+        .isSameAs(failure);
+    assertThat(leases.inspector().find("printer").toCompletableFuture().join()).isEmpty();
+  }
+
+  @Test
+  void tryAcquireReportsALossDuringTheBlock() {
+    Consumer<LeaseScope> block =
+        scope -> {
+          var unused = leases.inspector().revoke("printer", scope.fencingToken(), "test");
+          await().until(() -> !scope.checkAlive());
+        };
+
+    assertThatThrownBy(() -> LeaseScope.tryAcquire(leases, "printer", TTL, block))
+        .isInstanceOf(LockLostException.class);
   }
 
   @Test
