@@ -189,6 +189,8 @@ final class RunIT {
     "--permits=0,--permits must be 1 to 256: 0",
     "--permits=257,--permits must be 1 to 256: 257",
     "--permits=two,--permits",
+    "--at-least=25h,--at-least must be at most",
+    "--at-least=-1s,--at-least",
     "--wiat=1s,--wiat"
   })
   void badOptionIsAUsageError(String option, String named) {

@@ -1,11 +1,13 @@
 package io.leasehold.harness.cli;
 
 import io.leasehold.InvalidLeaseArgumentException;
+import io.leasehold.LeaseLimits;
 import io.leasehold.LeaseSettings;
 import io.leasehold.harness.run.GuardedCommand;
 import io.leasehold.lock.LeaseSemaphore;
 import io.leasehold.raft.RemoteLeasesConfig;
 import io.leasehold.text.Quoted;
+import io.leasehold.time.DurationText;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -70,6 +72,16 @@ final class RunCommand implements Callable<Integer> {
   private Duration maxWait;
 
   @Option(
+      names = "--at-least",
+      defaultValue = "0s",
+      paramLabel = "DURATION",
+      description =
+          "Keep the lease this long after its grant, up to 24h, so that hosts whose clocks differ"
+              + " run a scheduled job once. Delays the exit of run, and raises a shorter --ttl."
+              + " With --conflict-exit-code 0, a skipped run prints nothing.")
+  private Duration atLeast;
+
+  @Option(
       names = "--kill-after",
       defaultValue = "10s",
       paramLabel = "DURATION",
@@ -129,7 +141,14 @@ final class RunCommand implements Callable<Integer> {
       throw new ParameterException(
           spec.commandLine(), "--conflict-exit-code must be 0 to 255: " + conflictExitCode);
     }
-    GuardedCommand guarded = new GuardedCommand(command, killAfter, conflictExitCode, this::report);
+    if (atLeast.compareTo(LeaseLimits.TTL_MAX) > 0) {
+      throw new ParameterException(
+          spec.commandLine(),
+          "--at-least must be at most %s: %s"
+              .formatted(DurationText.of(LeaseLimits.TTL_MAX), DurationText.of(atLeast)));
+    }
+    GuardedCommand guarded =
+        new GuardedCommand(command, killAfter, conflictExitCode, this::report).withAtLeast(atLeast);
     if (permits != null) {
       guarded = guarded.withPermits(checkedPermits(permits));
     }

@@ -52,6 +52,7 @@ public final class GuardedCommand {
   private final int conflictExitCode;
   private final Consumer<String> messages;
   private final OptionalInt permits;
+  private final Duration atLeast;
 
   /**
    * Creates a command that exits 75 whenever the lease is not acquired.
@@ -70,7 +71,7 @@ public final class GuardedCommand {
    */
   public GuardedCommand(
       List<String> command, Duration killAfter, int conflictExitCode, Consumer<String> messages) {
-    this(command, killAfter, conflictExitCode, messages, OptionalInt.empty());
+    this(command, killAfter, conflictExitCode, messages, OptionalInt.empty(), Duration.ZERO);
   }
 
   private GuardedCommand(
@@ -78,12 +79,14 @@ public final class GuardedCommand {
       Duration killAfter,
       int conflictExitCode,
       Consumer<String> messages,
-      OptionalInt permits) {
+      OptionalInt permits,
+      Duration atLeast) {
     this.command = List.copyOf(command);
     this.killAfter = killAfter;
     this.conflictExitCode = conflictExitCode;
     this.messages = messages;
     this.permits = permits;
+    this.atLeast = atLeast;
   }
 
   /**
@@ -94,7 +97,18 @@ public final class GuardedCommand {
    */
   public GuardedCommand withPermits(int count) {
     return new GuardedCommand(
-        command, killAfter, conflictExitCode, messages, OptionalInt.of(count));
+        command, killAfter, conflictExitCode, messages, OptionalInt.of(count), atLeast);
+  }
+
+  /**
+   * Returns a command that keeps its lease or permit for this long after the grant, however soon
+   * its processes end. Running it blocks until then, and raises a shorter TTL to this duration.
+   *
+   * @param duration from zero, which has no effect, to the maximum TTL
+   * @since release 6
+   */
+  public GuardedCommand withAtLeast(Duration duration) {
+    return new GuardedCommand(command, killAfter, conflictExitCode, messages, permits, duration);
   }
 
   /**
@@ -123,7 +137,8 @@ public final class GuardedCommand {
     // stays reserved for clock drift. More frequent renewals make up for the earlier deadline.
     try (RemoteLeases leases =
         RemoteLeases.connect(config.withMargin(config.margin() + Supervisor.LOSS_GRACE))) {
-      LeaseSettings renewed = settings.withRenewalInterval(settings.ttl().dividedBy(5));
+      Duration ttl = MinimumHold.ttlFor(atLeast, settings.ttl());
+      LeaseSettings renewed = settings.withTtl(ttl).withRenewalInterval(ttl.dividedBy(5));
       Claim claim =
           permits.isPresent()
               ? new PermitClaim(leases, renewed, permits.getAsInt())
@@ -135,17 +150,19 @@ public final class GuardedCommand {
   private int acquireAndRun(Claim claim, Duration maxWait, Wrapper wrapper) {
     Signals signals = wrapper.signals();
     CompletableFuture<Optional<Grant>> acquired = acquire(claim, maxWait, signals);
+    MinimumHold hold = new MinimumHold(atLeast);
     int exitCode = NOT_ACQUIRED;
     if (!signals.isCancelled() && !acquired.isCompletedExceptionally()) {
       exitCode =
           acquired
               .join()
-              .map(grant -> runHolding(claim, grant, wrapper))
+              .map(grant -> runHolding(claim, grant, hold, wrapper))
               .orElseGet(() -> reportConflict(claim, signals));
     }
+    await(hold.end(), signals);
     // Release explicitly, because closing the client would leave a permit to expire. The close
     // waits for this release.
-    var unused = acquired.thenAccept(grant -> grant.ifPresent(held -> held.lease().release()));
+    var unused = acquired.thenAccept(grant -> grant.ifPresent(held -> hold.giveUp(held.lease())));
     return exitCode;
   }
 
@@ -192,7 +209,13 @@ public final class GuardedCommand {
       return NOT_ACQUIRED;
     }
     try {
-      report(claim, conflict.join() + "; try again later, or raise --wait");
+      String holders = conflict.join();
+      if (atLeast.isZero()) {
+        report(claim, holders + "; try again later, or raise --wait");
+      } else if (conflictExitCode != 0) {
+        // Otherwise the skip is an expected success, and cron would mail any output.
+        report(claim, holders + "; the command was skipped");
+      }
       return conflictExitCode;
     } catch (CompletionException e) {
       report(claim, "was not acquired, and its holder is unknown: " + causeOf(e));
@@ -210,7 +233,7 @@ public final class GuardedCommand {
     }
   }
 
-  private int runHolding(Claim claim, Grant grant, Wrapper wrapper) {
+  private int runHolding(Claim claim, Grant grant, MinimumHold hold, Wrapper wrapper) {
     Lease lease = grant.lease();
     CompletableFuture<LeaseLost> loss = new CompletableFuture<>();
     Subscription unused = lease.onLost(loss::complete);
@@ -227,6 +250,7 @@ public final class GuardedCommand {
         ProcessTree tree =
             ProcessTree.start(
                 builder, wrapper.prefix(), () -> Supervisor.timeLeft(lease), messages)) {
+      hold.enforce(loss);
       relay.catchSuspension();
       if (supervise(lease, tree, relay, loss) == Supervisor.State.FINISHED
           && !tree.wasKilledByWatchdog()) {

@@ -89,7 +89,7 @@ final class Signals {
     return Optional.ofNullable(exitSignal);
   }
 
-  /** Whether a fatal signal has cancelled the run. Only for use before the job starts. */
+  /** Whether a fatal signal has cancelled the run. Only for use while no job runs. */
   boolean isCancelled() {
     drain().stream().filter(Signal::isFatal).forEach(this::exitWith);
     return exitSignal != null;
