@@ -61,12 +61,15 @@ final class CronIT {
       }
       cluster.startAll();
 
-      exitCodes(startTick(0));
-      assertThat(runsIn(0)).as("runs without the option").hasSizeGreaterThan(1);
+      // The control starts each host after the previous one's exit, as on a fast machine.
+      for (int secondsBehind = 0; secondsBehind < HOSTS; secondsBehind++) {
+        exitCodes(List.of(start(crontabLine(0, secondsBehind)).onExit()));
+      }
+      assertThat(runsIn(0)).as("runs without the option").hasSize(HOSTS);
 
       for (int tick = 1; tick <= TICKS; tick++) {
         String leader = cluster.leader();
-        var hosts = startTick(tick, AT_LEAST);
+        var hosts = startTick(tick);
         if (tick == TICK_OF_THE_KILL) {
           await().atMost(WAIT_LIMIT).until(() -> Files.exists(log(TICK_OF_THE_KILL)));
           cluster.kill(leader);
@@ -81,11 +84,10 @@ final class CronIT {
     }
   }
 
-  private List<CompletableFuture<Process>> startTick(int tick, String... options)
-      throws IOException {
+  private List<CompletableFuture<Process>> startTick(int tick) throws IOException {
     List<CompletableFuture<Process>> exits = new ArrayList<>();
     for (int secondsBehind = 0; secondsBehind < HOSTS; secondsBehind++) {
-      ProcessBuilder run = crontabLine(tick, secondsBehind, options);
+      ProcessBuilder run = crontabLine(tick, secondsBehind, AT_LEAST);
       exits.add(
           CompletableFuture.supplyAsync(
                   () -> start(run), CompletableFuture.delayedExecutor(secondsBehind, SECONDS))
