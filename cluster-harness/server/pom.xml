@@ -198,6 +198,9 @@
                   <tarfileset file="${project.build.directory}/${runnable.jar}" prefix="${top}"></tarfileset>
                   <tarfileset file="${project.basedir}/../../LICENSE" prefix="${top}"></tarfileset>
                   <tarfileset dir="${project.basedir}/src/main/dist" prefix="${top}"></tarfileset>
+                  <tarfileset file="${project.basedir}/../../docs/deploy/secrets.sh" filemode="755" prefix="${top}"></tarfileset>
+                  <!-- The whole manual, because the pages that messages name link to the others. -->
+                  <tarfileset dir="${project.basedir}/../.." includes="docs/** .github/CHANGELOG.md .github/SECURITY.md" prefix="${top}"></tarfileset>
                   <zipfileset filemode="644" includes="META-INF/*LICENSE* META-INF/NOTICE* META-INF/license/*" prefix="${top}/licenses" src="${project.build.directory}/${runnable.jar}"></zipfileset>
                 </tar>
               </target>

@@ -1,5 +1,6 @@
 package io.leasehold.harness;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -7,11 +8,19 @@ import io.leasehold.harness.client.NodeClient;
 import io.leasehold.servers.ServerProcess;
 import io.leasehold.testing.FreePorts;
 import java.io.IOException;
+import java.io.StringReader;
+import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
 import java.util.regex.Pattern;
@@ -28,6 +37,13 @@ import org.junit.jupiter.api.io.TempDir;
 final class ServerArchiveIT {
 
   private static final Path ARCHIVE = Path.of("target/leasehold-server.tar.gz").toAbsolutePath();
+
+  private static final String PAGE_OR_SCRIPT = "(?<![\\w-])((?:[\\w-]+/)*[\\w-]+[.](?:md|sh))\\b";
+
+  /** The parts of the repository that only a contributor needs. */
+  private static final String SOURCES =
+      "(lease-api|lease-raft|raft-store|cluster-harness|bench|pom.xml|[.]ci"
+          + "|[.]github/(CONTRIBUTING.md|workflows))(/.*)?";
 
   @TempDir Path home;
   private final List<ServerProcess> started = new ArrayList<>();
@@ -84,6 +100,84 @@ final class ServerArchiveIT {
   }
 
   @Test
+  void readmeSetsUpThreeHostsWithTls() throws IOException {
+    String readme =
+        Files.readString(home.resolve("README.md"))
+            .replaceAll("host([123])", "127.0.0.$1")
+            .replace("7101", String.valueOf(FreePorts.next()));
+    String clientPort = String.valueOf(FreePorts.next());
+    List<String> steps = matches("(?s)```\\w+\\n(.*?)```", readme.replace("7201", clientPort));
+    assertThat(steps).as("certificates, settings, start and check").hasSize(4);
+
+    shell(home, steps.get(0)).awaitSuccessfulExit();
+    Map<ServerProcess, NodeClient> members = new LinkedHashMap<>();
+    for (String id : List.of("n1", "n2", "n3")) {
+      Path host = Files.createDirectory(home.resolve(id));
+      for (String file : List.of(id + ".key", id + ".crt", "ca.crt")) {
+        Files.copy(home.resolve("secrets/leasehold-members").resolve(file), host.resolve(file));
+      }
+      Files.createSymbolicLink(host.resolve("leasehold"), home.resolve("leasehold"));
+      Properties settings = new Properties();
+      String sample = Files.readString(home.resolve("leasehold.properties"));
+      settings.load(new StringReader(sample.replace("7201", clientPort)));
+      settings.load(new StringReader(steps.get(1).replaceAll("(?m)=n1(?=[.]|$)", "=" + id)));
+      try (Writer file = Files.newBufferedWriter(host.resolve("leasehold.properties"))) {
+        settings.store(file, null);
+      }
+      int http = FreePorts.next();
+      members.put(
+          shell(host, "exec " + steps.get(2).strip().replace("8080", String.valueOf(http))),
+          NodeClient.of(new HostPort(HostPort.LOOPBACK, http)));
+    }
+    members.forEach((member, client) -> member.awaitReady(client::isHealthy));
+
+    shell(home, steps.get(3).strip() + " > output").awaitSuccessfulExit();
+    assertThat(home.resolve("output")).hasContent("I hold the lease");
+  }
+
+  @Test
+  void pagesAndScriptsThatItsFilesAndMessagesNameAreIncluded() throws IOException {
+    Set<String> named = new TreeSet<>();
+    try (Stream<Path> files = Files.list(home)) {
+      for (Path file : files.filter(Files::isRegularFile).toList()) {
+        if (!file.toString().endsWith(".jar")) {
+          named.addAll(matches(PAGE_OR_SCRIPT, Files.readString(file)));
+        }
+      }
+    }
+    try (JarFile jar = new JarFile(home.resolve("leasehold-server.jar").toFile())) {
+      for (JarEntry entry : Collections.list(jar.entries())) {
+        if (entry.getName().matches("io/leasehold/(?!shaded/).*[^/]|reference[.]conf")) {
+          byte[] bytes = jar.getInputStream(entry).readAllBytes();
+          named.addAll(matches(PAGE_OR_SCRIPT, new String(bytes, ISO_8859_1)));
+        }
+      }
+    }
+
+    assertThat(named)
+        .contains("secrets.sh", "docs/configuration.md", "docs/embedding.md")
+        .allSatisfy(name -> assertThat(home.resolve(name)).isNotEmptyFile());
+  }
+
+  @Test
+  void linksOfTheManualResolveExceptThoseToSources() throws IOException {
+    Set<String> linked = new TreeSet<>();
+    try (Stream<Path> files = Files.walk(home)) {
+      for (Path page : files.filter(file -> file.toString().endsWith(".md")).toList()) {
+        String prose = Files.readString(page).replaceAll("(?s)```.*?```|`[^`]*`", "code");
+        for (String link : matches("]\\(([^):#\\s]+)[)#]", prose)) {
+          linked.add(home.relativize(page.resolveSibling(link).normalize()).toString());
+        }
+      }
+    }
+
+    assertThat(linked)
+        .contains("docs/deploy/secrets.sh", ".github/CHANGELOG.md")
+        .filteredOn(path -> !path.matches(SOURCES))
+        .allSatisfy(path -> assertThat(home.resolve(path)).exists());
+  }
+
+  @Test
   void licencesCoverAllCodeInTheJar() throws IOException {
     Path licences = home.resolve("licenses");
     String index = Files.readString(licences.resolve("README.md"));
@@ -109,6 +203,13 @@ final class ServerArchiveIT {
         .content(UTF_8)
         .startsWith("Leasehold")
         .contains("Apache Ratis", "Prometheus");
+  }
+
+  private ServerProcess shell(Path directory, String script) {
+    String javaHome = "JAVA_HOME=" + System.getProperty("java.home");
+    ServerProcess shell = ServerProcess.start(directory, "env", javaHome, "sh", "-ec", script);
+    started.add(shell);
+    return shell;
   }
 
   private static List<String> matches(String regex, String text) {
