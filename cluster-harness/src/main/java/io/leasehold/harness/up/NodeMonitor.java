@@ -1,6 +1,5 @@
 package io.leasehold.harness.up;
 
-import io.leasehold.harness.client.NodeCallException;
 import io.leasehold.harness.client.NodeClient;
 import io.leasehold.harness.up.ClusterView.NodeView;
 import io.leasehold.harness.wire.EventView;
@@ -143,12 +142,11 @@ final class NodeMonitor {
       latencyMillis = millis;
     } else {
       latencyMillis = null;
-      boolean isUnreachable = failure instanceof NodeCallException call && call.status() == 0;
-      if (isUnreachable && isHealthy == null) {
+      if (CallFailures.isUnreachable(failure) && isHealthy == null) {
         note = null; // the node is still starting
       } else {
         isHealthy = false;
-        note = failure == null ? null : failure.getMessage();
+        note = CallFailures.message(failure);
       }
     }
     onUpdate.run();

@@ -1,6 +1,5 @@
 package io.leasehold.harness.up;
 
-import io.leasehold.harness.client.NodeCallException;
 import io.leasehold.harness.up.ClusterView.Sample;
 import io.leasehold.harness.wire.EventView;
 import io.leasehold.harness.wire.LeaseRow;
@@ -144,7 +143,7 @@ final class Overview {
       leasesAtNanos = System.nanoTime();
       leasesNote = null;
     } else {
-      leasesNote = "Showing the last known holders: " + message(failure);
+      leasesNote = "Showing the last known holders: " + CallFailures.message(failure);
     }
     onChange.run();
     var unused = timer.schedule(BETWEEN_LEASES, this::pollLeasesAgain);
@@ -155,13 +154,6 @@ final class Overview {
     if (leasesWanted) {
       pollLeases();
     }
-  }
-
-  private static String message(@Nullable Throwable failure) {
-    if (failure instanceof NodeCallException call && call.status() == 0) {
-      return "the queried node is not responding.";
-    }
-    return failure == null ? "unknown" : String.valueOf(failure.getMessage());
   }
 
   /** Returns a serving node, preferably the leader. */

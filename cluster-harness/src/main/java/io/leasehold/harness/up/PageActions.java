@@ -13,7 +13,6 @@ import io.leasehold.time.Timer;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
@@ -263,18 +262,8 @@ final class PageActions {
   }
 
   private static Refusal refusal(@Nullable Throwable failure) {
-    Throwable cause =
-        failure instanceof CompletionException && failure.getCause() != null
-            ? failure.getCause()
-            : failure;
-    String message =
-        cause == null || cause.getMessage() == null
-            ? "the request failed for an unknown reason"
-            : cause.getMessage();
-    if (cause instanceof NodeCallException call && call.status() == 0) {
-      // Replace the exception's message, whose advice is meant for the command line.
-      return Refusal.indeterminate("the node is not responding");
-    }
+    Throwable cause = CallFailures.cause(failure);
+    String message = CallFailures.message(failure);
     if (cause instanceof NodeCallException call && call.error().equals("invalid")) {
       return Refusal.invalid("request", message);
     }

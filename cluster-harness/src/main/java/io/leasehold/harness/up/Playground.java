@@ -7,9 +7,9 @@ import io.leasehold.harness.process.LocalCluster;
 import io.leasehold.harness.process.NodePlan;
 import io.leasehold.harness.process.NodeProcess;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * A cluster of node processes that the user can kill, pause and partition. No node outlives this
@@ -22,8 +22,8 @@ final class Playground implements AutoCloseable {
   private final LocalCluster cluster;
   private final Object lock = new Object();
 
-  @GuardedBy("lock")
-  private final Set<String> killed = new HashSet<>();
+  /** These nodes count as down at once, although a process takes time to exit. */
+  private final Set<String> killed = ConcurrentHashMap.newKeySet();
 
   @GuardedBy("lock")
   private boolean isClosed;
@@ -96,7 +96,7 @@ final class Playground implements AutoCloseable {
 
   Condition state(String id) {
     NodeProcess process = cluster.process(id);
-    if (!process.isAlive()) {
+    if (killed.contains(id) || !process.isAlive()) {
       return Condition.DOWN;
     }
     return process.isPaused() ? Condition.PAUSED : Condition.RUNNING;
@@ -108,10 +108,8 @@ final class Playground implements AutoCloseable {
 
   /** Describes why a node's process has exited. */
   String whyDown(String id) {
-    synchronized (lock) {
-      if (killed.contains(id)) {
-        return "The process was killed.";
-      }
+    if (killed.contains(id)) {
+      return "The process was killed.";
     }
     String stderr = cluster.process(id).errorText();
     String last = stderr.substring(stderr.lastIndexOf('\n') + 1);

@@ -51,6 +51,8 @@
   let hideSaid = 0;
 
   function tell(text, isBad) {
+    // A failure that arrived during the request stays, such as that of a waiter on a killed node.
+    if (!isBad && byId("failed").textContent) return;
     byId("said").textContent = isBad ? "" : text;
     byId("failed").textContent = isBad ? text : "";
     clearTimeout(hideSaid);
@@ -64,6 +66,7 @@
   async function send(button, path, body) {
     if (button.getAttribute("aria-disabled") === "true" || button.getAttribute("aria-busy") === "true") return;
     button.setAttribute("aria-busy", "true");
+    byId("failed").textContent = "";
     try {
       const response = await fetch(path, {
         method: "POST",
@@ -387,6 +390,8 @@
     while (byId("events").childElementCount > EVENTS_MAX) byId("events").lastElementChild.remove();
     byId("no-events").hidden = byId("events").childElementCount > 0;
     if (isFirst) return;
+    // The banner has said that such an acquire is waiting, so it also reports the failure.
+    for (const event of added) if (event.kind === "failed" || event.kind === "refused") tell(event.text + ".", true);
     const news = byId("news");
     for (const event of shown.slice(-5)) news.append(make("p", {}, event.text));
     while (news.childElementCount > 10) news.firstElementChild.remove();

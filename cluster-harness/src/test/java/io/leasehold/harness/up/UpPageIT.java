@@ -137,6 +137,37 @@ final class UpPageIT {
   }
 
   @Test
+  void failuresAppearInTheBannerAndRevocationBelowTheName() {
+    String holder = follower("");
+    String waiter = follower(holder);
+    acquire("plotter", "billing", holder, "1m", "0s");
+    awaitText("#leases", "billing on " + holder);
+
+    acquire("plotter", "late", waiter, "3s", "3s");
+    awaitText("#failed", "late on " + waiter + " did not acquire \"plotter\"");
+
+    acquire("plotter", "killed", waiter, "3s", "5m");
+    awaitText("#said", "killed on " + waiter + " is waiting");
+    browser.run(
+        """
+        window.shown = new Set();
+        new MutationObserver(() => shown.add(document.querySelector('#nodes').textContent))
+            .observe(document.querySelector('#nodes'), { childList: true, subtree: true });
+        """);
+    activate("Kill " + waiter);
+    awaitText("#events", "killed on " + waiter + " did not acquire");
+    awaitText("#failed", "did not acquire \"plotter\": the node is down");
+    awaitText("article[aria-labelledby='node-" + waiter + "'] .pill", "down");
+    assertThat(String.valueOf(browser.run("return [...shown].join()")))
+        .contains("The process was killed.")
+        .doesNotContain("--http");
+
+    activate("Revoke plotter");
+    awaitText("#leases th", "plotter\nrevoked");
+    activate("Release plotter");
+  }
+
+  @Test
   void leaseIsAcquiredAndReleasedUsingOnlyTheKeyboard() {
     press(Keys.TAB);
     assertThat(browser.focused().getText()).isEqualTo("Skip to the content");
