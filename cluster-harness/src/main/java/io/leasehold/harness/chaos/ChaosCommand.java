@@ -183,11 +183,22 @@ public final class ChaosCommand implements ExtraCommand {
               + " directory).")
   private @Nullable Path folder;
 
+  private final Path temporary;
+
+  public ChaosCommand() {
+    this(Path.of(System.getProperty("java.io.tmpdir")));
+  }
+
+  /** Creates a command whose default report directory is in {@code temporary}. */
+  ChaosCommand(Path temporary) {
+    this.temporary = temporary;
+  }
+
   @Override
   public Integer call() {
     PrintWriter out = spec.commandLine().getOut();
-    try {
-      ChaosSettings settings = settings();
+    try (ReportDirectory directory = ReportDirectory.of(folder, temporary)) {
+      ChaosSettings settings = settings(directory.path());
       Files.createDirectories(settings.folder());
       ReplacementTally replacements = new ReplacementTally();
       Optional<Path> recorded = record(settings, replacements, out);
@@ -236,11 +247,7 @@ public final class ChaosCommand implements ExtraCommand {
     }
   }
 
-  private ChaosSettings settings() throws IOException {
-    Path report =
-        folder == null
-            ? Files.createTempDirectory("leasehold-chaos-report-")
-            : folder.toAbsolutePath();
+  private ChaosSettings settings(Path report) {
     try {
       NetworkKind kind = choice("--network", network, NetworkKind.class);
       Schedule usual = kind == NetworkKind.LOCAL ? Schedule.BURSTS : Schedule.MIXED;
@@ -264,9 +271,6 @@ public final class ChaosCommand implements ExtraCommand {
           rerunCommand(),
           report);
     } catch (IllegalArgumentException e) {
-      if (folder == null) {
-        Files.delete(report);
-      }
       throw new ParameterException(spec.commandLine(), e.getMessage());
     }
   }

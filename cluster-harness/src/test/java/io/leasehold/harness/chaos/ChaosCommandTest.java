@@ -4,13 +4,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.file.Path;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** Invalid arguments cause exit code 2 and an error message before any process is started. */
 class ChaosCommandTest {
 
   private final StringWriter err = new StringWriter();
+  @TempDir Path temporary;
+
+  @AfterEach
+  void noReportDirectoryIsLeft() {
+    assertThat(temporary).isEmptyDirectory();
+  }
 
   @Test
   void unknownFaultIsRejectedWithAListOfValidFaults() {
@@ -85,7 +94,7 @@ class ChaosCommandTest {
   }
 
   private int run(String... arguments) {
-    CommandLine command = new CommandLine(new ChaosCommand());
+    CommandLine command = new CommandLine(new ChaosCommand(temporary));
     command.setErr(new PrintWriter(err, true));
     return command.execute(arguments);
   }
