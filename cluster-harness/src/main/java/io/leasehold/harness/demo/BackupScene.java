@@ -53,7 +53,7 @@ final class BackupScene {
 
     try (LocalCluster restored = LocalCluster.of(plans(file))) {
       stage.addLogs(restored);
-      restored.startAll();
+      stage.start(restored);
       String leader = restored.leader();
       stage.say("Three new nodes are restored from the backup; " + leader + " is the leader.");
       // Read the clock first, so that this time plus the remaining TTL is not after the expiry.

@@ -35,7 +35,7 @@ public final class Demo {
   static void start(Stage stage) {
     LocalCluster cluster = stage.cluster();
     long start = System.nanoTime();
-    cluster.startAll();
+    stage.start(cluster);
     Duration took = Stage.since(start);
     for (String id : cluster.ids()) {
       NodeProcess process = cluster.process(id);

@@ -13,8 +13,8 @@ import picocli.CommandLine.Spec;
     description = {
       "Demonstrate Leasehold's guarantees on three local processes.",
       "Contends for a lease, kills its holder, pauses a holder and kills the"
-          + " leader, checking each result. Takes about half a minute and exits 0 only"
-          + " if all checks pass."
+          + " leader, checking each result. Takes half a minute, or two minutes on busy"
+          + " cores, and exits 0 only if all checks pass."
     })
 public final class DemoCommand implements ExtraCommand {
 

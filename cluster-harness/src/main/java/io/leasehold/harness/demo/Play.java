@@ -39,6 +39,7 @@ final class Play {
    */
   boolean of(Script script) {
     long start = System.nanoTime();
+    narrator.say("Starting three local node processes. On busy cores, this can take a minute.");
     WorkFolder folder = WorkFolder.create(name);
     LocalCluster cluster = LocalCluster.of(LocalCluster.plan(folder.path(), 3, NodePlan.SMALL_JVM));
     Stage stage = new Stage(cluster, narrator);
@@ -53,7 +54,7 @@ final class Play {
     Runtime.getRuntime().addShutdownHook(cleanUpAtExit);
     boolean completed = false;
     try {
-      narrator.say("Starting three local node processes, with their data in " + folder.path());
+      narrator.say("Their data is in " + folder.path());
       script.play(stage, folder.path());
       completed = true;
     } catch (RuntimeException e) {

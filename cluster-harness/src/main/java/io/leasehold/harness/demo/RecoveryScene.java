@@ -58,7 +58,7 @@ final class RecoveryScene {
 
     try (LocalCluster recovered = recover(stage.cluster().plan(survivor).store())) {
       stage.addLogs(recovered);
-      recovered.startAll();
+      stage.start(recovered);
       checkRecovered(recovered, held, missed);
     }
   }

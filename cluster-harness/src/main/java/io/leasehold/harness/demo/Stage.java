@@ -26,6 +26,8 @@ final class Stage {
   /** The timeout for a process to start or exit on a busy machine. */
   static final Duration START_MAX = Duration.ofMinutes(1);
 
+  private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(5);
+
   private final LocalCluster cluster;
   private final Narrator narrator;
   private final List<Path> logs = new ArrayList<>();
@@ -55,6 +57,21 @@ final class Stage {
   void say(String text) {
     throwIfCancelled();
     narrator.say(text);
+  }
+
+  /** Starts a cluster's stopped nodes, and reports progress until all serve. */
+  void start(LocalCluster nodes) {
+    nodes.launchAll();
+    Progress.during(
+        nodes::awaitServing,
+        PROGRESS_INTERVAL,
+        () -> {
+          List<String> starting = nodes.starting();
+          say(
+              starting.isEmpty()
+                  ? "Waiting for the nodes to elect a leader and serve."
+                  : "Waiting for %s to start.".formatted(String.join(", ", starting)));
+        });
   }
 
   /** Counts and reports the result of a check. */

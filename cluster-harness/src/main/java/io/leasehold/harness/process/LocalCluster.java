@@ -212,12 +212,26 @@ public final class LocalCluster implements AutoCloseable {
 
   /** Starts all stopped nodes concurrently, and waits until every node serves. */
   public void startAll() {
+    launchAll();
+    awaitServing();
+  }
+
+  /** Starts all stopped nodes, without waiting until they serve. */
+  public void launchAll() {
     for (String id : ids()) {
       if (!isRunning(id)) {
         launch(id);
       }
     }
-    awaitServing();
+  }
+
+  /** Returns the running nodes that do not serve HTTP yet. */
+  public List<String> starting() {
+    return running().stream()
+        .filter(NodeProcess::isStarting)
+        .map(NodeProcess::id)
+        .sorted()
+        .toList();
   }
 
   /** Kills all nodes with SIGKILL. Idempotent. */

@@ -113,6 +113,11 @@ public final class NodeProcess implements AutoCloseable {
     return process.isAlive();
   }
 
+  /** Returns whether the node has neither begun to serve HTTP nor exited. */
+  boolean isStarting() {
+    return !ready.isDone();
+  }
+
   /** Returns the node's log file. */
   public Path log() {
     return plan.log();

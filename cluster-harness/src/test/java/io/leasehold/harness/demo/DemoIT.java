@@ -47,6 +47,8 @@ final class DemoIT {
         .allMatch(line -> line.path("held").asBoolean());
     assertThat(lines.stream().map(line -> line.path("scene").asText()).distinct())
         .containsExactly("start", "contention", "kill", "pause", "leader", "end");
+    assertThat(lines.get(0).path("text").asText()).startsWith("Starting three");
+    assertThat(lines.get(2).path("text").asText()).startsWith("Waiting for");
     JsonNode end = lines.get(lines.size() - 1);
     assertThat(end.path("kind").asText()).isEqualTo("end");
     assertThat(end.path("broken").asInt(-1)).isZero();
