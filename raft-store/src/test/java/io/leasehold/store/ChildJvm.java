@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.concurrent.LogQueue;
+import java.io.File;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -54,6 +56,20 @@ public final class ChildJvm {
   public ChildJvm openFilesLimit(int limit) {
     command.addAll(0, List.of("sh", "-c", "ulimit -n " + limit + " && exec \"$@\"", "sh"));
     return this;
+  }
+
+  /** Starts a program whose class is in the working directory, and appends its output to a file. */
+  public Process start(Path log, String main, String... arguments) throws IOException {
+    int classPath = command.indexOf("-cp") + 1;
+    command.set(classPath, directory + File.pathSeparator + command.get(classPath));
+    command.add(main);
+    command.addAll(List.of(arguments));
+    return process
+        .command(command)
+        .directory(directory.toFile())
+        .redirectErrorStream(true)
+        .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
+        .start();
   }
 
   /** Runs the program, asserts that it exits with 0, and returns its output. */

@@ -63,7 +63,10 @@ public final class Membership implements AutoCloseable {
   private final ReplacementLimit replacementLimit;
   private final ReplacementAdvice advice;
   private final PeerPolls polls;
+  private final PlannedStops stops;
+  private final LostData lostData = new LostData();
   private String loggedMembers = "";
+  private Optional<String> loggedLoss = Optional.empty();
   private volatile boolean closed;
 
   /** The local Raft server. */
@@ -130,6 +133,7 @@ public final class Membership implements AutoCloseable {
     this.startNanos = ticker.nanos();
     this.background = new BackgroundTasks("leasehold-" + config.nodeId() + "-members", timer);
     this.search = new PeerDiscovery(config, options, directory.identity(), callers, roster, timer);
+    this.stops = new PlannedStops(ticker);
     this.polls =
         new PeerPolls(
             config,
@@ -140,6 +144,8 @@ public final class Membership implements AutoCloseable {
             watch,
             new MemberLocator(config.members(), this::probe, this::moved, ticker),
             replacementLimit,
+            stops,
+            lostData,
             new FormatsFile(directory.root(), config.nodeId()),
             this::peerInfo,
             listener::dismissed,
@@ -176,9 +182,30 @@ public final class Membership implements AutoCloseable {
           PeerInfo own = peerInfo();
           question.caller().ifPresent(caller -> callers.introduced(caller, own.groupId()));
           question.caller().ifPresent(polls::recordAddresses);
+          if (question.stopping()) {
+            question
+                .caller()
+                .filter(caller -> isOtherMember(caller, own))
+                .ifPresent(this::stopping);
+          }
           return own;
         },
         this::called);
+  }
+
+  private boolean isOtherMember(PeerInfo caller, PeerInfo own) {
+    return caller.groupId().equals(own.groupId())
+        && roster.configuredOthers().stream().anyMatch(other -> other.peer().equals(caller.peer()));
+  }
+
+  private void stopping(PeerInfo member) {
+    stops.announced(member);
+    LOG.info("node {}: {} is shutting down", config.nodeId(), PeerIdentity.nameOf(member.peer()));
+  }
+
+  /** Whether a member has shut down gracefully, and is expected back. */
+  boolean isRestarting(String member) {
+    return stops.isRestarting(roster.peer(member));
   }
 
   private void called(PeerInfo caller, Member listed, InetAddress source) {
@@ -253,6 +280,9 @@ public final class Membership implements AutoCloseable {
   }
 
   private String otherDirectory(String name, PeerInfo answer) {
+    if (loss().isPresent()) {
+      return ReplacementAdvice.ABOUT_OTHER_WITHOUT_MAJORITY;
+    }
     return advice.aboutOther(
         roster.configured(name).filter(member -> member.isReplaceableBy(answer, groupId())));
   }
@@ -355,10 +385,25 @@ public final class Membership implements AutoCloseable {
     if (roster.isMember()) {
       logMembers();
     } else if (!before) {
+      loggedLoss = loss();
       LOG.warn("node {} is waiting: {}", config.nodeId(), notAMember());
     } else if (!local.division().getInfo().isLeader() && !local.isToStay()) {
       listener.dismissed();
     }
+  }
+
+  /** Logs that too much data is lost, which a node may learn long after its start. */
+  synchronized void logLoss() {
+    Optional<String> loss = loss();
+    if (!loss.equals(loggedLoss)) {
+      loggedLoss = loss;
+      loss.ifPresent(why -> LOG.warn("node {} is waiting: {}", config.nodeId(), why));
+    }
+  }
+
+  private Optional<String> loss() {
+    return lostData.advice(
+        roster.configured(), config.nodeId(), predecessor().isPresent(), groupId());
   }
 
   /** Logs only changes, since every new leader appends the configuration again. */
@@ -417,7 +462,7 @@ public final class Membership implements AutoCloseable {
   }
 
   private String notAMember() {
-    return advice.aboutSelf(config.self(), predecessor());
+    return loss().orElseGet(() -> advice.aboutSelf(config.self(), predecessor()));
   }
 
   public MemberWatch watch() {

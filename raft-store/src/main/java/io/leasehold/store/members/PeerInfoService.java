@@ -173,7 +173,8 @@ final class PeerInfoService {
     return new PeerQuestion(
         proto.getHeedsBootstrap(),
         ages(proto.getReplacementAgesMap()),
-        proto.hasCaller() ? Optional.of(peerInfo(proto.getCaller())) : Optional.empty());
+        proto.hasCaller() ? Optional.of(peerInfo(proto.getCaller())) : Optional.empty(),
+        proto.getStopping());
   }
 
   private static Map<String, Duration> ages(Map<String, Integer> millis) {
@@ -194,6 +195,9 @@ final class PeerInfoService {
             .setHeedsBootstrap(question.heedsBootstrap())
             .putAllReplacementAges(millis(question.replacements()));
     question.caller().ifPresent(caller -> proto.setCaller(proto(caller)));
+    if (question.stopping()) {
+      proto.setStopping(true);
+    }
     return proto.build();
   }
 

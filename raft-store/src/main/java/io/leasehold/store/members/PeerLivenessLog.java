@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /** Produces one message each time a follower becomes unresponsive or recovers. Not thread-safe. */
 final class PeerLivenessLog {
@@ -13,9 +14,14 @@ final class PeerLivenessLog {
   static final Duration SILENT = Duration.ofSeconds(3);
 
   private final PauseDetector pauses;
+  private final Predicate<String> isRestarting;
   private final TreeSet<String> silent = new TreeSet<>();
 
-  PeerLivenessLog(PauseDetector pauses) {
+  /**
+   * @param isRestarting whether a member's silence is expected, and not reported yet
+   */
+  PeerLivenessLog(PauseDetector pauses, Predicate<String> isRestarting) {
+    this.isRestarting = isRestarting;
     this.pauses = pauses;
   }
 
@@ -49,7 +55,7 @@ final class PeerLivenessLog {
           return true;
         });
     for (String member : now) {
-      if (silent.add(member)) {
+      if (!isRestarting.test(member) && silent.add(member)) {
         news.add(
             new Item(
                 member

@@ -33,6 +33,8 @@ public final class PeerPolls implements AutoCloseable {
   private final MemberWatch watch;
   private final MemberLocator locator;
   private final ReplacementLimit replacementLimit;
+  private final PlannedStops stops;
+  private final LostData lostData;
   private final Supplier<PeerInfo> self;
   private final Runnable dismissed;
   private final Ticker ticker;
@@ -55,6 +57,8 @@ public final class PeerPolls implements AutoCloseable {
       MemberWatch watch,
       MemberLocator locator,
       ReplacementLimit replacementLimit,
+      PlannedStops stops,
+      LostData lostData,
       FormatsFile formatsFile,
       Supplier<PeerInfo> self,
       Runnable dismissed,
@@ -67,6 +71,8 @@ public final class PeerPolls implements AutoCloseable {
     this.watch = watch;
     this.locator = locator;
     this.replacementLimit = replacementLimit;
+    this.stops = stops;
+    this.lostData = lostData;
     this.formatsFile = formatsFile;
     this.self = self;
     this.dismissed = dismissed;
@@ -197,6 +203,8 @@ public final class PeerPolls implements AutoCloseable {
     clientAddresses.keySet().retainAll(roster.others());
     watch.asked(roster.others());
     locator.retain(roster.others());
+    lostData.retain(roster.others());
+    stops.retain(roster.others().stream().map(roster::peer).toList());
     PeerQuestion question = question();
     Map<String, PeerInfo> answers = new ConcurrentHashMap<>();
     return CompletableFuture.allOf(
@@ -251,6 +259,7 @@ public final class PeerPolls implements AutoCloseable {
                 hear(member, answer);
               } else {
                 watch.unanswered(member, failure);
+                lostData.unanswered(member);
               }
               if (failure == null && answer.peer().equals(roster.peer(member))) {
                 locator.reached(member);
@@ -264,6 +273,8 @@ public final class PeerPolls implements AutoCloseable {
 
   void remember(PeerInfo answer) {
     formats.record(answer);
+    stops.heard(answer);
+    lostData.answered(answer);
     replacementLimit.merge(answer.replacements());
   }
 
@@ -291,7 +302,22 @@ public final class PeerPolls implements AutoCloseable {
 
   /** Returns a request that also describes this node. */
   PeerQuestion question() {
-    return new PeerQuestion(true, replacementLimit.ages(), Optional.of(self.get()));
+    return new PeerQuestion(true, replacementLimit.ages(), Optional.of(self.get()), false);
+  }
+
+  /**
+   * Tells the other members that this node is shutting down gracefully.
+   *
+   * @return completes after all responses or timeouts, and never fails
+   */
+  public CompletableFuture<Void> announceStop(Duration limit) {
+    PeerQuestion question =
+        new PeerQuestion(true, replacementLimit.ages(), Optional.of(self.get()), true);
+    return CompletableFuture.allOf(
+            roster.links().values().stream()
+                .map(link -> link.fetchInfo(question, limit))
+                .toArray(CompletableFuture[]::new))
+        .exceptionally(unreachable -> null);
   }
 
   @Override

@@ -10,9 +10,13 @@ import java.util.Optional;
  * @param heedsBootstrap whether the caller understands {@link PeerInfo#mayBootstrap}
  * @param replacements the caller's {@link ReplacementLimit#ages}
  * @param caller the caller's description of itself, if it expects a member at this address
+ * @param stopping whether the caller is shutting down gracefully
  */
 record PeerQuestion(
-    boolean heedsBootstrap, Map<String, Duration> replacements, Optional<PeerInfo> caller) {
+    boolean heedsBootstrap,
+    Map<String, Duration> replacements,
+    Optional<PeerInfo> caller,
+    boolean stopping) {
 
-  static final PeerQuestion PLAIN = new PeerQuestion(true, Map.of(), Optional.empty());
+  static final PeerQuestion PLAIN = new PeerQuestion(true, Map.of(), Optional.empty(), false);
 }

@@ -15,6 +15,10 @@ record ReplacementAdvice(Optional<Duration> delay, ReplacementLimit limit) {
 
   private static final String SEE = " (docs/operations.md, A lost disk)";
 
+  /** The warning about another member while no majority has the data to add it. */
+  static final String ABOUT_OTHER_WITHOUT_MAJORITY =
+      "runs with a different data directory, and no majority is left to add it: reattach the original one, or see its own status";
+
   /**
    * Returns the warning about another member.
    *

@@ -194,6 +194,11 @@ public final class Roster implements AutoCloseable {
     return entries(group).stream().filter(entry -> entry.member().id().equals(name)).findFirst();
   }
 
+  /** Returns all members' entries, sorted by name. */
+  List<ConfiguredMember> configured() {
+    return List.copyOf(content.entries().values());
+  }
+
   /** Returns the other members, sorted by name. */
   List<ConfiguredMember> configuredOthers() {
     return content.entries().values().stream()

@@ -4,6 +4,7 @@ import io.leasehold.store.StoreConfig;
 import io.leasehold.store.logging.QueuedLogger;
 import io.leasehold.time.Ticker;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -23,10 +24,12 @@ public final class Watchdog {
   private final StoreConfig config;
   private final Server server;
   private final Roster roster;
+  private final Membership membership;
   private final Duration majorityLimit;
   private final Duration newLimit;
   private final PeerLivenessLog livenessLog;
   private final LeaderlessLog leaderlessLog;
+  private final TwoVotersLog twoVotersLog;
 
   private boolean suspectsItself;
 
@@ -41,11 +44,18 @@ public final class Watchdog {
   }
 
   public Watchdog(
-      StoreConfig config, Server server, Roster roster, PauseDetector pauses, Ticker ticker) {
+      StoreConfig config,
+      Server server,
+      Roster roster,
+      Membership membership,
+      PauseDetector pauses,
+      Ticker ticker) {
     this.config = config;
     this.server = server;
     this.roster = roster;
-    this.livenessLog = new PeerLivenessLog(pauses);
+    this.livenessLog = new PeerLivenessLog(pauses, membership::isRestarting);
+    this.membership = membership;
+    this.twoVotersLog = new TwoVotersLog(ticker);
     this.majorityLimit = config.electionTimeoutMax();
     this.leaderlessLog = new LeaderlessLog(majorityLimit, pauses, ticker);
     this.newLimit = majorityLimit.multipliedBy(2);
@@ -54,7 +64,15 @@ public final class Watchdog {
   public void tick() {
     Optional<LeaderView> lead = server.lead();
     logLiveness(lead);
+    logMembership();
     stepDownAlone(lead);
+  }
+
+  private void logMembership() {
+    membership.logLoss();
+    twoVotersLog
+        .check(roster.isMember() ? roster.voters() : List.of())
+        .ifPresent(warning -> LOG.warn("node {}: {}", config.nodeId(), warning));
   }
 
   private void logLiveness(Optional<LeaderView> lead) {

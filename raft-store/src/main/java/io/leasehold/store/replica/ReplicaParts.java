@@ -336,7 +336,7 @@ final class ReplicaParts {
             supervisor,
             closing,
             closed);
-    Watchdog watchdog = new Watchdog(config, local, roster, pauses, ticker);
+    Watchdog watchdog = new Watchdog(config, local, roster, membership, pauses, ticker);
     String node = config.nodeId();
     LeaderAnnouncer leader = new LeaderAnnouncer(node, report::leader, this::leaderChanged);
     this.events =

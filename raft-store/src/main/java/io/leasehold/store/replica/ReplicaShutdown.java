@@ -18,8 +18,11 @@ import io.leasehold.store.workaround.ServerClosing;
 import io.leasehold.store.workaround.ServerStart;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -31,6 +34,9 @@ import org.apache.ratis.server.RaftServer;
 final class ReplicaShutdown {
 
   private static final QueuedLogger LOG = QueuedLogger.of(ReplicaShutdown.class);
+
+  /** How long an unresponsive member can delay the close. */
+  private static final Duration ANNOUNCEMENT_LIMIT = Duration.ofSeconds(1);
 
   private final StoreConfig config;
   private final DataDirectory directory;
@@ -136,7 +142,9 @@ final class ReplicaShutdown {
   void close() {
     supervisor.close();
     try {
-      yieldLeadership();
+      if (!config.closeTimeout().isZero() && local.isBound() && !stopped.get()) {
+        leave();
+      }
     } finally {
       new ServerClosing("leasehold-" + config.nodeId() + "-close", local, this::closeAll).run();
       meters.close();
@@ -144,10 +152,21 @@ final class ReplicaShutdown {
     }
   }
 
-  private void yieldLeadership() {
-    if (config.closeTimeout().isZero() || !local.isBound() || stopped.get()) {
-      return;
+  /** Announces the stop while leadership is transferred, so that both fit in the close timeout. */
+  private void leave() {
+    Duration limit = Collections.min(List.of(ANNOUNCEMENT_LIMIT, config.closeTimeout()));
+    CompletableFuture<Void> announced = membership.polls().announceStop(limit);
+    yieldLeadership();
+    try {
+      announced.get(limit.toMillis(), TimeUnit.MILLISECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } catch (ExecutionException | TimeoutException e) {
+      LOG.debug("node {}: the stop was not announced to all members", config.nodeId());
     }
+  }
+
+  private void yieldLeadership() {
     Duration limit = config.closeTimeout();
     Set<String> candidates =
         local

@@ -23,7 +23,8 @@ import org.junit.jupiter.api.Test;
 final class PeerInfoServiceTest {
 
   /** The decoded form of the empty request that release 2 sends. */
-  private static final PeerQuestion OLDER = new PeerQuestion(false, Map.of(), Optional.empty());
+  private static final PeerQuestion OLDER =
+      new PeerQuestion(false, Map.of(), Optional.empty(), false);
 
   private static final Optional<RaftGroup> GROUP =
       Optional.of(RaftGroup.valueOf(RaftGroupId.valueOf(new UUID(1, 1))));
@@ -82,7 +83,7 @@ final class PeerInfoServiceTest {
   @Test
   void requestAndResponseArriveUnchanged() throws IOException {
     PeerInfo node = node(false, Optional.empty());
-    PeerQuestion question = new PeerQuestion(true, AGES, Optional.of(node(true, GROUP)));
+    PeerQuestion question = new PeerQuestion(true, AGES, Optional.of(node(true, GROUP)), true);
 
     assertThat(ask(node, question)).isEqualTo(node);
     assertThat(received).hasValue(question);

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -16,7 +17,9 @@ final class PeerLivenessLogTest {
 
   private final VirtualTime time = new VirtualTime();
   private final PauseDetector pauses = new PauseDetector("n1", time);
-  private final PeerLivenessLog log = new PeerLivenessLog(pauses);
+  private final PlannedStops stops = new PlannedStops(time);
+  private final PeerLivenessLog log =
+      new PeerLivenessLog(pauses, name -> stops.isRestarting(RaftPeerId.valueOf(name)));
 
   @BeforeEach
   void runForAWhile() {
@@ -61,6 +64,41 @@ final class PeerLivenessLogTest {
       pauses.tick();
     }
     assertThat(since(follower("n2", LONG))).hasSize(1);
+  }
+
+  private PeerInfo n2(long run) {
+    return new FakeProcess(RaftPeerId.valueOf("n2"), run, 7, time).info();
+  }
+
+  @Test
+  void announcedStopIsLoggedOnlyIfTheMemberStaysAway() {
+    stops.announced(n2(1));
+    stops.heard(n2(1)); // a late response from before the stop
+
+    time.advance(PlannedStops.RESTART_MAX.minusMillis(1));
+    assertThat(since(follower("n2", LONG))).isEmpty();
+    time.advance(Duration.ofMillis(1));
+    assertThat(since(follower("n2", LONG))).singleElement().asString().startsWith("n2 does not");
+  }
+
+  @Test
+  void announcedStopDoesNotCoverOtherMembers() {
+    stops.announced(n2(1));
+
+    assertThat(since(follower("n2", LONG), follower("n3", LONG)))
+        .singleElement()
+        .asString()
+        .startsWith("n3 does not");
+  }
+
+  @Test
+  void crashAfterARestartIsLoggedAtTheUsualTime() {
+    stops.announced(n2(1));
+    stops.heard(n2(2));
+    assertThat(since(follower("n2", LONG))).isEmpty();
+
+    time.advance(PeerLivenessLog.SILENT);
+    assertThat(since(follower("n2", PeerLivenessLog.SILENT))).hasSize(1);
   }
 
   @Test

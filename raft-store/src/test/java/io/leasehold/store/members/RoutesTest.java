@@ -121,7 +121,7 @@ final class RoutesTest {
     routes.setPin(member, Optional.of(new Routes.Pin(loopback, 1)));
     MemberChannels channels = new MemberChannels("n1", Optional.of(self), Optional.empty(), routes);
     MemberLink link = new MemberLink(member, channels, time, Runnable::run);
-    PeerQuestion question = new PeerQuestion(true, Map.of(), Optional.of(info.get()));
+    PeerQuestion question = new PeerQuestion(true, Map.of(), Optional.of(info.get()), false);
     Duration limit = Duration.ofSeconds(30);
     try {
       PeerInfo response = link.fetchInfo(question, limit).join();

@@ -107,6 +107,11 @@ record NodeCheck(
                         CLIENT_ADVERTISED_ADDRESS,
                         RoleChoice.seeds(List.of(store.self()), port.port()))));
     ConfigWarnings.of(store).forEach(warnings);
+    // A running member warns by its actual voters instead, which this check cannot know.
+    if (store.members().size() == 2 && !store.listener()) {
+      warnings.accept(
+          "The member list has two members, and a cluster of two voters tolerates no failure; list a third");
+    }
     return store
         .tls()
         .flatMap(files -> TlsCheck.ofMember(store, files, Instant::now))

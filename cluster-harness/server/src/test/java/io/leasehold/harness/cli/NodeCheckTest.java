@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class NodeCheckTest {
 
   private static final String CLEAN =
-      "# n1\nleasehold.id=n1\nleasehold.members=n1=127.0.0.1:7101,\\\n  n2=127.0.0.1:7102\n";
+      "# n1\nleasehold.id=n1\nleasehold.members=n1=127.0.0.1:7101,\\\n  n2=127.0.0.1:7102,n3=127.0.0.1:7103\n";
   private static final Path TLS = Path.of("../../raft-store/src/test/resources/tls");
 
   @TempDir private Path directory;
@@ -62,6 +62,16 @@ final class NodeCheckTest {
     save(CLEAN + "leasehold.client-port=7201\nleasehold.client-prefixes=" + rules);
 
     assertThat(check(Map.of(), "--strict").err()).isEmpty();
+  }
+
+  @Test
+  void twoMembersCauseAWarningButStillStart() throws IOException {
+    save(CLEAN.replace(",n3=127.0.0.1:7103", ""));
+
+    Run run = check(Map.of(), "--strict");
+
+    assertThat(run.code()).isZero();
+    assertThat(run.err()).contains("tolerates no failure");
   }
 
   @Test

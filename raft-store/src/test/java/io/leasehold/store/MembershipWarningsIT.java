@@ -1,0 +1,88 @@
+package io.leasehold.store;
+
+import static io.leasehold.store.StoreCluster.LIMIT;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.leasehold.store.members.Membership;
+import io.leasehold.store.members.Watchdog;
+import io.leasehold.testing.RecordedLog;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Members have unique names, because concurrent tests share the log output. */
+final class MembershipWarningsIT {
+
+  @TempDir Path root;
+
+  private StoreCluster start(List<String> ids) {
+    return StoreCluster.start(
+        root, ids.stream().map(FreeMembers::named).toList(), StoreOptions.DEFAULT);
+  }
+
+  private static void wipe(StoreCluster cluster, String id) throws IOException {
+    cluster.stop(id);
+    StoreCluster.delete(cluster.folder(id));
+    cluster.start(id);
+  }
+
+  private static void awaitWaiting(StoreNode node, String why) {
+    await()
+        .atMost(LIMIT)
+        .untilAsserted(() -> assertThat(node.status().waitsFor()).get().asString().contains(why));
+  }
+
+  private static void awaitWarning(RecordedLog log, String text) {
+    await().atMost(LIMIT).untilAsserted(() -> assertThat(log.warningsWith(text)).isNotEmpty());
+  }
+
+  @Test
+  void rolloutWithoutVolumesReportsWhoStillHasTheData() throws IOException {
+    List<String> ids = List.of("pod1", "pod2", "pod3");
+    try (RecordedLog log = RecordedLog.of(Membership.class);
+        StoreCluster cluster = start(ids)) {
+      cluster.leader();
+
+      wipe(cluster, "pod1");
+      awaitWaiting(cluster.node("pod1"), "add it on another member");
+
+      wipe(cluster, "pod2");
+      for (String id : ids) {
+        awaitWarning(log, "node " + id + " is waiting: no majority of the voters has");
+      }
+      awaitWaiting(cluster.node("pod2"), "keep the directories of [pod3]");
+
+      wipe(cluster, "pod3");
+      for (String id : ids) {
+        awaitWaiting(cluster.node(id), "no member has the cluster's data");
+        awaitWarning(log, "node " + id + " is waiting: no member has the cluster's data");
+        assertThat(cluster.node(id).status().leader()).isEmpty();
+      }
+
+      // The manual's remedy without a backup.
+      cluster.stopAll();
+      for (String id : ids) {
+        StoreCluster.delete(cluster.folder(id));
+      }
+      ids.forEach(cluster::start);
+      assertThat(cluster.leader().status().members()).hasSize(3);
+    }
+  }
+
+  @Test
+  void twoVotersWarnInTheLogButNotInTheirHealth() {
+    List<String> ids = List.of("pair1", "pair2");
+    try (RecordedLog log = RecordedLog.of(Watchdog.class);
+        StoreCluster cluster = start(ids)) {
+      cluster.leader();
+
+      for (String id : ids) {
+        awaitWarning(log, "node " + id + ": the cluster tolerates no failure");
+        assertThat(cluster.node(id).status().warning()).isEmpty();
+      }
+    }
+  }
+}
