@@ -1122,6 +1122,33 @@
         </plugins>
       </build>
     </profile>
+    <!-- The programs alone, for the README's demo. Its test jars are empty, so never deploy with it. -->
+    <profile>
+      <id>quick</id>
+      <properties>
+        <jacoco.skip>true</jacoco.skip>
+        <maven.source.skip>true</maven.source.skip>
+        <skipTests>true</skipTests>
+      </properties>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-compiler-plugin</artifactId>
+              <executions>
+                <execution>
+                  <id>default-testCompile</id>
+                  <configuration>
+                    <skip>true</skip>
+                  </configuration>
+                </execution>
+              </executions>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
+    </profile>
     <!-- Exactly the tests that the default build leaves out: long ones, and those that need other programs. -->
     <profile>
       <id>long</id>
