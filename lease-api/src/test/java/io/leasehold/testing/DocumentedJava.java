@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.spi.ToolProvider;
 
@@ -29,10 +30,20 @@ public final class DocumentedJava {
    */
   public static int assertCompiles(List<Path> pages, String context, Path directory)
       throws IOException {
+    return assertCompiles(pages, code -> true, context, directory);
+  }
+
+  /** The same for the selected blocks, if the others need another class path. */
+  public static int assertCompiles(
+      List<Path> pages, Predicate<String> selected, String context, Path directory)
+      throws IOException {
     List<String> files = new ArrayList<>();
     for (Path page : pages) {
       for (var block : BLOCK.matcher(Files.readString(page)).results().toList()) {
         String code = block.group(1);
+        if (!selected.test(code)) {
+          continue;
+        }
         String name = page.getFileName().toString().replaceAll("\\W", "_") + files.size();
         String type =
             PUBLIC_CLASS

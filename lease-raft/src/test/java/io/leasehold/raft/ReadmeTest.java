@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -80,7 +81,11 @@ final class ReadmeTest {
               .filter(page -> !ELSEWHERE.contains(page.getFileName().toString()))
               .toList();
 
-      assertThat(DocumentedJava.assertCompiles(pages, CONTEXT, directory)).isGreaterThan(20);
+      // The server's PrometheusExampleTest has that library.
+      Predicate<String> selected = code -> !code.contains("PrometheusMeterRegistry");
+
+      assertThat(DocumentedJava.assertCompiles(pages, selected, CONTEXT, directory))
+          .isGreaterThan(20);
     }
   }
 
