@@ -48,8 +48,9 @@ final class LocalHolds {
 
   /** Returns the name of a held lease that starts with the prefix. */
   Optional<String> startingWith(String prefix) {
-    return Optional.ofNullable(grants.ceilingKey(prefix))
-        .filter(name -> name.startsWith(prefix))
-        .flatMap(this::named);
+    return grants.tailMap(prefix, true).keySet().stream()
+        .takeWhile(name -> name.startsWith(prefix))
+        .flatMap(name -> named(name).stream())
+        .findFirst();
   }
 }
