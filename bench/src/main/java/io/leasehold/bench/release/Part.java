@@ -60,7 +60,7 @@ record Part(String name, String command, int maxExitCode) {
               "full-2900", "--clients 2900 --max-connections 1000 --scenarios outage --limit 180"),
           of(
               "comparison",
-              "compare.Compare --warm-up 2m --chart docs/comparison.png --rows leader-64,leader-256,leader-1,new-names-64,spread-64,spread-256,handover,remote-64,dc-64,dc-1,dc-handover,tls-64"),
+              "compare.Compare --warm-up 2m --chart bench/results/comparison.png --rows leader-64,leader-256,leader-1,new-names-64,spread-64,spread-256,handover,remote-64,dc-64,dc-1,dc-handover,tls-64"),
           of("round-trips", "compare.RoundTrips"),
           of("recipes", "compare.Compare --recipes --warm-up 2m"),
           of(
@@ -108,9 +108,5 @@ record Part(String name, String command, int maxExitCode) {
 
   boolean isDefault() {
     return DEFAULT.contains(name);
-  }
-
-  boolean isFleet() {
-    return command.startsWith("clients.ManyClients ");
   }
 }

@@ -53,13 +53,10 @@ record Table(String title, List<String> header, List<List<String>> rows) {
     return row.get(header.indexOf(column));
   }
 
-  /** Aligns a column to the right if all its cells with a value start with a digit. */
+  /** Aligns the first column to the left, and the others to the right. */
   String markdown() {
     List<String> rule =
-        IntStream.range(0, header.size())
-            .mapToObj(i -> rows.stream().allMatch(row -> row.get(i).matches("\\d.*|–?")))
-            .map(isNumeric -> isNumeric ? "--:" : "---")
-            .toList();
+        IntStream.range(0, header.size()).mapToObj(i -> i == 0 ? "---" : "--:").toList();
     return Stream.concat(Stream.of(header, rule), rows.stream())
         .map(cells -> "| " + String.join(" | ", cells) + " |\n")
         .collect(joining());

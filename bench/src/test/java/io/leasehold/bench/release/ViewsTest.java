@@ -46,23 +46,16 @@ final class ViewsTest {
   }
 
   @Test
-  void blockGetsTheMergedTablesOfItsPart() {
-    Views views = new Views(Map.of("recipes", result("c1", TWO_TABLES)));
+  void figureCanNameItsTableOrListEachRow() {
+    String kills = "| Phase | Lost |\n| kill n1 | 4 (1 to 9) |\n| settle | 7 |\n| kill n2 | 0 |";
+    Views views =
+        new Views(Map.of("recipes", result("c1", TWO_TABLES), "fleet", result("c1", kills)));
 
-    assertThat(Pages.fill("Text\n<!-- results: recipes -->old<!-- end -->\nMore", views::render))
-        .isEqualTo(
-            """
-            Text
-            <!-- results: recipes -->
-
-            | Run | Store | Wait, ms | Ratio |
-            | --- | --- | --: | --: |
-            | `light` | a | 1.5 |  |
-            | `heavy` | a | 20 | 0.5 |
-
-            <!-- end -->
-            More""");
-    assertThatThrownBy(() -> views.render("waits")).hasMessageContaining("No saved result");
+    assertThat(views.render("recipes; heavy; a; Wait, ms")).isEqualTo("20");
+    assertThat(views.render("fleet; kill; Lost")).isEqualTo("4");
+    assertThat(views.render("fleet; each kill; Lost")).isEqualTo("4 / 0");
+    assertThatThrownBy(() -> views.render("waits; a; b")).hasMessageContaining("No saved result");
+    assertThatThrownBy(() -> views.render("recipes")).hasMessageContaining("is not PART");
   }
 
   @Test
@@ -94,8 +87,6 @@ final class ViewsTest {
     assertThat(views.render("two; a; Wait, ms")).isEqualTo("1.5");
     assertThat(views.render("later; a; Wait, ms")).isEqualTo("1.5<sup>a</sup>");
     assertThat(views.render("mark elsewhere")).isEqualTo("<sup>b</sup>");
-    assertThat(views.render("one later"))
-        .contains("| `one` | a | 1.5 |", "| `later` | a<sup>a</sup> | 1.5 |");
   }
 
   @Test
@@ -110,51 +101,33 @@ final class ViewsTest {
   }
 
   @Test
-  void summariesMarkTheRowsOfAnotherCommit() {
-    String row =
+  void headlineShowsPairedRatiosRatherThanThePeersMedians() {
+    String output =
         """
         ### 64 remote callers
 
-        | Store | Cycles/s | Ratio | Acquire p50, ms | p99, ms | CPU, µs each | JIT, % | Failures |
-        | leasehold | RATE |  | 1 | 2 | 3 | 4 | 0 |""";
-    String fleet =
-        """
-        | Phase | Took, s | Clients that lost a lease | Least validity left, s | All served after, s |
-        | kill n1 | 2.0 | 0 | 3.0 | 3.5 |""";
-    Map<String, Result> results = new LinkedHashMap<>();
-    results.put("new-cluster", result("c1", "| Store | Acquire p50, ms |\n| leasehold | 13 |"));
-    results.put(
-        "kill-loopback",
-        result("c2", "| Subject | Both acquire, s |\n| current | 1 |\n| etcd | 2 |"));
-    results.put("comparison", result("c2", row.replace("RATE", "100")));
-    results.put("tls-300", result("c2", fleet));
-    Views views = new Views(results);
+        | Store | Cycles/s | Ratio | Acquire p50, ms | Ratio |
+        | leasehold | 200 |  | 1 |  |
+        | etcd | 190 | 0.63 [0.49, 1.79] | 2 | 0.5 |
 
-    assertThat(views.render("headline"))
-        .contains("cycles/s<sup>a</sup> | 100 |", "p50, ms | 13 |", "acquire, s<sup>a</sup> | 1 |");
-    assertThat(views.render("latency")).contains("callers<sup>a</sup> | 1 /");
-    assertThat(views.render("fleets")).contains("`tls-300`<sup>a</sup> | kill n1 |");
+        ### 256 callers on the leader
 
-    results.put("comparison-short", result("c1", row.replace("RATE", "200")));
-    views = new Views(results);
+        | Store | Cycles/s | Ratio |
+        | leasehold | 900 |  |""";
+    Views views = new Views(Map.of("comparison-short", result("c1", output)));
 
-    assertThat(views.render("headline")).contains("cycles/s | 200 |");
-    assertThat(views.render("throughput")).contains("callers<sup>a</sup> | 100 |");
-  }
+    assertThat(Pages.fill("Text\n<!-- results: headline -->old<!-- end -->\nMore", views::render))
+        .isEqualTo(
+            """
+            Text
+            <!-- results: headline -->
 
-  @Test
-  void fleetsShowAPhaseBetweenScenariosOnlyIfItHadLosses() {
-    String output =
-        """
-        | Phase | Took, s | Clients that lost a lease | Least validity left, s | All served after, s |
-        | --- | --: | --: | --: | --: |
-        | settle | 1.0 | 0 | 4.0 |  |
-        | kill n1 | 2.0 | 0 | 3.0 | 3.5 |
-        | settle | 3.0 | 7 | 0.0 |  |""";
+            |  | Cycles/s | ÷ jgroups-raft | ÷ ZooKeeper | ÷ etcd |
+            | --- | --: | --: | --: | --: |
+            | 64 remote callers | 200 | – | – | 0.63 [0.49, 1.79] |
 
-    assertThat(new Views(Map.of("tls-300", result("c1", output))).render("fleets"))
-        .contains("| `tls-300` | kill n1 | 2.0 |", "| `tls-300` | settle | 3.0 | 7 |")
-        .doesNotContain("1.0");
+            <!-- end -->
+            More""");
   }
 
   private static Result result(String commit, String output) {
