@@ -9,7 +9,7 @@ import java.util.List;
 /**
  * The key and certificates in one TLS file. Exception messages give cause and remedy, not the path.
  */
-sealed interface Credentials permits PemCredentials, KeyStoreCredentials {
+public sealed interface Credentials permits PemCredentials, KeyStoreCredentials {
 
   String PASSWORD_REMEDY =
       "set leasehold.tls.password-file (--tls-password-file, TlsFiles.withPassword), or trusted-password-file for a trust store";

@@ -5,7 +5,7 @@ import java.time.Instant;
 import java.util.Optional;
 
 /** Lets a lasting warning be logged when it appears or changes, and then daily. Thread-safe. */
-final class DailyWarning {
+public final class DailyWarning {
 
   static final Duration INTERVAL = Duration.ofDays(1);
 
@@ -13,7 +13,7 @@ final class DailyWarning {
   private Instant loggedAt = Instant.MIN;
 
   /** Returns the current warning if it is to be logged now. */
-  synchronized Optional<String> due(Optional<String> warning, Instant now) {
+  public synchronized Optional<String> due(Optional<String> warning, Instant now) {
     if (warning.equals(logged) && now.isBefore(loggedAt.plus(INTERVAL))) {
       return Optional.empty();
     }

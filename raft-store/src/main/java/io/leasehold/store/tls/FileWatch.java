@@ -57,7 +57,7 @@ public final class FileWatch implements AutoCloseable {
   }
 
   /** Like {@link #start(Runnable)}, with a task that follows every poll. */
-  void start(Runnable changed, Runnable polled) {
+  public void start(Runnable changed, Runnable polled) {
     Runnable poll =
         () -> {
           pollOnce(changed);
@@ -118,7 +118,7 @@ public final class FileWatch implements AutoCloseable {
     repeated.set(true);
   }
 
-  boolean isStalled() {
+  public boolean isStalled() {
     PollState last = pollState;
     return last.inProgress && ticker.nanos() - last.sinceNanos > POLL_NANOS_MAX;
   }

@@ -37,7 +37,7 @@ public final class MemberTls implements AutoCloseable {
    * The delay before a failed reload is retried. Unchanged files become usable when their
    * permissions are fixed or their validity begins.
    */
-  static final long RELOAD_RETRY_NANOS = Duration.ofSeconds(5).toNanos();
+  public static final long RELOAD_RETRY_NANOS = Duration.ofSeconds(5).toNanos();
 
   private final StoreConfig config;
   private final TlsFiles files;
@@ -80,7 +80,7 @@ public final class MemberTls implements AutoCloseable {
     this.clientPort = RotatingContext.incoming(keys, clientTrust(), wallClock);
   }
 
-  static List<Path> watched(TlsFiles files) {
+  public static List<Path> watched(TlsFiles files) {
     List<Path> paths = new ArrayList<>(List.of(files.key(), files.certificates(), files.trusted()));
     files.password().flatMap(TlsPassword::file).ifPresent(paths::add);
     files.trustedPassword().flatMap(TlsPassword::file).ifPresent(paths::add);

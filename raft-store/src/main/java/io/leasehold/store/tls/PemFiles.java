@@ -36,7 +36,7 @@ import javax.net.ssl.X509TrustManager;
  * @param chain the node's certificate, then any intermediates
  * @param authorities the trusted CAs
  */
-record PemFiles(PrivateKey key, List<X509Certificate> chain, X509TrustManager authorities) {
+public record PemFiles(PrivateKey key, List<X509Certificate> chain, X509TrustManager authorities) {
 
   private static final int FILE_BYTES_MAX = 1024 * 1024;
 
@@ -49,12 +49,12 @@ record PemFiles(PrivateKey key, List<X509Certificate> chain, X509TrustManager au
     return new PemFiles(own.key, own.chain, readTrusted(files.trusted(), trustedPassword));
   }
 
-  static X509TrustManager readTrusted(Path file, char[] password) throws IOException {
+  public static X509TrustManager readTrusted(Path file, char[] password) throws IOException {
     return authorities(extract(file, password, Credentials::trusted));
   }
 
   /** Reads only the key and its chain. The result trusts nothing but its own certificate. */
-  static PemFiles readOwn(TlsFiles files) throws IOException {
+  public static PemFiles readOwn(TlsFiles files) throws IOException {
     char[] password = password(files.password());
     List<X509Certificate> chain =
         new ArrayList<>(extract(files.certificates(), password, Credentials::chain));

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  * The validity periods of a certificate, its intermediates and its CA. Other certificates in the
  * files are ignored, because trust bundles often contain expired CAs. Immutable.
  */
-final class Validity {
+public final class Validity {
 
   private static final Duration WARNED_BEFORE_MAX = Duration.ofDays(7);
 
@@ -75,7 +75,7 @@ final class Validity {
   }
 
   /** Returns the validity of this process' own files. */
-  static Validity of(PemFiles pem, TlsFiles files) {
+  public static Validity of(PemFiles pem, TlsFiles files) {
     return of(
         pem.chain(),
         "in " + files.certificates(),
@@ -137,17 +137,17 @@ final class Validity {
   }
 
   /** Returns the first expiry. */
-  Instant until() {
+  public Instant until() {
     return byExpiry.get(0).until();
   }
 
   /** Returns why peers reject the certificate. The JDK ignores the dates of a trusted CA. */
-  Optional<String> problem(Instant now) {
+  public Optional<String> problem(Instant now) {
     return chain.stream().flatMap(period -> period.problem(now).stream()).findFirst();
   }
 
   /** Returns the problem, or a warning about an expired CA or an {@link #upcoming} expiry. */
-  Optional<String> warning(Instant now) {
+  public Optional<String> warning(Instant now) {
     return problem(now)
         .or(() -> now.isAfter(until()) ? Optional.of(byExpiry.get(0).expired()) : upcoming(now));
   }

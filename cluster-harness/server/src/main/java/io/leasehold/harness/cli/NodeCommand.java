@@ -12,7 +12,7 @@ import io.leasehold.raft.Role;
 import io.leasehold.raft.RoleChoice;
 import io.leasehold.raft.Setting;
 import io.leasehold.raft.SettingValues;
-import io.leasehold.store.tls.HttpsCertificate;
+import io.leasehold.store.guard.HttpsCertificate;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.Optional;

@@ -8,7 +8,7 @@ import io.leasehold.harness.HostPort;
 import io.leasehold.harness.client.NodeClient;
 import io.leasehold.store.BackupReport;
 import io.leasehold.store.admin.BackupSender;
-import io.leasehold.store.tls.HttpsCertificate;
+import io.leasehold.store.guard.HttpsCertificate;
 import io.leasehold.testing.RecordedLog;
 import java.io.EOFException;
 import java.io.IOException;

@@ -9,7 +9,7 @@ import io.leasehold.harness.client.NodeClient;
 import io.leasehold.harness.wire.ReleaseAnswer;
 import io.leasehold.store.TlsFiles;
 import io.leasehold.store.guard.HandshakeAdmission;
-import io.leasehold.store.tls.HttpsCertificate;
+import io.leasehold.store.guard.HttpsCertificate;
 import io.leasehold.testing.RecordedLog;
 import io.vertx.core.http.HttpServerRequest;
 import java.io.IOException;

@@ -16,7 +16,7 @@ import io.leasehold.raft.RemoteLeases;
 import io.leasehold.raft.RemoteLeasesConfig;
 import io.leasehold.store.Member;
 import io.leasehold.store.admin.BackupSender;
-import io.leasehold.store.tls.HttpsCertificate;
+import io.leasehold.store.guard.HttpsCertificate;
 import io.leasehold.testing.FreePorts;
 import io.leasehold.testing.RecordedLog;
 import java.io.PrintWriter;

@@ -1,7 +1,13 @@
-package io.leasehold.store.tls;
+package io.leasehold.store.guard;
 
 import io.leasehold.store.TlsFiles;
 import io.leasehold.store.logging.QueuedLogger;
+import io.leasehold.store.tls.Credentials;
+import io.leasehold.store.tls.DailyWarning;
+import io.leasehold.store.tls.FileWatch;
+import io.leasehold.store.tls.MemberTls;
+import io.leasehold.store.tls.PemFiles;
+import io.leasehold.store.tls.Validity;
 import io.leasehold.text.Quoted;
 import io.leasehold.time.Ticker;
 import java.io.IOException;
@@ -22,7 +28,7 @@ import org.apache.ratis.thirdparty.io.grpc.util.AdvancedTlsX509KeyManager;
 
 /**
  * The key and certificate of the server's HTTPS port. Reloads changed files in the background.
- * Thread-safe.
+ * Thread-safe. It must stay in this package, because a released method of the server names it.
  */
 public final class HttpsCertificate implements AutoCloseable {
 
