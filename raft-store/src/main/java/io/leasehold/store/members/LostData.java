@@ -54,7 +54,8 @@ final class LostData {
             .toList();
     Set<String> names = members.stream().map(each -> each.member().id()).collect(toSet());
     // A waiting node does not learn of changes, and must not advise the recovery of a live cluster.
-    if (peers.stream().flatMap(peer -> peer.group().stream()).anyMatch(differsFrom(names))) {
+    if (peers.stream().flatMap(peer -> peer.group().stream()).anyMatch(differsFrom(names))
+        || peers.stream().anyMatch(LostData::serves)) {
       return Optional.empty();
     }
     List<ConfiguredMember> lost =
@@ -79,6 +80,11 @@ final class LostData {
             .formatted(
                 namesOf(lost),
                 namesOf(members.stream().filter(member -> !lost.contains(member)).toList())));
+  }
+
+  /** A member serves only with a leader, so a majority has its data. */
+  private static boolean serves(PeerInfo peer) {
+    return peer.condition().filter(condition -> condition.problem().isEmpty()).isPresent();
   }
 
   private static Predicate<RaftGroup> differsFrom(Set<String> names) {

@@ -156,13 +156,20 @@ final class ReplicaShutdown {
   private void leave() {
     Duration limit = Collections.min(List.of(ANNOUNCEMENT_LIMIT, config.closeTimeout()));
     CompletableFuture<Void> announced = membership.polls().announceStop(limit);
-    yieldLeadership();
+    boolean led = local.lead().isPresent();
+    if (led) {
+      yieldLeadership();
+    }
     try {
       announced.get(limit.toMillis(), TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (ExecutionException | TimeoutException e) {
       LOG.debug("node {}: the stop was not announced to all members", config.nodeId());
+    }
+    if (!led) {
+      // A silent leader prolongs that wait, and this node can be elected meanwhile.
+      yieldLeadership();
     }
   }
 

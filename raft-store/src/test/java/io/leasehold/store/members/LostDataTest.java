@@ -25,6 +25,7 @@ final class LostDataTest {
   private static final String NEW = "@" + "0".repeat(19) + "1";
 
   private final LostData lost = new LostData();
+  private Optional<String> problem = Optional.of("knows no leader");
 
   private static List<ConfiguredMember> members(int voters, int listeners) {
     return IntStream.rangeClosed(1, voters + listeners)
@@ -51,7 +52,7 @@ final class LostDataTest {
             isNew,
             Map.of(),
             Optional.empty(),
-            Optional.empty(),
+            Optional.of(new ReplicaCondition(0, problem)),
             Optional.empty(),
             Optional.empty()));
   }
@@ -90,6 +91,14 @@ final class LostDataTest {
     assertThat(advice(members)).contains("keep the directories of [n3]");
     lost.unanswered("n2");
     assertThat(advice(members)).isEqualTo("none");
+  }
+
+  @Test
+  void emptyCopyOfARunningMemberAdvisesNoRecovery() {
+    problem = Optional.empty();
+    answers(2, false, GROUP, members(2, 0));
+
+    assertThat(advice(members(2, 0))).isEqualTo("none");
   }
 
   @Test
