@@ -102,7 +102,7 @@ final class SingletonLog implements SingletonListener {
   public void releaseFailed(Throwable cause) {
     LOGGER.log(
         System.Logger.Level.WARNING,
-        "Lease release of singleton {0} was not confirmed, retrying in the background: {1}",
+        "Lease release of singleton {0} was not confirmed: {1}",
         name,
         String.valueOf(cause));
   }

@@ -15,12 +15,17 @@ final class PrometheusExampleTest {
   private static final String CONTEXT =
       """
       import com.sun.net.httpserver.HttpServer;
-      import io.leasehold.raft.SingletonMeters;
+      import io.leasehold.raft.*;
+      import io.leasehold.singleton.*;
       import io.micrometer.prometheusmetrics.*;
       import java.net.InetSocketAddress;
       import java.nio.charset.StandardCharsets;
       class Context {
-        io.leasehold.singleton.Singleton poller;
+        MemberConfig config;
+        io.leasehold.LeaseSettings settings;
+        SingletonTask task;
+        String host;
+        int port;
       """;
 
   @Test
