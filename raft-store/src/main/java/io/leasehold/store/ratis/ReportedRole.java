@@ -32,6 +32,8 @@ public record ReportedRole(Role role, Optional<String> leader, long term) {
   }
 
   /**
+   * Reads the server's role, as users should see it.
+   *
    * @param silenceMax how long a majority may be unresponsive
    */
   public static ReportedRole of(String node, Server server, Duration silenceMax) {
