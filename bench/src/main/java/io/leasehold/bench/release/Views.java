@@ -13,6 +13,7 @@ import java.util.Map;
 record Views(Map<String, Result> results) {
 
   private static final List<String> PEERS = List.of("jgroups", "zookeeper", "etcd");
+  private static final String HEADLINE_PART = "comparison-short";
   private static final String MARK = "mark ";
   private static final String EACH = "each ";
 
@@ -42,7 +43,7 @@ record Views(Map<String, Result> results) {
   List<String> parts(String view) {
     return switch (view) {
       case "conditions" -> List.of();
-      case "headline" -> List.of(headlinePart());
+      case "headline" -> List.of(HEADLINE_PART);
       default -> List.of(view.replaceFirst("^" + MARK, "").replaceFirst("; .*", ""));
     };
   }
@@ -102,18 +103,13 @@ record Views(Map<String, Result> results) {
     throw new IllegalArgumentException("No saved figure at " + address);
   }
 
-  /** The full comparison has the same rows, and stands in until the short one is measured. */
-  private String headlinePart() {
-    return results.containsKey("comparison-short") ? "comparison-short" : "comparison";
-  }
-
   /** Compares by paired ratios alone, since the stores' medians can point the other way. */
   private String headline() {
     List<List<String>> rows = new ArrayList<>();
-    for (Table table : result(headlinePart()).tables()) {
+    for (Table table : result(HEADLINE_PART).tables()) {
       if (table.title().matches("(1|64) (remote )?callers?( on [a-z ]+)?")) {
         List<String> row = new ArrayList<>();
-        row.add(table.title() + mark(headlinePart()));
+        row.add(table.title() + mark(HEADLINE_PART));
         row.add(table.cell("leasehold", "Cycles/s").orElseThrow());
         PEERS.forEach(peer -> row.add(table.cell(peer, "Ratio").orElse("–")));
         rows.add(row);

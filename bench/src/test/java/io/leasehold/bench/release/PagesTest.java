@@ -1,6 +1,5 @@
 package io.leasehold.bench.release;
 
-import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -30,18 +29,19 @@ final class PagesTest {
   }
 
   @Test
-  void defaultRunRenewsEveryFigureOfTheReadme() throws IOException {
+  void defaultRunRenewsEveryGeneratedFigure() throws IOException {
     Map<String, Result> results = new HashMap<>(Views.read(TOP.resolve(Measure.RESULTS)).results());
     List<String> defaults = Part.ALL.stream().filter(Part::isDefault).map(Part::name).toList();
-    results.putIfAbsent("comparison-short", requireNonNull(results.get("comparison")));
     results.replaceAll(
         (part, old) ->
             defaults.contains(part)
                 ? new Result(old.command(), "new", "m", old.run(), old.output())
                 : old);
 
-    assertThat(new Views(results).fill(Files.readString(TOP.resolve("README.md"))))
-        .contains("<!-- results: conditions -->commit `new`, on m<!-- end -->");
+    for (String page : Pages.ALL) {
+      assertThat(new Views(results).fill(Files.readString(TOP.resolve(page))))
+          .contains("<!-- results: conditions -->commit `new`, on m<!-- end -->");
+    }
   }
 
   @Test
