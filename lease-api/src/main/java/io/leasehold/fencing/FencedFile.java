@@ -13,19 +13,18 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.UnaryOperator;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
  * A file that stores its last writer's fencing token in an eight-byte header and rejects smaller
  * tokens. Writes are atomic, and durable on return. An existing text file has no such header, so
- * reads and writes fail with an {@link IOException} and leave it unchanged.
+ * reads and writes fail with an {@link IOException} and leave it unchanged; docs/fencing.md has the
+ * limits of this check.
  *
  * <p>Each write locks the sibling file {@code NAME.lock} and stages its data in {@code NAME.new},
  * so the file system must support locks. A process that pauses during a write blocks other writers
@@ -44,11 +43,6 @@ public final class FencedFile {
   private static final List<Lock> WRITING =
       Stream.<Lock>generate(ReentrantLock::new).limit(64).toList();
 
-  /**
-   * No token below this has a first byte that occurs in text. The providers' tokens are smaller.
-   */
-  private static final long LARGE_TOKEN = 1L << 56;
-
   private final Path file;
 
   /**
@@ -66,7 +60,12 @@ public final class FencedFile {
    * @throws IOException if the file cannot be read, or has no header
    */
   public Optional<byte[]> read() throws IOException {
-    return content(true).map(FencedFile::withoutToken);
+    Optional<FencedContent> content = content();
+    // A caller's own token can look like text, but every release creates the lock file first.
+    if (content.filter(FencedContent::startsWithUtf8Text).isPresent() && !hasLockFile()) {
+      throw startsWithText("create the empty file " + beside(".lock"));
+    }
+    return content.map(FencedContent::data);
   }
 
   /**
@@ -91,20 +90,17 @@ public final class FencedFile {
    */
   public void update(long token, UnaryOperator<byte[]> change) throws IOException {
     Tokens.requireValid(token);
-    boolean large = token >= LARGE_TOKEN;
-    if (!Files.exists(beside(".lock"))) {
-      // Check before creating the lock file, whose existence would make text pass as a header.
-      var unused = content(large);
+    if (!hasLockFile()) {
+      // Reject before creating the lock file, with which read() would take text for a header.
+      var unused = contentForWriter(token);
     }
     Lock writing = writing();
     writing.lock();
     try (FileChannel lockFile = FileChannel.open(beside(".lock"), CREATE, WRITE)) {
       WriterLock.acquire(lockFile);
-      Optional<byte[]> content = content(large);
-      Tokens.refuseStale(
-          token, content.map(all -> ByteBuffer.wrap(all).getLong()).orElse(Tokens.NONE));
-      byte[] data = change.apply(content.map(FencedFile::withoutToken).orElse(new byte[0]));
-      replace(ByteBuffer.allocate(Long.BYTES + data.length).putLong(token).put(data).flip());
+      Optional<FencedContent> content = contentForWriter(token);
+      byte[] data = change.apply(content.map(FencedContent::data).orElse(new byte[0]));
+      replace(FencedContent.encode(token, data));
     } finally {
       writing.unlock();
     }
@@ -117,46 +113,50 @@ public final class FencedFile {
     return WRITING.get(Math.floorMod(real.hashCode(), WRITING.size()));
   }
 
-  private static byte[] withoutToken(byte[] content) {
-    return Arrays.copyOfRange(content, Long.BYTES, content.length);
+  /**
+   * Reads the file, and checks that the token may replace it. A header that looks like text counts
+   * as a token only for a writer whose own token is large.
+   */
+  private Optional<FencedContent> contentForWriter(long token) throws IOException {
+    Optional<FencedContent> content = content();
+    if (token < FencedContent.LARGE_TOKEN
+        && content.filter(FencedContent::startsWithText).isPresent()) {
+      throw startsWithText("token " + token + " is stale");
+    }
+    Tokens.refuseStale(token, content.map(FencedContent::token).orElse(Tokens.NONE));
+    return content;
   }
 
-  /**
-   * Reads the file, and checks that it has a header. The format has no marker, and a caller's own
-   * large token can look like text. Every release creates the lock file before its first write, so
-   * such a token counts only if that file exists.
-   *
-   * @param mayHaveLargeToken false if the caller's own token shows that its tokens are smaller
-   */
-  private Optional<byte[]> content(boolean mayHaveLargeToken) throws IOException {
+  /** Reads the file, and rejects content that no token can produce. */
+  private Optional<FencedContent> content() throws IOException {
     try {
       byte[] all = Files.readAllBytes(file);
       if (all.length < Long.BYTES) {
-        throw noHeader("is too short");
+        throw new IOException(noHeader("is too short"));
       }
-      if (ByteBuffer.wrap(all).getLong() < Tokens.NONE) {
-        throw noHeader("starts with other data");
+      FencedContent content = new FencedContent(all);
+      if (content.token() < Tokens.NONE) {
+        throw new IOException(noHeader("starts with other data"));
       }
-      if (startsWithText(all) && !(mayHaveLargeToken && Files.exists(beside(".lock")))) {
-        throw noHeader("starts with text");
-      }
-      return Optional.of(all);
+      return Optional.of(content);
     } catch (NoSuchFileException unwritten) {
       return Optional.empty();
     }
   }
 
-  /** Whether the header has no ASCII control character, apart from tabs and line breaks. */
-  private static boolean startsWithText(byte[] content) {
-    return IntStream.range(0, Long.BYTES)
-        .map(i -> Byte.toUnsignedInt(content[i]))
-        .allMatch(c -> (c >= ' ' && c != 0x7F) || c == '\t' || c == '\n' || c == '\r');
+  private boolean hasLockFile() {
+    return Files.exists(beside(".lock"));
   }
 
-  private IOException noHeader(String cause) {
+  private IOException startsWithText(String ifOwn) {
     return new IOException(
-        "file %s, it has no fencing token header: %s; move it away, and write its data through FencedFile"
-            .formatted(cause, file));
+        "%s. If FencedFile did write it, with a token of 2^56 or more, keep it: %s"
+            .formatted(noHeader("starts with text"), ifOwn));
+  }
+
+  private String noHeader(String cause) {
+    return "file %s, it has no fencing token header: %s; move it away, and write its data through FencedFile"
+        .formatted(cause, file);
   }
 
   private void replace(ByteBuffer content) throws IOException {

@@ -9,6 +9,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -33,6 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class FencedFileTest {
 
   private static final byte[] DATA = {1, 2, 3};
+  private static final long TEXT_TOKEN = 0x61_61_61_61_61_61_61_62L;
 
   @TempDir private Path directory;
   private Path path = Path.of("");
@@ -167,7 +169,8 @@ final class FencedFileTest {
     "last run: never, UTF-8",
     "Überblick 2026, UTF-8",
     "Größe: 12 kB, UTF-8",
-    "Größe: 12 kB, ISO-8859-1",
+    "1234567€, UTF-8",
+    "last run: März, ISO-8859-1",
     "'a\tb\r\n1\t2\r\n', UTF-8",
     "last run: never, UTF-16"
   })
@@ -175,7 +178,7 @@ final class FencedFileTest {
     byte[] bytes = text.getBytes(charset);
     FencedFile file = new FencedFile(Files.write(path, bytes));
 
-    for (long token : new long[] {1, 1L << 53, Long.MAX_VALUE}) {
+    for (long token : new long[] {1, 1L << 53, (1L << 56) - 1}) {
       assertThatThrownBy(() -> file.update(token, data -> data))
           .isInstanceOf(IOException.class)
           .hasMessageContainingAll("no fencing token header", path.toString());
@@ -188,7 +191,16 @@ final class FencedFileTest {
     assertThat(path).hasBinaryContent(bytes);
   }
 
-  /** The first and last tokens of the backends, then nanoseconds since 1970 and the maximum. */
+  @Test
+  void textInAnotherEncodingIsNotOverwritten() throws IOException {
+    byte[] bytes = "Größe: 12 kB".getBytes(StandardCharsets.ISO_8859_1);
+    FencedFile file = new FencedFile(Files.write(path, bytes));
+
+    assertThatThrownBy(() -> file.write(1, DATA)).hasMessageContaining("no fencing token header");
+    assertThat(path).hasBinaryContent(bytes);
+  }
+
+  /** The first and last tokens of the backends, then nanoseconds since 1970 and larger ones. */
   @ParameterizedTest
   @ValueSource(
       longs = {
@@ -198,6 +210,7 @@ final class FencedFileTest {
         (1L << 53) + 1,
         0x00_61_61_61_61_61_61_61L,
         1_798_000_000_123_456_789L,
+        0x47_72_F6_DF_65_3A_20_31L, // text in ISO 8859-1, but not in UTF-8
         Long.MAX_VALUE
       })
   void releasedFormatIsReadAndWrittenEvenWithoutTheLockFile(long token) throws IOException {
@@ -211,16 +224,27 @@ final class FencedFileTest {
   }
 
   @Test
-  void ownTokenThatLooksLikeTextOpensBesideItsLockFile() throws IOException {
-    long token = 0x61_61_61_61_61_61_61_62L;
-    FencedFile file = new FencedFile(Files.write(path, withHeader(token)));
+  void ownTokenThatLooksLikeTextFencesWritersWithoutTheLockFile() throws IOException {
+    FencedFile file = new FencedFile(Files.write(path, withHeader(TEXT_TOKEN)));
+
+    assertThatThrownBy(() -> file.write(TEXT_TOKEN - 1, DATA))
+        .isInstanceOf(StaleTokenException.class);
+    assertThatThrownBy(() -> file.write(5, DATA)).hasMessageContaining("keep it: token 5 is stale");
+    assertThat(directory.resolve("report.lock")).doesNotExist();
+    file.update(TEXT_TOKEN + 1, data -> data);
+
+    assertThat(path).hasBinaryContent(withHeader(TEXT_TOKEN + 1));
+    assertThat(file.read()).hasValue(DATA);
+  }
+
+  @Test
+  void ownTokenThatLooksLikeTextIsReadBesideItsLockFile() throws IOException {
+    FencedFile file = new FencedFile(Files.write(path, withHeader(TEXT_TOKEN)));
+    assertThatThrownBy(file::read).hasMessageContainingAll("create the empty file", "report.lock");
+
     Files.createFile(directory.resolve("report.lock"));
 
     assertThat(file.read()).hasValue(DATA);
-    assertThatThrownBy(() -> file.write(token - 1, DATA)).isInstanceOf(StaleTokenException.class);
-    file.update(token + 1, data -> data);
-
-    assertThat(path).hasBinaryContent(withHeader(token + 1));
   }
 
   @Test
