@@ -2,6 +2,7 @@ package io.leasehold.raft.internal.remote;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.StringJoiner;
 import java.util.stream.Collectors;
 
 /** The latest connection failures, for error messages. Written on the strand. */
@@ -18,9 +19,13 @@ final class RecentFailures {
     if (failures.size() > ADDRESSES_MAX) {
       failures.remove(failures.keySet().iterator().next());
     }
+    Map<String, StringJoiner> byReason = new LinkedHashMap<>();
+    failures.forEach(
+        (at, why) ->
+            byReason.computeIfAbsent(why, any -> new StringJoiner(", ")).add(at.toString()));
     summary =
-        failures.entrySet().stream()
-            .map(each -> each.getKey() + ": " + each.getValue())
+        byReason.entrySet().stream()
+            .map(each -> each.getValue() + ": " + each.getKey())
             .collect(Collectors.joining(". "));
   }
 
@@ -29,7 +34,7 @@ final class RecentFailures {
     summary = "";
   }
 
-  /** Returns the failures with their addresses; empty if there are none. Thread-safe. */
+  /** Returns each reason once, after its addresses; empty if there are none. Thread-safe. */
   String summary() {
     return summary;
   }
