@@ -15,6 +15,7 @@ import io.leasehold.time.DurationText;
 import io.leasehold.time.ExecutorTimer;
 import io.leasehold.time.Timer;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
@@ -26,7 +27,6 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -105,39 +105,6 @@ public final class Singleton implements AutoCloseable {
     }
   }
 
-  private final class Statistics implements SingletonStatistics {
-    @Override
-    public long taskStarts() {
-      return counts.starts.get();
-    }
-
-    @Override
-    public long taskFailures() {
-      return counts.failures.get();
-    }
-
-    @Override
-    public boolean failing() {
-      return latestRunIs(SingletonStateMachine::isFailing);
-    }
-
-    @Override
-    public boolean stuck() {
-      return latestRunIs(SingletonStateMachine::isStuck);
-    }
-
-    @Override
-    public boolean waiting() {
-      // A started singleton's run is closed only if its provider is.
-      return isStarted() && latestRunIs(it -> it.isWaiting() || it.state() == State.CLOSED);
-    }
-
-    private boolean latestRunIs(Predicate<SingletonStateMachine> condition) {
-      Run current = run;
-      return current != null && condition.test(current.stateMachine);
-    }
-  }
-
   /** The state of a singleton on this node. */
   public enum State {
     /** Waiting for the lease. */
@@ -182,7 +149,8 @@ public final class Singleton implements AutoCloseable {
    * @since release 6
    */
   public SingletonStatistics statistics() {
-    return new Statistics();
+    return new LiveStatistics(
+        counts, this::isStarted, () -> Optional.ofNullable(run).map(it -> it.stateMachine));
   }
 
   /** Returns the local state without blocking. */
