@@ -5,53 +5,23 @@ import static io.leasehold.harness.run.Runs.await;
 import static io.leasehold.harness.run.Runs.send;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leasehold.Lease;
 import io.leasehold.LeaseStatus;
-import io.leasehold.harness.process.FreePorts;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests when {@code run --at-least} gives up its lease. */
 @EnabledOnOs(OS.LINUX)
-final class RunAtLeastIT {
-
-  private static RunMember member;
-
-  @TempDir Path directory;
-  private Runs runs;
-
-  @BeforeAll
-  static void startMember(@TempDir Path data) {
-    member = new RunMember(data, FreePorts.find(1).get(0));
-  }
-
-  @AfterAll
-  static void stopMember() {
-    member.close();
-  }
-
-  @BeforeEach
-  void prepare() {
-    runs = new Runs(member.port(), directory);
-  }
-
-  @AfterEach
-  void killProcesses() {
-    runs.close();
-  }
+final class RunAtLeastIT extends RunTestBase {
 
   @ParameterizedTest
   @ValueSource(strings = {"--value=plain", "--permits=1"})
@@ -82,13 +52,18 @@ final class RunAtLeastIT {
 
   @Test
   void waiterRunsOnceTheDurationHasPassed() throws Exception {
-    long startNanos = System.nanoTime();
+    Lease blocker = member.hold(runs.lease());
     CompletableFuture<Integer> first =
         runs.run("--wait=1m", "--ttl=1h", "--at-least=2s", "sh", "-c", job(), directory.toString());
-    awaitEndOfJob();
+    awaitWaiters(1);
+    CompletableFuture<Integer> second = runs.run("--wait=1m", "true");
+    awaitWaiters(2);
+    // Both are connected, so their start cannot use up the duration.
+    long startNanos = System.nanoTime();
 
-    assertThat(runs.run("--wait=1m", "true").join()).isZero();
+    blocker.release().toCompletableFuture().join();
 
+    assertThat(second.join()).isZero();
     assertThat(Duration.ofNanos(System.nanoTime() - startNanos))
         .isGreaterThanOrEqualTo(Duration.ofSeconds(2));
     assertThat(first.join()).isEqualTo(7);
@@ -139,6 +114,10 @@ final class RunAtLeastIT {
   /** Returns a script that records its process id in the directory {@code $0}, and fails. */
   private static String job() {
     return "cd \"$0\"; echo $$ > next; mv next pid; exit 7";
+  }
+
+  private void awaitWaiters(int count) {
+    await().until(() -> member.status(runs.lease()).orElseThrow().waiters() == count);
   }
 
   private void awaitEndOfJob() throws Exception {

@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.leasehold.LeaseStatus;
-import io.leasehold.harness.process.FreePorts;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -18,20 +17,15 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests what a real command receives from {@code run}: arguments, streams and signals. */
 @EnabledOnOs(OS.LINUX)
-final class RunIT {
+final class RunIT extends RunTestBase {
 
   /** Prints the name of each signal until the end of its input. SIGTSTP also suspends it. */
   private static final String SIGNAL_PRINTER =
@@ -41,31 +35,6 @@ final class RunIT {
       print "ready\\n";
       1 until select($input = "\\1", undef, undef, 0.01) > 0;
       """;
-
-  private static RunMember member;
-
-  @TempDir Path directory;
-  private Runs runs;
-
-  @BeforeAll
-  static void startMember(@TempDir Path data) {
-    member = new RunMember(data, FreePorts.find(1).get(0));
-  }
-
-  @AfterAll
-  static void stopMember() {
-    member.close();
-  }
-
-  @BeforeEach
-  void prepare() {
-    runs = new Runs(member.port(), directory);
-  }
-
-  @AfterEach
-  void killProcesses() {
-    runs.close();
-  }
 
   @Test
   void commandGetsItsArgumentsDescriptorsAndTokenAndRunIsSilent() throws Exception {

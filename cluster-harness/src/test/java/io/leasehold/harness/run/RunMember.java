@@ -4,6 +4,7 @@ import static io.leasehold.harness.run.Runs.WAIT_LIMIT;
 import static io.leasehold.harness.run.Runs.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leasehold.Lease;
 import io.leasehold.LeaseSettings;
 import io.leasehold.LeaseStatus;
 import io.leasehold.harness.process.FreePorts;
@@ -50,6 +51,12 @@ final class RunMember implements AutoCloseable {
 
   List<LeaseStatus> startingWith(String prefix) {
     return leases.inspector().listPrefix(prefix, "", 100).toCompletableFuture().join();
+  }
+
+  Lease hold(String name) {
+    Lease lease = leases.lease(LeaseSettings.of(name, "blocker", WAIT_LIMIT));
+    assertThat(lease.acquire()).succeedsWithin(WAIT_LIMIT).isEqualTo(true);
+    return lease;
   }
 
   void revoke(String lease, String reason) {

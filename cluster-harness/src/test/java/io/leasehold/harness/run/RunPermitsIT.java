@@ -6,27 +6,20 @@ import static java.util.stream.Collectors.toMap;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.LeaseStatus;
-import io.leasehold.harness.process.FreePorts;
 import io.leasehold.raft.RemoteLeasesConfig;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Tests {@code run --permits} with real commands. */
 @EnabledOnOs(OS.LINUX)
-final class RunPermitsIT {
+final class RunPermitsIT extends RunTestBase {
 
   /** Writes its Leasehold variables to the file $0, and exits 7 once that file is deleted. */
   private static final String HOLDER =
@@ -35,31 +28,6 @@ final class RunPermitsIT {
       while [ -e "$0" ]; do sleep 0.05; done
       exit 7
       """;
-
-  private static RunMember member;
-
-  @TempDir Path directory;
-  private Runs runs;
-
-  @BeforeAll
-  static void startMember(@TempDir Path data) {
-    member = new RunMember(data, FreePorts.find(1).get(0));
-  }
-
-  @AfterAll
-  static void stopMember() {
-    member.close();
-  }
-
-  @BeforeEach
-  void prepare() {
-    runs = new Runs(member.port(), directory);
-  }
-
-  @AfterEach
-  void killProcesses() {
-    runs.close();
-  }
 
   @Test
   void twoCommandsRunAndTheThirdGetsTheSlotThatBecomesFree() throws IOException {

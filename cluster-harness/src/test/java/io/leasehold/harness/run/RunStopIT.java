@@ -12,9 +12,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.MethodOrderer.OrderAnnotation;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
@@ -26,9 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests that {@code run} stops all processes of a real command before the next holder starts. */
 @EnabledOnOs(OS.LINUX)
 @TestMethodOrder(OrderAnnotation.class)
-final class RunStopIT {
-
-  private static RunMember member;
+final class RunStopIT extends RunTestBase {
 
   /**
    * A {@code run} whose cluster is unreachable. It starts before all tests, so that its connection
@@ -38,14 +34,6 @@ final class RunStopIT {
 
   private record EarlyRun(int port, Runs runs, CompletableFuture<Integer> exitCode) {}
 
-  @TempDir Path directory;
-  private Runs runs;
-
-  @BeforeAll
-  static void startMember(@TempDir Path data) {
-    member = new RunMember(data, FreePorts.find(1).get(0));
-  }
-
   @BeforeAll
   static void startEarlyRun(@TempDir Path directory) {
     int latePort = FreePorts.find(1).get(0);
@@ -54,19 +42,8 @@ final class RunStopIT {
   }
 
   @AfterAll
-  static void stopMember() {
+  static void stopEarlyRun() {
     early.runs().close();
-    member.close();
-  }
-
-  @BeforeEach
-  void prepare() {
-    runs = new Runs(member.port(), directory);
-  }
-
-  @AfterEach
-  void killProcesses() {
-    runs.close();
   }
 
   @Test
