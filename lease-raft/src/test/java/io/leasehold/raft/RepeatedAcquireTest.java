@@ -171,6 +171,20 @@ final class RepeatedAcquireTest {
   }
 
   @Test
+  void grantThatIsRevokedBeforeItsWaiterLearnsOfItIsIdleForAtMostOneTtl() {
+    Hold first = done(ask(n1, "a", ZERO)).orElseThrow();
+    ask(n1, "b", WAIT).cancel(false);
+    assertThat(done(n1.release(PRINTER, first.id()))).isTrue();
+    members.revoke(members.lease().orElseThrow().token(), false);
+
+    assertThat(done(ask(n2, "b", ZERO))).isEmpty();
+    members.advance(2_000);
+    assertThat(done(ask(n2, "c", ZERO))).isEmpty();
+    members.advance(1_000);
+    assertThat(done(ask(n2, "c", ZERO))).isPresent();
+  }
+
+  @Test
   void onlyANewSessionNeedsAdmission() {
     RuntimeException full = new IllegalStateException();
     var overLimit = new RepeatableRequest(id("a").requestId(), () -> failedFuture(full));

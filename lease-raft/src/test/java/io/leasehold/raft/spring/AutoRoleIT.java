@@ -2,6 +2,7 @@ package io.leasehold.raft.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
 import static org.assertj.core.api.InstanceOfAssertFactories.LIST;
 import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 import static org.awaitility.Awaitility.await;
@@ -92,6 +93,11 @@ final class AutoRoleIT {
     Singleton onMember = singleton(third.getBean(LeaseProvider.class), "n3");
     long first = token(onMember);
     Singleton onClient = singleton(client.getBean(LeaseProvider.class), "n4");
+    third.getBeanFactory().registerSingleton("orders", onMember);
+    assertThat(status(third))
+        .extractingByKey("singletons", LIST)
+        .extracting("name", "state")
+        .containsExactly(tuple("orders", "RUNNING"));
     assertThat(status(member))
         .containsEntry("role", "member")
         .extractingByKey("cluster")
