@@ -131,7 +131,9 @@ final class ServerArchiveIT {
     }
     members.forEach((member, client) -> member.awaitReady(client::isHealthy));
 
-    shell(home, steps.get(3).strip() + " > output").awaitSuccessfulExit();
+    // A cold JVM's first request can time out on a busy machine.
+    shell(home, "export LEASEHOLD_REQUEST_TIMEOUT=30s\n" + steps.get(3).strip() + " > output")
+        .awaitSuccessfulExit();
     assertThat(home.resolve("output")).hasContent("I hold the lease");
   }
 
