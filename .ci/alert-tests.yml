@@ -580,7 +580,7 @@ tests:
               summary: "No instance of singleton poller is running, or none can be scraped"
               remedy: &SingletonInstancesGone "Start the instances, or fix the scrape. If the singleton was retired or renamed, silence this alert for its name for seven days."
 
-  - name: a singleton's task throws at once on every instance, until it is repaired
+  - name: a singleton's task throws immediately on every instance, until it is fixed
     interval: 1m
     input_series:
       - series: 'leasehold_singleton_running{singleton="poller", instance="a"}'

@@ -30,11 +30,11 @@ final class SingletonMetersTest {
   private final VirtualTime time = new VirtualTime();
   private final InMemoryCluster cluster = InMemoryCluster.onVirtualTime(time);
   private final MeterRegistry registry = new SimpleMeterRegistry();
-  private final CompletableFuture<Void> repaired = new CompletableFuture<>();
+  private final CompletableFuture<Void> fixed = new CompletableFuture<>();
 
   @AfterEach
   void close() {
-    repaired.complete(null);
+    fixed.complete(null);
     cluster.close();
   }
 
@@ -62,8 +62,8 @@ final class SingletonMetersTest {
     return ended;
   }
 
-  private CompletableFuture<Void> failUntilRepaired(SingletonContext context) throws IOException {
-    if (!repaired.isDone()) {
+  private CompletableFuture<Void> failUntilFixed(SingletonContext context) throws IOException {
+    if (!fixed.isDone()) {
       throw new IOException("planned");
     }
     return untilCancelled(context);
@@ -139,7 +139,7 @@ final class SingletonMetersTest {
   void taskThatAlwaysThrowsIsFailingAtEveryScrapeOfEveryInstance(int retrySeconds) {
     Duration retry = Duration.ofSeconds(retrySeconds);
     List<String> nodes = List.of("a", "b", "c");
-    nodes.forEach(node -> start(node, retry, this::failUntilRepaired));
+    nodes.forEach(node -> start(node, retry, this::failUntilFixed));
     assertThat(nodes).map(node -> value(node, "failing")).containsOnly(0.0);
     time.advance(retry.multipliedBy(3));
 
@@ -152,10 +152,10 @@ final class SingletonMetersTest {
 
   @Test
   void failingEndsOnTheHolderAndTheWaiterAMinuteAfterTheRetry() {
-    start("a", RETRY, this::failUntilRepaired);
-    start("b", RETRY, this::failUntilRepaired);
+    start("a", RETRY, this::failUntilFixed);
+    start("b", RETRY, this::failUntilFixed);
     time.advance(Duration.ofSeconds(30));
-    repaired.complete(null);
+    fixed.complete(null);
     time.advance(Duration.ofSeconds(55));
     assertThat(value("a", "failing") + value("b", "failing")).isEqualTo(2);
     time.advance(Duration.ofSeconds(12));
@@ -166,10 +166,10 @@ final class SingletonMetersTest {
 
   @Test
   void failingEndsWhenTheTaskReturns() {
-    start("a", RETRY, context -> repaired.isDone() ? repaired : failUntilRepaired(context));
+    start("a", RETRY, context -> fixed.isDone() ? fixed : failUntilFixed(context));
     time.advance(Duration.ofSeconds(30));
     assertThat(value("a", "failing")).isOne();
-    repaired.complete(null);
+    fixed.complete(null);
     time.advance(Duration.ofSeconds(7));
 
     assertThat(value("a", "failing")).isZero();
@@ -177,7 +177,7 @@ final class SingletonMetersTest {
 
   @Test
   void failingEndsWhenTheSingletonStops() {
-    Singleton a = start("a", RETRY, this::failUntilRepaired);
+    Singleton a = start("a", RETRY, this::failUntilFixed);
     time.advance(Duration.ofSeconds(30));
     assertThat(value("a", "failing")).isOne();
     var unused = a.stop();
@@ -187,14 +187,14 @@ final class SingletonMetersTest {
 
   @Test
   void taskIsStuckAfterATtlEvenIfItsSingletonIsClosed() {
-    Singleton a = start("a", RETRY, context -> repaired);
+    Singleton a = start("a", RETRY, context -> fixed);
     start("b", RETRY, SingletonMetersTest::untilCancelled);
     var unused = a.shutdown();
     assertRaisedFor(TTL, "a");
     assertRaisedFor(TTL, "a", "stuck");
     assertThat(raised("b")).containsExactly("started", "waiting");
 
-    repaired.complete(null);
+    fixed.complete(null);
     assertRaisedFor(TTL, "a");
   }
 

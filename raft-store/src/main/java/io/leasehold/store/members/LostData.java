@@ -20,19 +20,19 @@ import org.apache.ratis.protocol.RaftGroupId;
 final class LostData {
 
   /** The latest description of each other member that responds, by name. */
-  private final Map<String, PeerInfo> answers = new ConcurrentHashMap<>();
+  private final Map<String, PeerInfo> responses = new ConcurrentHashMap<>();
 
-  void answered(PeerInfo answer) {
-    answers.put(PeerIdentity.nameOf(answer.peer()), answer);
+  void answered(PeerInfo response) {
+    responses.put(PeerIdentity.nameOf(response.peer()), response);
   }
 
   void unanswered(String member) {
-    answers.remove(member);
+    responses.remove(member);
   }
 
   /** Forgets former members. */
   void retain(Collection<String> members) {
-    answers.keySet().retainAll(members);
+    responses.keySet().retainAll(members);
   }
 
   /**
@@ -45,11 +45,11 @@ final class LostData {
    */
   Optional<String> advice(
       List<ConfiguredMember> members, String self, boolean isNew, RaftGroupId group) {
-    if (!isNew && answers.values().stream().noneMatch(PeerInfo::newcomer)) {
+    if (!isNew && responses.values().stream().noneMatch(PeerInfo::newcomer)) {
       return Optional.empty();
     }
     List<PeerInfo> peers =
-        answers.values().stream()
+        responses.values().stream()
             .filter(peer -> peer.groupId().equals(Optional.of(group)))
             .toList();
     Set<String> names = members.stream().map(each -> each.member().id()).collect(toSet());

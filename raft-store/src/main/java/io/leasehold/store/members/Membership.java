@@ -66,7 +66,7 @@ public final class Membership implements AutoCloseable {
   private final PlannedStops stops;
   private final LostData lostData = new LostData();
   private String loggedMembers = "";
-  private Optional<String> loggedLoss = Optional.empty();
+  private Optional<String> loggedDataLoss = Optional.empty();
   private volatile boolean closed;
 
   /** The local Raft server. */
@@ -280,7 +280,7 @@ public final class Membership implements AutoCloseable {
   }
 
   private String otherDirectory(String name, PeerInfo answer) {
-    if (loss().isPresent()) {
+    if (dataLoss().isPresent()) {
       return ReplacementAdvice.ABOUT_OTHER_WITHOUT_MAJORITY;
     }
     return advice.aboutOther(
@@ -385,7 +385,7 @@ public final class Membership implements AutoCloseable {
     if (roster.isMember()) {
       logMembers();
     } else if (!before) {
-      loggedLoss = loss();
+      loggedDataLoss = dataLoss();
       LOG.warn("node {} is waiting: {}", config.nodeId(), notAMember());
     } else if (!local.division().getInfo().isLeader() && !local.isToStay()) {
       listener.dismissed();
@@ -393,15 +393,15 @@ public final class Membership implements AutoCloseable {
   }
 
   /** Logs that too much data is lost, which a node may learn long after its start. */
-  synchronized void logLoss() {
-    Optional<String> loss = loss();
-    if (!loss.equals(loggedLoss)) {
-      loggedLoss = loss;
+  synchronized void logDataLoss() {
+    Optional<String> loss = dataLoss();
+    if (!loss.equals(loggedDataLoss)) {
+      loggedDataLoss = loss;
       loss.ifPresent(why -> LOG.warn("node {} is waiting: {}", config.nodeId(), why));
     }
   }
 
-  private Optional<String> loss() {
+  private Optional<String> dataLoss() {
     return lostData.advice(
         roster.configured(), config.nodeId(), predecessor().isPresent(), groupId());
   }
@@ -462,7 +462,7 @@ public final class Membership implements AutoCloseable {
   }
 
   private String notAMember() {
-    return loss().orElseGet(() -> advice.aboutSelf(config.self(), predecessor()));
+    return dataLoss().orElseGet(() -> advice.aboutSelf(config.self(), predecessor()));
   }
 
   public MemberWatch watch() {

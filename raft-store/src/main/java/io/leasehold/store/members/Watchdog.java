@@ -69,7 +69,7 @@ public final class Watchdog {
   }
 
   private void logMembership() {
-    membership.logLoss();
+    membership.logDataLoss();
     twoVotersLog
         .check(roster.isMember() ? roster.voters() : List.of())
         .ifPresent(warning -> LOG.warn("node {}: {}", config.nodeId(), warning));

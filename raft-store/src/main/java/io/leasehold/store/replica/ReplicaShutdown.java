@@ -100,7 +100,7 @@ final class ReplicaShutdown {
     // Stop even if the error was already known, because an earlier stop may have failed.
     if (stopped.compareAndSet(false, true)) {
       try {
-        announceStop(errors.reason().orElse(why));
+        stopServing(errors.reason().orElse(why));
         stopServer();
       } catch (Error e) {
         stopped.set(false);
@@ -118,7 +118,7 @@ final class ReplicaShutdown {
       return;
     }
     try {
-      announceStop(why);
+      stopServing(why);
       Threads.daemon("leasehold-" + config.nodeId() + "-stop", this::stopServer).start();
     } catch (Error e) {
       stopped.set(false);
@@ -126,7 +126,7 @@ final class ReplicaShutdown {
     }
   }
 
-  private void announceStop(String why) {
+  private void stopServing(String why) {
     LOG.error("node {} stops serving: {}", config.nodeId(), why);
     reads.close(why);
     watchers.stopped(why);

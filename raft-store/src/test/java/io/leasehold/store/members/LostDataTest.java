@@ -36,7 +36,7 @@ final class LostDataTest {
         .toList();
   }
 
-  private void answers(int node, boolean isNew, RaftGroupId group, List<ConfiguredMember> known) {
+  private void responds(int node, boolean isNew, RaftGroupId group, List<ConfiguredMember> known) {
     List<RaftPeer> peers =
         known.stream().map(each -> RaftPeer.newBuilder().setId(each.peer()).build()).toList();
     lost.answered(
@@ -75,7 +75,7 @@ final class LostDataTest {
   void adviceDependsOnWhoStillHasData(int voters, int listeners, int wiped, String expected) {
     List<ConfiguredMember> members = members(voters, listeners);
     for (int node = 2; node <= members.size(); node++) {
-      answers(node, node <= wiped, GROUP, members);
+      responds(node, node <= wiped, GROUP, members);
     }
 
     assertThat(advice(members)).contains(expected);
@@ -84,8 +84,8 @@ final class LostDataTest {
   @Test
   void unresponsiveMemberMayHaveItsData() {
     List<ConfiguredMember> members = members(3, 0);
-    answers(2, true, GROUP, members);
-    answers(3, true, GROUP, members);
+    responds(2, true, GROUP, members);
+    responds(3, true, GROUP, members);
 
     lost.unanswered("n3");
     assertThat(advice(members)).contains("keep the directories of [n3]");
@@ -96,22 +96,22 @@ final class LostDataTest {
   @Test
   void emptyCopyOfARunningMemberAdvisesNoRecovery() {
     problem = Optional.empty();
-    answers(2, false, GROUP, members(2, 0));
+    responds(2, false, GROUP, members(2, 0));
 
     assertThat(advice(members(2, 0))).isEqualTo("none");
   }
 
   @Test
   void outdatedMembershipGivesNoAdvice() {
-    answers(2, true, GROUP, members(3, 0));
-    answers(3, false, GROUP, members(5, 0));
+    responds(2, true, GROUP, members(3, 0));
+    responds(3, false, GROUP, members(5, 0));
 
     assertThat(advice(members(3, 0))).isEqualTo("none");
   }
 
   @Test
   void nodeOfAnotherClusterDoesNotCount() {
-    answers(2, true, RaftGroupId.valueOf(new UUID(2, 2)), members(3, 0));
+    responds(2, true, RaftGroupId.valueOf(new UUID(2, 2)), members(3, 0));
 
     assertThat(advice(members(3, 0))).isEqualTo("none");
   }
