@@ -134,7 +134,8 @@ public final class RaftLeases implements LeaseProvider {
    */
   public static RaftLeases startSingleNode(Path dataDirectory) {
     requireServerLibraries();
-    return builder(SingleNodeConfig.of(dataDirectory)).closeOnJvmShutdown().start();
+    return SingleNodeConfig.start(
+        dataDirectory, config -> builder(config).closeOnJvmShutdown().start());
   }
 
   /**

@@ -3,11 +3,13 @@ package io.leasehold.raft;
 import io.leasehold.store.Member;
 import io.leasehold.store.StoreStartException;
 import java.io.IOException;
+import java.net.BindException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Function;
 
 /** The configuration of a development store: one member on a free loopback port. */
 final class SingleNodeConfig {
@@ -17,7 +19,25 @@ final class SingleNodeConfig {
   /** Covers the first election in a cold JVM on a busy machine. */
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
 
+  private static final int ATTEMPTS = 5;
+
   private SingleNodeConfig() {}
+
+  /**
+   * Starts a node with such a configuration. Another socket can take the port before the node binds
+   * it, and the caller cannot choose one, so that failure is retried on another port.
+   */
+  static <T> T start(Path dataDirectory, Function<MemberConfig, T> starter) {
+    for (int attempt = 1; ; attempt++) {
+      try {
+        return starter.apply(of(dataDirectory));
+      } catch (StoreStartException e) {
+        if (attempt == ATTEMPTS || !(e.getCause() instanceof BindException)) {
+          throw e;
+        }
+      }
+    }
+  }
 
   static MemberConfig of(Path dataDirectory) {
     Member self = new Member("n1", HOST, freePort());
