@@ -12,12 +12,16 @@ import java.net.ServerSocket;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
 import org.apache.ratis.thirdparty.com.google.common.base.Throwables;
+import org.apache.ratis.thirdparty.io.netty.channel.unix.Errors.NativeIoException;
 
 /** Explains start failures. Advises deleting data only for positively identified corruption. */
 public final class StartFailures {
 
   static final String CHECK_DEPENDENCIES =
       "a class failed to load or link; compare the application's dependency versions with docs/embedding.md";
+
+  /** The error number on Linux. */
+  private static final int EADDRINUSE = 98;
 
   private StartFailures() {}
 
@@ -75,6 +79,9 @@ public final class StartFailures {
         return explained;
       } else if (each instanceof BindException) {
         return cannotListen(config, each);
+      } else if (each instanceof NativeIoException io && io.expectedErr() == -EADDRINUSE) {
+        // Netty's epoll transport throws no BindException.
+        return cannotListen(config, new BindException(io.getMessage()).initCause(io));
       }
     }
     Path root = Layout.root(config);
