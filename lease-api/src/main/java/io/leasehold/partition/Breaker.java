@@ -6,6 +6,12 @@ import java.util.stream.IntStream;
  * A circuit breaker for one worker's share. It opens if all tasks here keep failing while the other
  * workers can take over. One successful task shows that the worker is not at fault. Not
  * thread-safe.
+ *
+ * <p>The breaker opens after three failures in a row, also if the share is a single partition.
+ * After two {@linkplain WorkerClock#grace grace periods}, each a TTL plus 1.2 retry intervals, the
+ * worker tries one partition again, along with any free ones. Each failed attempt doubles the wait,
+ * up to 16 grace periods. A task succeeds by returning, or by {@linkplain TaskHistory#isSuccess
+ * running long enough}.
  */
 final class Breaker {
 

@@ -6,6 +6,15 @@ import java.time.Duration;
  * Limits the load of a large group whose partitions are free. Every grant is an event for every
  * worker that watches the partitions, so an unpaced start can delay renewals until leases are lost.
  * Not thread-safe.
+ *
+ * <p>One pause lasts 200 ms per full 1,000 partitions. A new group waits for two pauses, or for up
+ * to ten while workers keep arriving. A worker that arrives after the first grant waits for up to
+ * six pauses while the others start their shares. Free partitions are adopted 4 s later per full
+ * 1,000 partitions.
+ *
+ * <p>A new group of at least 1,000 partitions avoids the events through a {@link Founding} if
+ * partitions times workers exceeds 50,000. Late workers still receive them, as do the workers of a
+ * running group that has lost its leases.
  */
 final class ColdStart {
 

@@ -12,6 +12,16 @@ import java.util.List;
  * the workers' registrations and starts its share. Afterwards the founders read the partitions'
  * holders, staggered by rank. If their plans differ, some partitions stay free until that read.
  * Only {@link #isActive} is thread-safe.
+ *
+ * <p>Until a founder has read the holders:
+ *
+ * <ul>
+ *   <li>It counts the other workers' partitions as unassigned, but does not report them as unowned.
+ *   <li>When a worker joins or leaves, it assumes that every worker holds its assigned share. If
+ *       some shares have not started yet, partitions can stay free or move a second time.
+ *   <li>It neither adopts free partitions nor gives up its share. If it loses its registration, it
+ *       starts no task.
+ * </ul>
  */
 final class Founding {
 

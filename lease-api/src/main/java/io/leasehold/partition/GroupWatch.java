@@ -19,6 +19,8 @@ import org.jspecify.annotations.Nullable;
  * A watch of a group's leases that repairs itself. An {@link Error} can drop an event, so each
  * audit compares one page of the store with the events so far. If a difference remains until the
  * next audit, the watch starts again. Confined to the worker's event queue after {@link #open}.
+ *
+ * <p>The worker requests one audit per TTL.
  */
 final class GroupWatch implements Subscription {
 

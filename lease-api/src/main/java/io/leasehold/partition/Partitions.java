@@ -50,6 +50,10 @@ import org.jspecify.annotations.Nullable;
  * <name>/}, computes the same assignment, and competes for its {@code <name>/partitions/<n>}. The
  * oldest worker's count applies; a worker with another count holds nothing and logs a warning.
  *
+ * <p>Listings can show two more leases. A worker holds {@code <name>/failing/<id>} while all its
+ * tasks fail. It briefly holds {@code <name>/present/<id>} when another worker joins with the same
+ * owner, so that the group does not mistake that join for a restart after a crash.
+ *
  * @since release 3
  */
 public final class Partitions implements AutoCloseable {

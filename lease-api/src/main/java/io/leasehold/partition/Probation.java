@@ -18,6 +18,11 @@ import org.jspecify.annotations.Nullable;
  * <p>A crash loop is suspected if the previous worker with the newcomer's owner does not
  * {@linkplain LeaseNames#present confirm that it is alive}, or if the registrations of two workers
  * have recently expired soon after joining. Not thread-safe.
+ *
+ * <p>In the first case, the probation lasts two TTLs. The second case counts registrations that
+ * expired in the last ten minutes, within six TTLs of joining. The newcomer must then stay
+ * registered one TTL longer than those workers lasted. Only this case detects a process whose owner
+ * changes with each restart. A restart after a graceful leave is an ordinary join.
  */
 final class Probation {
 

@@ -18,6 +18,10 @@ import java.util.function.IntFunction;
  * Detects when another worker has queued for a partition that this worker offers to hand over.
  * Watches do not report waiters, so this class polls with exponential back-off. Confined to the
  * worker's event queue.
+ *
+ * <p>The polls limit the rate of moves: a group of W workers moves up to about 25,000 / W
+ * partitions a second. Each holder is allowed at least four polls a second. At that rate only one
+ * is in flight, so the holder reaches it only while a poll takes under 250 ms.
  */
 final class Successors {
 

@@ -62,7 +62,9 @@ final class TaskHistory {
 
   /**
    * Returns whether this worker is backing off from a partition whose task keeps failing. The
-   * back-off is long enough for another worker to try the partition.
+   * back-off is long enough for another worker to try the partition. It starts at two grace
+   * periods, and each further failure doubles it: up to four, or 16 while another worker holds the
+   * partition.
    */
   boolean isPaused(int partition, boolean free) {
     Streak streak = streaks.get(partition);
