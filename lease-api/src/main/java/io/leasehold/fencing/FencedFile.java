@@ -23,16 +23,37 @@ import java.util.stream.Stream;
 /**
  * A file that stores its last writer's fencing token in an eight-byte header and rejects smaller
  * tokens. Writes are atomic, and durable on return. An existing text file has no such header, so
- * reads and writes fail with an {@link IOException} and leave it unchanged; docs/fencing.md has the
- * limits of this check.
+ * reads and writes fail with an {@link IOException} and leave it unchanged.
  *
  * <p>Each write locks the sibling file {@code NAME.lock} and stages its data in {@code NAME.new},
- * so the file system must support locks. A process that pauses during a write blocks other writers
- * until it resumes or dies.
+ * so the file system must support locks. A process that pauses during a write, or while it is next
+ * in line for the lock, blocks other writers until it resumes or dies. A writer polls for the lock
+ * every millisecond, and can be interrupted while it polls. Processes of different releases can
+ * share a file.
  *
  * <p>Thread-safe, even with several instances for one path. Writers within a process are serialized
  * before they open the lock file, because closing any of its channels releases the operating
  * system's lock. Links to the directory are followed; links to the file are not.
+ *
+ * <p>A file is recognized as foreign if it is shorter than eight bytes, starts with text, or starts
+ * with a byte above 127. In any other file, the first eight bytes count as a token: a read omits
+ * them, and a write with an equal or greater token replaces them. The header has no marker, and
+ * eight bytes of text are also a token of 2^56 or more, so the check has limits:
+ *
+ * <ul>
+ *   <li>Binary data, text with control characters, and UTF-16 without a byte order mark are usually
+ *       not recognized if their first byte is below 128.
+ *   <li>A write with a token of 2^56 or more does not recognize text that starts with an ASCII
+ *       character. Neither does a read if the eight bytes are not UTF-8, or if {@code NAME.lock}
+ *       exists, as after a failed write by an earlier release.
+ *   <li>If your own token of 2^56 or more looks like UTF-8 text, a read needs {@code NAME.lock},
+ *       which every successful write leaves. Copy both files.
+ *   <li>If such a token looks like text in any encoding, a stale token below 2^56 is rejected with
+ *       an {@link IOException} instead of a {@link StaleTokenException}.
+ * </ul>
+ *
+ * <p>Tokens of the embedded store stay below 2^54, also with a floor or after a restore. Those of
+ * Kubernetes stay below 2^31, and those of etcd count its writes.
  */
 public final class FencedFile {
 
