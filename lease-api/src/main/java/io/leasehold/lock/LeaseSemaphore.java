@@ -48,6 +48,23 @@ import java.util.stream.IntStream;
  * <name>/permits#<id>}, and as many waiters proceed at once as there are free permits. A waiter
  * that dies keeps one permit from the others for up to its TTL.
  *
+ * <p>The queue has these costs and limits:
+ *
+ * <ul>
+ *   <li>A caller that does not know of the waiters may acquire a free slot's lease, and release it
+ *       once it has listed them. Watches and meters see that grant. If its member's replica lags,
+ *       the caller keeps the slot until the listing completes or times out; if it dies, for its
+ *       TTL. After such a timeout, that provider's callers list first.
+ *   <li>A provider that has waited within the last second receives about four events for each of
+ *       the semaphore's grants, whichever provider gets the permit.
+ *   <li>If the name has over 495 bytes, a ticket's random id is so short that two waiters can
+ *       choose the same one. The second then gets a later place in the queue.
+ *   <li>A waiter whose watch stalls, as on a member with a stalled disk, keeps its place until its
+ *       wait ends, and so delays others like a holder.
+ *   <li>If a permit is revoked while reads fail, the first waiter can wait for that permit for up
+ *       to its TTL, although another is free.
+ * </ul>
+ *
  * @since release 3
  */
 public final class LeaseSemaphore {

@@ -48,6 +48,10 @@ import java.util.random.RandomGenerator;
  * waits, callers first queue with a ticket, {@code <name>/writer#<id>}, which only decides the
  * order.
  *
+ * <p>Each ticket causes two events for a waiting provider. A waiter whose watch stalls, as on a
+ * member with a stalled disk, keeps its place until its wait ends, and so delays others like a
+ * holder.
+ *
  * @since release 3
  */
 public final class ReadWriteLease {
