@@ -22,6 +22,14 @@ import java.util.function.Supplier;
  *
  * <p>Sessions and leases follow the log's events, so a renewal costs nothing here. Ports must not
  * ask before a renewal or a release.
+ *
+ * <p>Beyond a shared limit, a caller may use the reserves of its {@link Capacity}. An identity to
+ * which client-prefixes permits no name gets neither reserve. The commands of an admin or a revoker
+ * get both, even if their identity is the one that leaks, and only a quota of leases applies to
+ * them. They are recognized by {@link Rights#TOOL_PREFIX}, which is not verified.
+ *
+ * <p>After a start or a snapshot installation, the member recounts its table in the background.
+ * Until it has finished, the counts are too low, and only those commands get reserved sessions.
  */
 public final class Accounts {
 
