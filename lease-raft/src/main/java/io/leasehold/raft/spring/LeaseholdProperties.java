@@ -42,6 +42,17 @@ import org.springframework.util.ClassUtils;
 /**
  * Reads the {@code leasehold.*} properties for the beans. An error is a {@link
  * LeaseholdPropertyException}.
+ *
+ * <p>These settings do not start a provider on their own: strict, role, bootstrap,
+ * auto-replace-after, fencing-token-floor, the client key, the client-* keys other than
+ * client-port, the lock settings, the bundles and the aliases. {@link OnLeaseholdCondition#enables}
+ * has the rule.
+ *
+ * <p>The application's binding converters and conversion service apply to the provider's numbers,
+ * booleans and durations, so a converter from String to Long permits {@code snapshot-log-bytes:
+ * 8MB}. They read a duration only if it is in no standard notation. They do not apply to
+ * client-port, strict, bootstrap, auto-replace-after, fencing-token-floor, shedlock.ttl or the
+ * aliases.
  */
 final class LeaseholdProperties {
 
