@@ -14,6 +14,10 @@ import java.util.Set;
  * <p>A serving member has just committed and applied an entry. That shows that it is caught up,
  * that its disk works and that it has the configured data directory: a member applies only what it
  * has flushed, and rejects entries addressed to another directory.
+ *
+ * <p>A voter counts only if it serves, and every other serving voter reaches it and sees no
+ * problem. That takes a response both on a new connection and on the open ones that an election
+ * would use. During a membership change, the lower tolerance of the old and the new voters applies.
  */
 public final class FailureTolerance {
 

@@ -20,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A release makes room before its outcome is known, so that a client at its limit can exchange
  * leases in one batch. If it frees nothing, the client is over its limit and must release more
  * before it can acquire again. This advance credit is capped, which bounds the excess.
+ *
+ * <p>A client whose releases free nothing can thus reach twice its limit on leases.
  */
 final class ClientQuota {
 

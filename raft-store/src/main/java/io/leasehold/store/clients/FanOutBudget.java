@@ -7,6 +7,9 @@ import java.time.Duration;
  * Limits the time that the port's thread spends on events that have many recipients. Renewals wait
  * behind them, so many watchers of a busy prefix would cost other clients their leases. Confined to
  * the port's thread.
+ *
+ * <p>Beyond the budget, the member skips queued events and notifies all its clients, whose watches
+ * restart from the current state.
  */
 final class FanOutBudget {
 

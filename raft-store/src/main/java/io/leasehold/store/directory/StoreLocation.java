@@ -13,6 +13,10 @@ import java.util.stream.Stream;
  * Finds a member's store in a data directory. An embedded member creates its store in {@code DIR}
  * and the server in {@code DIR/store}. Both paths lead to whichever exists, because a new store
  * beside the old one would grant the same leases again. Only reads, and takes no locks.
+ *
+ * <p>If both places have a store and their clusters' names differ, the configured cluster's store
+ * is used. Of two stores of one cluster, each form uses the one in its own place. Stores of two
+ * separate clusters with the same name fail a start and a recovery.
  */
 public final class StoreLocation {
 

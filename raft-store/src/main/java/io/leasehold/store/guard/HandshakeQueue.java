@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Peers that do not back off have higher limits: an older client would retry immediately, and an
  * administrative call would fail.
  *
+ * <p>The limits are per handshake thread. The queue's length includes both kinds of peer, so a
+ * burst of older clients can crowd out current clients of the same host or load balancer.
+ *
  * @param <C> a connection
  */
 public final class HandshakeQueue<C> {

@@ -19,6 +19,10 @@ import java.util.function.Supplier;
 
 /**
  * Polls the other members for their {@link PeerInfo}, and distributes the responses. Thread-safe.
+ *
+ * <p>{@link MemberWatch} has the intervals and thresholds. The gauge of the failure tolerance
+ * derives from these polls, so it can be too high for about 6 s after a host has vanished, and for
+ * about 10 s after a replica gets stuck. It can be 0 for a member's first 5 s.
  */
 public final class PeerPolls implements AutoCloseable {
 

@@ -11,6 +11,10 @@ import org.apache.ratis.protocol.RaftPeerId;
 /**
  * The members that have announced a graceful shutdown, and whose silence is therefore expected for
  * a while. This affects only the log. Thread-safe.
+ *
+ * <p>A graceful stop counts as a crash if the leader misses its announcement, because the leader
+ * was down or unreachable, or the member's close timeout is zero. A crash in the first seconds
+ * after a restart can be reported as late as a minute after the preceding stop.
  */
 final class PlannedStops {
 

@@ -26,6 +26,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Entries are keyed by id, host and port. A report about another address, such as another node's
  * proxy, therefore has no effect.
+ *
+ * <p>While an address is pinned, the name is still tried every 5 s, and connections return to it as
+ * soon as the member responds there.
  */
 public final class Routes {
 

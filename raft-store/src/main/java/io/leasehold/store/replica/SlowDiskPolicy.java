@@ -21,6 +21,11 @@ import org.jspecify.annotations.Nullable;
  * <p>Each member times its own syncs, because acknowledgements also reflect distance and pacing.
  * The leader's median is compared with a follower's maximum, so that noise favours the leader.
  * Confined to the node's timer.
+ *
+ * <p>Both values cover the last five syncs, and a finding takes at least six. The successor is the
+ * voter with the fastest disk, provided that a majority of the voters is healthy and {@link #RATIO}
+ * times faster. A member with a damaged table is passed over, as is one that recently gave up
+ * leadership because of its disk; see {@link DiskStallDetector}.
  */
 final class SlowDiskPolicy {
 

@@ -25,6 +25,10 @@ import org.jspecify.annotations.Nullable;
  * end, and a new term is never saved. Here, such a candidate or leader becomes a follower, and a
  * follower saves its term. It votes and appends without its thread, which only times elections and
  * is started as soon as possible.
+ *
+ * <p>One race remains. If a peer's request arrives at the instant at which a role change fails, one
+ * gRPC thread can block permanently. The member may then not campaign until it has voted in an
+ * election.
  */
 public final class RoleThreads implements ServerInterceptor {
 

@@ -21,6 +21,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A separate thread extends the deadline, because a scan of a large job can take longer than the
  * lease's TTL. One other thread calls all methods.
+ *
+ * <p>The kill is late by the time that the shell needs to read the list of processes. That list
+ * comes from a scan twice a second. At each renewal, the shell starts three short-lived processes,
+ * and it kills the job if it cannot.
  */
 final class Watchdog implements AutoCloseable {
 
