@@ -17,6 +17,7 @@ final class PrometheusExampleTest {
       import com.sun.net.httpserver.HttpServer;
       import io.leasehold.raft.*;
       import io.leasehold.singleton.*;
+      import io.micrometer.core.instrument.Metrics;
       import io.micrometer.prometheusmetrics.*;
       import java.net.InetSocketAddress;
       import java.nio.charset.StandardCharsets;
@@ -30,7 +31,7 @@ final class PrometheusExampleTest {
 
   @Test
   void exportOfASingletonsMetersCompiles(@TempDir Path directory) throws IOException {
-    List<Path> pages = List.of(Path.of("../../docs/recipes.md"));
+    List<Path> pages = List.of(Path.of("../../docs/monitoring.md"));
 
     assertThat(
             DocumentedJava.assertCompiles(

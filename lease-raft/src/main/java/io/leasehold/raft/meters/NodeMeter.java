@@ -70,7 +70,7 @@ public enum NodeMeter {
       Kind.COUNTER,
       "",
       "",
-      "Log lines that this process dropped because its log was blocked, too slow or failing"),
+      "Log lines that this process dropped because its log was blocked or too slow"),
   EVENTS(
       "leasehold.events", Kind.COUNTER, "", "kind", "Cluster-wide events applied by this member"),
   LEASES("leasehold.leases", Kind.GAUGE, "leases", "", "Leases held in the cluster"),
