@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
  * without the leader is {@linkplain Fitness fit}, and has waited too long for its proposals, it
  * treats the leader as dead (failover.md). The result is an ordinary election, so safety does not
  * depend on this class. Confined to the node's timer unless noted.
+ *
+ * <p>A leadership transfer that is stuck also counts as not serving, because the leader rejects
+ * proposals meanwhile.
  */
 final class SlowLeaderDetector {
 
