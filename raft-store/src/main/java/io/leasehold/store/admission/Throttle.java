@@ -10,6 +10,11 @@ import java.util.Set;
  * congestion control, the limit starts low, grows with each round of work that used it, and halves
  * while the oldest request is late (overload.md). Confined to the port's thread, except for {@link
  * #hasBacklog}.
+ *
+ * <p>A request is late after 300 ms plus twice the normal commit time. The client port times all
+ * batches, and the HTTP port times renewals from their arrival. When the limit returns to its
+ * initial value, it is multiplied by the normal commit time in units of 100 ms, but at least by
+ * one. That factor does not apply to a new throttle.
  */
 public final class Throttle {
 

@@ -6,8 +6,7 @@ import io.leasehold.store.core.Command;
 import java.time.Duration;
 
 /**
- * The estimated cost of a request; limits.md lists them. Renewals, single releases and probes have
- * none.
+ * The estimated cost of a request. Renewals, single releases and probes have none.
  *
  * @param units one for each command of a batch, and in proportion for other work
  */

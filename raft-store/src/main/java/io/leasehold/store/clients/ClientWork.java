@@ -13,6 +13,9 @@ import java.util.function.Supplier;
 
 /**
  * Puts one client's requests behind the port's {@link WorkBudget}. Confined to the port's thread.
+ *
+ * <p>Reads of up to 16 leases need no budget. A batch can pass an earlier one of its session that
+ * waits here. The store then rejects the earlier batch as stale, so it has no effect.
  */
 final class ClientWork {
 

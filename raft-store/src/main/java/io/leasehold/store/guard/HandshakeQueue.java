@@ -22,6 +22,8 @@ import org.jspecify.annotations.Nullable;
  * <p>The limits are per handshake thread. The queue's length includes both kinds of peer, so a
  * burst of older clients can crowd out current clients of the same host or load balancer.
  *
+ * <p>A full queue first rejects the handshakes of the host that has the most queued.
+ *
  * @param <C> a connection
  */
 public final class HandshakeQueue<C> {

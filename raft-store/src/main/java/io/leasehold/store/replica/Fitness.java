@@ -9,6 +9,10 @@ import java.util.Arrays;
  * Decides whether this member is fit: it gets CPU time when it needs it, and it flushes and applies
  * entries promptly. Only a fit member can blame its wait on the leader, or would lead any better.
  * The node's timer calls {@link #tick}; {@link #isFit} is thread-safe.
+ *
+ * <p>A tick is good if it is at most a quarter of the interval late, and the entries that the
+ * previous tick saw have been flushed and applied. A tick that is a whole interval late makes the
+ * member unfit by itself.
  */
 final class Fitness {
 

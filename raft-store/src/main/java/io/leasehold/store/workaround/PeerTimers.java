@@ -15,6 +15,10 @@ import java.util.Map;
  *
  * <p>These timeouts decide only when to retry, reconnect or campaign. Lease time, deadlines and
  * Raft's election timeout never depend on them.
+ *
+ * <p>Probing the leader takes at most 100 ms, probing another member 300 ms, and asking for a last
+ * log entry 50 ms, each plus two round trips. Turns to campaign are 120 ms plus three round trips
+ * apart. A member is unresponsive after 1 s plus four round trips.
  */
 public final class PeerTimers {
 

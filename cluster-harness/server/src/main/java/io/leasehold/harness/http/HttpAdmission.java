@@ -17,6 +17,13 @@ import java.util.function.Supplier;
 /**
  * Puts requests behind the port's {@link WorkBudget}. A request counts until the stages that it has
  * started are complete, even if its caller has gone. Confined to the event loop.
+ *
+ * <p>A caller without an identity counts as its host, separately with and without the token.
+ * Callers with one identity that use a new connection for each request cannot be told apart.
+ *
+ * <p>Requests for {@code /status}, {@code /backup} and an owner's held lease need no budget. A
+ * listing without paging always uses the budget of callers without a token, because the heap may
+ * not have room for two. A scrape also waits for the encoding of listings, which shares its thread.
  */
 final class HttpAdmission {
 

@@ -21,6 +21,9 @@ import org.jspecify.annotations.Nullable;
  * The events with which a watch begins: {@code CURRENT} for each held lease, then {@code FREE} for
  * each lease that the observer wrongly considers held. Reads one page at a time, as the observer
  * consumes the events. Not thread-safe.
+ *
+ * <p>Uniformly slow pages cause no pause. With a TTL of 5 s or less, a pause can make a partition
+ * worker read its group again from the start.
  */
 final class InitialState {
 

@@ -5,6 +5,10 @@ import java.util.random.RandomGenerator;
 
 /**
  * How long a client's commands wait after an overloaded member has rejected them. Not thread-safe.
+ *
+ * <p>The pause follows a rejection with {@code back_off}, or any busy rejection in a large fleet.
+ * Renewals, reads and the releases of held leases are still sent, but the releases of lost leases
+ * wait. A close or a reconciliation ends the pause.
  */
 final class CommandPause {
 

@@ -3,7 +3,13 @@ package io.leasehold.raft.internal.remote;
 import java.util.HashSet;
 import java.util.Set;
 
-/** Decides when a search has seen enough full members to back off. Not thread-safe. */
+/**
+ * Decides when a search has seen enough full members to back off. Not thread-safe.
+ *
+ * <p>Until then, the search continues as after refusals, because a load balancer may still pick a
+ * member with room. A full member names itself in a gRPC trailer. Up to release 4, members sent
+ * only a sentence, which clients match.
+ */
 final class FullMembers {
 
   /** A client with nothing to lose stops after this many, even if it has not seen every member. */
