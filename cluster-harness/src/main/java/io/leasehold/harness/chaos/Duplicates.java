@@ -14,6 +14,11 @@ import java.util.concurrent.ConcurrentHashMap;
  * Runs the {@link Duplicate}s of a run: at most one of each kind at a time, in a spare pod that has
  * the kind's name. Each runs until the next of its kind, so that it overlaps other faults however
  * slowly it starts. Confined to the run's thread, except for {@link #close}.
+ *
+ * <p>A duplicate has no workload, and no network fault targets its pod. It resolves the member's
+ * name to itself, but the other members' DNS never returns its address. A clone's directory is a
+ * copy from before the warm-up, so after a wipe it is no longer a copy of the configured one. The
+ * next of a kind is not injected within 30 s, or while the previous one is starting.
  */
 final class Duplicates implements AutoCloseable {
 

@@ -12,6 +12,9 @@ import java.util.List;
  * Places the nodes in four regions in turn, beginning with one that the seed selects. All packets
  * between nodes pass a {@link DelayLine}, which delays them by the regions' distance, with jitter
  * and loss.
+ *
+ * <p>Round trips are 30 ms within a region, 80 to 90 ms among the first three, and 110 to 150 ms to
+ * the fourth. A run first measures and prints those of every link.
  */
 final class RegionTopology implements Topology {
 

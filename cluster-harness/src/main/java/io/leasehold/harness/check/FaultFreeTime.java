@@ -9,6 +9,9 @@ import java.util.List;
  * Measures <em>fault-free time</em>: time outside faults and the settle time that follows each.
  * Time bounds are checked in fault-free time, so that delays caused by faults do not count.
  * Immutable.
+ *
+ * <p>Restarts and stalls of a process for over 0.3 s count as faults. The default settle time is 6
+ * s. A fault on a remote client excuses only that client's lost leases.
  */
 final class FaultFreeTime {
 

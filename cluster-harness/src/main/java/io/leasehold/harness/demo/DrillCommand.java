@@ -31,6 +31,42 @@ import picocli.CommandLine.Spec;
           + " and check the cluster after each step.",
       "neighbours: repeat every request as a faulty application would, and check that other"
           + " callers keep their leases. Takes about five minutes."
+    },
+    footer = {
+      "",
+      "A sequence of the random drill is a list of steps, separated by semicolons.",
+      "A step is KIND TARGET [FLAG...] [FAULT]. Members are named n1 to n5.",
+      "  start 1|3         Bootstrap [tls auto-replace no-bootstrap small-log]",
+      "  add n4            Add a member [listener remote]",
+      "  remove n2         Remove a member [killed remote]",
+      "  move n2|all       Restart all with the new addresses [together stale]",
+      "  wipe n2           Empty and replace [auto-replace killed stale remote]",
+      "  restart n2|all    Restart, one at a time [together killed stale]",
+      "  rebuild-table n2  Restart without table/ [killed]",
+      "  transfer n2       Transfer leadership [remote]",
+      "  snapshot n2       Take a snapshot [remote]",
+      "  backup n2         Save a backup [remote]",
+      "  restore 1|3       Restore this many members from the latest backup",
+      "  recover n2        Crash all, and recover three from this one [single]",
+      "  renew n2|all      Replace keys and certificates, also the client's",
+      "  rotate-ca all     Replace the CA",
+      "  map-identity all  Migrate the members to SPIFFE names",
+      "  switch-tls all    Turn TLS off, or on again",
+      "Flags:",
+      "  auto-replace      Let the leader replace a wiped member after 1s",
+      "  no-bootstrap      Start members with bootstrap=false in later steps",
+      "  small-log         Take a snapshot every 8 KiB",
+      "  remote            Send the command through a client port",
+      "  killed            Crash the member first",
+      "  stale             Keep the old member lists, except for moved addresses",
+      "  together          Stop all members before starting any",
+      "  single            Recover into one member",
+      "A fault is KIND=MEMBER@DELAY, as in crash=leader@40. The kinds are crash,",
+      "read-error and write-error. The delay is in milliseconds from the step's",
+      "main action, so a short step may end before its fault.",
+      "",
+      "A round of the neighbours drill is leader|follower REQUEST:HABIT...",
+      "The habits are loop, crowd, leak and unread."
     })
 public final class DrillCommand implements ExtraCommand {
 

@@ -11,7 +11,16 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
-/** The checks that follow each step. */
+/**
+ * The checks that follow each step.
+ *
+ * <p>No lease has had two holders, tokens have grown, and all replicas have the same digest. Every
+ * holder that kept running still has its three-minute lease. Every member serves, and reports the
+ * expected members, addresses and roles. After the last step, every member is ready.
+ *
+ * <p>To test the reported failure tolerance, the drill crashes that many voters, acquires a lease
+ * through every remaining member, and expects the tolerance to fall to 0.
+ */
 final class Checks {
 
   private final Cluster cluster;

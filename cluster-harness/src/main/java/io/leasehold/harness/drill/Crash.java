@@ -14,6 +14,10 @@ import org.slf4j.LoggerFactory;
 /**
  * Ends a member as a process crash would, without ending the JVM. It uses reflection so that the
  * library needs no API for crashing.
+ *
+ * <p>A crash loses no unsynced writes, and cannot interrupt the call that starts, closes, restores
+ * or recovers a member. If the member's term or applied index advances during the crash, the copied
+ * files could roll it back, so it keeps its cleanly closed files instead.
  */
 final class Crash {
 

@@ -10,7 +10,15 @@ import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Injects a step's fault while the step runs, and restarts the victim as a supervisor would. */
+/**
+ * Injects a step's fault while the step runs, and restarts the victim as a supervisor would.
+ *
+ * <p>A read error first transfers leadership until old log segments have left the cache, and then
+ * corrupts the headers of the closed segments. A write error prevents the creation of a segment:
+ * with an even delay the file cannot be opened, and with an odd delay it already exists. The drill
+ * then transfers leadership, because a new term needs a new segment, and crashes the member. Either
+ * error has an effect only if the member uses the files while they are damaged.
+ */
 final class Injection implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(Injection.class);

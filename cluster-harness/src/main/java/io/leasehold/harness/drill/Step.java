@@ -15,7 +15,7 @@ record Step(Kind kind, String target, Set<Flag> flags, Optional<Fault> fault) {
 
   static final String ALL = "all";
 
-  /** docs/harness.md describes the kinds and their flags. */
+  /** {@code leasehold help drill} describes the kinds and their flags. */
   enum Kind {
     START,
     ADD,

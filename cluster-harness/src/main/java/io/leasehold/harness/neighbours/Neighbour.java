@@ -14,7 +14,17 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Controls the process of {@link NeighbourMain}. Confined to one thread. */
+/**
+ * Controls the process of {@link NeighbourMain}. Confined to one thread.
+ *
+ * <p>The process stands for another host: it has a lower CPU priority, and connects from 127.0.0.2
+ * where that exists. It leaks up to 2,500 connections. With TLS on two cores, it completes only a
+ * part of its handshakes.
+ *
+ * <p>It has its own identity, and an admin's for administrative requests, which leave the leader
+ * and the members unchanged. Without TLS, all remote clients share one identity. Release 4 has none
+ * for HTTP callers.
+ */
 final class Neighbour implements AutoCloseable {
 
   private static final Path NICE = Path.of("/usr/bin/nice");

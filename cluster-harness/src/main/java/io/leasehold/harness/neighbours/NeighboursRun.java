@@ -13,6 +13,12 @@ import java.util.Optional;
 
 /**
  * Runs rounds against a new cluster, and checks it during and after them. Confined to one thread.
+ *
+ * <p>Throughout a round, holders must keep leases with a TTL of 10 s, and probes must succeed
+ * within 5 s. On both ports of the loaded member, an admin must connect, list and revoke within 10
+ * s. After a round, no member may have exited or, on Linux, used more than 1 GiB. Each load must
+ * have sent requests that the member understood. Members run without the optimizing compiler, which
+ * would take much of a small machine.
  */
 public final class NeighboursRun implements AutoCloseable {
 
