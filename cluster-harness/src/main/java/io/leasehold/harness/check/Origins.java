@@ -17,6 +17,9 @@ import java.util.List;
  *   <li>The call's wait timed out while the grant was on its way (R37).
  *   <li>The grant was revoked, expired or was reclaimed before the caller learned of it (R36, R73).
  * </ul>
+ *
+ * <p>An unknown call is assumed to have no effect once its wait, its TTL and 30 s without faults
+ * have passed. A Java caller's next response settles it sooner, but HTTP requests have no order.
  */
 final class Origins {
 

@@ -12,6 +12,9 @@ import java.util.Map;
  * The events of all watches, which are the checker's account of what the store did. A watch that
  * restarts skips events, and then reports {@code CURRENT} or {@code FREE}. The events between two
  * restarts are a {@link Segment}, which has no gaps. Immutable.
+ *
+ * <p>Only those two events reveal a restart. A restart while no recorded lease is held could
+ * therefore raise a false alarm of S13.
  */
 final class Watches {
 

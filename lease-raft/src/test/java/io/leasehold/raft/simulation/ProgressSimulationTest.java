@@ -14,6 +14,10 @@ import org.junit.jupiter.params.provider.EnumSource;
 /**
  * Every lock recovers while its load continues. {@code -Dseed=FIRST -Dseeds=COUNT} runs other
  * seeds.
+ *
+ * <p>CPU time is not modelled. {@code LeaseLock}, the blocking {@code LeaseScope.acquire}, and the
+ * Spring, Vert.x and Pekko adapters need real threads, so only the lease waits that they use are
+ * covered. ShedLock does not queue.
  */
 final class ProgressSimulationTest {
 
