@@ -34,6 +34,17 @@ import picocli.CommandLine.Option;
 
 /**
  * Measures whether HTTP holders keep their leases beside many pollers, and in an HTTPS failover.
+ *
+ * <p>Each row starts three new servers with default options, and 30 holders that renew with a TTL
+ * of 10 s. In {@code pollers}, 1,500 callers connect within a second, and try a held lease once a
+ * second for 32 s. In {@code https}, 1,000 more holders arrive within 20 s. The certificate is RSA
+ * 2048, and no TLS session is resumed. Once all hold, or at the time limit, the leader is killed,
+ * and the run continues for 32 s.
+ *
+ * <p>Holders keep two connections by default. With a single one, they close it when a renewal fails
+ * or takes 2 s, and try the next member. A holder whose own deadline passes counts as a loss. The
+ * probes are those of docs/deploy/members.yaml, each on a new connection. All callers run on one
+ * thread, on the members' cores.
  */
 @Command(
     name = "HttpFleets",

@@ -18,7 +18,23 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Measures a fleet of remote clients at rest, in failovers and while more clients connect. */
+/**
+ * Measures a fleet of remote clients at rest, in failovers and while more clients connect.
+ *
+ * <p>docs/internals/measuring.md has the scenarios. The clients connect 50 at a time, and a
+ * scenario starts once the number of connections has not grown for 5 s. They share a certificate,
+ * but each has its own TLS context, so none resumes another's session. Newcomers are created first,
+ * and connect at their next retry once their seed's name becomes resolvable.
+ *
+ * <p>At rest, CPU time is measured over 10 s, and memory after a full GC. A rolling restart reports
+ * the longest of its three times, each from a member's exit. Opened connections are the kernel's
+ * count, which includes those between members and of other programs. Attempts also include refused
+ * connections.
+ *
+ * <p>ZooKeeper's API does not expose pings, so each of its clients writes to a node every 3.3 s,
+ * and these writes are timed like renewals. {@code --jvm-option=-DsyncLimit=1} makes its followers
+ * wait only 2 s for a paused leader.
+ */
 @Command(
     name = "ManyClients",
     mixinStandardHelpOptions = true,

@@ -27,7 +27,21 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** The comparison's command line. Exits with 1 if a selected row could not be fully measured. */
+/**
+ * The comparison's command line. Exits with 1 if a selected row could not be fully measured.
+ *
+ * <p>docs/internals/measuring.md has the method and the main rows. Of the others, {@code
+ * new-names-64} uses an unused name for each acquire, and {@code tls-64} uses mutual TLS. In {@code
+ * handover}, one owner per member contends for one lease. The floor is a minimal log that is synced
+ * on two of three nodes, without elections, expiry or recovery.
+ *
+ * <p>The data centre rows ({@code dc-}) have 1 ms per round trip and per sync. They need Linux 5.5,
+ * {@code /dev/net/tun}, and root or user namespaces. The delays are calibrated once, and can drift
+ * afterwards.
+ *
+ * <p>With {@code --held 1000000}, each cluster also holds that many other leases, a third on each
+ * embedded member. Add {@code --jvm-option=-Xmx1g} for them.
+ */
 @Command(
     name = "compare",
     sortOptions = false,

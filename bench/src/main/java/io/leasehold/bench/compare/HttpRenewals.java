@@ -19,7 +19,22 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Compares renewals over HTTP. Every store gets the same client and the same phases. */
+/**
+ * Compares renewals over HTTP. Every store gets the same client and the same phases.
+ *
+ * <p>Each store has three members with default JVM options. Leasehold's election timeout is 400 ms.
+ * The holders are spread evenly over the members, on persistent plaintext HTTP/1.1 connections.
+ *
+ * <p>In the saturated phase, each holder renews as soon as it has a response, and the TTL is 12
+ * hours. After a warm-up, the stores alternate for six rounds of 2 s. The ratio is the median of
+ * the rounds' ratios. In the paced phase, new leases are renewed every 3.3 s for 20 s, at first
+ * beside the other holders' acquires. A lease counts as lost if the store says so, or if 10 s pass
+ * without a confirmed renewal.
+ *
+ * <p>The warm-up is short for three JVMs on two cores, so compilation may take CPU time from either
+ * store's rounds. A slower disk would affect only Leasehold's renewals. etcd's gRPC streams, which
+ * its own clients use, are not measured.
+ */
 @Command(
     name = "HttpRenewals",
     mixinStandardHelpOptions = true,

@@ -18,7 +18,24 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.ToDoubleFunction;
 
-/** Compares read-write locks and semaphores under open-loop loads, with delayed responses. */
+/**
+ * Compares read-write locks and semaphores under open-loop loads, with delayed responses.
+ *
+ * <p>The peers are Curator's {@code InterProcessReadWriteLock} and {@code InterProcessSemaphoreV2}.
+ * Each store has three member JVMs with 512 MB of heap, and a fourth JVM with four clients. Only
+ * packets from a member to a client are delayed. Another build runs only the uncontended rows. For
+ * a quick run, use {@code --recipes semaphore --stores leasehold --rounds 1}.
+ *
+ * <p>Each call has a random client, waits for up to 3 s, and holds for 50 ms. Its wait is measured
+ * from its scheduled arrival, and counts as 3 s if it is not granted. Leasehold's callers share one
+ * recipe instance per client. Curator's each have their own, so that they do not contend for its
+ * monitor.
+ *
+ * <p>Each store is warmed up at the start, and for up to 4 s before each row without overload. The
+ * stores then take turns in shuffled order, for three rounds or nine uncontended ones. Figures are
+ * the rounds' median and range. A round starts with an empty queue, which favours a lock that
+ * cannot drain one under load. CPU time covers all four JVMs, except their JIT compilers.
+ */
 final class RecipeComparison {
 
   static final Duration DELAY = Duration.ofMillis(5);

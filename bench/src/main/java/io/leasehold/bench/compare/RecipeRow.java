@@ -12,7 +12,14 @@ import java.util.Locale;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** One load of the recipes' comparison. Rows run in this order. */
+/**
+ * One load of the recipes' comparison. Rows run in this order.
+ *
+ * <p>An uncontended round has 20 calls in 1 s, each on another lock. A read-write round has 500 or
+ * 100 reads and one write a second, for 10 s. A semaphore round has 64 permits and 300 acquires a
+ * second, and one burst of 64 callers that hold for 1 s. An overload round has no burst, and
+ * triples the rates for 5 s.
+ */
 enum RecipeRow {
   UNCONTENDED_READ,
   UNCONTENDED_WRITE,

@@ -31,7 +31,19 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** Measures latency as a multiple of a long round trip or sync, which dwarfs the CPU time. */
+/**
+ * Measures latency as a multiple of a long round trip or sync, which dwarfs the CPU time.
+ *
+ * <p>Each store runs alone, with three members and a fourth JVM for its clients. After 30 s of
+ * warm-up, each row has a round to warm up and three of 1.5 s. A cell is the median of the rounds'
+ * medians, with their range. The JVMs are not fully warm.
+ *
+ * <p>All delays apply between any two processes. One client of the leader makes one uncontended
+ * call at a time, except in two rows. In {@code follower-40}, 40 clients of one follower acquire,
+ * release and pause for up to 0.5 s. In {@code http-renewal}, the leader gets 50 renewals a second,
+ * at random times. {@code connect} creates a client in a running JVM, without TLS. ZooKeeper's read
+ * asks no quorum, and is not linearizable. Its locks are Curator's.
+ */
 @Command(
     name = "RoundTrips",
     mixinStandardHelpOptions = true,

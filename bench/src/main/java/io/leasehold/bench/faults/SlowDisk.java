@@ -9,7 +9,13 @@ import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Delays the syncs of the leader or of all members. Each round has a new cluster on loopback. */
+/**
+ * Delays the syncs of the leader or of all members. Each round has a new cluster on loopback.
+ *
+ * <p>One caller on a follower acquires and releases in turn. The latency is its median over 1 s,
+ * before the fault and from 5 s after it. One further round delays all members for 20 s. New terms
+ * count elections and leadership transfers.
+ */
 @Command(name = "disk", description = "Acquire latency and elections with slow disks.")
 final class SlowDisk extends FaultBenchmark {
 

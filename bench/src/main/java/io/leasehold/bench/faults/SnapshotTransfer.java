@@ -19,7 +19,14 @@ import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Starts a member whose missing entries the other members have purged from their logs. */
+/**
+ * Starts a member whose missing entries the other members have purged from their logs.
+ *
+ * <p>By default, the leases have 5 MB of random values, a round trip takes 100 ms, and each
+ * direction loses 1% of its packets. The member has 120 s to apply the leader's log. The bytes that
+ * it received, divided by the snapshot's size, show how often the snapshot was sent. On loopback,
+ * they include all other traffic.
+ */
 @Command(
     name = "snapshot",
     description = "Time until a member that needs a snapshot has caught up.")

@@ -9,6 +9,11 @@ import java.util.Map;
 
 /**
  * Turns saved results into the manual's figures, and marks each figure with its {@link Origins}.
+ *
+ * <p>The view {@code conditions} names the commits and machines of a page's figures, and {@code
+ * headline} is the table of cycles and ratios. {@code PART; ROW; COLUMN} is one cell without its
+ * range. {@code PART; TABLE; ROW; COLUMN} also names the table, and {@code each ROW} lists all rows
+ * that start so. {@code mark PART} is only the part's letter, for a figure in a sentence.
  */
 record Views(Map<String, Result> results) {
 

@@ -26,6 +26,9 @@ import picocli.CommandLine.Parameters;
 /**
  * Upgrades three nodes from an earlier release under load. Every node holds a large session when it
  * is closed, and the replicas' digests are compared after every step.
+ *
+ * <p>On slow cores, a replaced member can need over 30 s to apply its log, so a failed addition is
+ * repeated once.
  */
 @Command(
     name = "RollingUpgrade",
