@@ -13,6 +13,10 @@ import java.util.function.Supplier;
  * for a carrier for as long as the application computes, and keeps its locks and its place in their
  * queues.
  *
+ * <p>A call costs one switch to a platform thread of the provider. A member's status, health and
+ * administrative methods start a short-lived thread instead. The caller does the work itself only
+ * after the provider has closed, or if the process lacks threads.
+ *
  * @hidden
  */
 @Internal

@@ -17,6 +17,11 @@ import org.jspecify.annotations.Nullable;
  * Keeps a client with the first cluster that it reaches. Another cluster of that name is accepted
  * only if it has taken the first one's place, which only a current name lookup can show: an IP
  * address may have been reused. Confined to the strand.
+ *
+ * <p>The client moves if the new cluster responds at the advertised addresses of a majority of the
+ * old members. It also moves if the old cluster has been silent for 30 s, and the new one responds
+ * at an address or seed that led to the old one. An IP address that a member reported, or that a
+ * name had earlier, never counts.
  */
 final class ClusterIdentity {
 

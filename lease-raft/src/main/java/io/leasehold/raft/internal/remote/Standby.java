@@ -17,6 +17,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * An idle stream to a second member, so that a failover needs no handshake. A client has one while
  * it holds or awaits leases. Confined to the strand.
+ *
+ * <p>It opens within about 40 s of the first lease or the last failover, and closes about a minute
+ * after the last lease. After two rejections for lack of room, the client waits longer before its
+ * next attempt: about two minutes in a large fleet.
  */
 final class Standby implements MemberStream.Owner {
   private static final QueuedLogger LOG = QueuedLogger.of(Standby.class);
