@@ -12,6 +12,11 @@ import org.apache.pekko.actor.setup.Setup;
  * <pre>{@code
  * ActorSystem.create("shop", BootstrapSetup.create(config).and(LeaseholdSetup.of(leases)));
  * }</pre>
+ *
+ * <p>Close the provider in {@code registerOnTermination}. If it is closed during coordinated
+ * shutdown, it keeps renewing until the system terminates. That wait is limited to the timeouts of
+ * the phases {@code before-actor-system-terminate} and {@code actor-system-terminate}, or to the
+ * longest TTL if that is shorter. A lease that is still held then is left to expire.
  */
 public final class LeaseholdSetup extends Setup {
 

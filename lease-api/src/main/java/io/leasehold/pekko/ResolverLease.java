@@ -23,6 +23,11 @@ import org.apache.pekko.actor.ActorSystem;
  * last for {@code release-after} even if its actor system ends, or the other side of a partition
  * could win as well. It must not last longer, or it would block the next decision.
  *
+ * <p>It is normally a timed lease, which has a reserve beyond a client's limits. On etcd and
+ * Kubernetes, or if the client may open no further session, it is an ordinary lease without that
+ * reserve. That lease lasts for {@code release-after} plus {@code heartbeat-interval} after the
+ * winner has terminated.
+ *
  * @param releaseAfter how long the resolver keeps the lease after a decision
  * @param otherSideDelay how much later the other side may decide
  */

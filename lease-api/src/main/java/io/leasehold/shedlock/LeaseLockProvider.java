@@ -38,6 +38,10 @@ import net.javacrumbs.shedlock.support.LockException;
  *
  * <p>Each lock has its own owner, {@code OWNER/shedlock-N}, so tasks also exclude each other within
  * one process. Thread-safe.
+ *
+ * <p>Request latency and time without a leader delay a lock's expiry. Existing locks can be
+ * extended and unlocked after this provider closes. After the lease provider closes, an unlock is
+ * only logged, and the lock expires at {@code lockAtMostFor}.
  */
 public final class LeaseLockProvider implements ExtensibleLockProvider, AutoCloseable {
 

@@ -12,6 +12,10 @@ import java.util.concurrent.CompletionStage;
 /**
  * Approximates a timed lease on a store that has none. An ordinary lease is renewed until {@link
  * LockSchedule} releases it; after a close or crash it expires one TTL after its last renewal.
+ *
+ * <p>The TTL is set when the lock is taken, and extensions do not change it. If the application
+ * sets a TTL below {@code lockAtMostFor}, the lock can expire during the task, but not before
+ * {@code lockAtLeastFor}.
  */
 final class RenewedLease implements TimedLease {
 
