@@ -5,6 +5,10 @@ info:
   description: >-
     The API of `leasehold node`; http.md explains how to use it. Requests with unknown fields are rejected.
     Later versions may add fields to responses, so ignore those that you do not know.
+
+
+    An optional field of a request may be null. Fencing tokens stay below 2^53 until about the year 2240 unless you
+    raise `fencing-token-floor`, so JavaScript reads them exactly.
 servers:
   - url: "{scheme}://{address}"
     variables:
@@ -24,6 +28,21 @@ paths:
         Otherwise this node renews the lease until it is released, even after the caller has gone.
         A caller that disconnects leaves the queue, unless it has sent a `requestId`.
         With node renewal, a later release by the same owner ends the acquire.
+
+
+        With caller renewal and no `requestId`, `validMillis` is 0.8 times the sum of the TTL and the time waited,
+        because clocks also drift during the wait. After a wait of four TTLs that deadline has passed, although the
+        store keeps the hold for a full TTL from the grant. Such a waiter loses its place when its member stops. A grant
+        that no caller receives expires after its TTL. Polling is cheap, because after the first denial a member
+        responds from one linearizable read.
+
+
+        Listings name the member that granted a hold, as `IDENTITY/MEMBER` if the caller has an identity. `/events`
+        reports the grant and the end of a hold, but no `lost` event, and `?owner=` does not show it as alive.
+
+
+        An identity can reclaim only its own leases, and only with caller renewal. With node renewal, a request for the
+        lease and owner of another identity gets 403.
       requestBody:
         required: true
         content:
@@ -47,6 +66,10 @@ paths:
       summary: Renew a hold, on any member
       description: >-
         After a 503 or a timeout, keep the previous deadline and retry on any member.
+
+
+        A renewal or release takes one commit, which it shares with concurrent requests. It takes two if another member
+        has just served the same hold.
       requestBody:
         required: true
         content:
@@ -73,6 +96,20 @@ paths:
         from the same owner and identity. It ends those that wait for admission even if it gets 403 or 503.
         Requests on different connections can arrive in any order,
         so close the connection of an acquire that you give up.
+
+
+        An ended acquire responds with `"acquired": false` if it was waiting for admission or in the queue. If it was
+        being granted, it gets 503 with `indeterminate`, or a grant that the release then ends.
+
+
+        A request arrives when the node has read its last byte, and a pipelined request after the response to the one
+        before it. Each node has its own order, and so has each identity. Reads and acquires with caller renewal are not
+        ordered with requests in progress.
+
+
+        The token of `--http-token-file` has an order of its own, but shares the grant of an identity that uses the same
+        owner. A release by either caller ends that grant. It does not end an acquire of the other caller that has yet
+        to start, and it gets 503 if a later acquire of the other caller has started first.
       requestBody:
         required: true
         content:
@@ -121,6 +158,11 @@ paths:
       summary: Revoke a lease
       description: >-
         The lease stays held until its holder gives it up or it expires, unless `unsafe` is true.
+
+
+        Until then, the revoked owner's own acquires wait too. A revocation ends one grant, and withdraws no acquire. An
+        earlier acquire, even by the revoked owner, can thus be granted afterwards, with a new fencing token. Without
+        `token`, a revocation ends the grant that it finds when it runs, which can be a later one.
       parameters:
         - {$ref: "#/components/parameters/reason"}
         - {$ref: "#/components/parameters/token"}
@@ -140,6 +182,10 @@ paths:
       summary: List held leases
       description: >-
         Without parameters, returns all leases. Otherwise returns one page in UTF-8 byte order; a short page is the last.
+
+
+        A response is one linearizable read, except that a page that spans several of an identity's prefixes is one read
+        for each.
       security: [{}, {token: []}]
       parameters:
         - {$ref: "#/components/parameters/prefix"}
@@ -399,8 +445,9 @@ paths:
       operationId: downloadBackup
       summary: Download a backup
       description: >-
-        A member sends one backup at a time. Up to eight more requests wait for at most two minutes; the others get 503.
-        It disconnects a reader that stalls for a minute.
+        A member sends one backup at a time, over HTTP and its client port together.
+        Up to eight more requests wait for at most two minutes; the others get 503.
+        It disconnects a reader that stalls for a minute, and deletes its copy.
       security: [{}, {token: []}]
       responses:
         "200":
@@ -425,12 +472,17 @@ components:
         The content of `--http-token-file`, or a token in `--http-identities-file`; a node on loopback may have none. Where the token is optional,
         `--http-protect-reads` or `--http-identities-file` makes it required.
 
+
+        When a token is removed from the identities file, its event streams end within 10 s. Requests in progress
+        complete, and waiters keep their places. Once an identity has no token left, its requests that wait for
+        admission get 401. Its acquires with node renewal get 401 instead of a grant, which the node releases.
+
   parameters:
     name:
       name: name
       in: path
       required: true
-      description: The lease's name, of at most 512 bytes of UTF-8. Write `/` as `%2F`.
+      description: The lease's name, of at most 512 bytes of UTF-8. Write `/` as `%2F`; a plain `/` also works, for proxies that decode it.
       schema: {type: string}
     owner:
       name: owner
@@ -470,7 +522,7 @@ components:
     tolerance:
       name: tolerance
       in: query
-      description: Also checks all members, which takes up to 3 s, and adds `failureTolerance`.
+      description: Also checks all members, which takes up to 3 s, or 6 s behind two other checks, and adds `failureTolerance`.
       schema: {type: boolean, default: false}
     at:
       name: at
@@ -492,7 +544,7 @@ components:
         - 401: the token is missing or wrong, or its identity was removed while the request waited.
         - 403: a cross-origin request, or a foreign `Host` on loopback. With the field `name`, the caller's identity or a node in the client role lacks a right.
         - 404, 405: an unknown path, or a wrong method.
-        - 413: the body exceeds 16 KB.
+        - 413: the body exceeds 16 KB. Above 16 MiB, the node closes the connection instead.
       content:
         application/json:
           schema: {$ref: "#/components/schemas/Error"}
@@ -511,6 +563,7 @@ components:
   schemas:
     Duration:
       type: string
+      description: Rounded up to milliseconds.
       examples: [250ms, 10s, 1m30s]
     AcquireRequest:
       type: object
@@ -530,7 +583,26 @@ components:
             With caller renewal, a random secret that is new for each acquisition. A repeat through any member returns the same
             grant, or keeps the same place in the queue. A waiter loses its place one TTL after its last request, or by a repeat without `wait`.
             Not with `reclaim`.
-        value: {type: [string, "null"], description: "Shown to observers. At most 1,024 bytes of UTF-8."}
+
+
+            The id applies to one lease name and one identity. Each request renews the grant or the place for one TTL,
+            and so does a hand-over during its wait; an open connection alone prolongs nothing. `validMillis` is always
+            0.8 times the TTL. A repeat may change `wait`, but another `owner`, `ttl` or `value` gets 400.
+
+
+            The store forgets the id once its grant or place has ended. A later duplicate is a new acquire, which no
+            caller renews, so it can delay the others by one TTL. With `reclaim`, it would take the lease from the
+            owner's next acquisition, which is why that combination gets 400.
+
+
+            A waiter that stops repeating can be granted the lease until its place expires. The session of a waiter that
+            has left counts towards the limits for up to a minute. If a grant is safely revoked before its waiter has
+            learned of it, nobody can release it, and the lease is idle for up to one TTL.
+        value:
+          type: [string, "null"]
+          description: >-
+            Shown in listings, and in `current` and `granted` events. At most 1,024 bytes of UTF-8. The commands' text output
+            escapes control characters and shortens the value to 400 characters; `--json` prints all of it.
         renewal: {type: string, enum: [node, caller], default: node}
         reclaim:
           type: boolean
@@ -539,7 +611,10 @@ components:
         releaseOnShutdown:
           type: boolean
           default: false
-          description: "Releases the lease when this node shuts down, instead of letting it expire. Not with caller renewal."
+          description: >-
+            Releases the lease when this node shuts down, instead of letting it expire. Not with caller renewal.
+            If any of the owner's acquires omits it, the lease is left to expire, and after a restart the owner must wait or reclaim.
+            The node forgets the omission once the owner no longer holds or waits for the lease.
     AcquireResult:
       type: object
       required: [acquired]
@@ -550,8 +625,14 @@ components:
         ttlMillis:
           type: integer
           format: int64
-          description: "The TTL in force. With node renewal, omitted if it could not be read in time."
-        holdId: {type: string, description: "With caller renewal, the secret that renews and releases the hold."}
+          description: "The TTL in force. With node renewal, omitted if it could not be read within 1.5 s."
+        holdId:
+          type: string
+          description: >-
+            With caller renewal, the opaque secret that renews and releases the hold. It has 128 bits that are random or
+            derive from the `requestId`, and is valid for one lease name in one cluster. It is not stored, listed or
+            logged, and does not survive a restore. If a restore reuses an earlier cluster name, only members that were
+            added afterwards would still accept it.
         validMillis:
           type: integer
           format: int64
@@ -587,7 +668,12 @@ components:
       type: object
       required: [released]
       properties:
-        released: {type: boolean}
+        released:
+          type: boolean
+          description: >-
+            False if the hold is unknown or has ended, or if this node did not hold the lease for the owner. A quick
+            repetition with a `holdId` can get true again. A release by `owner` frees a safely revoked lease, although
+            it gets false.
     RevokeResult:
       type: object
       required: [revoked]
