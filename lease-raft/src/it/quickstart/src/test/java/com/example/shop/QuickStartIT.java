@@ -43,6 +43,7 @@ final class QuickStartIT {
         List.of(
             "src/main/java/com/example/shop/ShopApplication.java",
             "src/main/resources/application.yaml",
+            "src/test/java/com/example/shop/InMemoryLeasesConfiguration.java",
             "compose.yaml")) {
       assertThat(page).contains(Files.readString(Path.of(file)));
     }

@@ -1,0 +1,35 @@
+package com.example.shop;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.example.support.JavaProcess;
+import io.leasehold.LeaseProvider;
+import io.leasehold.memory.InMemoryLeases;
+import io.leasehold.partition.Partitions;
+import net.javacrumbs.shedlock.core.LockProvider;
+import org.junit.jupiter.api.Test;
+import org.springframework.boot.SpringApplication;
+import org.springframework.boot.test.context.SpringBootTest;
+import org.springframework.context.ApplicationContext;
+
+/** Checks the quick start's configuration for tests, which component scanning finds. */
+@SpringBootTest
+final class TestContextsIT {
+
+  @Test
+  void secondContextStartsWhileTheFirstIsOpen(ApplicationContext first) {
+    try (var second = SpringApplication.run(ShopApplication.class)) {
+      assertRunsInMemory(first);
+      assertRunsInMemory(second);
+    }
+  }
+
+  private static void assertRunsInMemory(ApplicationContext context) {
+    assertThat(context.getBean(LeaseProvider.class)).isInstanceOf(InMemoryLeases.class);
+    assertThat(context.getBeansOfType(LockProvider.class)).hasSize(1);
+    await()
+        .atMost(JavaProcess.TIMEOUT)
+        .untilAsserted(() -> assertThat(context.getBean(Partitions.class).owned()).hasSize(6));
+  }
+}
