@@ -23,8 +23,8 @@ import java.util.function.IntFunction;
  * partitions a second. Each holder is allowed at least four polls a second. At that rate only one
  * is in flight, so the holder reaches it only while a poll takes under 250 ms.
  *
- * <p>At most a quarter of a second's polls are pending, which is a single one from about 50 workers
- * on. Hand-overs are then slower across regions, and a dropped response delays them by two TTLs.
+ * <p>That is the case from about 50 workers on. Hand-overs are then slower across regions, and a
+ * dropped response delays them by two TTLs.
  */
 final class Successors {
 

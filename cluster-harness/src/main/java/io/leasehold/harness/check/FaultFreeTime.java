@@ -10,8 +10,7 @@ import java.util.List;
  * Time bounds are checked in fault-free time, so that delays caused by faults do not count.
  * Immutable.
  *
- * <p>Restarts and stalls of a process for over 0.3 s count as faults. The default settle time is 6
- * s. A fault on a remote client excuses only that client's lost leases.
+ * <p>Restarts and stalls of a process for over 0.3 s count as faults. Settling takes 6 s.
  */
 final class FaultFreeTime {
 
