@@ -39,6 +39,7 @@ public final class RatisGlobals {
 
   /** Ratis would exit the process if a port is in use or any thread has an uncaught exception. */
   private static void disableExit() {
+    // Ratis replaces the default handler when ExitUtils is first loaded.
     Thread.UncaughtExceptionHandler ofApplication = Thread.getDefaultUncaughtExceptionHandler();
     ExitUtils.setTerminateOnUncaughtException(false);
     ExitUtils.disableSystemExit();
