@@ -21,6 +21,10 @@ public final class PauseDetector {
   private final String node;
   private final Ticker ticker;
   private boolean hasTicked;
+
+  /** Whether a round of the timer has ended on time. The first ones load classes. */
+  private boolean hasStarted;
+
   private long tickedNanos;
   private volatile long sinceNanos;
 
@@ -34,10 +38,14 @@ public final class PauseDetector {
   public void tick() {
     long now = ticker.nanos();
     Duration elapsed = hasTicked ? Duration.ofNanos(now - tickedNanos) : Duration.ZERO;
+    boolean paused = elapsed.compareTo(BREAK) >= 0;
+    hasStarted |= hasTicked && !paused;
     hasTicked = true; // a slow startup is not a pause
     tickedNanos = now;
-    if (elapsed.compareTo(BREAK) >= 0) {
+    if (paused) {
       sinceNanos = now;
+    }
+    if (paused && hasStarted) {
       LOG.warn(
           "node {}: process or disk stalled for {}; leases whose deadline passed are lost",
           node,

@@ -1,0 +1,33 @@
+package io.leasehold.store.members;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.leasehold.testing.RecordedLog;
+import io.leasehold.time.VirtualTime;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+final class PauseDetectorTest {
+
+  private final VirtualTime time = new VirtualTime();
+  private final PauseDetector pauses = new PauseDetector("n1", time);
+
+  @Test
+  void slowRoundsOfTheStartAreNotReportedButALaterPauseIs() {
+    try (RecordedLog log = RecordedLog.of(PauseDetector.class)) {
+      tickAfter(200, 3_000, 4_000);
+      assertThat(log.messages()).isEmpty();
+      assertThat(pauses.lasts()).as("peers are not blamed for that time").isZero();
+
+      tickAfter(200, 5_000);
+      assertThat(log.messages()).singleElement().asString().contains("stalled for 5 s");
+    }
+  }
+
+  private void tickAfter(long... millis) {
+    for (long each : millis) {
+      time.advance(Duration.ofMillis(each));
+      pauses.tick();
+    }
+  }
+}
