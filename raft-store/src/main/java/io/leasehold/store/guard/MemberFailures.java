@@ -30,8 +30,7 @@ public final class MemberFailures {
               "its host name does not resolve: check that it is running, and the spelling";
           case REFUSED -> "nothing listens on its port: check that it is running and reachable";
           case CLOSED ->
-              "it closes the connection without a response: %s, and that both nodes use TLS or neither"
-                  .formatted(CHECK_PORT);
+              "it closes the connection without a response: check that it is running, that its address names its Raft port, and that both nodes use TLS or neither";
           case HTTP -> "its address is an HTTP port: " + CHECK_PORT;
           case OTHER_PROTOCOL -> "its port uses another protocol: " + CHECK_PORT;
           case OTHER_SERVICE, BUSY ->

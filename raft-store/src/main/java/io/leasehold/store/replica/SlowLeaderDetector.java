@@ -244,7 +244,7 @@ final class SlowLeaderDetector {
   }
 
   private static String describe(Verdict verdict) {
-    return "the followers decided to replace leader %s, because it left proposals uncommitted for %s; check that member for a lack of CPU time, GC pauses, a stalled disk or a blocked log"
+    return "the followers decided to replace leader %s, because it left proposals uncommitted for %s; check that member for a lack of CPU time, GC pauses, a stalled disk, a blocked log or a saturated network"
         .formatted(
             verdict.leader(),
             DurationText.of(Duration.ofMillis(verdict.cause().waited().toMillis())));

@@ -59,7 +59,7 @@ final class MemberFailuresTest {
             Status.UNAVAILABLE.withDescription("Network closed for unknown reason"),
             "both nodes use TLS or neither"),
         arguments(io(new ClosedChannelException()), "closes the connection"),
-        arguments(io(new IOException("Broken pipe")), "closes the connection"),
+        arguments(io(new IOException("Broken pipe")), "response: check that it is running"),
         arguments(Status.UNIMPLEMENTED.withDescription("there is no such method"), "a client port"),
         arguments(
             io(new SSLException("(certificate_unknown) Received fatal alert: certificate_unknown")),

@@ -231,7 +231,8 @@ final class SlowLeaderDetectorTest {
                   .isBetween(45L, 50L);
               assertThat(follower.detector.replacements()).isOne();
               assertThat(follower.detector.warning().orElseThrow())
-                  .contains("replace leader n1, because it left proposals uncommitted for 1");
+                  .contains(
+                      "replace leader n1, because it left proposals uncommitted for 1", "network");
             });
     advance(10);
     assertThat(node("n2").detector.warning()).isEmpty();
