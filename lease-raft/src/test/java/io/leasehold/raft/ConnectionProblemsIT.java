@@ -32,6 +32,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.apache.ratis.thirdparty.io.grpc.Server;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
 import org.junit.jupiter.api.AfterEach;
@@ -339,5 +340,19 @@ final class ConnectionProblemsIT {
     try (InputStream in = Files.newInputStream(files.certificates())) {
       return (X509Certificate) CertificateFactory.getInstance("X.509").generateCertificate(in);
     }
+  }
+
+  @Test
+  void adminGivesTheSameReasonOnceForAllAddresses() {
+    String seeds =
+        FreeMembers.three().stream()
+            .map(member -> member.address())
+            .collect(Collectors.joining(","));
+    ClusterAdmin admin = ClusterAdmin.connect(RemoteLeasesConfig.of("shop", seeds));
+
+    assertThatThrownBy(() -> admin.status().toCompletableFuture().join())
+        .message()
+        .contains(seeds.split(","))
+        .containsOnlyOnce("nothing listens on this port");
   }
 }

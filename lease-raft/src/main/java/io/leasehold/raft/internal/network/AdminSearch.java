@@ -2,6 +2,7 @@ package io.leasehold.raft.internal.network;
 
 import io.leasehold.raft.internal.remote.Address;
 import io.leasehold.raft.internal.remote.Network;
+import io.leasehold.raft.internal.remote.RecentFailures;
 import io.leasehold.store.admin.AdminCodec;
 import io.leasehold.store.admin.AdminProtocol;
 import io.leasehold.store.codec.proto.AdminProtos.AdminRequest;
@@ -14,7 +15,9 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -39,7 +42,7 @@ final class AdminSearch implements AutoCloseable {
   private final Duration timeout;
   private final List<ManagedChannel> channels = new ArrayList<>();
   private final BlockingQueue<Result> results = new LinkedBlockingQueue<>();
-  private final List<String> failures = new ArrayList<>();
+  private final Map<Address, String> failures = new LinkedHashMap<>();
   private @Nullable Result fallback;
   private Fit fallbackFit = Fit.OUTSIDE;
   private int pending;
@@ -91,7 +94,7 @@ final class AdminSearch implements AutoCloseable {
       }
     }
     if (fallback == null) {
-      throw new IOException(String.join("; ", failures));
+      throw new IOException(RecentFailures.summarize(failures));
     }
     return fallback;
   }
@@ -105,7 +108,7 @@ final class AdminSearch implements AutoCloseable {
     try {
       return GrpcNetwork.lookUp(seed);
     } catch (UncheckedIOException e) {
-      failures.add(seed + ": " + Network.UNKNOWN_HOST);
+      failures.put(seed, Network.UNKNOWN_HOST);
       return List.of();
     }
   }
@@ -115,7 +118,7 @@ final class AdminSearch implements AutoCloseable {
     try {
       channel = network.channel(address);
     } catch (IOException e) {
-      failures.add(address + ": " + e.getMessage());
+      failures.put(address, String.valueOf(e.getMessage()));
       return false;
     }
     channels.add(channel);
@@ -153,8 +156,7 @@ final class AdminSearch implements AutoCloseable {
     pending--;
     if (result.response().hasFailure()) {
       denied |= result.response().getFailure().getCode() == Failure.Code.DENIED;
-      failures.add(
-          result.address() + ": " + Quoted.line(result.response().getFailure().getMessage()));
+      failures.put(result.address(), Quoted.line(result.response().getFailure().getMessage()));
       return false;
     }
     Fit fit = rating.apply(result.response());

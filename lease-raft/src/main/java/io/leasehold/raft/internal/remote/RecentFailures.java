@@ -6,7 +6,7 @@ import java.util.StringJoiner;
 import java.util.stream.Collectors;
 
 /** The latest connection failures, for error messages. Written on the strand. */
-final class RecentFailures {
+public final class RecentFailures {
 
   private static final int ADDRESSES_MAX = 5;
 
@@ -19,14 +19,18 @@ final class RecentFailures {
     if (failures.size() > ADDRESSES_MAX) {
       failures.remove(failures.keySet().iterator().next());
     }
+    summary = summarize(failures);
+  }
+
+  /** Returns each reason once, after the addresses that it applies to. */
+  public static String summarize(Map<Address, String> failures) {
     Map<String, StringJoiner> byReason = new LinkedHashMap<>();
     failures.forEach(
         (at, why) ->
             byReason.computeIfAbsent(why, any -> new StringJoiner(", ")).add(at.toString()));
-    summary =
-        byReason.entrySet().stream()
-            .map(each -> each.getValue() + ": " + each.getKey())
-            .collect(Collectors.joining(". "));
+    return byReason.entrySet().stream()
+        .map(each -> each.getValue() + ": " + each.getKey())
+        .collect(Collectors.joining(". "));
   }
 
   void clear() {
