@@ -6,6 +6,7 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /**
@@ -50,11 +51,16 @@ public final class VirtualThreads {
    * thread if that is a platform thread, or if no other can be started.
    */
   public static <T> T callOnPlatform(Supplier<T> call) {
+    return callOnPlatform(call, task -> Threads.daemon("lease-call", task).start());
+  }
+
+  /** As {@link #callOnPlatform(Supplier)}, but on a thread of {@code platform}. */
+  public static <T> T callOnPlatform(Supplier<T> call, Executor platform) {
     if (!isCurrent()) {
       return call.get();
     }
     try {
-      return CompletableFuture.supplyAsync(call, VirtualThreads::startOrRun).join();
+      return CompletableFuture.supplyAsync(call, task -> executeOrRun(platform, task)).join();
     } catch (CompletionException e) {
       if (e.getCause() instanceof Error error) {
         throw error;
@@ -63,8 +69,13 @@ public final class VirtualThreads {
     }
   }
 
-  private static void startOrRun(Runnable task) {
-    if (!Threads.tryStart(Threads.daemon("lease-call", task))) {
+  private static void executeOrRun(Executor platform, Runnable task) {
+    try {
+      platform.execute(task);
+    } catch (OutOfMemoryError e) {
+      if (!Threads.isShortage(e)) {
+        throw e;
+      }
       task.run();
     }
   }

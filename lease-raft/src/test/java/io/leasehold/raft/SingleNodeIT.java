@@ -1,11 +1,16 @@
 package io.leasehold.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.leasehold.lock.LeaseScope;
 import io.leasehold.store.FreeMembers;
+import io.micrometer.core.instrument.Measurement;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -47,6 +52,37 @@ final class SingleNodeIT {
     try (RaftLeases leases = RaftLeases.start(config)) {
       assertThat(leases.inspector().find("printer").toCompletableFuture().join())
           .hasValueSatisfying(status -> assertThat(status.fencingToken()).isEqualTo(token));
+    }
+  }
+
+  @Test
+  void scrapeFromAVirtualThreadStartsOnePlatformThread() throws Exception {
+    assumeTrue(Runtime.version().feature() >= 21, "this JVM has no virtual threads; use Java 21");
+    AtomicInteger created = new AtomicInteger();
+    // Counts only the threads that the scraping thread creates itself.
+    InheritableThreadLocal<Integer> inherited =
+        new InheritableThreadLocal<>() {
+          @Override
+          protected Integer childValue(Integer parent) {
+            return parent == 0 ? created.incrementAndGet() : parent;
+          }
+        };
+    SimpleMeterRegistry registry = new SimpleMeterRegistry();
+    MemberConfig config = MemberConfig.of("shop", "n1", FreeMembers.three().subList(0, 1), root);
+    try (RaftLeases leases = RaftLeases.builder(config).meters(registry).start()) {
+      LeaseScope.acquire(leases, "printer", MINUTE, MINUTE).close();
+      FutureTask<Double> scrape =
+          new FutureTask<>(
+              () -> {
+                inherited.set(0);
+                registry.forEachMeter(meter -> meter.measure().forEach(Measurement::getValue));
+                return registry.get("leasehold.members").gauge().value();
+              });
+      Object unused =
+          Thread.class.getMethod("startVirtualThread", Runnable.class).invoke(null, scrape);
+
+      assertThat(scrape).succeedsWithin(MINUTE).isEqualTo(1.0);
+      assertThat(created).hasValue(1);
     }
   }
 }

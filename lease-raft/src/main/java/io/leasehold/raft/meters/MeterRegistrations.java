@@ -1,5 +1,7 @@
 package io.leasehold.raft.meters;
 
+import io.leasehold.concurrent.Threads;
+import io.leasehold.concurrent.VirtualThreads;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.DistributionSummary;
 import io.micrometer.core.instrument.FunctionCounter;
@@ -13,6 +15,8 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.DoubleSupplier;
@@ -30,12 +34,29 @@ final class MeterRegistrations implements AutoCloseable {
   /** Keeps the suppliers that Micrometer references only weakly. */
   private final Queue<Object> suppliers = new ConcurrentLinkedQueue<>();
 
+  /** Serves all reads of a scrape from a virtual thread. Queues at most one read per scraper. */
+  private final ThreadPoolExecutor reader =
+      new ThreadPoolExecutor(
+          1,
+          1,
+          5,
+          TimeUnit.SECONDS,
+          new LinkedBlockingQueue<>(),
+          Threads.daemons("lease-call"),
+          (task, closed) -> task.run());
+
   /**
    * @param tags the tags common to all meters
    */
   MeterRegistrations(MeterRegistry registry, Tags tags) {
     this.registry = registry;
     this.tags = tags;
+    reader.allowCoreThreadTimeOut(true);
+  }
+
+  /** Reads from the store, which would start a thread for each call of a virtual thread. */
+  <T> T read(Supplier<T> source) {
+    return VirtualThreads.callOnPlatform(source, reader);
   }
 
   Timer timer(NodeMeter meter, Tags own) {
@@ -124,5 +145,6 @@ final class MeterRegistrations implements AutoCloseable {
       Meter unused = registry.remove(meter);
     }
     suppliers.clear();
+    reader.shutdown();
   }
 }

@@ -68,7 +68,7 @@ public final class NodeMeters implements AutoCloseable {
       registrations.gauge(
           NodeMeter.ROLE,
           MicrometerClientMetrics.tag("role", role),
-          () -> store.status().role() == role ? 1 : 0);
+          () -> registrations.read(store::status).role() == role ? 1 : 0);
     }
     status(registrations, NodeMeter.TERM, store, StoreStatus::term);
     status(
@@ -84,7 +84,10 @@ public final class NodeMeters implements AutoCloseable {
         NodeMeter.VOTERS,
         store,
         now -> now.members().size() - now.listeners().size());
-    registrations.gauge(NodeMeter.FAILURE_TOLERANCE, Tags.empty(), store::failureTolerance);
+    registrations.gauge(
+        NodeMeter.FAILURE_TOLERANCE,
+        Tags.empty(),
+        () -> registrations.read(store::failureTolerance));
     for (PeerRefusal kind : PeerRefusal.values()) {
       registrations.counter(
           NodeMeter.PEERS_REFUSED,
@@ -98,7 +101,7 @@ public final class NodeMeters implements AutoCloseable {
     registrations.counter(
         NodeMeter.LEASE_TIME,
         Tags.empty(),
-        () -> seconds(Duration.ofNanos(store.status().leaseTimeNanos())));
+        () -> seconds(Duration.ofNanos(registrations.read(store::status).leaseTimeNanos())));
     figure(registrations, NodeMeter.LEASES, Tags.empty(), store, StoreFigures::leases);
     figure(registrations, NodeMeter.SESSIONS, Tags.empty(), store, StoreFigures::sessions);
     figure(registrations, NodeMeter.BEHIND, Tags.empty(), store, StoreFigures::entriesBehind);
@@ -110,8 +113,8 @@ public final class NodeMeters implements AutoCloseable {
         now -> seconds(now.snapshotAge()));
     registrations.timer(
         NodeMeter.SNAPSHOTS,
-        () -> store.figures().snapshots(),
-        () -> seconds(store.figures().snapshotsTook()));
+        () -> registrations.read(store::figures).snapshots(),
+        () -> seconds(registrations.read(store::figures).snapshotsTook()));
     figure(
         registrations, NodeMeter.DISK_USED, Tags.of("part", "log"), store, now -> now.disk().log());
     figure(
@@ -141,7 +144,8 @@ public final class NodeMeters implements AutoCloseable {
       NodeMeter meter,
       LeaseStore store,
       ToDoubleFunction<StoreStatus> value) {
-    registrations.gauge(meter, Tags.empty(), () -> value.applyAsDouble(store.status()));
+    registrations.gauge(
+        meter, Tags.empty(), () -> value.applyAsDouble(registrations.read(store::status)));
   }
 
   private static void figure(
@@ -150,7 +154,7 @@ public final class NodeMeters implements AutoCloseable {
       Tags tags,
       LeaseStore store,
       ToDoubleFunction<StoreFigures> value) {
-    registrations.gauge(meter, tags, () -> value.applyAsDouble(store.figures()));
+    registrations.gauge(meter, tags, () -> value.applyAsDouble(registrations.read(store::figures)));
   }
 
   private static double seconds(Duration duration) {
