@@ -20,7 +20,10 @@ public record MemberInternals(RaftLeases leases) {
 
   /** Returns why only a restart helps; empty if the member runs, or was removed or closed. */
   public Optional<String> restartReason() {
-    NodeHealth health = NodeHealth.of(leases.status());
+    if (leases.store == null) { // a mock, whose stubbing a call from another thread would disturb
+      return Optional.empty();
+    }
+    NodeHealth health = NodeHealth.of(leases.store.status());
     return health.needsRestart() && !leases.isClosed()
         ? health.status().failure()
         : Optional.empty();

@@ -64,7 +64,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RaftLeases implements LeaseProvider {
 
-  private final LeaseStore store;
+  final LeaseStore store;
   private final ClientRuntime runtime;
   private final ClientProvider provider;
   private final HealthCheck healthCheck;

@@ -50,7 +50,7 @@ public final class LeaseholdAutoConfiguration {
       MemberConfig config, LeaseholdProperties properties, ObjectProvider<MeterRegistry> meters) {
     properties.checkPrefixes(config);
     RaftLeases.Builder builder = RaftLeases.builder(config);
-    meters.ifUnique(builder::meters);
+    RegistryBean.of(meters).ifPresent(builder::meters);
     if (properties.metersByLease()) {
       builder.metersByLease();
     }

@@ -13,7 +13,9 @@ import io.leasehold.time.DurationText;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -34,14 +36,18 @@ final class LeaseholdEndpoint {
 
   private final Role role;
   private final Callable<HealthReport> health;
-  private final ClusterAdmin admin;
+  private final Optional<ClusterAdmin> admin; // empty if the provider is a test double
   private final WorkerBeans workers;
   private final SingletonBeans singletons;
 
   LeaseholdEndpoint(ConfigurableListableBeanFactory beans) {
     RaftLeases member = beans.getBeanProvider(RaftLeases.class).getIfUnique();
     this.role = member != null ? Role.MEMBER : Role.CLIENT;
-    this.admin = member != null ? member.admin() : beans.getBean(RemoteLeases.class).admin();
+    this.admin =
+        member != null
+            ? Optional.ofNullable(member.admin())
+            : Optional.ofNullable(beans.getBeanProvider(RemoteLeases.class).getIfUnique())
+                .map(RemoteLeases::admin);
     this.health = HealthReport.check(beans);
     this.workers = new WorkerBeans(beans);
     this.singletons = new SingletonBeans(beans);
@@ -49,7 +55,15 @@ final class LeaseholdEndpoint {
 
   @ReadOperation
   public Map<String, Object> status() throws Exception {
-    Future<ClusterStatus> cluster = admin.status().toCompletableFuture();
+    Future<ClusterStatus> cluster =
+        admin
+            .map(ClusterAdmin::status)
+            .filter(CompletableFuture.class::isInstance)
+            .orElseGet(
+                () ->
+                    CompletableFuture.failedFuture(
+                        new IllegalStateException("The provider has no cluster")))
+            .toCompletableFuture();
     HealthReport own = health.call();
     Map<String, Object> fields = new LinkedHashMap<>();
     fields.put("role", role.toString());

@@ -35,13 +35,14 @@ public final class LeaseholdPartitionsAutoConfiguration
 
   @Override
   public void afterSingletonsInstantiated() {
-    registries.ifUnique(
-        registry ->
-            registered =
-                new WorkerBeans(beans)
-                    .existing().stream()
-                        .map(worker -> PartitionMeters.register(worker, registry))
-                        .toList());
+    RegistryBean.of(registries)
+        .ifPresent(
+            registry ->
+                registered =
+                    new WorkerBeans(beans)
+                        .existing().stream()
+                            .map(worker -> PartitionMeters.register(worker, registry))
+                            .toList());
   }
 
   @Override

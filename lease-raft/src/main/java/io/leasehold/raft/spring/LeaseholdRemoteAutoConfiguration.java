@@ -37,7 +37,7 @@ public final class LeaseholdRemoteAutoConfiguration {
       LeaseholdProperties properties,
       ObjectProvider<MeterRegistry> meters) {
     RemoteLeases.Builder builder = RemoteLeases.builder(config);
-    meters.ifUnique(builder::meters);
+    RegistryBean.of(meters).ifPresent(builder::meters);
     if (properties.metersByLease()) {
       builder.metersByLease();
     }

@@ -35,13 +35,14 @@ public final class LeaseholdSingletonAutoConfiguration
 
   @Override
   public void afterSingletonsInstantiated() {
-    registries.ifUnique(
-        registry ->
-            registered =
-                new SingletonBeans(beans)
-                    .existing().stream()
-                        .map(singleton -> SingletonMeters.register(singleton, registry))
-                        .toList());
+    RegistryBean.of(registries)
+        .ifPresent(
+            registry ->
+                registered =
+                    new SingletonBeans(beans)
+                        .existing().stream()
+                            .map(singleton -> SingletonMeters.register(singleton, registry))
+                            .toList());
   }
 
   @Override

@@ -17,8 +17,11 @@ final class SingletonBeans {
     this.beans = beans;
   }
 
+  /** Leaves out mocks, whose methods return null. */
   List<Singleton> existing() {
-    return WorkBean.existing(beans, Singleton.class);
+    return WorkBean.existing(beans, Singleton.class).stream()
+        .filter(it -> it.name() != null && it.statistics() != null && it.state() != null)
+        .toList();
   }
 
   /** Returns one message per lasting problem. */

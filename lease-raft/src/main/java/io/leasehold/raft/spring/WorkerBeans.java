@@ -19,8 +19,11 @@ final class WorkerBeans {
     this.beans = beans;
   }
 
+  /** Leaves out mocks, whose methods return null. */
   List<Partitions> existing() {
-    return WorkBean.existing(beans, Partitions.class);
+    return WorkBean.existing(beans, Partitions.class).stream()
+        .filter(it -> it.name() != null && it.statistics() != null)
+        .toList();
   }
 
   /** Returns one message per lasting problem. */
