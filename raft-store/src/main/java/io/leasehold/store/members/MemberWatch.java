@@ -5,12 +5,16 @@ import io.leasehold.time.DurationText;
 import io.leasehold.time.Ticker;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
+import java.util.function.BinaryOperator;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
 
@@ -69,6 +73,7 @@ public final class MemberWatch {
    * @param wrong why the responding node is not that member
    * @param responds whether the latest request succeeded
    * @param obstacle the known cause of later failures, with the remedy
+   * @param syncTime zero if the member has reported none
    */
   private record LastResponse(
       long nanos,
@@ -76,10 +81,11 @@ public final class MemberWatch {
       Optional<String> wrong,
       Optional<Problem> problem,
       boolean responds,
-      Optional<String> obstacle) {
+      Optional<String> obstacle,
+      Duration syncTime) {
 
     LastResponse failed(Optional<String> newObstacle) {
-      return new LastResponse(nanos, expected, wrong, problem, false, newObstacle);
+      return new LastResponse(nanos, expected, wrong, problem, false, newObstacle, syncTime);
     }
 
     Optional<String> warning() {
@@ -139,7 +145,8 @@ public final class MemberWatch {
               Optional.empty(),
               Optional.empty(),
               false,
-              Optional.empty()));
+              Optional.empty(),
+              Duration.ZERO));
     }
   }
 
@@ -160,7 +167,8 @@ public final class MemberWatch {
               wrong,
               problem.map(text -> new Problem(text, since)),
               true,
-              Optional.empty());
+              Optional.empty(),
+              answer.condition().flatMap(ReplicaCondition::syncTime).orElse(Duration.ZERO));
         });
   }
 
@@ -212,6 +220,26 @@ public final class MemberWatch {
         && last.expected().equals(peers.apply(member))
         && last.wrong().isEmpty()
         && last.problem().isEmpty();
+  }
+
+  /**
+   * Returns the slowest log sync that a commit waits for. A commit needs the leader, and the
+   * fastest followers that complete a majority. Only healthy members count.
+   *
+   * @param own the sync time of this member, {@code self}
+   */
+  public Duration quorumSyncTime(List<String> voters, String leader, String self, Duration own) {
+    Map<String, Duration> times = new HashMap<>();
+    lastResponses.forEach((member, last) -> times.put(member, last.syncTime()));
+    times.keySet().removeIf(member -> !isHealthy(member));
+    times.put(self, own);
+    return voters.stream()
+        .filter(voter -> !voter.equals(leader))
+        .flatMap(follower -> Stream.ofNullable(times.get(follower)))
+        .sorted()
+        .limit(voters.size() / 2)
+        .reduce(
+            times.getOrDefault(leader, Duration.ZERO), BinaryOperator.maxBy(Duration::compareTo));
   }
 
   /** Whether a member has not responded for {@link #SILENCE_MAX}. */

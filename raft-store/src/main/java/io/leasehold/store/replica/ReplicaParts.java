@@ -128,6 +128,9 @@ final class ReplicaParts {
   private final LeaseStateMachine.Listener events;
   private final ReplicaMonitor monitor;
 
+  /** Cached, because every request needs it. */
+  private volatile Duration quorumSyncTime = Duration.ZERO;
+
   /**
    * @param stop stops the replica after a fatal error
    * @param opened collects the steps that undo a construction that fails halfway
@@ -290,7 +293,7 @@ final class ReplicaParts {
             local,
             roster,
             fitness,
-            this::commitTime,
+            this::commitTimeAtOwnDisk,
             proposer,
             membership.polls(),
             leaderWatch,
@@ -388,7 +391,16 @@ final class ReplicaParts {
    * a follower, a sync that is in progress, and the entry's own.
    */
   Duration commitTime() {
-    return timers.roundTrip().plus(report.syncTimes().median()).multipliedBy(2);
+    return commitTime(quorumSyncTime);
+  }
+
+  private Duration commitTime(Duration syncTime) {
+    return timers.roundTrip().plus(syncTime).multipliedBy(2);
+  }
+
+  /** Ignores the peers' disks, so that a leader's slow disk cannot postpone its replacement. */
+  private Duration commitTimeAtOwnDisk() {
+    return commitTime(report.syncTimes().median());
   }
 
   /** The state machine exists before its listener, and has no event until the server starts. */
@@ -417,6 +429,11 @@ final class ReplicaParts {
 
   private void watchMembers() {
     membership.watch().tick(stateMachine.appliedIndex(), local.leader().isPresent(), local.lead());
+    String self = config.nodeId();
+    List<String> voters = roster.voters().stream().map(Member::id).toList();
+    String leader = local.leader().orElse(self);
+    quorumSyncTime =
+        membership.watch().quorumSyncTime(voters, leader, self, report.syncTimes().median());
   }
 
   void startChecks() {
