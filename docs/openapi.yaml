@@ -544,7 +544,7 @@ components:
         - 401: the token is missing or wrong, or its identity was removed while the request waited.
         - 403: a cross-origin request, or a foreign `Host` on loopback. With the field `name`, the caller's identity or a node in the client role lacks a right.
         - 404, 405: an unknown path, or a wrong method.
-        - 413: the body exceeds 16 KB. Above 16 MiB, the node closes the connection instead.
+        - 413: the body exceeds 16 KiB. Above 16 MiB, the node closes the connection instead.
       content:
         application/json:
           schema: {$ref: "#/components/schemas/Error"}
