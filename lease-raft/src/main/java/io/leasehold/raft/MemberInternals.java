@@ -29,6 +29,11 @@ public record MemberInternals(RaftLeases leases) {
         : Optional.empty();
   }
 
+  /** Whether the member needs a restart, which can succeed now. Blocks on I/O after a failure. */
+  public boolean restartCanHelp() {
+    return restartReason().isPresent() && store().canRestart();
+  }
+
   /** Returns a view of the member whose administrative requests are logged for a caller. */
   public RaftLeases onBehalfOf(AuditLog caller) {
     return leases.through(store().onBehalfOf(caller));

@@ -41,6 +41,11 @@ public record StoreInternals(StoreNode store) {
     return store.replica().directory().identity().origin().lastToken();
   }
 
+  /** Whether nothing is known that would stop this failed member again. Blocks on I/O. */
+  public boolean canRestart() {
+    return store.replica().canRestart();
+  }
+
   /** Passes the usage to a listener every second. The listener must not block or throw. */
   public void onUsage(Consumer<UsageReport> listener) {
     store.replica().onUsage(listener);

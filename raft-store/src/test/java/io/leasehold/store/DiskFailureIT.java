@@ -103,6 +103,10 @@ final class DiskFailureIT {
       assertThat(full.status().failure().orElseThrow())
           .contains("is full; free some space and start this node again");
       assertThat(full.status().warning()).as("the earlier low-space warning").isEmpty();
+      assertThat(new StoreInternals(full).canRestart()).isFalse();
+      Files.delete(ballast);
+      await("a restart can help").until(new StoreInternals(full)::canRestart);
+      fill(ballast);
       cluster.stop("n1");
       assertThatThrownBy(() -> cluster.start("n1"))
           .isInstanceOf(StoreStartException.class)

@@ -6,15 +6,19 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.availability.ApplicationAvailabilityAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
 import org.springframework.boot.availability.ApplicationAvailability;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Condition;
+import org.springframework.context.annotation.ConditionContext;
+import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Lazy;
+import org.springframework.core.env.Environment;
+import org.springframework.core.type.AnnotatedTypeMetadata;
 
 /**
- * Fails Boot's liveness probe when the member needs a restart.
+ * Fails Boot's liveness probe when a restart can help the failed member.
  *
  * @hidden
  */
@@ -23,7 +27,7 @@ import org.springframework.context.annotation.Lazy;
     after = {LeaseholdAutoConfiguration.class, ApplicationAvailabilityAutoConfiguration.class})
 @ConditionalOnSingleCandidate(RaftLeases.class)
 @ConditionalOnBean(ApplicationAvailability.class)
-@ConditionalOnProperty(name = "management.health.leasehold.liveness", matchIfMissing = true)
+@Conditional(LeaseholdLivenessAutoConfiguration.Enabled.class)
 public final class LeaseholdLivenessAutoConfiguration {
 
   @Bean(destroyMethod = "close")
@@ -33,5 +37,17 @@ public final class LeaseholdLivenessAutoConfiguration {
       ApplicationAvailability availability,
       ApplicationContext context) {
     return MemberLiveness.start(beans, availability, context);
+  }
+
+  /** Follows the health indicator's switch, unless liveness has its own. */
+  static final class Enabled implements Condition {
+    @Override
+    public boolean matches(ConditionContext context, AnnotatedTypeMetadata annotated) {
+      Environment environment = context.getEnvironment();
+      String byDefault = environment.getProperty("management.health.leasehold.enabled", "true");
+      return !environment
+          .getProperty("management.health.leasehold.liveness", byDefault)
+          .equalsIgnoreCase("false");
+    }
   }
 }

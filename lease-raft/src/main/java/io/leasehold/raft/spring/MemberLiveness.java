@@ -12,7 +12,8 @@ import org.springframework.boot.availability.LivenessState;
 import org.springframework.context.ApplicationEventPublisher;
 
 /**
- * Keeps the application's liveness state {@code BROKEN} while its member needs a restart.
+ * Keeps the application's liveness state {@code BROKEN} once a restart can help its failed member.
+ * A restart that fails would take the rest of the application down too.
  *
  * <p>It polls, because Boot publishes {@code CORRECT} at the end of the start, even after a
  * failure. It has its own thread, because listeners may block, and a failed process may get no new
@@ -57,7 +58,7 @@ final class MemberLiveness implements AutoCloseable {
       for (String name : names) {
         if (availability.getLivenessState() == LivenessState.CORRECT
             && beans.getSingleton(name) instanceof RaftLeases member
-            && new MemberInternals(member).restartReason().isPresent()) {
+            && new MemberInternals(member).restartCanHelp()) {
           AvailabilityChangeEvent.publish(events, member, LivenessState.BROKEN);
         }
       }

@@ -30,7 +30,7 @@ final class MetadataWriter {
         entry(
             "management.health.leasehold.liveness",
             Syntax.BOOLEAN,
-            "Whether a member that needs a restart breaks the application's liveness state.",
+            "Whether a failed member breaks the application's liveness state when a restart can help. Off by default if management.health.leasehold.enabled is false.",
             "true"));
     Files.writeString(Path.of(args[0]), json.toString());
   }

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.leasehold.Lease;
 import io.leasehold.LeaseSettings;
+import io.leasehold.raft.MemberInternals;
 import io.leasehold.raft.RaftLeases;
 import io.leasehold.spring.FencedLock;
 import io.leasehold.spring.LeaseLockRegistry;
@@ -12,6 +13,8 @@ import io.leasehold.store.FreeMembers;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -20,6 +23,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -93,21 +98,38 @@ final class SpringNodeIT {
     }
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "leasehold.enabled=true, true",
+    "defaults.enabled=false, true",
+    "leasehold.enabled=false, false",
+    "leasehold.liveness=false, false"
+  })
+  void livenessCheckIsOnUnlessItOrTheLeaseholdIndicatorIsDisabled(String property, boolean on) {
+    try (ConfigurableApplicationContext application =
+        run(PlainApplication.class, "management.health." + property)) {
+      assertThat(application.containsBean("leaseholdLiveness")).isEqualTo(on);
+    }
+  }
+
   @Test
   void livenessCheckDoesNotStartALazyMember() {
     try (ConfigurableApplicationContext application =
         new SpringApplicationBuilder(LazyApplication.class)
             .web(WebApplicationType.NONE)
             .properties(
-                "spring.main.lazy-initialization=true", "management.health.leasehold.enabled=false")
+                "spring.main.lazy-initialization=true",
+                "management.health.leasehold.enabled=false",
+                "management.health.leasehold.liveness=true")
             .run()) {
       assertThat(application.containsBean("leaseholdLiveness")).isTrue();
       assertThat(application.getBeanFactory().containsSingleton("member")).isFalse();
     }
   }
 
-  private ConfigurableApplicationContext run(Class<?> application) {
+  private ConfigurableApplicationContext run(Class<?> application, String... properties) {
     return new SpringApplicationBuilder(application)
+        .properties(properties)
         .properties(
             "leasehold.cluster=spring",
             "leasehold.id=n1",
@@ -164,6 +186,39 @@ final class SpringNodeIT {
       AvailabilityChangeEvent.publish(application, LivenessState.CORRECT);
       await("it is broken again")
           .until(() -> availability.getLivenessState() == LivenessState.BROKEN);
+    }
+  }
+
+  @Test
+  void livenessHoldsWhileTheNextStartWouldFail() throws IOException {
+    try (ConfigurableApplicationContext application = run(PlainApplication.class)) {
+      ApplicationAvailability availability = application.getBean(ApplicationAvailability.class);
+      RaftLeases member = application.getBean(RaftLeases.class);
+      await("the node serves").until(() -> member.health().toCompletableFuture().join().serves());
+      Path data = directory.resolve("n1");
+
+      Path detached = Files.move(data, directory.resolve("detached"));
+
+      await("the member fails").until(() -> member.status().failure().isPresent());
+      await("liveness holds")
+          .during(Duration.ofSeconds(3))
+          .until(() -> availability.getLivenessState() == LivenessState.CORRECT);
+      Files.move(detached, data);
+      await("liveness is broken")
+          .until(() -> availability.getLivenessState() == LivenessState.BROKEN);
+    }
+  }
+
+  @Test
+  void restartCannotHelpAfterADependencyConflict() {
+    try (ConfigurableApplicationContext application = run(PlainApplication.class)) {
+      MemberInternals member = new MemberInternals(application.getBean(RaftLeases.class));
+
+      member.store().store().abort(new NoSuchMethodError("simulated"));
+
+      assertThat(member.restartReason().orElseThrow())
+          .contains("NoSuchMethodError", "dependency versions");
+      assertThat(member.restartCanHelp()).isFalse();
     }
   }
 

@@ -15,6 +15,7 @@ import io.leasehold.store.workaround.LogTail;
 import io.leasehold.store.workaround.VoteFile;
 import io.leasehold.time.Ticker;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.AccessMode;
 import java.nio.file.FileAlreadyExistsException;
@@ -396,6 +397,39 @@ public final class DataDirectory implements AutoCloseable {
 
   private Path raftGroup() {
     return raft().resolve(identity().groupId().getUuid().toString());
+  }
+
+  /**
+   * Whether a failure would recur after a restart, even if {@link #allowsStart} is true.
+   *
+   * @param byDefault the result for a cause that is neither a shortage nor known to last
+   */
+  public boolean outlastsRestart(Throwable cause, boolean byDefault) {
+    return FailureKind.outlastsRestart(cause, root, byDefault);
+  }
+
+  /** Whether the directory has room, is writable and still has its Raft state. Blocks on I/O. */
+  public boolean allowsStart() {
+    // Twice the minimum, because a start writes files before Ratis checks the space.
+    if (root.toFile().getUsableSpace() < 2 * Layout.FREE_BYTES_MIN
+        || (identity().hasJoined() && !vote().exists())) {
+      return false;
+    }
+    try {
+      // Only a write reveals a failed device, an exceeded quota or a lack of inodes.
+      Path probe = root.resolve(".write-check");
+      DurableFiles.replace(probe, new byte[1]);
+      Files.delete(probe);
+      return isWritable(raft()) && isWritable(table());
+    } catch (IOException | UncheckedIOException e) {
+      return FileDescriptors.areExhausted(); // which a restart cures
+    }
+  }
+
+  private static boolean isWritable(Path tree) throws IOException {
+    try (Stream<Path> files = Files.exists(tree) ? Files.walk(tree) : Stream.empty()) {
+      return files.allMatch(Files::isWritable);
+    }
   }
 
   /** Appends the cause and the remedy to the description of a failed operation. */

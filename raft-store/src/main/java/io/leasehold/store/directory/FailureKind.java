@@ -1,5 +1,6 @@
 package io.leasehold.store.directory;
 
+import io.leasehold.store.StoreStartException;
 import io.leasehold.store.disk.Layout;
 import io.leasehold.store.rocks.TableException;
 import java.io.File;
@@ -47,6 +48,21 @@ enum FailureKind {
       return CORRUPT_LOG;
     }
     return io ? OTHER_IO : UNKNOWN;
+  }
+
+  /** See {@link DataDirectory#outlastsRestart}. */
+  static boolean outlastsRestart(Throwable failure, Path dataDirectory, boolean byDefault) {
+    List<Throwable> causes = Throwables.getCausalChain(failure);
+    if (has(causes, OutOfMemoryError.class)) {
+      return false;
+    }
+    return switch (of(failure, dataDirectory)) {
+      case INTERRUPTED, NO_FILE_DESCRIPTORS, DISK_FULL -> false;
+      case CORRUPT_TABLE, CORRUPT_LOG -> true;
+      // A static initializer may have failed in a shortage, and only a new JVM runs it again.
+      case LINKAGE -> !has(causes, ExceptionInInitializerError.class);
+      case OTHER_IO, UNKNOWN -> byDefault || has(causes, StoreStartException.class);
+    };
   }
 
   /** Whether an interrupt caused the failure. Subclasses of InterruptedIOException are timeouts. */

@@ -17,7 +17,7 @@ import org.apache.ratis.thirdparty.io.netty.channel.unix.Errors.NativeIoExceptio
 /** Explains start failures. Advises deleting data only for positively identified corruption. */
 public final class StartFailures {
 
-  static final String CHECK_DEPENDENCIES =
+  public static final String CHECK_DEPENDENCIES =
       "a class failed to load or link; compare the application's dependency versions with docs/embedding.md";
 
   /** The error number on Linux. */

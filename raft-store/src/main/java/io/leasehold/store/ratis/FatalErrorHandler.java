@@ -19,6 +19,7 @@ public final class FatalErrorHandler {
   private final Object lock = new Object();
   private volatile Optional<String> reason = Optional.empty();
   private volatile boolean dismissed;
+  private volatile boolean outlastsRestart;
 
   /**
    * @param listener receives the reason at most once, on the reporting thread
@@ -38,14 +39,36 @@ public final class FatalErrorHandler {
     return dismissed;
   }
 
+  /** Whether the failure would recur after a restart, even on a working disk with room. */
+  public boolean outlastsRestart() {
+    return outlastsRestart;
+  }
+
   public void fail(String what, Throwable cause) {
-    abort(directory.explain(what, cause), cause);
+    fail(what, cause, false);
+  }
+
+  private void fail(String what, Throwable cause, boolean lasting) {
+    report(directory.explain(what, cause), cause, directory.outlastsRestart(cause, lasting));
+  }
+
+  /**
+   * Like {@link #fail}, for a step that would also fail after a restart, unless a shortage is the
+   * cause.
+   */
+  public void failPermanently(String what, Throwable cause) {
+    fail(what, cause, true);
   }
 
   /** Like {@link #fail}, with a complete explanation. */
   public void abort(String why, Throwable cause) {
+    report(why, cause, false);
+  }
+
+  private void report(String why, Throwable cause, boolean lasting) {
     because(
         () -> {
+          outlastsRestart = lasting;
           LOG.error("{}", why, cause);
           return why;
         });

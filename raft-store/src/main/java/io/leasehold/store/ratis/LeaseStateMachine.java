@@ -14,6 +14,7 @@ import io.leasehold.store.directory.SnapshotFiles;
 import io.leasehold.store.directory.TableOpening;
 import io.leasehold.store.logging.QueuedLogger;
 import io.leasehold.store.rocks.RocksLeaseTable;
+import io.leasehold.store.rocks.TableException;
 import io.leasehold.store.rocks.TableReader;
 import io.leasehold.time.Ticker;
 import java.io.IOException;
@@ -304,8 +305,12 @@ public final class LeaseStateMachine extends BaseStateMachine {
     listener.get().read(entry.getStateMachineLogEntry().getLogData().size());
     try {
       return CompletableFuture.completedFuture(apply(transaction, entry.getTerm(), index));
-    } catch (RuntimeException | Error e) {
+    } catch (TableException | Error e) {
       fatalErrors.fail("this member cannot apply entry " + index, e);
+      throw e;
+    } catch (RuntimeException e) {
+      // The next start would apply the same entry.
+      fatalErrors.failPermanently("this member cannot apply entry " + index, e);
       throw e;
     }
   }

@@ -127,6 +127,13 @@ public final class Replica implements LeaseStore, AutoCloseable {
     return parts.accounts;
   }
 
+  /** Whether nothing is known that would stop this failed replica again. Blocks on I/O. */
+  public boolean canRestart() {
+    return !parts.stateMachine.fatalErrors().outlastsRestart()
+        && parts.supervisor.cause().filter(e -> directory().outlastsRestart(e, false)).isEmpty()
+        && directory().allowsStart();
+  }
+
   public DataDirectory directory() {
     return parts.directory;
   }

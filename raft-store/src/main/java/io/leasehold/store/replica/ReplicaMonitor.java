@@ -99,7 +99,11 @@ final class ReplicaMonitor {
     }
     try {
       if (!directory.isStillOwn()) {
-        throw new IOException("node.lock was deleted, and another process has locked a new one");
+        stateMachine
+            .fatalErrors()
+            .failPermanently(
+                "this member cannot keep its data directory locked",
+                new IOException("node.lock was deleted, and another process has locked a new one"));
       }
     } catch (IOException e) {
       stateMachine.fatalErrors().fail("this member cannot keep its data directory locked", e);

@@ -110,7 +110,7 @@ final class ReplicaParts {
   final WatchHub watchers;
   final ReplicaReads reads;
   private final LogAppenders appenders;
-  private final LeaseStateMachine stateMachine;
+  final LeaseStateMachine stateMachine;
   final Proposer proposer;
   final Operations operations;
   final MembershipChange membershipChange;
@@ -273,7 +273,11 @@ final class ReplicaParts {
     this.appenders =
         new LogAppenders(
             new UnreadableLog(
-                ticker, e -> stateMachine.fatalErrors().fail("this member cannot read its log", e)),
+                ticker,
+                e ->
+                    stateMachine
+                        .fatalErrors()
+                        .failPermanently("this member cannot read its log", e)),
             timers,
             peer -> routes.target(Member.at(PeerIdentity.nameOf(peer.getId()), peer.getAddress())),
             supervisor::abort);

@@ -1,6 +1,7 @@
 package io.leasehold.store.replica;
 
 import io.leasehold.concurrent.Threads;
+import io.leasehold.store.directory.StartFailures;
 import java.lang.ref.Reference;
 import java.time.Duration;
 import java.util.Optional;
@@ -55,11 +56,22 @@ final class Supervisor implements AutoCloseable {
     return Optional.ofNullable(cause).map(Supervisor::describe);
   }
 
+  Optional<Throwable> cause() {
+    return Optional.ofNullable(cause);
+  }
+
   private static String describe(Throwable failure) {
     if (Threads.isShortage(failure)) {
       return "a thread could not be started ("
           + failure
           + "); raise the thread limit and restart the process";
+    }
+    if (failure instanceof LinkageError) {
+      return "an essential thread failed ("
+          + failure
+          + "): "
+          + StartFailures.CHECK_DEPENDENCIES
+          + ", and restart the process";
     }
     return failure instanceof OutOfMemoryError
         ? "the JVM ran out of memory (" + failure + "); fix the shortage and restart the process"

@@ -57,6 +57,7 @@ import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftGroupMemberId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.protocol.exceptions.ChecksumException;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerConfigKeys.Log.CorruptionPolicy;
 import org.apache.ratis.server.storage.FileInfo;
@@ -71,6 +72,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Calls the state machine as Ratis does, without a server. */
@@ -278,6 +280,50 @@ final class LeaseStateMachineTest {
     assertThat(machine.fatalErrors().reason().orElseThrow())
         .contains("entry 1")
         .contains("written by a newer version (format 99, this node reads 2): upgrade this node");
+    assertThat(machine.fatalErrors().outlastsRestart()).isTrue();
+  }
+
+  static List<Throwable> lastingCauses() {
+    return List.of(
+        TableException.corrupt("simulated", null),
+        new ChecksumException("simulated", 0),
+        new StoreStartException("simulated", null),
+        new NoSuchMethodError("simulated"));
+  }
+
+  @ParameterizedTest
+  @MethodSource("lastingCauses")
+  void damageAndDependencyConflictsOutlastARestart(Throwable cause) {
+    machine.notifyLogFailed(new IOException(cause), null);
+
+    assertThat(machine.fatalErrors().outlastsRestart()).isTrue();
+  }
+
+  static List<Throwable> processCauses() {
+    return List.of(
+        new OutOfMemoryError("simulated"),
+        new InterruptedException(),
+        new ExceptionInInitializerError("simulated"));
+  }
+
+  @ParameterizedTest
+  @MethodSource("processCauses")
+  void failuresOfTheProcessDoNotOutlastARestart(Throwable cause) {
+    machine
+        .fatalErrors()
+        .failPermanently("this member cannot read its log", new IOException(cause));
+
+    assertThat(machine.fatalErrors().outlastsRestart()).isFalse();
+  }
+
+  @Test
+  void writeErrorDoesNotOutlastARestartWhateverFailsNext() {
+    machine.notifyLogFailed(new IOException("simulated"), null);
+    machine
+        .fatalErrors()
+        .failPermanently("this member cannot read its log", new IOException("closed"));
+
+    assertThat(machine.fatalErrors().outlastsRestart()).isFalse();
   }
 
   @Test
