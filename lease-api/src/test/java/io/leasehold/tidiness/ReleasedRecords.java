@@ -21,12 +21,9 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 public abstract class ReleasedRecords {
 
-  /** A release that is not compared, because some records gained components after it. */
-  private static final String EXEMPT = "b6c38a8.jar";
-
   static List<Path> releases() throws IOException {
     try (Stream<Path> jars = Files.list(Path.of("src/test/api"))) {
-      return jars.filter(jar -> !jar.endsWith(EXEMPT)).sorted().toList();
+      return jars.toList();
     }
   }
 

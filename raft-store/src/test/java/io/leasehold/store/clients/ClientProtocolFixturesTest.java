@@ -79,7 +79,13 @@ final class ClientProtocolFixturesTest {
 
   @ParameterizedTest
   @ValueSource(
-      strings = {"schema-1.txt", "schema-f9b15d6.txt", "schema-60ee112.txt", "schema-453f611.txt"})
+      strings = {
+        "schema-1.txt",
+        "schema-f9b15d6.txt",
+        "schema-60ee112.txt",
+        "schema-453f611.txt",
+        "schema-9e58e06.txt"
+      })
   void releasedFieldsKeepTheirNamesNumbersAndTypes(String fixture) throws IOException {
     try (InputStream in = getClass().getResourceAsStream(fixture)) {
       List<String> released =

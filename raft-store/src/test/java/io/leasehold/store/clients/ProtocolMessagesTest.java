@@ -26,7 +26,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.Message;
 import org.apache.ratis.thirdparty.com.google.protobuf.TextFormat;
 import org.junit.jupiter.api.Test;
 
-/** The admin protocol and the client fields that releases 3 to 5 added, as each encoded them. */
+/** The admin protocol and the client fields that releases 3 to 6 added, as each encoded them. */
 final class ProtocolMessagesTest {
   private static final String REPORT =
       """
@@ -61,6 +61,11 @@ final class ProtocolMessagesTest {
     check("responses-453f611.txt", responsesOfRelease5(), ClientProtocol.CONNECT::parseResponse);
     check("admin-requests-453f611.txt", usageRequests(), AdminProtocol.CALL::parseRequest);
     check("admin-responses-453f611.txt", usageResponses(), AdminProtocol.CALL::parseResponse);
+  }
+
+  @Test
+  void fieldsOfRelease6AreReadAndWrittenAsReleased() throws IOException {
+    check("responses-9e58e06.txt", backOffResponses(), ClientProtocol.CONNECT::parseResponse);
   }
 
   @Test
@@ -174,6 +179,11 @@ final class ProtocolMessagesTest {
         AdminResponse.class,
         "clients { %s warnings: 'near a quota' fleet_warning: 'would not fit' }".formatted(billing),
         "usage { %s clients: 2 clients_max: 9 warnings: 'near a quota' }".formatted(billing));
+  }
+
+  static Map<String, Response> backOffResponses() throws IOException {
+    return parse(
+        Response.class, "failure { message: 'is overloaded' not_applied: true back_off: true }");
   }
 
   /** Parses protobuf's text format, and names each message after its first field. */
