@@ -24,8 +24,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the packaged launcher, with the real jar or with a fake {@code java}. */
 @EnabledOnOs(OS.LINUX)
@@ -65,48 +63,18 @@ final class LauncherIT {
         .endsWith("-Xmx64m", "*", "-jar", jar, "get", "a  b", "", "*");
   }
 
-  @ParameterizedTest
-  @CsvSource({
-    "2, , , , true",
-    "3, , , , false",
-    ", , , , false",
-    "8, 200000 100000, , , true",
-    "8, 250000 100000, , , false",
-    "8, max 100000, , , false",
-    "8, , 50000, , true",
-    "8, , -1, , false",
-    "1, , , -XX:TieredStopAtLevel=4, false",
-  })
-  void nodeSkipsTheOptimizingCompilerOnlyOnFewCpus(
-      String processors, String limitV2, String quotaV1, String toolOptions, boolean skips)
-      throws Exception {
-    Path cgroup = Files.createDirectories(directory.resolve("cgroup/cpu")).getParent();
-    Path launcher = copyLauncher().resolve("leasehold");
-    Files.writeString(
-        launcher, Files.readString(launcher).replace("/sys/fs/cgroup", cgroup.toString()));
-    Path bin = fakeJavaHome().resolve("bin");
-    environment.remove("JAVA_HOME");
-    environment.put("PATH", bin.toString());
-    if (processors != null) {
-      Files.copy(bin.resolve("java"), bin.resolve("nproc"), COPY_ATTRIBUTES);
-      Files.writeString(bin.resolve("nproc"), "#!/bin/sh\necho " + processors + "\n");
-    }
-    if (limitV2 != null) {
-      Files.writeString(cgroup.resolve("cpu.max"), limitV2 + "\n");
-    }
-    if (quotaV1 != null) {
-      Files.writeString(cgroup.resolve("cpu/cpu.cfs_quota_us"), quotaV1 + "\n");
-      Files.writeString(cgroup.resolve("cpu/cpu.cfs_period_us"), "100000\n");
-    }
-    if (toolOptions != null) {
-      environment.put("JAVA_TOOL_OPTIONS", toolOptions);
-    }
+  @Test
+  void nodeKeepsTheDefaultCompilersAndCollectorEvenOnOneCpu() throws Exception {
+    String status = Files.readString(Path.of("/proc/self/status"));
+    String cpu = status.replaceFirst("(?s).*Cpus_allowed_list:\\s*(\\d+).*", "$1");
+    environment.put("JAVA_HOME", fakeJavaHome().toString());
 
-    Result result = run(launcher, "node");
+    Result result = run(Path.of("taskset"), "-c", cpu, LAUNCHER.toString(), "node");
 
     assertThat(result.err()).isEmpty();
-    assertThat(result.out()).contains("-jar").doesNotContain("GC");
-    assertThat(result.out().contains("-XX:TieredStopAtLevel=1")).isEqualTo(skips);
+    assertThat(result.out().lines())
+        .contains("-jar")
+        .noneMatch(option -> option.matches("-XX:(Tiered|ReservedCodeCache|.Use.*GC).*"));
   }
 
   @Test
@@ -175,6 +143,18 @@ final class LauncherIT {
             "org.apache.ratis.server.impl.RaftServerImpl",
             "org.rocksdb.RocksDB",
             "io.vertx.core.impl.VertxImpl");
+  }
+
+  /** Otherwise, loading RocksDB prints warnings from Java 24 on. */
+  @Test
+  void trainingRunEnablesNativeAccess() throws Exception {
+    environment.put("JAVA_HOME", fakeJavaHome().toString());
+
+    Result result = run(copyLauncher().resolve("leasehold"), "--create-archive");
+
+    assertThat(result.out().lines())
+        .containsSubsequence(
+            "--enable-native-access=ALL-UNNAMED", "io.leasehold.harness.cli.TrainingRun");
   }
 
   @Test
