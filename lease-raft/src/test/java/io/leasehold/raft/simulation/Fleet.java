@@ -85,12 +85,17 @@ final class Fleet {
 
   /** Starts clients at random times in a period, and waits until each holds its lease. */
   void addClients(int count, Duration arrival) {
+    startClients(count, arrival);
+    awaitServed();
+  }
+
+  /** The same without waiting. */
+  void startClients(int count, Duration arrival) {
     for (int i = 0; i < count; i++) {
       String name = "c" + (clients.size() + 1);
       clients.add(name);
       world.after(world.between(0, arrival.toNanos()), () -> startClient(name));
     }
-    awaitServed();
   }
 
   /** Waits until each client holds its leases, and returns how long that took. */

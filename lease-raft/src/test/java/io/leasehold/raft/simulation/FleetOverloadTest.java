@@ -20,6 +20,10 @@ final class FleetOverloadTest {
   private static final Duration TTL = Duration.ofSeconds(10);
   private static final Duration SETTLE = Duration.ofSeconds(50);
 
+  private static Scenario direct(long seed, int clients) {
+    return new Scenario(seed, 3, clients, TTL, Seed.DIRECT, true, true);
+  }
+
   private static Fleet settled(int clients, Seed route, Model model) {
     Scenario scenario =
         new Scenario(Long.getLong("seed", 1), 3, clients, TTL, route, route == Seed.DIRECT, true);
@@ -75,17 +79,65 @@ final class FleetOverloadTest {
   /** {@code -Dseeds=N} runs more seeds. */
   @ParameterizedTest
   @MethodSource("seeds")
-  void holdersKeepTheirLeasesAmongAsManyNewcomersAndAllRecoverFromAPause(long seed) {
-    Scenario scenario = new Scenario(seed, 3, 400, TTL, Seed.DIRECT, true, true);
-    Fleet fleet = new Fleet(scenario, Model.QUARTER_CORE, Duration.ofSeconds(20), 10);
+  void allClientsRecoverFromAPauseOfAllMembers(long seed) {
+    Fleet fleet = new Fleet(direct(seed, 400), Model.QUARTER_CORE, Duration.ofSeconds(20), 10);
     assertThat(fleet.lost()).as("at the start").isZero();
 
     fleet.addClients(400, Duration.ZERO);
     fleet.advance(TTL);
-    assertThat(fleet.lost(400)).as("among newcomers").isZero();
 
     fleet.pauseAll(TTL.plusSeconds(2));
     assertThat(fleet.awaitServed()).isLessThan(Duration.ofSeconds(70));
+  }
+
+  /**
+   * The newcomers' acquires are more than a TTL of the log's time. The holders depend on the
+   * members' {@code Throttle}, and serving everyone also depends on the clients' {@code
+   * CommandPause}.
+   */
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void holdersKeepTheirLeasesAmongNewcomers(long seed) {
+    Fleet fleet = new Fleet(direct(seed, 200), Model.QUARTER_CORE, Duration.ofSeconds(20), 40);
+    assertThat(fleet.lost()).as("at the start").isZero();
+
+    fleet.startClients(400, Duration.ZERO);
+    fleet.advance(TTL.multipliedBy(3));
+    assertThat(fleet.lost(200)).as("among newcomers").isZero();
+
+    fleet.awaitServed();
+    assertThat(fleet.lost(200)).as("once all are served").isZero();
+  }
+
+  /**
+   * Guards the spread of reconnections and of probes in {@code FailoverPolicy}. The seed is fixed:
+   * this one needs both rules, and some others lose a few leases this close to capacity.
+   */
+  @Test
+  void nearCapacityACrashOfTheLeaderCostsNoLease() {
+    Fleet fleet = new Fleet(direct(1, 1_600), Model.QUARTER_CORE, Duration.ofMillis(20L * 1_600));
+
+    fleet.failMinority(Fault.KILLED, true);
+    fleet.advance(Duration.ofSeconds(16));
+
+    assertThat(fleet.lost()).isZero();
+  }
+
+  /**
+   * Guards {@code MemberSelector.isMerelySlow} and {@code FailoverBudget.resendNanos}. With this
+   * seed, every lease is lost if either rule is missing. Most seeds need only the first.
+   */
+  @Test
+  void nearCapacitySlowCommitsAfterACrashCostFewLeases() {
+    Fleet fleet = new Fleet(direct(5, 1_350), Model.BOUNDED, Duration.ofMillis(25L * 1_350));
+    fleet.advance(Duration.ofSeconds(20));
+
+    fleet.failMinority(Fault.KILLED, true);
+    fleet.advance(Duration.ofSeconds(1));
+    fleet.slowDown(Duration.ofSeconds(3));
+    fleet.advance(Duration.ofSeconds(30));
+
+    assertThat(fleet.lost()).isLessThan(1_350 / 10);
   }
 
   @ParameterizedTest
