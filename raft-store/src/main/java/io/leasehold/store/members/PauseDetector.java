@@ -22,7 +22,7 @@ public final class PauseDetector {
   private final Ticker ticker;
   private boolean hasTicked;
 
-  /** Whether a round of the timer has ended on time. The first ones load classes. */
+  /** Whether a round has ended on time while leases were in use. Earlier rounds load classes. */
   private boolean hasStarted;
 
   private long tickedNanos;
@@ -35,11 +35,14 @@ public final class PauseDetector {
     this.sinceNanos = tickedNanos;
   }
 
-  public void tick() {
+  /**
+   * @param leasesInUse whether this member knows a leader, and the store has a lease
+   */
+  public void tick(boolean leasesInUse) {
     long now = ticker.nanos();
     Duration elapsed = hasTicked ? Duration.ofNanos(now - tickedNanos) : Duration.ZERO;
     boolean paused = elapsed.compareTo(BREAK) >= 0;
-    hasStarted |= hasTicked && !paused;
+    hasStarted |= hasTicked && !paused && leasesInUse;
     hasTicked = true; // a slow startup is not a pause
     tickedNanos = now;
     if (paused) {

@@ -372,7 +372,10 @@ final class ReplicaParts {
             membership,
             expiryLog,
             leader,
-            List.of(pauses::tick, () -> tls.ifPresent(MemberTls::tick), expiry::tick),
+            List.of(
+                () -> pauses.tick(leasesInUse()),
+                () -> tls.ifPresent(MemberTls::tick),
+                expiry::tick),
             List.of(
                 watchdog::tick,
                 new ReplicationCheck(node, local, roster, appenders::replicatesTo)::tick,
@@ -429,6 +432,10 @@ final class ReplicaParts {
 
   private ReplicaCondition condition() {
     return report.condition();
+  }
+
+  private boolean leasesInUse() {
+    return local.leader().isPresent() && stateMachine.appliedState().leases() > 0;
   }
 
   private void watchMembers() {

@@ -23,7 +23,7 @@ final class LeaderlessLogTest {
     List<String> warnings = new ArrayList<>();
     for (int i = 0; i < times; i++) {
       time.advance(Duration.ofSeconds(1));
-      pauses.tick();
+      pauses.tick(true);
       log.check(leaderSilence).ifPresent(warnings::add);
     }
     return warnings;

@@ -71,16 +71,16 @@ final class MemberWatchTest {
   void localPauseDoesNotCountAgainstPeers() {
     watch.asked(List.of("n2"));
     respond("n2");
-    pauses.tick();
+    pauses.tick(true);
     time.advance(MemberWatch.SILENCE_MAX);
     assertThat(watch.warnings(Optional.empty(), 0)).hasSize(1);
-    pauses.tick();
+    pauses.tick(true);
 
     assertThat(watch.warnings(Optional.empty(), 0)).isEmpty();
     for (Duration t = Duration.ZERO; t.compareTo(MemberWatch.SILENCE_MAX) < 0; ) {
       time.advance(Duration.ofSeconds(1));
       t = t.plusSeconds(1);
-      pauses.tick();
+      pauses.tick(true);
     }
     assertThat(watch.warnings(Optional.empty(), 0)).containsOnlyKeys("n2");
   }

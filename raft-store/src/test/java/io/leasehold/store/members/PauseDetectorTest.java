@@ -15,19 +15,21 @@ final class PauseDetectorTest {
   @Test
   void slowRoundsOfTheStartAreNotReportedButALaterPauseIs() {
     try (RecordedLog log = RecordedLog.of(PauseDetector.class)) {
-      tickAfter(200, 3_000, 4_000);
+      tickAfter(false, 200, 3_000, 200, 3_000);
+      tickAfter(true, 4_000);
       assertThat(log.messages()).isEmpty();
       assertThat(pauses.lasts()).as("peers are not blamed for that time").isZero();
 
-      tickAfter(200, 5_000);
+      tickAfter(true, 200);
+      tickAfter(false, 5_000);
       assertThat(log.messages()).singleElement().asString().contains("stalled for 5 s");
     }
   }
 
-  private void tickAfter(long... millis) {
+  private void tickAfter(boolean leasesInUse, long... millis) {
     for (long each : millis) {
       time.advance(Duration.ofMillis(each));
-      pauses.tick();
+      pauses.tick(leasesInUse);
     }
   }
 }

@@ -23,7 +23,7 @@ final class PeerLivenessLogTest {
 
   @BeforeEach
   void runForAWhile() {
-    pauses.tick();
+    pauses.tick(true);
     time.advance(PeerLivenessLog.SILENT);
   }
 
@@ -55,13 +55,13 @@ final class PeerLivenessLogTest {
 
   @Test
   void localPauseDoesNotCountAgainstFollowers() {
-    pauses.tick();
+    pauses.tick(true);
 
     assertThat(since(follower("n2", LONG))).isEmpty();
 
     for (int i = 0; i < 3; i++) {
       time.advance(Duration.ofSeconds(1));
-      pauses.tick();
+      pauses.tick(true);
     }
     assertThat(since(follower("n2", LONG))).hasSize(1);
   }
