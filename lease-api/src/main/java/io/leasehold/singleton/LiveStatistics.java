@@ -33,7 +33,7 @@ final class LiveStatistics implements SingletonStatistics {
 
   @Override
   public boolean failing() {
-    return latestRunIs(SingletonStateMachine::isFailing);
+    return counts.tickFailed || latestRunIs(SingletonStateMachine::isFailing);
   }
 
   @Override

@@ -13,8 +13,12 @@ import io.leasehold.concurrent.ShutdownSafeLogger;
 import io.leasehold.concurrent.Threads;
 import io.leasehold.time.DurationText;
 import io.leasehold.time.ExecutorTimer;
+import io.leasehold.time.Ticks;
 import io.leasehold.time.Timer;
+import io.leasehold.time.VirtualTime;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SplittableRandom;
@@ -46,6 +50,12 @@ import org.jspecify.annotations.Nullable;
  *       to stop, and only then release the lease. If the task outlasts the provider's close
  *       timeout, the lease is left to expire.
  * </ul>
+ *
+ * <p>With {@link Builder#every(Duration)}, the holder instead runs the task once per tick, and
+ * keeps the lease in between.
+ *
+ * <p>If an {@link Error}, such as running out of memory, makes the singleton miss a grant, a
+ * periodic check starts the task within two renewal intervals.
  *
  * <p>A task that has lost its lease but not yet stopped can overlap with its successor. {@link
  * SingletonContext#checkAlive()} is false in the old task by then, and resources can distinguish
@@ -109,7 +119,7 @@ public final class Singleton implements AutoCloseable {
   public enum State {
     /** Waiting for the lease. */
     COMPETING,
-    /** Holding the lease and running the task. */
+    /** Holding the lease, and running the task or waiting for its next tick. */
     RUNNING,
     /** The task was cancelled and has not stopped yet. */
     STOPPING,
@@ -288,6 +298,8 @@ public final class Singleton implements AutoCloseable {
     private ThreadFactory threads;
     private @Nullable SingletonListener listener;
     private @Nullable Timer timer;
+    private @Nullable Ticks ticks;
+    private @Nullable InstantSource clock;
     private RandomGenerator random = new SplittableRandom();
 
     private Builder(LeaseProvider provider, LeaseSettings settings) {
@@ -308,6 +320,51 @@ public final class Singleton implements AutoCloseable {
         throw new IllegalArgumentException("retryInterval: must be positive: " + interval);
       }
       this.retryInterval = interval;
+      return this;
+    }
+
+    /**
+     * Runs the task once per period across all nodes. Ticks are multiples of the period, in whole
+     * milliseconds, since 1970-01-01T00:00Z. All nodes must use the same period.
+     *
+     * <p>A tick starts at most once, provided that every wall clock is within 30 s of the true
+     * time. It is not repeated after an exception, a cancellation or a crash. The holder claims a
+     * tick up to half of the period late, and at most an hour; otherwise the tick is skipped. No
+     * failure ends the schedule. See docs/jobs.md.
+     *
+     * @throws IllegalArgumentException if the period is under a second, the name or owner leaves no
+     *     room for the suffix of a tick's claim, or the provider has no {@linkplain
+     *     LeaseProvider#timedLease timed leases}
+     * @since release 7
+     */
+    public Builder every(Duration period) {
+      return every(period, Duration.ZERO);
+    }
+
+    /**
+     * Like {@link #every(Duration)}, with each tick later by an offset. A period of a day and an
+     * offset of three hours mean daily at 03:00 UTC. Weeks begin on Thursday, as 1970 did.
+     *
+     * @param offset at least zero, and less than the period
+     * @since release 7
+     */
+    public Builder every(Duration period, Duration offset) {
+      Ticks chosen =
+          new Ticks(
+              settings.name(), requireNonNull(period, "period"), requireNonNull(offset, "offset"));
+      var unusedAfterItsChecks = schedule(chosen).claim(0);
+      this.ticks = chosen;
+      return this;
+    }
+
+    /**
+     * Sets the wall clock of a periodic task. The default is the system's. If the {@link #timer} is
+     * a {@link VirtualTime}, the default is that time, counted from 1970-01-01T00:00Z.
+     *
+     * @since release 7
+     */
+    public Builder clock(InstantSource source) {
+      this.clock = requireNonNull(source, "source");
       return this;
     }
 
@@ -337,7 +394,8 @@ public final class Singleton implements AutoCloseable {
     }
 
     /**
-     * Starts competing for the lease. The task is started again whenever it returns or throws.
+     * Starts competing for the lease. The task is started again whenever it returns or throws, or
+     * at each tick if it is {@linkplain #every(Duration) periodic}.
      *
      * @throws IllegalStateException if the provider is closed
      */
@@ -379,25 +437,40 @@ public final class Singleton implements AutoCloseable {
       Timer shared = timer;
       SingletonListener events = listener == null ? new SingletonLog(settings.name()) : listener;
       RetryDelay retryDelay = new RetryDelay(retryInterval, random);
+      Schedule schedule = ticks == null ? null : schedule(ticks);
       return new Singleton(
           provider,
           settings,
-          counts -> stateMachine(task, events, shared, retryDelay, counts),
+          counts -> stateMachine(task, schedule, events, shared, retryDelay, counts),
           onTaskThread);
+    }
+
+    private Schedule schedule(Ticks chosen) {
+      InstantSource byDefault =
+          timer instanceof VirtualTime time
+              ? () -> Instant.EPOCH.plusNanos(time.nanos())
+              : InstantSource.system();
+      return new Schedule(chosen, clock == null ? byDefault : clock, provider, settings);
     }
 
     private SingletonStateMachine stateMachine(
         AsyncSingletonTask task,
+        @Nullable Schedule schedule,
         SingletonListener events,
         @Nullable Timer shared,
         RetryDelay retryDelay,
         TaskCounts counts) {
       Lease lease = provider.lease(settings);
-      if (shared != null) {
-        return new SingletonStateMachine(lease, task, events, shared, retryDelay, counts, () -> {});
+      Timer used = shared == null ? new ExecutorTimer("singleton-" + settings.name()) : shared;
+      Runnable atEnd = shared == null ? ((ExecutorTimer) used)::close : () -> {};
+      if (schedule == null) {
+        return new SingletonStateMachine(lease, task, events, used, retryDelay, counts, atEnd);
       }
-      ExecutorTimer own = new ExecutorTimer("singleton-" + settings.name());
-      return new SingletonStateMachine(lease, task, events, own, retryDelay, counts, own::close);
+      // The statistics count the ticks instead of the grants.
+      AsyncSingletonTask loop =
+          grant -> new TickLoop(schedule, task, lease, grant, used, counts).start();
+      return new SingletonStateMachine(
+          lease, loop, events, used, retryDelay, new TaskCounts(), atEnd);
     }
   }
 }

@@ -1,6 +1,7 @@
 package io.leasehold.singleton;
 
 import java.time.Duration;
+import java.time.Instant;
 
 /**
  * The context of one task run, tied to one grant of the lease. It stays invalid after that grant
@@ -8,8 +9,23 @@ import java.time.Duration;
  */
 public interface SingletonContext {
 
-  /** Returns the token to send with writes. It is greater than that of every earlier run. */
+  /**
+   * Returns the token to send with writes. It is greater than that of every earlier run, except
+   * that the ticks of a periodic task share a token until the lease changes hands.
+   */
   long fencingToken();
+
+  /**
+   * Returns the scheduled time of this run of a {@linkplain Singleton.Builder#every(Duration)
+   * periodic} task, even if it started late.
+   *
+   * @throws IllegalStateException if the task is not periodic
+   * @since release 7
+   */
+  default Instant tickTime() {
+    throw new IllegalStateException(
+        "This task has no ticks; set a period with Singleton.Builder.every");
+  }
 
   /**
    * Returns whether the task is not cancelled and its lease is {@linkplain

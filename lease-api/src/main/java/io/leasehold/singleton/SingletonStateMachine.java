@@ -248,7 +248,7 @@ final class SingletonStateMachine {
       compete();
       return;
     }
-    TaskRun begun = new TaskRun(lease, token);
+    TaskRun begun = new TaskRun(lease, token, null);
     taskRun = begun;
     enter(State.RUNNING);
     counts.starts.incrementAndGet();

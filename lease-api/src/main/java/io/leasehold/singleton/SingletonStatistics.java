@@ -18,6 +18,9 @@ public interface SingletonStatistics {
    * Returns whether the task has thrown three times in a row on this node. This ends when the task
    * returns, when the singleton stops, or after the retry interval and one more minute without a
    * failure.
+   *
+   * <p>A periodic task is failing from a tick that throws or cannot be claimed, until a tick
+   * succeeds or this node no longer holds the lease.
    */
   boolean failing();
 

@@ -11,7 +11,9 @@ public interface SingletonTask {
    *
    * <p>Returning or throwing releases the lease. This node competes again after the {@linkplain
    * Singleton.Builder#retryInterval retry interval}, so the task runs many times, here or on other
-   * nodes, until the singleton is stopped.
+   * nodes, until the singleton is stopped. A {@linkplain
+   * Singleton.Builder#every(java.time.Duration) periodic} task instead keeps the lease, and runs
+   * again at the next tick.
    *
    * @throws Exception on any failure, which is logged
    */

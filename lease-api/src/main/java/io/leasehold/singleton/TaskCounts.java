@@ -7,4 +7,7 @@ final class TaskCounts {
 
   final AtomicLong starts = new AtomicLong();
   final AtomicLong failures = new AtomicLong();
+
+  /** Whether the latest tick under the current grant threw, or could not be claimed. */
+  volatile boolean tickFailed;
 }

@@ -4,6 +4,7 @@ import io.leasehold.Lease;
 import io.leasehold.concurrent.Futures;
 import io.leasehold.concurrent.ShutdownSafeLogger;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -16,15 +17,22 @@ final class TaskRun implements SingletonContext {
   private final Object lock = new Object();
   private final Lease lease;
   private final long fencingToken;
+  private final @Nullable Instant tickTime;
   private final List<Runnable> actions = new ArrayList<>();
   private volatile boolean cancelled;
   private volatile boolean over;
   private volatile boolean stopped;
   private volatile @Nullable Throwable failure;
 
-  TaskRun(Lease lease, long fencingToken) {
+  TaskRun(Lease lease, long fencingToken, @Nullable Instant tickTime) {
     this.lease = lease;
     this.fencingToken = fencingToken;
+    this.tickTime = tickTime;
+  }
+
+  @Override
+  public Instant tickTime() {
+    return tickTime == null ? SingletonContext.super.tickTime() : tickTime;
   }
 
   @Override

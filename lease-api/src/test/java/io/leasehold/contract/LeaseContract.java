@@ -50,7 +50,8 @@ public abstract class LeaseContract
         RevokeRules,
         InputRules,
         PartitionRules,
-        LockRecipeRules {
+        LockRecipeRules,
+        ScheduleRules {
 
   private @Nullable ContractCluster cluster;
   private @Nullable Scene scene;

@@ -81,8 +81,9 @@ final class ReadmeTest {
               .filter(page -> !ELSEWHERE.contains(page.getFileName().toString()))
               .toList();
 
-      // The server's PrometheusExampleTest has that library.
-      Predicate<String> selected = code -> !code.contains("PrometheusMeterRegistry");
+      // The server's PrometheusExampleTest has the first library. No module has shedlock-spring.
+      Predicate<String> selected =
+          code -> !code.contains("PrometheusMeterRegistry") && !code.contains("@SchedulerLock");
 
       assertThat(DocumentedJava.assertCompiles(pages, selected, CONTEXT, directory))
           .isGreaterThan(20);

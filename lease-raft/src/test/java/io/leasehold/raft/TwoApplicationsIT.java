@@ -60,7 +60,9 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Lock;
+import java.util.stream.IntStream;
 import net.javacrumbs.shedlock.core.ClockProvider;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
@@ -493,5 +495,33 @@ final class TwoApplicationsIT {
 
   private static <T> T join(CompletionStage<T> stage) {
     return stage.toCompletableFuture().join();
+  }
+
+  @Test
+  void fiftyJobsRunThroughOneClientWithTheDefaultLimits() {
+    RemoteLeases shop = connect("shop");
+    AtomicLong minute = new AtomicLong();
+    List<Singleton> jobs =
+        IntStream.range(0, 50)
+            .mapToObj(
+                job ->
+                    Singleton.builder(
+                            shop,
+                            LeaseSettings.of("shop/job" + job, "a", TTL)
+                                .withRenewalInterval(Duration.ofMillis(500)))
+                        .clock(() -> Instant.ofEpochSecond(60 * minute.get()))
+                        .every(Duration.ofMinutes(1))
+                        .start(context -> {}))
+            .toList();
+
+    // In real time, a job's first claim would have expired before its fourth.
+    for (; minute.get() < 4; minute.incrementAndGet()) {
+      await()
+          .atMost(LIMIT)
+          .untilAsserted(
+              () ->
+                  assertThat(jobs)
+                      .allMatch(job -> job.statistics().taskStarts() == minute.get() + 1));
+    }
   }
 }

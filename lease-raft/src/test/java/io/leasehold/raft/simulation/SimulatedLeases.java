@@ -5,9 +5,11 @@ import io.leasehold.LeaseInspector;
 import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
 import io.leasehold.Subscription;
+import io.leasehold.TimedLease;
 import io.leasehold.concurrent.BeforeClose;
 import io.leasehold.raft.internal.lease.ClientDriver;
 import io.leasehold.time.Timer;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -16,12 +18,12 @@ import java.util.function.Supplier;
  * Adapts the client of one node incarnation to {@link LeaseProvider}. Closing takes time, so
  * callers use {@link #shutDown} instead.
  */
-final class SimulatedLeases implements LeaseProvider {
+public final class SimulatedLeases implements LeaseProvider {
 
   private final ClientDriver holder;
   private final BeforeClose beforeClose = new BeforeClose();
 
-  SimulatedLeases(ClientDriver holder) {
+  public SimulatedLeases(ClientDriver holder) {
     this.holder = holder;
   }
 
@@ -29,6 +31,11 @@ final class SimulatedLeases implements LeaseProvider {
   public Lease lease(LeaseSettings settings) {
     beforeClose.allow(settings.ttl());
     return holder.lease(settings);
+  }
+
+  @Override
+  public Optional<TimedLease> timedLease(String name, String owner) {
+    return Optional.of(holder.node().timedLease(name, owner));
   }
 
   @Override

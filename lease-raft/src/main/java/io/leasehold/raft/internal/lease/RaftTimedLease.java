@@ -13,6 +13,7 @@ import io.leasehold.raft.internal.session.TimedSession;
 import io.leasehold.store.core.Command;
 import io.leasehold.store.core.Reply;
 import io.leasehold.time.DurationText;
+import io.leasehold.time.Ticks;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -39,6 +40,7 @@ final class RaftTimedLease implements TimedLease {
   private final ClientContext client;
   private final String name;
   private final String owner;
+  private final String meterTag;
   private CompletionStage<Boolean> lastOperation = completedFuture(true);
   private @Nullable TimedGrant grant;
 
@@ -50,12 +52,13 @@ final class RaftTimedLease implements TimedLease {
     this.runtime = client.runtime();
     this.name = name;
     this.owner = owner;
+    this.meterTag = Ticks.meterTag(name, owner);
   }
 
   @Override
   public CompletionStage<Boolean> acquire(Duration duration) {
     Arguments.check("duration", LeaseLimits.faultInTtl(duration));
-    var measure = new CallMetrics.OfAcquire(client, name, false, runtime.nowNanos());
+    var measure = new CallMetrics.OfAcquire(client, meterTag, false, runtime.nowNanos());
     CompletionStage<Boolean> result =
         calls.call(
             name,
@@ -96,7 +99,7 @@ final class RaftTimedLease implements TimedLease {
             })
         .whenComplete(
             (held, failure) ->
-                new CallMetrics.OfRelease(client, name, Boolean.TRUE.equals(held), calledNanos)
+                new CallMetrics.OfRelease(client, meterTag, Boolean.TRUE.equals(held), calledNanos)
                     .answered(null, failure))
         .thenAccept(held -> {});
   }

@@ -1,0 +1,169 @@
+package io.leasehold.singleton;
+
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofMinutes;
+import static java.util.concurrent.CompletableFuture.completedStage;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.leasehold.LeaseSettings;
+import io.leasehold.TimedLease;
+import io.leasehold.memory.InMemoryCluster;
+import io.leasehold.time.Timer;
+import io.leasehold.time.VirtualTime;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.LongStream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Three periodic singletons with crashes, partitions, overruns, slow claims and clock steps. */
+final class TickSimulationTest {
+
+  private static final int TICKS = 30;
+
+  private static LongStream seeds() {
+    Long chosen = Long.getLong("seed");
+    return chosen == null ? LongStream.range(0, 8) : LongStream.of(chosen);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"PT1S", "PT7S", "PT1M", "PT1H", "P1D", "P7D"})
+  void noTickStartsTwiceAndTheScheduleRecovers(Duration period) {
+    seeds()
+        .forEach(
+            seed -> {
+              Run run = new Run(period, seed, true);
+              assertThat(run.withFaults()).as("seed %s", seed).isNotEmpty().doesNotHaveDuplicates();
+              assertThat(run.fivePeriodsAfterRecovery()).as("seed %s", seed).hasSize(5);
+              assertThat(run.overlapped).as("overlap with seed %s", seed).isFalse();
+              assertThat(run.starts).as("seed %s", seed).doesNotHaveDuplicates();
+            });
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"PT1S", "PT7S", "PT1M", "PT1H", "P1D", "P7D"})
+  void ticksRepeatWithoutTheClaim(Duration period) {
+    assertThat(
+            seeds()
+                .mapToObj(seed -> new Run(period, seed, false).withFaults())
+                .anyMatch(starts -> starts.stream().distinct().count() < starts.size()))
+        .isTrue();
+  }
+
+  private static final class Run {
+    private final VirtualTime time = new VirtualTime();
+    private final InMemoryCluster cluster = InMemoryCluster.onVirtualTime(time);
+    private final InterceptedClaims claims = new InterceptedClaims();
+    private final List<Instant> starts = new ArrayList<>();
+    private final Map<String, Singleton> singletons = new HashMap<>();
+    private final Map<String, Integer> lives = new HashMap<>();
+    private final Map<String, Long> clockErrorMillis = new HashMap<>();
+    private final SplittableRandom random;
+    private final Duration period;
+    private final Duration ttl;
+    private final List<SingletonContext> active = new ArrayList<>();
+    private boolean overlapped;
+    private boolean faulty = true;
+
+    Run(Duration period, long seed, boolean claiming) {
+      this.period = period;
+      this.ttl = period.toHours() > 3 ? ofMinutes(50) : period.dividedBy(4);
+      this.random = new SplittableRandom(seed);
+      claims.onAcquire =
+          claiming ? this::claimOnAFastClock : (lease, duration) -> completedStage(true);
+      List.of("n0", "n1", "n2").forEach(this::boot);
+    }
+
+    private CompletionStage<Boolean> claimOnAFastClock(TimedLease lease, Duration duration) {
+      return sometimesAfter(duration.multipliedBy(2), 20)
+          .thenCompose(due -> lease.acquire(duration.multipliedBy(100).dividedBy(111)));
+    }
+
+    private void boot(String node) {
+      int life = lives.merge(node, 1, Integer::sum);
+      Timer untilCrash =
+          (delay, task) ->
+              time.schedule(
+                  delay,
+                  () -> {
+                    if (lives.get(node) == life) {
+                      task.run();
+                    }
+                  });
+      singletons.put(
+          node,
+          Singleton.builder(claims.on(cluster.node(node)), LeaseSettings.of("job", node, ttl))
+              .timer(untilCrash)
+              .random(random)
+              .retryInterval(ttl)
+              .every(period)
+              .clock(
+                  () ->
+                      Instant.EPOCH
+                          .plusNanos(time.nanos())
+                          .plusMillis(clockErrorMillis.getOrDefault(node, 0L)))
+              .startAsync(
+                  context -> {
+                    starts.add(context.tickTime());
+                    overlapped |= active.stream().anyMatch(SingletonContext::isHeld);
+                    active.add(context);
+                    return sometimesAfter(period.multipliedBy(2), 5)
+                        .thenRun(() -> active.remove(context));
+                  }));
+    }
+
+    private CompletionStage<Void> sometimesAfter(Duration longest, int oneIn) {
+      CompletableFuture<Void> due = new CompletableFuture<>();
+      within(
+          faulty && random.nextInt(oneIn) == 0 ? longest : Duration.ZERO, () -> due.complete(null));
+      return due;
+    }
+
+    private void within(Duration longest, Runnable action) {
+      var unused = time.schedule(ofMillis(random.nextLong(longest.toMillis() + 1)), action);
+    }
+
+    List<Instant> withFaults() {
+      // Short periods need more ticks to outlast a claim.
+      for (long left = Math.max(TICKS, 200 / period.toSeconds()); left > 0; left--) {
+        within(ttl, this::fault);
+        within(period, this::fault);
+        time.advance(period);
+      }
+      return starts;
+    }
+
+    private void fault() {
+      String node = "n" + random.nextInt(3);
+      switch (random.nextInt(4)) {
+        case 0 -> {
+          cluster.crash(node);
+          boot(node);
+        }
+        case 1 -> {
+          cluster.disconnect(node);
+          within(ttl.multipliedBy(3), () -> cluster.reconnect(node));
+        }
+        case 2 -> {
+          var unused = singletons.get(node).stepDown(Duration.ZERO);
+        }
+        default -> clockErrorMillis.put(node, random.nextLong(-30_000, 30_001));
+      }
+    }
+
+    List<Instant> fivePeriodsAfterRecovery() {
+      faulty = false;
+      time.advance(period.multipliedBy(4).plusMinutes(5));
+      int before = starts.size();
+      time.advance(period.multipliedBy(5));
+      return starts.subList(before, starts.size());
+    }
+  }
+}
