@@ -97,7 +97,10 @@ final class DeploymentIT {
       pods.add(deployment.getSpec().getTemplate().getSpec());
     }
 
-    assertThat(pods).hasSize(5).allSatisfy(pod -> submitRestricted(client, pod));
+    for (var job : client.batch().v1().cronjobs().list().getItems()) {
+      pods.add(job.getSpec().getJobTemplate().getSpec().getTemplate().getSpec());
+    }
+    assertThat(pods).hasSize(6).allSatisfy(pod -> submitRestricted(client, pod));
     pods.get(0).getSecurityContext().setSeccompProfile(null);
     assertThatThrownBy(() -> submitRestricted(client, pods.get(0)))
         .hasMessageContainingAll("violates PodSecurity", "seccompProfile");

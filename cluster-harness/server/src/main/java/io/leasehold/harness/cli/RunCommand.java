@@ -6,9 +6,12 @@ import io.leasehold.LeaseSettings;
 import io.leasehold.harness.run.GuardedCommand;
 import io.leasehold.lock.LeaseSemaphore;
 import io.leasehold.raft.RemoteLeasesConfig;
+import io.leasehold.raft.Setting;
 import io.leasehold.text.Quoted;
 import io.leasehold.time.DurationText;
+import java.lang.management.ManagementFactory;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +38,9 @@ import picocli.CommandLine.Spec;
           + " executable, 127 command not found."
     })
 final class RunCommand implements Callable<Integer> {
+
+  /** Cron starts all jobs of a minute together, and their JVMs then compete for CPU time. */
+  private static final Duration SLOW_START = Duration.ofSeconds(30);
 
   @Spec private CommandSpec spec;
 
@@ -72,13 +78,22 @@ final class RunCommand implements Callable<Integer> {
   private Duration maxWait;
 
   @Option(
+      names = "--once-per",
+      paramLabel = "DURATION",
+      description =
+          "Run the command at most once in each period of this length, 1s to 24h, across all hosts."
+              + " 1m suits any crontab line. A period that is already claimed counts as a conflict,"
+              + " and prints nothing with --conflict-exit-code 0.")
+  private @Nullable Duration oncePer;
+
+  @Option(
       names = "--at-least",
       defaultValue = "0s",
       paramLabel = "DURATION",
       description =
           "Keep the lease this long after its grant, up to 24h, so that hosts whose clocks differ"
               + " run a scheduled job once. Delays the exit of run, and raises a shorter --ttl."
-              + " With --conflict-exit-code 0, a skipped run prints nothing.")
+              + " With --conflict-exit-code 0, a skipped run prints nothing. Prefer --once-per.")
   private Duration atLeast;
 
   @Option(
@@ -107,8 +122,8 @@ final class RunCommand implements Callable<Integer> {
       defaultValue = "75",
       paramLabel = "CODE",
       description =
-          "Exit code, 0 to 255, if another owner holds the lease (default: ${DEFAULT-VALUE}). An"
-              + " outage or a rejection still exits 75.")
+          "Exit code, 0 to 255, if another owner holds the lease or the period is claimed"
+              + " (default: ${DEFAULT-VALUE}). An outage or a rejection still exits 75.")
   private int conflictExitCode;
 
   @Parameters(
@@ -152,14 +167,43 @@ final class RunCommand implements Callable<Integer> {
     if (permits != null) {
       guarded = guarded.withPermits(checkedPermits(permits));
     }
+    if (oncePer != null) {
+      guarded = guarded.withOncePer(checkedPeriod(oncePer), started());
+      if (client.variable(Setting.REQUEST_TIMEOUT.variable()).isEmpty()) {
+        config = config.withRequestTimeout(SLOW_START);
+      }
+    }
     try {
       return ownsJvm
           ? guarded.runAsMain(config, settings, maxWait)
           : guarded.run(config, settings, maxWait);
     } catch (InvalidLeaseArgumentException e) {
-      // With --permits, the name and the owner have lower length limits than those checked so far.
+      // With --permits or --once-per, the name and the owner have lower length limits.
       throw new ParameterException(spec.commandLine(), e.getMessage(), e);
     }
+  }
+
+  /** Prefers the JVM's start, because a busy host takes many seconds to get here. */
+  private Instant started() {
+    return ownsJvm
+        ? Instant.ofEpochMilli(ManagementFactory.getRuntimeMXBean().getStartTime())
+        : Instant.now();
+  }
+
+  private Duration checkedPeriod(Duration period) {
+    if (permits != null || !atLeast.isZero()) {
+      throw new ParameterException(
+          spec.commandLine(),
+          "--once-per cannot be combined with %s; remove one of them"
+              .formatted(permits == null ? "--at-least" : "--permits"));
+    }
+    if (period.toSeconds() < 1 || period.compareTo(LeaseLimits.TTL_MAX) > 0) {
+      throw new ParameterException(
+          spec.commandLine(),
+          "--once-per must be 1s to 24h: %s; it may be shorter than the schedule's period, so 1m suits any crontab line"
+              .formatted(DurationText.of(period)));
+    }
+    return period;
   }
 
   private int checkedPermits(int count) {

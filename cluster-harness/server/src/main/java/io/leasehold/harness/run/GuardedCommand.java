@@ -12,6 +12,8 @@ import io.leasehold.raft.RemoteLeasesConfig;
 import io.leasehold.text.Quoted;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -20,7 +22,9 @@ import java.util.OptionalLong;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
@@ -53,6 +57,7 @@ public final class GuardedCommand {
   private final Consumer<String> messages;
   private final OptionalInt permits;
   private final Duration atLeast;
+  private final Optional<TickClaim.Period> oncePer;
 
   /**
    * Creates a command that exits 75 whenever the lease is not acquired.
@@ -71,7 +76,14 @@ public final class GuardedCommand {
    */
   public GuardedCommand(
       List<String> command, Duration killAfter, int conflictExitCode, Consumer<String> messages) {
-    this(command, killAfter, conflictExitCode, messages, OptionalInt.empty(), Duration.ZERO);
+    this(
+        command,
+        killAfter,
+        conflictExitCode,
+        messages,
+        OptionalInt.empty(),
+        Duration.ZERO,
+        Optional.empty());
   }
 
   private GuardedCommand(
@@ -80,13 +92,15 @@ public final class GuardedCommand {
       int conflictExitCode,
       Consumer<String> messages,
       OptionalInt permits,
-      Duration atLeast) {
+      Duration atLeast,
+      Optional<TickClaim.Period> oncePer) {
     this.command = List.copyOf(command);
     this.killAfter = killAfter;
     this.conflictExitCode = conflictExitCode;
     this.messages = messages;
     this.permits = permits;
     this.atLeast = atLeast;
+    this.oncePer = oncePer;
   }
 
   /**
@@ -97,7 +111,7 @@ public final class GuardedCommand {
    */
   public GuardedCommand withPermits(int count) {
     return new GuardedCommand(
-        command, killAfter, conflictExitCode, messages, OptionalInt.of(count), atLeast);
+        command, killAfter, conflictExitCode, messages, OptionalInt.of(count), atLeast, oncePer);
   }
 
   /**
@@ -108,7 +122,27 @@ public final class GuardedCommand {
    * @since release 6
    */
   public GuardedCommand withAtLeast(Duration duration) {
-    return new GuardedCommand(command, killAfter, conflictExitCode, messages, permits, duration);
+    return new GuardedCommand(
+        command, killAfter, conflictExitCode, messages, permits, duration, oncePer);
+  }
+
+  /**
+   * Returns a command that runs only if no other has claimed the period. Running it throws if the
+   * lease's name or owner leaves no room for the suffix of the claim.
+   *
+   * @param period from a second to the maximum TTL
+   * @param started the wall clock at this run's start, which selects the period
+   * @since release 7
+   */
+  public GuardedCommand withOncePer(Duration period, Instant started) {
+    return new GuardedCommand(
+        command,
+        killAfter,
+        conflictExitCode,
+        messages,
+        permits,
+        atLeast,
+        Optional.of(new TickClaim.Period(period, started)));
   }
 
   /**
@@ -143,20 +177,33 @@ public final class GuardedCommand {
           permits.isPresent()
               ? new PermitClaim(leases, renewed, permits.getAsInt())
               : new LeaseClaim(leases, renewed);
-      return acquireAndRun(claim, maxWait, wrapper);
+      Executor retries =
+          CompletableFuture.delayedExecutor(RETRY_DELAY.toNanos(), TimeUnit.NANOSECONDS);
+      Optional<TickClaim> tick =
+          oncePer.map(it -> new TickClaim(leases, settings, it, InstantSource.system(), retries));
+      Duration wait = tick.map(it -> it.limit(maxWait)).orElse(maxWait);
+      Duration patience = tick.isPresent() ? config.requestTimeout() : Duration.ZERO;
+      return runIfAcquired(claim, acquire(claim, wait, patience, wrapper.signals()), tick, wrapper);
     }
   }
 
-  private int acquireAndRun(Claim claim, Duration maxWait, Wrapper wrapper) {
+  private int runIfAcquired(
+      Claim claim,
+      CompletableFuture<Optional<Grant>> acquired,
+      Optional<TickClaim> tick,
+      Wrapper wrapper) {
     Signals signals = wrapper.signals();
-    CompletableFuture<Optional<Grant>> acquired = acquire(claim, maxWait, signals);
     MinimumHold hold = new MinimumHold(atLeast);
     int exitCode = NOT_ACQUIRED;
     if (!signals.isCancelled() && !acquired.isCompletedExceptionally()) {
       exitCode =
           acquired
               .join()
-              .map(grant -> runHolding(claim, grant, hold, wrapper))
+              .map(
+                  grant ->
+                      tick.isPresent()
+                          ? runTick(claim, grant, tick.get(), wrapper)
+                          : runHolding(claim, grant, hold::enforce, wrapper))
               .orElseGet(() -> reportConflict(claim, signals));
     }
     await(hold.end(), signals);
@@ -169,13 +216,15 @@ public final class GuardedCommand {
   /**
    * Retries failures while the wait lasts, so that an outage does not end a waiting process.
    *
+   * @param patience the time in which failures are retried silently, even after the wait
    * @return the last attempt, which is complete unless a signal has cancelled the run
    */
   private CompletableFuture<Optional<Grant>> acquire(
-      Claim claim, Duration maxWait, Signals signals) {
+      Claim claim, Duration maxWait, Duration patience, Signals signals) {
     long startNanos = System.nanoTime();
     Duration left = maxWait;
-    for (int failures = 1; !signals.isCancelled(); failures++) {
+    int failures = 0;
+    while (!signals.isCancelled()) {
       CompletableFuture<Optional<Grant>> attempt = claim.acquire(left).toCompletableFuture();
       await(attempt, signals);
       if (signals.isCancelled() || !attempt.isCompletedExceptionally()) {
@@ -183,12 +232,15 @@ public final class GuardedCommand {
       }
       Throwable failure = attempt.handle((grant, thrown) -> thrown).join();
       String cause = causeOf(failure);
-      left = maxWait.minusNanos(System.nanoTime() - startNanos).minus(RETRY_DELAY);
-      if (left.isNegative() || Futures.unwrap(failure) instanceof LeaseDeniedException) {
+      Duration spent = RETRY_DELAY.plusNanos(System.nanoTime() - startNanos);
+      boolean patient = spent.compareTo(patience) < 0;
+      boolean waiting = spent.compareTo(maxWait) <= 0;
+      left = waiting ? maxWait.minus(spent) : Duration.ZERO;
+      if (!(waiting || patient) || Futures.unwrap(failure) instanceof LeaseDeniedException) {
         report(claim, "was not acquired: " + cause);
         return attempt;
       }
-      if (failures == FAILURES_BEFORE_REPORT) {
+      if (!patient && ++failures == FAILURES_BEFORE_REPORT) {
         report(claim, "was not acquired yet, retrying: " + cause);
       }
       await(
@@ -210,17 +262,23 @@ public final class GuardedCommand {
     }
     try {
       String holders = conflict.join();
-      if (atLeast.isZero()) {
-        report(claim, holders + "; try again later, or raise --wait");
-      } else if (conflictExitCode != 0) {
-        // Otherwise the skip is an expected success, and cron would mail any output.
-        report(claim, holders + "; the command was skipped");
+      if (!atLeast.isZero() || oncePer.isPresent()) {
+        return skip(claim, holders);
       }
+      report(claim, holders + "; try again later, or raise --wait");
       return conflictExitCode;
     } catch (CompletionException e) {
       report(claim, "was not acquired, and its holder is unknown: " + causeOf(e));
       return NOT_ACQUIRED;
     }
+  }
+
+  private int skip(Claim claim, String reason) {
+    if (conflictExitCode != 0) {
+      // Otherwise the skip is an expected success, and cron would mail any output.
+      report(claim, reason + "; the command was skipped");
+    }
+    return conflictExitCode;
   }
 
   /** Waits until the future completes or a signal cancels the run. */
@@ -233,7 +291,32 @@ public final class GuardedCommand {
     }
   }
 
-  private int runHolding(Claim claim, Grant grant, MinimumHold hold, Wrapper wrapper) {
+  private int runTick(Claim claim, Grant grant, TickClaim tick, Wrapper wrapper) {
+    Signals signals = wrapper.signals();
+    CompletableFuture<Boolean> claimed = tick.acquire(grant.lease()::checkAlive);
+    await(claimed, signals);
+    if (signals.isCancelled()) {
+      tick.release();
+      return NOT_ACQUIRED;
+    }
+    try {
+      if (!claimed.join()) {
+        return skip(claim, "was already used for the tick of " + tick.time());
+      }
+    } catch (CompletionException e) {
+      report(claim, "was acquired, but not its tick of " + tick.time() + ": " + causeOf(e));
+      return NOT_ACQUIRED;
+    }
+    AtomicBoolean started = new AtomicBoolean();
+    int exitCode = runHolding(claim, grant, loss -> started.set(true), wrapper);
+    if (!started.get()) {
+      tick.release();
+    }
+    return exitCode;
+  }
+
+  private int runHolding(
+      Claim claim, Grant grant, Consumer<CompletableFuture<LeaseLost>> onStart, Wrapper wrapper) {
     Lease lease = grant.lease();
     CompletableFuture<LeaseLost> loss = new CompletableFuture<>();
     Subscription unused = lease.onLost(loss::complete);
@@ -250,7 +333,7 @@ public final class GuardedCommand {
         ProcessTree tree =
             ProcessTree.start(
                 builder, wrapper.prefix(), () -> Supervisor.timeLeft(lease), messages)) {
-      hold.enforce(loss);
+      onStart.accept(loss);
       relay.catchSuspension();
       if (supervise(lease, tree, relay, loss) == Supervisor.State.FINISHED
           && !tree.wasKilledByWatchdog()) {
