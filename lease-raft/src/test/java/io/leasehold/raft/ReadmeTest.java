@@ -2,6 +2,7 @@ package io.leasehold.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leasehold.store.Release;
 import io.leasehold.testing.DocumentedJava;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -96,6 +97,18 @@ final class ReadmeTest {
 
     assertThat(between(read("README.md"), "<version>", "</version>")).isEqualTo(version);
     assertThat(read("lease-raft/src/it/pom.xml")).contains("<leasehold.version>" + version + "<");
+  }
+
+  @Test
+  void readmeChangelogAndPinningExampleNameThisRelease() throws IOException {
+    String release = "release " + Release.NUMBER;
+    String version = "0." + Release.NUMBER + ".0";
+    String changelog = read(".github/CHANGELOG.md");
+
+    assertThat(read("README.md")).contains("[" + release + "]", "`" + version + "`");
+    assertThat(between(changelog, "\n## ", "\n")).isEqualToIgnoringCase(release);
+    assertThat(changelog).contains("Version `" + version + "`").doesNotContain("Unreleased");
+    assertThat(read("docs/embedding.md")).contains("To pin " + release, "-Drevision=" + version);
   }
 
   @Test
