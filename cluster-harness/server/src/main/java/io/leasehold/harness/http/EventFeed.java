@@ -35,7 +35,7 @@ final class EventFeed {
   private final Executor loop;
   private final Timer timer;
   private final HttpAdmission admission;
-  private final SharedPlaces places = new SharedPlaces(SUBSCRIBERS_MAX, "event streams");
+  private final LongRequestLimit places = new LongRequestLimit(SUBSCRIBERS_MAX, "event streams");
   private final Map<Exchange, Subscriber> subscribers = new LinkedHashMap<>();
 
   /** Limits the watches to one processor, because each new one encodes all leases of its prefix. */

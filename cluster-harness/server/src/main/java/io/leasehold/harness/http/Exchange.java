@@ -166,7 +166,7 @@ public final class Exchange {
 
   /** Notices a disconnect even if the client has pipelined further requests. */
   void watchForDisconnect() {
-    whenDone(Departures.readAhead(connection())::close);
+    whenDone(DisconnectDetector.readAhead(connection())::close);
   }
 
   /** Passes a stage's outcome to a handler on the event loop. */

@@ -58,7 +58,7 @@ public final class HttpPort implements Executor, AutoCloseable {
   /** Limits the pipelined requests that one connection has parsed before the next gets its turn. */
   private static final int READ_BYTES_MAX = 4 * 1024;
 
-  private static final AttributeKey<Turns.Demand> DEMAND =
+  private static final AttributeKey<RequestScheduler.Demand> DEMAND =
       AttributeKey.valueOf(HttpPort.class, "demand");
 
   private static final VertxOptions ONE_LOOP =
@@ -89,7 +89,8 @@ public final class HttpPort implements Executor, AutoCloseable {
   private final CountedWarning rejected =
       new CountedWarning(this::later, "rejected an HTTP request from {}");
   private final UnsentResponses<Channel> unsent = new UnsentResponses<>(this::abortUnread);
-  private final Turns turns = new Turns(this::afterNextRead, System::nanoTime);
+  private final RequestScheduler scheduler =
+      new RequestScheduler(this::afterNextRead, System::nanoTime);
   private final AtomicBoolean closed = new AtomicBoolean();
   private volatile Optional<TlsLayer> tls = Optional.empty();
   private final long createdNanos = System.nanoTime();
@@ -270,9 +271,9 @@ public final class HttpPort implements Executor, AutoCloseable {
   }
 
   private void opened(Channel connection) {
-    connection.attr(DEMAND).set(new Turns.Demand());
+    connection.attr(DEMAND).set(new RequestScheduler.Demand());
     connection.config().setRecvByteBufAllocator(new FixedRecvByteBufAllocator(READ_BYTES_MAX));
-    Departures.keepAlive(connection);
+    DisconnectDetector.keepAlive(connection);
     tls.ifPresent(layer -> layer.secure(connection));
     connections.opened(connection);
     connection.closeFuture().addListener(end -> connections.closed(connection));
@@ -309,7 +310,7 @@ public final class HttpPort implements Executor, AutoCloseable {
             long arrival = Math.max(lastArrival + 1, nanos());
             lastArrival = arrival;
             Optional<RuntimeException> denial = denialOf(request, service);
-            turns.run(
+            scheduler.run(
                 () -> service.groupOf(request),
                 () -> denial.isEmpty() ? orderingKeyOf(request, body, service) : Optional.empty(),
                 connection.attr(DEMAND).get(),

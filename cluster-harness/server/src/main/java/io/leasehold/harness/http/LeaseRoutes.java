@@ -45,7 +45,7 @@ final class LeaseRoutes {
   private final AuditLog audit;
   private final Optional<HoldRequests> holds;
   private final HttpAdmission admission;
-  private final SharedPlaces acquires = new SharedPlaces(ACQUIRES_MAX, "acquires");
+  private final LongRequestLimit acquires = new LongRequestLimit(ACQUIRES_MAX, "acquires");
 
   LeaseRoutes(
       String node,

@@ -8,7 +8,7 @@ import java.util.Optional;
  * in the order of their arrival, because every place in which they wait keeps that order:
  *
  * <ol>
- *   <li>{@link Turns} serves them in order.
+ *   <li>{@link RequestScheduler} serves them in order.
  *   <li>{@link HttpAdmission} starts the acquires in order. A release does not wait there, but
  *       cancels those that do.
  *   <li>The {@link io.leasehold.Lease} applies its calls in order.

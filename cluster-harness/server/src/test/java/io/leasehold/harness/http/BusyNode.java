@@ -108,7 +108,7 @@ final class BusyNode implements AutoCloseable {
   Runnable blockBehind(String token, String request, String body, String blockerToken)
       throws IOException {
     List<Connection> others = new ArrayList<>();
-    for (int i = 0; i < 5 * Turns.SLICE_REQUESTS; i++) {
+    for (int i = 0; i < 5 * RequestScheduler.SLICE_REQUESTS; i++) {
       others.add(connect(token));
     }
     statusBlocks = true;

@@ -22,7 +22,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Keys are computed outside the time slice of {@link Turns}, so their cost must be limited. */
+/**
+ * Keys are computed outside the time slice of {@link RequestScheduler}, so their cost must be
+ * limited.
+ */
 final class OrderingKeysTest {
 
   @ParameterizedTest
@@ -52,7 +55,7 @@ final class OrderingKeysTest {
     CompletableFuture<Void> sent = new CompletableFuture<>();
     try (HttpPort port = new HttpPort()) {
       port.listen(HttpNodes.ANY_PORT, service);
-      for (int i = 0; i < 5 * Turns.SLICE_REQUESTS; i++) {
+      for (int i = 0; i < 5 * RequestScheduler.SLICE_REQUESTS; i++) {
         connections.add(new Connection(new Socket(HostPort.LOOPBACK, port.port()), ""));
         connections.get(i).call("GET /permitted", "");
       }

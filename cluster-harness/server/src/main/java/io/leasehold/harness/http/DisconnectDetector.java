@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
  * Makes a connection close when its caller has gone. Otherwise a departed waiter would be granted
  * the lease. Confined to the event loop.
  */
-final class Departures {
+final class DisconnectDetector {
 
   /** Limits the memory of a connection's pipelined requests, beyond those that Vert.x reads. */
   static final int READ_AHEAD_BYTES_MAX = 8 * 1024;
@@ -27,7 +27,7 @@ final class Departures {
   static final Map<ChannelOption<Integer>, Integer> KEEP_ALIVE =
       supported(Map.of("TCP_KEEPIDLE", 10, "TCP_KEEPINTERVAL", 5, "TCP_KEEPCOUNT", 3));
 
-  private Departures() {}
+  private DisconnectDetector() {}
 
   /** Finds the options by name, because a runtime may lack the module {@code jdk.net}. */
   @SuppressWarnings("unchecked") // each of these options has an integer value

@@ -13,7 +13,7 @@ import java.util.function.Supplier;
  * start immediately until they have used a slice of time, and the others then wait in a {@link
  * FairQueue}. Confined to the event loop.
  */
-final class Turns {
+final class RequestScheduler {
 
   static final Duration SLICE = Duration.ofMillis(10);
 
@@ -47,7 +47,7 @@ final class Turns {
   /**
    * @param nextIteration runs a task after the event loop has next read its sockets
    */
-  Turns(Executor nextIteration, Ticker ticker) {
+  RequestScheduler(Executor nextIteration, Ticker ticker) {
     this.nextIteration = nextIteration;
     this.ticker = ticker;
   }

@@ -29,7 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A waiter leaves the queue, however its caller goes away. */
-final class DeparturesTest {
+final class DisconnectDetectorTest {
 
   private static final String PROBE =
       "GET /live HTTP/1.1\r\nHost: 127.0.0.1\r\nPadding: " + "x".repeat(70) + "\r\n\r\n";
@@ -116,7 +116,7 @@ final class DeparturesTest {
   private static Map<String, Object> optionsOf(Channel connection) {
     Map<String, Object> options = new HashMap<>();
     options.put("SO_KEEPALIVE", connection.config().getOption(ChannelOption.SO_KEEPALIVE));
-    Departures.KEEP_ALIVE
+    DisconnectDetector.KEEP_ALIVE
         .keySet()
         .forEach(key -> options.put(key.name(), connection.config().getOption(key)));
     return options;

@@ -9,19 +9,20 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-final class TurnsTest {
+final class RequestSchedulerTest {
 
   private static final Duration ITERATION = Duration.ofMillis(1);
 
   private final VirtualTime time = new VirtualTime();
   private final List<String> served = new ArrayList<>();
   private long busyNanos;
-  private final Turns turns = new Turns(task -> time.schedule(ITERATION, task), () -> busyNanos);
+  private final RequestScheduler scheduler =
+      new RequestScheduler(task -> time.schedule(ITERATION, task), () -> busyNanos);
 
   @Test
   void requestsStartImmediatelyUntilTheSliceIsUsed() {
     for (String name : List.of("a1", "a2", "a3", "a4", "a5")) {
-      request(name, Turns.SLICE.dividedBy(2));
+      request(name, RequestScheduler.SLICE.dividedBy(2));
     }
     assertThat(served).containsExactly("a1", "a2");
 
@@ -35,7 +36,7 @@ final class TurnsTest {
 
   @Test
   void sliceGrowsWithTheOtherWorkOfTheEventLoopUpToALimit() {
-    Duration cost = Turns.SLICE.multipliedBy(2);
+    Duration cost = RequestScheduler.SLICE.multipliedBy(2);
     for (int i = 0; i < 100; i++) {
       request("a" + i, cost);
     }
@@ -44,9 +45,9 @@ final class TurnsTest {
     time.advance(ITERATION);
     assertThat(served).hasSize(1 + 3);
 
-    busyNanos += 5 * Turns.SLICE_MAX.toNanos();
+    busyNanos += 5 * RequestScheduler.SLICE_MAX.toNanos();
     time.advance(ITERATION);
-    assertThat(served).hasSize(1 + 3 + (int) Turns.SLICE_MAX.dividedBy(cost));
+    assertThat(served).hasSize(1 + 3 + (int) RequestScheduler.SLICE_MAX.dividedBy(cost));
   }
 
   @Test
@@ -54,18 +55,18 @@ final class TurnsTest {
     for (int i = 0; i < 100; i++) {
       request("a" + i, Duration.ZERO);
     }
-    assertThat(served).hasSize(Turns.SLICE_REQUESTS);
+    assertThat(served).hasSize(RequestScheduler.SLICE_REQUESTS);
 
     time.advance(ITERATION);
-    assertThat(served).hasSize(2 * Turns.SLICE_REQUESTS);
+    assertThat(served).hasSize(2 * RequestScheduler.SLICE_REQUESTS);
   }
 
   @Test
   void anotherGroupPassesAFlood() {
     for (int i = 0; i < 100; i++) {
-      request("a" + i, Turns.SLICE);
+      request("a" + i, RequestScheduler.SLICE);
     }
-    request("b", Turns.SLICE);
+    request("b", RequestScheduler.SLICE);
 
     time.advance(ITERATION.multipliedBy(2));
 
@@ -74,8 +75,8 @@ final class TurnsTest {
 
   @Test
   void fullQueueServesItsOldestRequest() {
-    for (int i = 0; i <= Turns.WAITING_MAX + 1; i++) {
-      request("a" + i, Turns.SLICE);
+    for (int i = 0; i <= RequestScheduler.WAITING_MAX + 1; i++) {
+      request("a" + i, RequestScheduler.SLICE);
     }
 
     assertThat(served).containsExactly("a0", "a1");
@@ -84,10 +85,10 @@ final class TurnsTest {
   @Test
   void requestGivesItsTurnToAnEarlierOneWithItsKeyAndWaitsForNoOthers() {
     for (int i = 0; i < 100; i++) {
-      request("a" + i, Turns.SLICE);
+      request("a" + i, RequestScheduler.SLICE);
     }
-    request("a-acquire", Optional.of("owner"), Turns.SLICE);
-    request("b-release", Optional.of("owner"), Turns.SLICE);
+    request("a-acquire", Optional.of("owner"), RequestScheduler.SLICE);
+    request("b-release", Optional.of("owner"), RequestScheduler.SLICE);
 
     time.advance(ITERATION.multipliedBy(4));
 
@@ -97,10 +98,10 @@ final class TurnsTest {
   @Test
   void requestThatWaitsForItsKeyHoldsUpNoOtherOfItsGroup() {
     for (int i = 0; i < 100; i++) {
-      request("a" + i, Optional.of("owner"), Turns.SLICE);
+      request("a" + i, Optional.of("owner"), RequestScheduler.SLICE);
     }
-    request("b-release", Optional.of("owner"), Turns.SLICE);
-    request("b-renewal", Turns.SLICE);
+    request("b-release", Optional.of("owner"), RequestScheduler.SLICE);
+    request("b-renewal", RequestScheduler.SLICE);
 
     time.advance(ITERATION.multipliedBy(4));
 
@@ -113,10 +114,10 @@ final class TurnsTest {
 
   /** The name's first letter is the group. */
   private void request(String name, Optional<String> orderingKey, Duration cost) {
-    turns.run(
+    scheduler.run(
         () -> name.substring(0, 1),
         () -> orderingKey,
-        new Turns.Demand(),
+        new RequestScheduler.Demand(),
         () -> {
           served.add(name);
           busyNanos += cost.toNanos();

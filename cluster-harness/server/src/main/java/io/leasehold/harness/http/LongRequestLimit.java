@@ -10,14 +10,14 @@ import java.util.Map;
  * Limits requests that can occupy a connection indefinitely, with the reserves of a {@link
  * Capacity}. Confined to the event loop.
  */
-final class SharedPlaces {
+final class LongRequestLimit {
 
   private final int limit;
   private final String plural;
   private final Map<String, Integer> byIdentity = new HashMap<>();
   private int total;
 
-  SharedPlaces(int limit, String plural) {
+  LongRequestLimit(int limit, String plural) {
     this.limit = limit;
     this.plural = plural;
   }
