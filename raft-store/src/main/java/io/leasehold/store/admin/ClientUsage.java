@@ -3,7 +3,7 @@ package io.leasehold.store.admin;
 import io.leasehold.store.Member;
 import io.leasehold.store.admission.Accounts;
 import io.leasehold.store.admission.Capacity;
-import io.leasehold.store.admission.Fleet;
+import io.leasehold.store.admission.ClientCapacity;
 import io.leasehold.store.admission.Resource;
 import io.leasehold.store.admission.UsageReport;
 import io.leasehold.store.codec.proto.AdminProtos.AdminRequest;
@@ -104,7 +104,7 @@ public final class ClientUsage {
     reporters.forEach((text, ids) -> cluster.addWarnings(ids + ": " + text));
     Map<String, Integer> connections = new HashMap<>();
     rows.forEach((identity, row) -> connections.put(identity, row.getConnections()));
-    new Fleet(ports, connections).warning().ifPresent(cluster::setFleetWarning);
+    new ClientCapacity(ports, connections).warning().ifPresent(cluster::setFleetWarning);
     return cluster.addAllIdentities(rows.values()).build();
   }
 

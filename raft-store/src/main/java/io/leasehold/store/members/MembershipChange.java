@@ -55,7 +55,7 @@ public final class MembershipChange {
   private final Membership.Server local;
   private final Roster roster;
   private final Leading leading;
-  private final Admission admission;
+  private final JoinCheck joinCheck;
   private final Function<Member, CompletableFuture<Void>> serving;
   private final Ticker ticker;
   private final Delay pause;
@@ -68,7 +68,7 @@ public final class MembershipChange {
       Membership.Server local,
       Roster roster,
       Leading leading,
-      Admission admission,
+      JoinCheck joinCheck,
       Function<Member, CompletableFuture<Void>> serving,
       Ticker ticker,
       Timer timer) {
@@ -76,7 +76,7 @@ public final class MembershipChange {
     this.local = local;
     this.roster = roster;
     this.leading = leading;
-    this.admission = admission;
+    this.joinCheck = joinCheck;
     this.serving = serving;
     this.ticker = ticker;
     this.pause = new Delay(timer, PAUSE);
@@ -94,7 +94,7 @@ public final class MembershipChange {
 
   /** See {@link io.leasehold.store.LeaseStore#addMember}. */
   public CompletableFuture<Void> add(Member member) {
-    return add(member, admission.of(member), Change::adding);
+    return add(member, joinCheck.of(member), Change::adding);
   }
 
   /**
@@ -103,7 +103,7 @@ public final class MembershipChange {
    */
   CompletableFuture<Void> replace(ConfiguredMember former, RaftPeerId successor) {
     CompletableFuture<PeerInfo> admitted =
-        admission
+        joinCheck
             .of(former.member())
             .thenApply(
                 info -> {

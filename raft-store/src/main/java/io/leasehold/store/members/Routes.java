@@ -59,7 +59,7 @@ public final class Routes {
 
     @Nullable Pin pinned;
     @Nullable InetAddress reached;
-    @Nullable Sighting sighting;
+    @Nullable ProcessResponse lastResponse;
     boolean connected;
   }
 
@@ -120,7 +120,7 @@ public final class Routes {
     if (!response.peer().equals(expected.peer()) || response.run().isEmpty()) {
       return false;
     }
-    return sighting(member)
+    return lastResponse(member)
         .filter(seen -> seen.info().peer().equals(expected.peer()))
         .map(seen -> seen.isContinuedBy(response, ip, ticker.nanos()))
         .orElseGet(() -> isReportedAt(member, ip));
@@ -174,10 +174,12 @@ public final class Routes {
    * @param askedNanos when the request was sent
    */
   synchronized void sighted(Member member, PeerInfo response, InetAddress ip, long askedNanos) {
-    Sighting next = new Sighting(response, ip, askedNanos);
+    ProcessResponse next = new ProcessResponse(response, ip, askedNanos);
     route(member)
         .ifPresent(
-            route -> route.sighting = route.sighting == null ? next : route.sighting.then(next));
+            route ->
+                route.lastResponse =
+                    route.lastResponse == null ? next : route.lastResponse.then(next));
   }
 
   /** Records such a response at the address that was {@linkplain #reached reached} last. */
@@ -187,20 +189,20 @@ public final class Routes {
         .ifPresent(ip -> sighted(member, response, ip, askedNanos));
   }
 
-  private Optional<Sighting> sighting(Member member) {
-    return route(member).map(route -> route.sighting);
+  private Optional<ProcessResponse> lastResponse(Member member) {
+    return route(member).map(route -> route.lastResponse);
   }
 
   /** Whether the member's own data directory has not responded for a {@link #LIFETIME}. */
   synchronized boolean isMissing(Member member) {
-    return sighting(member).map(seen -> hasExpired(seen.askedNanos())).orElse(true);
+    return lastResponse(member).map(seen -> hasExpired(seen.askedNanos())).orElse(true);
   }
 
   /** Returns where a member last responded, unless it is missing or listed by IP address. */
   public synchronized Optional<InetAddress> lastReached(Member member) {
-    return sighting(member)
+    return lastResponse(member)
         .filter(any -> !isMissing(member) && !InetAddresses.isInetAddress(member.host()))
-        .map(Sighting::ip);
+        .map(ProcessResponse::ip);
   }
 
   /** Records the members to which all connections work. */

@@ -25,8 +25,8 @@ import io.leasehold.store.disk.SyncTimes;
 import io.leasehold.store.guard.CallerGuard;
 import io.leasehold.store.guard.ConnectionFilter;
 import io.leasehold.store.guard.RefusalLog;
-import io.leasehold.store.members.Admission;
 import io.leasehold.store.members.AutoReplacement;
+import io.leasehold.store.members.JoinCheck;
 import io.leasehold.store.members.LeaderView;
 import io.leasehold.store.members.LeaderWait;
 import io.leasehold.store.members.MemberChannels;
@@ -237,7 +237,7 @@ final class ReplicaParts {
             local,
             roster,
             operations,
-            new Admission(config, membership, roster, timer),
+            new JoinCheck(config, membership, roster, timer),
             new ServingCheck(memberCalls, ticker, timer)::await,
             ticker,
             timer);

@@ -140,9 +140,13 @@ final class AccountsTest {
   void fleetMustFitWithoutItsLargestMember() {
     Capacity half = new Capacity(10, 5);
     Map<String, Integer> users = Map.of("a", 1, "b", 19);
-    assertThat(new Fleet(List.of(half, half, new Capacity(99, 10)), users).warning()).isEmpty();
-    assertThat(new Fleet(List.of(half, half, new Capacity(99, 11)), users).warning().orElseThrow())
+    assertThat(new ClientCapacity(List.of(half, half, new Capacity(99, 10)), users).warning())
+        .isEmpty();
+    assertThat(
+            new ClientCapacity(List.of(half, half, new Capacity(99, 11)), users)
+                .warning()
+                .orElseThrow())
         .contains("only 20 of the 21", "identity b");
-    assertThat(new Fleet(List.of(half), users).warning()).isEmpty();
+    assertThat(new ClientCapacity(List.of(half), users).warning()).isEmpty();
   }
 }

@@ -25,7 +25,7 @@ final class EntryFormatsTest {
   }
 
   private PeerInfo admit(PeerInfo node) {
-    return Admission.requireFormat(node, () -> completedFuture(formats.possiblyUsed())).join();
+    return JoinCheck.requireFormat(node, () -> completedFuture(formats.possiblyUsed())).join();
   }
 
   private void assertOnlyAnUpgradedNodeIsAdmitted() {

@@ -15,7 +15,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Checks whether a node can be added to the cluster. Thread-safe. */
-public final class Admission {
+public final class JoinCheck {
 
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(1);
 
@@ -29,7 +29,7 @@ public final class Admission {
   private final Roster roster;
   private final Delay pause;
 
-  public Admission(StoreConfig config, Membership membership, Roster roster, Timer timer) {
+  public JoinCheck(StoreConfig config, Membership membership, Roster roster, Timer timer) {
     this.config = config;
     this.membership = membership;
     this.roster = roster;

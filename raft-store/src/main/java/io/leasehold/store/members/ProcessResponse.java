@@ -12,19 +12,19 @@ import java.time.Duration;
  * @param askedNanos when the request was sent; the member was running at or after that time
  * @param applied the highest index that the directory has reported as applied
  */
-record Sighting(PeerInfo info, InetAddress ip, long askedNanos, long applied) {
+record ProcessResponse(PeerInfo info, InetAddress ip, long askedNanos, long applied) {
 
-  Sighting(PeerInfo info, InetAddress ip, long askedNanos) {
+  ProcessResponse(PeerInfo info, InetAddress ip, long askedNanos) {
     this(info, ip, askedNanos, info.condition().map(ReplicaCondition::appliedIndex).orElse(-1L));
   }
 
   /** Keeps the highest index, because a member reports a lower one while it starts. */
-  Sighting then(Sighting next) {
+  ProcessResponse then(ProcessResponse next) {
     if (next.askedNanos - askedNanos < 0) {
       return this;
     }
     return info.peer().equals(next.info.peer())
-        ? new Sighting(next.info, next.ip, next.askedNanos, Math.max(applied, next.applied))
+        ? new ProcessResponse(next.info, next.ip, next.askedNanos, Math.max(applied, next.applied))
         : next;
   }
 

@@ -11,7 +11,7 @@ import java.util.TreeMap;
  * @param members each member's connections; the limit is 0 without a client port
  * @param connections the connections of each identity
  */
-public record Fleet(List<Capacity> members, Map<String, Integer> connections) {
+public record ClientCapacity(List<Capacity> members, Map<String, Integer> connections) {
 
   /**
    * Warns if the clients would not fit after the member with the highest limit fails. With fewer
