@@ -28,7 +28,7 @@ final class MemberNode implements NodeCommands.Store {
 
   private final RaftLeases leases;
   private final String id;
-  private final Illness illness = new Illness();
+  private final InstanceFaults faults = new InstanceFaults();
   private final NodeCommands common = new NodeCommands(this);
 
   private MemberNode(RaftLeases leases, String id) {
@@ -65,9 +65,9 @@ final class MemberNode implements NodeCommands.Store {
       case "fill" -> fill(Long.parseLong(words[1]));
       case "latency" -> medianAcquireNanos(Duration.parse(words[1]));
       case "timed" -> acquireTimed(Duration.parse(words[1]));
-      case "console" -> illness.addConsole(words[1]);
-      case "block-console" -> illness.blockConsole(Duration.parse(words[1]));
-      case "spin" -> illness.spin(Integer.parseInt(words[1]), Duration.parse(words[2]));
+      case "console" -> faults.addConsole(words[1]);
+      case "block-console" -> faults.blockConsole(Duration.parse(words[1]));
+      case "spin" -> faults.spin(Integer.parseInt(words[1]), Duration.parse(words[2]));
       case "flood" -> flood(Integer.parseInt(words[1]), Duration.parse(words[2]));
       default -> common.run(words);
     };

@@ -6,27 +6,29 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import java.util.concurrent.TimeUnit;
 
-/** Repeats a request on one connection, as its {@link Habit} says. Confined to the event loop. */
+/**
+ * Repeats a request on one connection, as its {@link LoadPattern} says. Confined to the event loop.
+ */
 abstract class Connection extends ChannelInboundHandlerAdapter {
 
   private static final int LEAKS_PER_CONNECTION = 20;
   private static final int UNREAD_INTERVAL_MILLIS = 200;
   private static final int UNREAD_BURST = 10;
 
-  final Swarm swarm;
+  final LoadConnections group;
   final Channel channel;
   Runnable onResponse = () -> {};
 
-  private final Habit habit;
+  private final LoadPattern pattern;
   private final boolean reconnects;
   private int sent;
   private long sentNanos;
 
-  Connection(Swarm swarm, Channel channel, int caller) {
-    this.swarm = swarm;
+  Connection(LoadConnections group, Channel channel, int caller) {
+    this.group = group;
     this.channel = channel;
-    this.habit = swarm.load.habit();
-    this.reconnects = habit == Habit.LOOP && caller % 2 == 1;
+    this.pattern = group.load.pattern();
+    this.reconnects = pattern == LoadPattern.LOOP && caller % 2 == 1;
   }
 
   /** Sets up the protocol, and then calls {@link #ready}. */
@@ -44,7 +46,7 @@ abstract class Connection extends ChannelInboundHandlerAdapter {
 
   @Override
   public final void channelActive(ChannelHandlerContext context) {
-    if (swarm.identity.tls().isEmpty()) {
+    if (group.identity.tls().isEmpty()) {
       open();
     }
   }
@@ -62,17 +64,17 @@ abstract class Connection extends ChannelInboundHandlerAdapter {
   }
 
   final void close() {
-    Swarm.abort(channel);
+    LoadConnections.abort(channel);
   }
 
   final void ready() {
-    swarm.countConnection();
-    if (habit == Habit.UNREAD) {
+    group.countConnection();
+    if (pattern == LoadPattern.UNREAD) {
       stopReading();
       flood();
       return;
     }
-    for (int i = habit == Habit.LOOP && !reconnects ? depth() : 1; i > 0; i--) {
+    for (int i = pattern == LoadPattern.LOOP && !reconnects ? depth() : 1; i > 0; i--) {
       send();
     }
   }
@@ -82,22 +84,22 @@ abstract class Connection extends ChannelInboundHandlerAdapter {
    *
    * @param endless whether the response is a stream that occupies the connection
    */
-  final void responded(Swarm.Outcome outcome, boolean endless) {
-    swarm.count(outcome);
+  final void responded(LoadConnections.Outcome outcome, boolean endless) {
+    group.count(outcome);
     onResponse.run();
-    if (habit == Habit.LOOP && (reconnects || endless)) {
+    if (pattern == LoadPattern.LOOP && (reconnects || endless)) {
       close();
-    } else if (habit == Habit.CROWD && !endless) {
+    } else if (pattern == LoadPattern.CROWD && !endless) {
       long elapsed = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - sentNanos);
-      swarm.later(Math.max(0, Swarm.RETRY_MILLIS - elapsed), this::send);
-    } else if (habit == Habit.LOOP || (habit == Habit.LEAK && leaksMore())) {
+      group.later(Math.max(0, LoadConnections.RETRY_MILLIS - elapsed), this::send);
+    } else if (pattern == LoadPattern.LOOP || (pattern == LoadPattern.LEAK && leaksMore())) {
       send();
     }
   }
 
   private boolean leaksMore() {
     return sent < LEAKS_PER_CONNECTION
-        && swarm.load.call().traits().contains(Call.Trait.ACCUMULATES);
+        && group.load.call().traits().contains(Call.Trait.ACCUMULATES);
   }
 
   private void flood() {
@@ -105,13 +107,13 @@ abstract class Connection extends ChannelInboundHandlerAdapter {
       send();
     }
     if (channel.isActive()) {
-      swarm.later(UNREAD_INTERVAL_MILLIS, this::flood);
+      group.later(UNREAD_INTERVAL_MILLIS, this::flood);
     }
   }
 
   private void send() {
     if (channel.isActive()) {
-      swarm.countRequest();
+      group.countRequest();
       sentNanos = System.nanoTime();
       write(sent++);
     }

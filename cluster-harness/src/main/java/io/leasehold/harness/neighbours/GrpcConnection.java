@@ -54,10 +54,10 @@ final class GrpcConnection extends Connection {
   /** The requests that are still to be answered before the repetitions begin. */
   private int preparations;
 
-  GrpcConnection(Swarm swarm, Channel channel, int caller) {
-    super(swarm, channel, caller);
-    this.call = swarm.load.call();
-    swarm.shared.random().nextBytes(secret);
+  GrpcConnection(LoadConnections group, Channel channel, int caller) {
+    super(group, channel, caller);
+    this.call = group.load.call();
+    group.shared.random().nextBytes(secret);
     this.sessions = SessionRange.derive(secret);
   }
 
@@ -80,10 +80,10 @@ final class GrpcConnection extends Connection {
   @Override
   void write(int count) {
     if (call instanceof Call.Client client) {
-      long serial = swarm.shared.serials().incrementAndGet();
+      long serial = group.shared.serials().incrementAndGet();
       write(client.request().apply(new Call.Turn(serial, count, sessions)));
     } else if (call instanceof Call.Admin admin) {
-      Member leader = Member.at(swarm.order.leader(), swarm.order.address());
+      Member leader = Member.at(group.order.leader(), group.order.address());
       Channel own = newStream(AdminProtocol.CALL.getFullMethodName(), new AdminResponses());
       var unused = own.writeAndFlush(frame(admin.request().apply(leader).build(), true));
     }
@@ -127,7 +127,7 @@ final class GrpcConnection extends Connection {
     var headers =
         new DefaultHttp2Headers()
             .method("POST")
-            .scheme(swarm.identity.tls().isPresent() ? "https" : "http")
+            .scheme(group.identity.tls().isPresent() ? "https" : "http")
             .authority(HostPort.LOOPBACK)
             .path("/" + method)
             .add("content-type", "application/grpc")
@@ -161,10 +161,10 @@ final class GrpcConnection extends Connection {
     ReferenceCountUtil.release(controlFrame);
   }
 
-  private static Swarm.Outcome outcomeOf(Failure failure) {
+  private static LoadConnections.Outcome outcomeOf(Failure failure) {
     return failure.getCode() == Failure.Code.INVALID || failure.getCode() == Failure.Code.DENIED
-        ? Swarm.Outcome.INVALID
-        : Swarm.Outcome.REJECTED;
+        ? LoadConnections.Outcome.INVALID
+        : LoadConnections.Outcome.REJECTED;
   }
 
   private abstract class Responses extends SimpleChannelInboundHandler<ByteBuf> {
@@ -190,7 +190,10 @@ final class GrpcConnection extends Connection {
               : Response.parseFrom(ByteBufUtil.getBytes(message));
       if (preparations == 0) {
         responded(
-            response.hasFailure() ? outcomeOf(response.getFailure()) : Swarm.Outcome.SERVED, false);
+            response.hasFailure()
+                ? outcomeOf(response.getFailure())
+                : LoadConnections.Outcome.SERVED,
+            false);
       } else if (response.hasFailure() || --preparations > 0) {
         write(Calls.open(sessions.id(0)));
       } else {
@@ -205,7 +208,7 @@ final class GrpcConnection extends Connection {
   }
 
   private final class AdminResponses extends Responses {
-    private Swarm.Outcome outcome = Swarm.Outcome.REJECTED;
+    private LoadConnections.Outcome outcome = LoadConnections.Outcome.REJECTED;
 
     @Override
     protected void channelRead0(ChannelHandlerContext context, ByteBuf message) throws IOException {
@@ -213,7 +216,8 @@ final class GrpcConnection extends Connection {
           message.readableBytes() > PARSED_BYTES_MAX
               ? AdminResponse.getDefaultInstance()
               : AdminResponse.parseFrom(ByteBufUtil.getBytes(message));
-      outcome = response.hasFailure() ? outcomeOf(response.getFailure()) : Swarm.Outcome.SERVED;
+      outcome =
+          response.hasFailure() ? outcomeOf(response.getFailure()) : LoadConnections.Outcome.SERVED;
     }
 
     @Override

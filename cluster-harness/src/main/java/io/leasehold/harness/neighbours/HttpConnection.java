@@ -17,10 +17,10 @@ final class HttpConnection extends Connection {
   private final Call.Http call;
   private final boolean varies;
   private byte[] request = {};
-  private Swarm.Outcome outcome = Swarm.Outcome.REJECTED;
+  private LoadConnections.Outcome outcome = LoadConnections.Outcome.REJECTED;
 
-  HttpConnection(Swarm swarm, Channel channel, int caller, Call.Http call) {
-    super(swarm, channel, caller);
+  HttpConnection(LoadConnections group, Channel channel, int caller, Call.Http call) {
+    super(group, channel, caller);
     this.call = call;
     String text = call.target() + call.body();
     this.varies = text.contains("{new}") || text.contains("{few}");
@@ -42,12 +42,12 @@ final class HttpConnection extends Connection {
   @Override
   void write(int count) {
     if (count == 0 || varies) {
-      long serial = swarm.shared.serials().incrementAndGet();
+      long serial = group.shared.serials().incrementAndGet();
       request =
           HttpCaller.encode(
               call.method(),
               fill(call.target(), serial),
-              swarm.identity.token(),
+              group.identity.token(),
               fill(call.body(), serial));
     }
     var unused = channel.writeAndFlush(Unpooled.wrappedBuffer(request));
@@ -57,8 +57,8 @@ final class HttpConnection extends Connection {
     return template
         .replace("{new}", Long.toString(serial))
         .replace("{few}", Long.toString(serial % FEW))
-        .replace("{leader}", swarm.order.leader())
-        .replace("{address}", swarm.order.address());
+        .replace("{leader}", group.order.leader())
+        .replace("{address}", group.order.address());
   }
 
   @Override
@@ -86,9 +86,9 @@ final class HttpConnection extends Connection {
       }
       outcome =
           switch (response.status().code()) {
-            case 200 -> Swarm.Outcome.SERVED;
-            case 503 -> Swarm.Outcome.REJECTED;
-            default -> Swarm.Outcome.INVALID;
+            case 200 -> LoadConnections.Outcome.SERVED;
+            case 503 -> LoadConnections.Outcome.REJECTED;
+            default -> LoadConnections.Outcome.INVALID;
           };
       if (response.headers().get("Content-Type", "").startsWith("text/event-stream")) {
         responded(outcome, true);

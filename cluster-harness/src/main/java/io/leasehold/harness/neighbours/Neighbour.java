@@ -68,7 +68,7 @@ final class Neighbour implements AutoCloseable {
   }
 
   /** Runs a round, and returns the counts of its loads. */
-  List<Swarm.Counts> run(NeighbourMain.Order order, Duration time) throws IOException {
+  List<LoadConnections.Counts> run(NeighbourMain.Order order, Duration time) throws IOException {
     orders.append(Wire.text(order)).append('\n').flush();
     Patience.rest(time);
     orders.append('\n').flush();

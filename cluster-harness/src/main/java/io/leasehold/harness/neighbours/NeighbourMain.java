@@ -34,7 +34,7 @@ public final class NeighbourMain {
   record Order(String round, int httpPort, int clientPort, String leader, String address) {}
 
   /** Has one element for each load of the round. */
-  record Report(List<Swarm.Counts> loads) {}
+  record Report(List<LoadConnections.Counts> loads) {}
 
   private NeighbourMain() {}
 
@@ -59,24 +59,25 @@ public final class NeighbourMain {
             // Closed connections would otherwise use up the local ports.
             .option(ChannelOption.SO_LINGER, 0);
     var shared =
-        new Swarm.Shared(loop, sockets, new Random(Long.parseLong(args[2])), new AtomicLong());
+        new LoadConnections.Shared(
+            loop, sockets, new Random(Long.parseLong(args[2])), new AtomicLong());
     var in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
     System.out.println("ready");
     for (String line = in.readLine(); line != null; line = in.readLine()) {
       Order order = Wire.read(line, Order.class);
-      List<Swarm> swarms =
+      List<LoadConnections> swarms =
           Round.parse(order.round()).loads().stream()
               .map(
                   load ->
-                      new Swarm(
+                      new LoadConnections(
                           shared,
                           order,
                           load,
                           load.call().traits().contains(Call.Trait.ADMIN) ? script : neighbour))
               .toList();
-      loop.execute(() -> swarms.forEach(Swarm::start));
+      loop.execute(() -> swarms.forEach(LoadConnections::start));
       if (in.readLine() != null) {
-        var counts = loop.submit(() -> swarms.stream().map(Swarm::stop).toList());
+        var counts = loop.submit(() -> swarms.stream().map(LoadConnections::stop).toList());
         System.out.println(Wire.text(new Report(counts.syncUninterruptibly().getNow())));
       }
     }

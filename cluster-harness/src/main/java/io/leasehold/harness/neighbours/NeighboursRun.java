@@ -110,7 +110,7 @@ public final class NeighboursRun implements AutoCloseable {
             target.clientPort(),
             leader.id(),
             leader.process().plan().address());
-    List<Swarm.Counts> counts = started.neighbour().run(order, time);
+    List<LoadConnections.Counts> counts = started.neighbour().run(order, time);
     started.bystanders().confirm();
     List<String> measurements = new ArrayList<>();
     for (int i = 0; i < counts.size(); i++) {
@@ -120,7 +120,7 @@ public final class NeighboursRun implements AutoCloseable {
   }
 
   /** A load that does not reach its route would pass for the wrong reason. */
-  private String check(Round.Load load, Swarm.Counts counts, Node target) {
+  private String check(Round.Load load, LoadConnections.Counts counts, Node target) {
     boolean mayBeInvalid = load.call().traits().contains(Call.Trait.INVALID);
     if (counts.sent() == 0 || (counts.invalid() > 0 && !mayBeInvalid)) {
       findings.fail("loads with invalid requests, or none", load.toString());

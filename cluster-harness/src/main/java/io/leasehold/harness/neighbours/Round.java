@@ -14,15 +14,15 @@ import java.util.stream.Stream;
  */
 public final class Round {
 
-  private static final List<Habit> HABITS = List.of(Habit.values());
+  private static final List<LoadPattern> PATTERNS = List.of(LoadPattern.values());
 
   private final boolean onLeader;
   private final List<Load> loads;
 
-  record Load(Call call, Habit habit) {
+  record Load(Call call, LoadPattern pattern) {
     @Override
     public String toString() {
-      return call.word() + ":" + habit.word();
+      return call.word() + ":" + pattern.word();
     }
   }
 
@@ -40,12 +40,12 @@ public final class Round {
     rounds.add(parse("follower poll:crowd poll:crowd"));
     rounds.add(parse("leader get-leases:crowd"));
     List<Call> calls = new ArrayList<>(Calls.ALL);
-    Random random = new Random(Math.floorDiv(seed, HABITS.size()));
+    Random random = new Random(Math.floorDiv(seed, PATTERNS.size()));
     Collections.shuffle(calls, random);
-    for (int first = 0; first < calls.size(); first += HABITS.size()) {
+    for (int first = 0; first < calls.size(); first += PATTERNS.size()) {
       List<Load> loads = new ArrayList<>();
-      for (int i = first; i < Math.min(calls.size(), first + HABITS.size()); i++) {
-        loads.add(new Load(calls.get(i), HABITS.get(Math.floorMod(seed + i, HABITS.size()))));
+      for (int i = first; i < Math.min(calls.size(), first + PATTERNS.size()); i++) {
+        loads.add(new Load(calls.get(i), PATTERNS.get(Math.floorMod(seed + i, PATTERNS.size()))));
       }
       rounds.add(new Round(random.nextBoolean(), loads));
     }
@@ -69,14 +69,14 @@ public final class Round {
   }
 
   private static Load load(String text) {
-    for (Habit habit : HABITS) {
-      if (text.endsWith(":" + habit.word())) {
-        return new Load(Calls.of(text.substring(0, text.lastIndexOf(':'))), habit);
+    for (LoadPattern pattern : PATTERNS) {
+      if (text.endsWith(":" + pattern.word())) {
+        return new Load(Calls.of(text.substring(0, text.lastIndexOf(':'))), pattern);
       }
     }
     throw new IllegalArgumentException(
         "no habit in '%s'; append a colon and one of %s"
-            .formatted(text, HABITS.stream().map(Habit::word).toList()));
+            .formatted(text, PATTERNS.stream().map(LoadPattern::word).toList()));
   }
 
   boolean onLeader() {

@@ -22,7 +22,7 @@ final class RoundTest {
         .allSatisfy(
             seed -> assertThat(loads(seed).map(Round.Load::call)).hasSameElementsAs(Calls.ALL));
     assertThat(seeds.stream().flatMap(RoundTest::loads).distinct())
-        .hasSize(Calls.ALL.size() * Habit.values().length);
+        .hasSize(Calls.ALL.size() * LoadPattern.values().length);
   }
 
   @Test

@@ -11,7 +11,7 @@ import java.time.Duration;
 import org.slf4j.LoggerFactory;
 
 /** The troubles of an application that embeds a member. Each starts now, and ends by itself. */
-final class Illness {
+final class InstanceFaults {
 
   private volatile long blockedUntilNanos = System.nanoTime();
 

@@ -25,7 +25,7 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
 
 /** The connections of one load. Confined to the event loop. */
-final class Swarm {
+final class LoadConnections {
 
   static final int RETRY_MILLIS = 1_000;
 
@@ -73,7 +73,8 @@ final class Swarm {
   private long invalid;
   private boolean stopped;
 
-  Swarm(Shared shared, NeighbourMain.Order order, Round.Load load, Secrets.Identity identity) {
+  LoadConnections(
+      Shared shared, NeighbourMain.Order order, Round.Load load, Secrets.Identity identity) {
     this.shared = shared;
     this.order = order;
     this.load = load;
@@ -82,7 +83,7 @@ final class Swarm {
 
   void start() {
     long headStart = identity.tls().isPresent() ? TLS_HEAD_START_MILLIS : HEAD_START_MILLIS;
-    for (int i = 0; i < load.habit().callers; i++) {
+    for (int i = 0; i < load.pattern().callers; i++) {
       int caller = i;
       later(caller < FIRST_CALLERS ? 0 : headStart, () -> connect(caller));
     }
@@ -145,14 +146,14 @@ final class Swarm {
                     channel.pipeline().addLast(connection(channel, caller, used));
                   }
                 });
-    if (load.habit() == Habit.UNREAD) {
+    if (load.pattern() == LoadPattern.UNREAD) {
       socket.option(ChannelOption.SO_RCVBUF, UNREAD_BUFFER_BYTES);
     }
     int port = isHttp ? order.httpPort() : order.clientPort();
     ChannelFuture connecting = socket.connect(new InetSocketAddress(HostPort.LOOPBACK, port));
     Channel channel = connecting.channel();
     open.add(channel);
-    if (load.habit() == Habit.LEAK) {
+    if (load.pattern() == LoadPattern.LEAK) {
       leakAfter(used, caller);
     }
     channel
@@ -160,8 +161,8 @@ final class Swarm {
         .addListener(
             closed -> {
               open.remove(channel);
-              if (load.habit() != Habit.LEAK) {
-                later(load.habit() == Habit.LOOP ? 1 : RETRY_MILLIS, () -> connect(caller));
+              if (load.pattern() != LoadPattern.LEAK) {
+                later(load.pattern() == LoadPattern.LOOP ? 1 : RETRY_MILLIS, () -> connect(caller));
               }
             });
   }

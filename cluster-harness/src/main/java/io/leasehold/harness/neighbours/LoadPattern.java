@@ -3,7 +3,7 @@ package io.leasehold.harness.neighbours;
 import java.util.Locale;
 
 /** How the faulty application repeats a request. */
-enum Habit {
+enum LoadPattern {
   /** Without a pause. Every other caller uses a new connection for each request. */
   LOOP(16),
   /** Once a second on each connection. All connect at once. */
@@ -15,7 +15,7 @@ enum Habit {
 
   final int callers;
 
-  Habit(int callers) {
+  LoadPattern(int callers) {
     this.callers = callers;
   }
 
