@@ -1,7 +1,5 @@
 package io.leasehold.raft.internal.remote;
 
-import io.leasehold.raft.internal.remote.FailoverPolicy.Situation;
-import io.leasehold.raft.internal.remote.FailoverPolicy.State;
 import io.leasehold.raft.internal.transport.Transport;
 import io.leasehold.time.Ticker;
 import java.time.Duration;
@@ -135,7 +133,7 @@ final class FailoverBudget {
     return patience == 0 ? deadline.nanosLeft() : Math.max(deadline.nanosLeft(), patience);
   }
 
-  Situation situation(State state, long spreadNanos, boolean responsive) {
+  Situation situation(FailoverState state, long spreadNanos, boolean responsive) {
     return new Situation(
         state, leftNanos(), leftNanos(1), deadline.claimNanosLeft(), spreadNanos, responsive);
   }

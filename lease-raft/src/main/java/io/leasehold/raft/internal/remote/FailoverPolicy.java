@@ -29,30 +29,6 @@ final class FailoverPolicy {
 
   private FailoverPolicy() {}
 
-  enum State {
-    /** No member has responded yet. */
-    STARTING,
-    /** The member serves the client, which only opens a standby. */
-    SERVED,
-    /** The member commits batches, but the client wants another one. */
-    MOVING,
-    /** A batch is overdue, but the member commits those of many other clients. */
-    SLOW,
-    /** A batch is overdue, but a majority responds: a healthy quorum would include one of them. */
-    AWAITING_QUORUM,
-    /** The client is not served, and another member may serve it. */
-    FAILING_OVER,
-    /** The same, shortly before a deadline. */
-    NEAR_DEADLINE,
-    /** The deadline has passed, or the client has waited long without one. */
-    OUTAGE;
-
-    /** Whether a handshake could help. Otherwise it would only slow the cluster further. */
-    boolean opensConnections() {
-      return this != SLOW && this != AWAITING_QUORUM;
-    }
-  }
-
   /** The reason for choosing an attempt. */
   enum Event {
     /** The client lacks a connection that it needs, or earlier attempts are still in progress. */
@@ -67,22 +43,6 @@ final class FailoverPolicy {
     BUSY,
     FULL
   }
-
-  /**
-   * @param budgetNanos the time from which {@link FailoverBudget} derives its delays
-   * @param idleBudgetNanos the same, with twice the cap
-   * @param claimNanos the time in which a grant or queue position needs a renewal; {@link
-   *     Long#MAX_VALUE} if there is none to save
-   * @param spreadNanos the member's {@linkplain MemberStream#spreadNanos measure} of its clients
-   * @param responsive whether the selected member responds
-   */
-  record Situation(
-      State state,
-      long budgetNanos,
-      long idleBudgetNanos,
-      long claimNanos,
-      long spreadNanos,
-      boolean responsive) {}
 
   /** The failures since the client was last served, or since it last had a healthy standby. */
   record Failures(int rejections, int timeouts, int busy, int full) {
@@ -139,7 +99,7 @@ final class FailoverPolicy {
    * @param attempts their number
    */
   static Pause next(Situation now, Event event, Failures failures, int attempts) {
-    if (now.state() == State.SERVED) {
+    if (now.state() == FailoverState.SERVED) {
       return standby(now, event, failures);
     }
     long step = step(now, failures, attempts);
@@ -151,7 +111,8 @@ final class FailoverPolicy {
       case PENDING, TIMED_OUT -> Pause.exactly(round);
       case LOST -> spread(now, retry);
       case PROBING -> Pause.exactly(min(round, max(retry, now.spreadNanos())));
-      case REJECTED -> busy > 0 && now.state() == State.OUTAGE ? Pause.jittered(round) : backoff;
+      case REJECTED ->
+          busy > 0 && now.state() == FailoverState.OUTAGE ? Pause.jittered(round) : backoff;
       case BUSY -> Pause.jittered(round);
       case FULL -> Pause.jittered(full(now, failures, step));
     };

@@ -2,7 +2,6 @@ package io.leasehold.raft.internal.remote;
 
 import io.leasehold.raft.internal.remote.FailoverPolicy.Event;
 import io.leasehold.raft.internal.remote.FailoverPolicy.Failures;
-import io.leasehold.raft.internal.remote.FailoverPolicy.State;
 import io.leasehold.raft.internal.runtime.ClientRuntime;
 import io.leasehold.time.Timer;
 import java.time.Duration;
@@ -76,7 +75,7 @@ final class MemberSearch implements Candidate.Observer {
      */
     String avoided();
 
-    State state();
+    FailoverState state();
 
     /** Returns the stream that was selected last, which may have ended. */
     @Nullable MemberStream latest();
@@ -214,7 +213,7 @@ final class MemberSearch implements Candidate.Observer {
         noteFailure(candidate.stream.address());
       }
     }
-    boolean urgent = owner.state() == State.NEAR_DEADLINE;
+    boolean urgent = owner.state() == FailoverState.NEAR_DEADLINE;
     List<Address> all = owner.addresses();
     // A load balancer may pick a failed member several times in a row, so each urgent round doubles
     // the number of parallel attempts through it.
@@ -290,7 +289,7 @@ final class MemberSearch implements Candidate.Observer {
       case TIMEOUT -> history = history.plus(Event.TIMED_OUT); // the next round is scheduled
       case BUSY -> {
         long pauseNanos = pauseNanos(Event.BUSY);
-        if (owner.state() != State.NEAR_DEADLINE || phase == Phase.BACKING_OFF) {
+        if (owner.state() != FailoverState.NEAR_DEADLINE || phase == Phase.BACKING_OFF) {
           enter(Phase.WAITING, pauseNanos, this::resolve);
         }
       }

@@ -1,6 +1,5 @@
 package io.leasehold.raft.internal.remote;
 
-import io.leasehold.raft.internal.remote.FailoverPolicy.State;
 import io.leasehold.raft.internal.runtime.ClientRuntime;
 import io.leasehold.store.codec.proto.ClientProtos.Failure;
 import io.leasehold.store.codec.proto.ClientProtos.Read;
@@ -322,21 +321,21 @@ final class MemberSelector implements MemberSearch.Owner, MemberStream.Owner {
   }
 
   @Override
-  public State state() {
+  public FailoverState state() {
     if (latest == null) {
-      return State.STARTING;
+      return FailoverState.STARTING;
     } else if (goal != Goal.FAIL_OVER && goal != Goal.CONNECT) {
-      return State.MOVING;
+      return FailoverState.MOVING;
     } else if (isMerelySlow(latest)) {
-      return State.SLOW;
+      return FailoverState.SLOW;
     } else if (beyondMajority(latest, MemberStream::isResponsive) >= 0) {
-      return State.AWAITING_QUORUM;
+      return FailoverState.AWAITING_QUORUM;
     } else if (isProbablyLate(latest)) {
-      return budget.hasClaims() ? State.SLOW : State.AWAITING_QUORUM;
+      return budget.hasClaims() ? FailoverState.SLOW : FailoverState.AWAITING_QUORUM;
     } else if (budget.isSpent()) {
-      return State.OUTAGE;
+      return FailoverState.OUTAGE;
     }
-    return budget.isDeadlineNear() ? State.NEAR_DEADLINE : State.FAILING_OVER;
+    return budget.isDeadlineNear() ? FailoverState.NEAR_DEADLINE : FailoverState.FAILING_OVER;
   }
 
   /**

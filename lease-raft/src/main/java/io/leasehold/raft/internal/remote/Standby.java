@@ -4,7 +4,6 @@ import static io.leasehold.raft.internal.remote.FailoverPolicy.QUICK_STANDBY_RET
 
 import io.leasehold.raft.internal.remote.FailoverPolicy.Event;
 import io.leasehold.raft.internal.remote.FailoverPolicy.Failures;
-import io.leasehold.raft.internal.remote.FailoverPolicy.State;
 import io.leasehold.raft.internal.runtime.ClientRuntime;
 import io.leasehold.store.codec.proto.ClientProtos.Response;
 import io.leasehold.store.logging.QueuedLogger;
@@ -276,7 +275,8 @@ final class Standby implements MemberStream.Owner {
     failures = failures.plus(event);
     long spreadNanos = selected == null ? 0 : selected.spreadNanos();
     checkAfter(
-        FailoverPolicy.next(budget.situation(State.SERVED, spreadNanos, true), event, failures)
+        FailoverPolicy.next(
+                budget.situation(FailoverState.SERVED, spreadNanos, true), event, failures)
             .draw(random));
   }
 

@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.leasehold.raft.internal.remote.FailoverPolicy.Event;
 import io.leasehold.raft.internal.remote.FailoverPolicy.Failures;
 import io.leasehold.raft.internal.remote.FailoverPolicy.Pause;
-import io.leasehold.raft.internal.remote.FailoverPolicy.Situation;
-import io.leasehold.raft.internal.remote.FailoverPolicy.State;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -70,7 +68,7 @@ final class FailoverPolicyTest {
           SERVED          | FULL      | 2     | 4800   | 9000  | 16000  | 65750  | 153000
           """)
   void pauseBeforeTheNextAttempt(
-      State state,
+      FailoverState state,
       Event event,
       int times,
       long budget,
