@@ -1,6 +1,7 @@
 package io.leasehold.store.ratis;
 
 import io.leasehold.store.StoreConfig;
+import io.leasehold.store.StoreOptions;
 import io.leasehold.store.disk.Layout;
 import io.leasehold.store.guard.CallerGuard;
 import io.leasehold.store.guard.ConnectionFilter;
@@ -33,10 +34,17 @@ public final class RatisSettings {
 
   private RatisSettings() {}
 
-  public static RaftProperties properties(StoreConfig config, Path raftFolder) {
+  public static RaftProperties properties(
+      StoreConfig config, StoreOptions options, Path raftFolder) {
     RaftProperties properties = new LiteralProperties();
     network(properties, config);
     elections(properties, config);
+    if (options.ephemeralPort()) {
+      // No leader can know this port. A single listed member, though, may have grown into a
+      // cluster.
+      RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(properties, millis(5));
+      RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(properties, millis(10));
+    }
     log(properties, config, raftFolder);
     replication(properties);
     snapshots(properties);

@@ -505,7 +505,7 @@ final class ReplicaParts {
             new KnownGroup(identity, local, roster, addresses, membership.callers()),
             refusals);
     TiedPreVotes ties = new TiedPreVotes(local);
-    RaftProperties properties = RatisSettings.properties(config, directory.raft());
+    RaftProperties properties = RatisSettings.properties(config, options, directory.raft());
     Parameters parameters =
         RatisSettings.parameters(
             local,
