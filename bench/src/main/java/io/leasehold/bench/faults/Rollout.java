@@ -7,19 +7,15 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * Restarts every member gracefully, as a StatefulSet does. The clusters run side by side, because
- * they mostly wait, but only one at a time stops and starts a JVM.
+ * Restarts every member gracefully, as a StatefulSet does. Each round ends with a kill of the
+ * leader, whose pause is measured in the same way. One cluster runs at a time, because another's
+ * new JVM would take the CPU time that an election needs.
  */
 @Command(name = "rollout", description = "Longest pause of writes while members restart in turn.")
 final class Rollout extends FaultBenchmark {
@@ -49,8 +45,6 @@ final class Rollout extends FaultBenchmark {
           "Round 1, 2 or 3 starts with n2, n1 or n3 as the leader. Rounds 4 to 6 repeat that, and restart n1 first.")
   int firstRound = 1;
 
-  private final Object turn = new Object();
-
   private record PodHosts(Namespaces namespaces, Pods pods) implements Hosts {
 
     @Override
@@ -76,7 +70,6 @@ final class Rollout extends FaultBenchmark {
 
   @Override
   void measure(List<Subject> subjects, Path work) throws Exception {
-    List<Callable<Boolean>> runs = new ArrayList<>();
     for (Subject subject : subjects) {
       for (Addresses kind : addresses) {
         String name = kind.name().toLowerCase(Locale.ROOT);
@@ -87,22 +80,14 @@ final class Rollout extends FaultBenchmark {
             closeLater(new Cluster(subject, directory, new PodHosts(namespaces, pods)));
         cluster.start();
         Run run = new Run(subject.name() + ", " + name + " addresses", cluster, kind, pods);
-        runs.add(() -> rollOut(run));
+        rollOut(run);
       }
-    }
-    ExecutorService threads = Executors.newFixedThreadPool(runs.size());
-    try {
-      for (Future<Boolean> run : threads.invokeAll(runs)) {
-        run.get();
-      }
-    } finally {
-      threads.shutdownNow();
     }
   }
 
   private record Run(String row, Cluster cluster, Addresses addresses, Pods pods) {}
 
-  private boolean rollOut(Run run) throws IOException {
+  private void rollOut(Run run) throws IOException {
     Cluster cluster = run.cluster();
     for (int round = firstRound - 1; round < firstRound - 1 + rounds; round++) {
       // A member that has led keeps connections to the others.
@@ -115,31 +100,32 @@ final class Rollout extends FaultBenchmark {
       }
       double longest = 0;
       for (String id : round / 3 % 2 == 0 ? List.of("n3", "n2", "n1") : Cluster.IDS) {
-        longest = Math.max(longest, restart(run, id));
+        longest = Math.max(longest, restart(run, id, false));
       }
       results.sample(run.row(), "Longest pause of a rollout, s", longest, 2);
+      double unused = restart(run, cluster.leader(), true);
     }
     cluster.close();
-    return true;
   }
 
   /** Returns the longest pause on the other members, in seconds. */
-  private double restart(Run run, String id) throws IOException {
+  private double restart(Run run, String id, boolean kill) throws IOException {
     Cluster cluster = run.cluster();
     List<String> others = Cluster.others(id);
     long lost = Cluster.IDS.stream().mapToLong(each -> cluster.ask(each, "lost")).sum();
-    boolean leads;
-    synchronized (turn) {
-      leads = cluster.leader().equals(id);
-      others.forEach(other -> cluster.ask(other, PROBE));
+    boolean leads = cluster.leader().equals(id);
+    others.forEach(other -> cluster.ask(other, PROBE));
+    if (kill) {
+      long unused = cluster.kill(id);
+    } else {
       cluster.terminate(id);
-      cluster.awaitExit(id);
-      if (run.addresses() == Addresses.NEW) {
-        run.pods().replace(id);
-      }
-      cluster.launch(id);
-      cluster.ask(id, "term");
     }
+    cluster.awaitExit(id);
+    if (run.addresses() == Addresses.NEW) {
+      run.pods().replace(id);
+    }
+    cluster.launch(id);
+    cluster.ask(id, "term");
     long started = System.nanoTime();
     cluster.awaitServing(id);
     long ready = System.nanoTime();
@@ -154,10 +140,15 @@ final class Rollout extends FaultBenchmark {
       lost += cluster.ask(other, "lost");
       cluster.ask(other, HOLD);
     }
-    results.sample(
-        run.row(), "Pause, " + (leads ? "leader" : "follower") + " restarted, s", pause, 2);
-    results.sample(run.row(), "Start until tolerance 1, s", (tolerant - started) / 1e9, 1);
-    results.count(run.row(), "Leases lost", lost);
+    if (kill) {
+      results.sample(run.row(), "Pause, leader killed, s", pause, 2);
+      results.count(run.row(), "Lost at kills", lost);
+    } else {
+      results.sample(
+          run.row(), "Pause, " + (leads ? "leader" : "follower") + " restarted, s", pause, 2);
+      results.sample(run.row(), "Start until tolerance 1, s", (tolerant - started) / 1e9, 1);
+      results.count(run.row(), "Leases lost", lost);
+    }
     Patience.rest(minReady.minusNanos(System.nanoTime() - ready));
     return pause;
   }
