@@ -36,7 +36,7 @@ record Part(String name, String command, int maxExitCode) {
           of(
               "kill-loopback",
               "faults.Faults kill --round-trip 0ms --rounds 8 --subjects current,etcd"),
-          of("jmh", "jmh.Throughput checkAlive acquireAndRelease -wi 10 -w 3s -i 5 -r 3s"),
+          of("jmh", "jmh.Throughput checkAlive acquireAndRelease -f 2 -wi 20 -w 2s -i 20 -r 2s"),
           fleet(
               "tls-300",
               "--tls --clients 300 --scenarios rest,kill,freeze,restart --stores leasehold,zookeeper"),
