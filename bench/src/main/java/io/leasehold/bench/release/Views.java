@@ -11,9 +11,10 @@ import java.util.Map;
  * Turns saved results into the manual's figures, and marks each figure with its {@link Origins}.
  *
  * <p>The view {@code conditions} names the commits and machines of a page's figures, and {@code
- * headline} is the table of cycles and ratios. {@code PART; ROW; COLUMN} is one cell without its
- * range. {@code PART; TABLE; ROW; COLUMN} also names the table, and {@code each ROW} lists all rows
- * that start so. {@code mark PART} is only the part's letter, for a figure in a sentence.
+ * headline} is the table of cycles and ratios, which {@code medians} shows without intervals.
+ * {@code PART; ROW; COLUMN} is one cell without its range. {@code PART; TABLE; ROW; COLUMN} also
+ * names the table, and {@code each ROW} lists all rows that start so. {@code mark PART} is only the
+ * part's letter, for a figure in a sentence.
  */
 record Views(Map<String, Result> results) {
 
@@ -48,7 +49,7 @@ record Views(Map<String, Result> results) {
   List<String> parts(String view) {
     return switch (view) {
       case "conditions" -> List.of();
-      case "headline" -> List.of(HEADLINE_PART);
+      case "headline", "medians" -> List.of(HEADLINE_PART);
       default -> List.of(view.replaceFirst("^" + MARK, "").replaceFirst("; .*", ""));
     };
   }
@@ -63,7 +64,8 @@ record Views(Map<String, Result> results) {
     }
     return switch (view) {
       case "conditions" -> Origins.of(results.values()).legend();
-      case "headline" -> headline();
+      case "headline" -> headline(true);
+      case "medians" -> headline(false);
       default -> figure(List.of(view.split("; ", -1)));
     };
   }
@@ -98,7 +100,7 @@ record Views(Map<String, Result> results) {
             table.rows().stream()
                 .filter(cells -> cells.get(0).startsWith(row.replaceFirst("^" + EACH, "")))
                 .limit(row.startsWith(EACH) ? Long.MAX_VALUE : 1)
-                .map(cells -> median(table.cell(cells, column)))
+                .map(cells -> Rounding.of(median(table.cell(cells, column))))
                 .toList();
         if (!figures.isEmpty()) {
           return String.join(" / ", figures) + mark(part);
@@ -109,14 +111,21 @@ record Views(Map<String, Result> results) {
   }
 
   /** Compares by paired ratios alone, since the stores' medians can point the other way. */
-  private String headline() {
+  private String headline(boolean intervals) {
     List<List<String>> rows = new ArrayList<>();
     for (Table table : result(HEADLINE_PART).tables()) {
       if (table.title().matches("(1|64) (remote )?callers?( on [a-z ]+)?")) {
         List<String> row = new ArrayList<>();
         row.add(table.title() + mark(HEADLINE_PART));
-        row.add(table.cell("leasehold", "Cycles/s").orElseThrow());
-        PEERS.forEach(peer -> row.add(table.cell(peer, "Ratio").orElse("–")));
+        row.add(table.cell("leasehold", "Cycles/s").map(Rounding::of).orElseThrow());
+        PEERS.forEach(
+            peer ->
+                row.add(
+                    table
+                        .cell(peer, "Ratio")
+                        .map(Rounding::of)
+                        .map(it -> intervals ? it : it.replaceFirst(" \\[.*", ""))
+                        .orElse("–")));
         rows.add(row);
       }
     }

@@ -59,6 +59,14 @@ final class ViewsTest {
   }
 
   @Test
+  void figuresHaveAtMostThreeSignificantDigits() {
+    String table = "| Row | All |\n| a | 23,669,313 / 11,228.9 / 16.35 / 0.60 / 999.7 / 0 |";
+
+    assertThat(new Views(Map.of("part", result("c1", table))).render("part; a; All"))
+        .isEqualTo("23.7 million / 11,200 / 16.4 / 0.60 / 1,000 / 0");
+  }
+
+  @Test
   void figureStaysInItsSentence() {
     Views views = new Views(Map.of("recipes", result("c1", TWO_TABLES)));
 
