@@ -48,6 +48,9 @@ public final class MemberWatch {
    */
   private static final Duration SETTLING = Duration.ofSeconds(5);
 
+  /** A peer reports its slowest recent sync, so one stall must not suspend load control. */
+  private static final Duration PEER_SYNC_MAX = Duration.ofMillis(500);
+
   private final PauseDetector pauses;
   private final Ticker ticker;
   private final Function<String, RaftPeerId> peers;
@@ -226,20 +229,22 @@ public final class MemberWatch {
    * Returns the slowest log sync that a commit waits for. A commit needs the leader, and the
    * fastest followers that complete a majority. Only healthy members count.
    *
-   * @param own the sync time of this member, {@code self}
+   * @param own the sync time of this member, {@code self}. It always counts, because commits can
+   *     come to need this member before a poll shows it
    */
   public Duration quorumSyncTime(List<String> voters, String leader, String self, Duration own) {
     Map<String, Duration> times = new HashMap<>();
     lastResponses.forEach((member, last) -> times.put(member, last.syncTime()));
+    times.replaceAll((member, time) -> time.compareTo(PEER_SYNC_MAX) < 0 ? time : PEER_SYNC_MAX);
     times.keySet().removeIf(member -> !isHealthy(member));
     times.put(self, own);
+    BinaryOperator<Duration> slower = BinaryOperator.maxBy(Duration::compareTo);
     return voters.stream()
         .filter(voter -> !voter.equals(leader))
         .flatMap(follower -> Stream.ofNullable(times.get(follower)))
         .sorted()
         .limit(voters.size() / 2)
-        .reduce(
-            times.getOrDefault(leader, Duration.ZERO), BinaryOperator.maxBy(Duration::compareTo));
+        .reduce(slower.apply(own, times.getOrDefault(leader, own)), slower);
   }
 
   /** Whether a member has not responded for {@link #SILENCE_MAX}. */
