@@ -427,9 +427,17 @@ public final class DataDirectory implements AutoCloseable {
   }
 
   private static boolean isWritable(Path tree) throws IOException {
-    try (Stream<Path> files = Files.exists(tree) ? Files.walk(tree) : Stream.empty()) {
-      return files.allMatch(Files::isWritable);
+    if (isIgnored(String.valueOf(tree.getFileName())) || Files.notExists(tree)) {
+      return true;
     }
+    try (Stream<Path> entries = Files.isDirectory(tree) ? Files.list(tree) : Stream.empty()) {
+      for (Path entry : entries.toList()) {
+        if (!isWritable(entry)) {
+          return false;
+        }
+      }
+    }
+    return Files.isWritable(tree);
   }
 
   /** Appends the cause and the remedy to the description of a failed operation. */
@@ -448,7 +456,8 @@ public final class DataDirectory implements AutoCloseable {
           case CORRUPT_TABLE ->
               ": check the disk of %s, delete the directory %s and start this node again; the table is rebuilt from the snapshot and the log"
                   .formatted(root, table());
-          case CORRUPT_LOG -> ": check the disk of %s and start this node again".formatted(root);
+          case CORRUPT_LOG ->
+              ": check the disk of %s; its log is damaged: %s".formatted(root, Remedies.LOST_STATE);
           case OTHER_IO -> ": fix this I/O error in %s and start this node again".formatted(root);
           case INTERRUPTED, UNKNOWN -> "";
         };
