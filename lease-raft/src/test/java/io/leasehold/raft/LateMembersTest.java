@@ -243,4 +243,23 @@ final class LateMembersTest {
     }
     time.advance(Duration.ofSeconds(1));
   }
+
+  @Test
+  void smallFleetResendsABatchPromptly() {
+    members.othersCommit = true;
+    members.reconnectSpreadMillis = 0;
+    RemoteLeases client =
+        members.connect(
+            RemoteLeasesConfig.of("shop", "n1:1")
+                .withoutDiscovery()
+                .withRequestTimeout(Duration.ofMinutes(5)));
+    members.result(held(client).release());
+    members.setAll(Fault.STALLED);
+    members.requests.clear();
+
+    var unused = client.lease(LeaseSettings.of("new", "a", TTL)).acquire();
+    time.advance(Duration.ofSeconds(7));
+
+    assertThat(proposals()).isGreaterThan(1);
+  }
 }

@@ -36,6 +36,8 @@ public final class PauseDetector {
   }
 
   /**
+   * Records a round of the timer.
+   *
    * @param leasesInUse whether this member knows a leader, and the store has a lease
    */
   public void tick(boolean leasesInUse) {

@@ -174,4 +174,19 @@ final class CommandProcessIT {
         Files.readString(directory.resolve("out")),
         Files.readString(directory.resolve("err")));
   }
+
+  @Test
+  void nodeWithoutAQuorumDoesNotExit() throws Exception {
+    Process node =
+        start(
+            "C",
+            "node --id=n1 --dir=n1 --http=0 --log-to=stderr --exit-on-failure --members=n1=127.0.0.1:%s,n2=127.0.0.1:%s,n3=127.0.0.1:%s"
+                .formatted(FreePorts.next(), FreePorts.next(), FreePorts.next()));
+    Path err = directory.resolve("err");
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .until(() -> Files.exists(err) && Files.readString(err).contains("n1 is ready at"));
+
+    assertThat(node.waitFor(3, TimeUnit.SECONDS)).isFalse();
+  }
 }
