@@ -115,7 +115,7 @@ final class FleetOverloadTest {
    */
   @Test
   void nearCapacityACrashOfTheLeaderCostsNoLease() {
-    Fleet fleet = new Fleet(direct(1, 1_600), Model.QUARTER_CORE, Duration.ofMillis(20L * 1_600));
+    Fleet fleet = new Fleet(direct(1, 1_600), Model.QUARTER_CORE, Duration.ofSeconds(32));
 
     fleet.failMinority(Fault.KILLED, true);
     fleet.advance(Duration.ofSeconds(16));
