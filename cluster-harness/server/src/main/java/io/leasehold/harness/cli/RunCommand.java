@@ -40,7 +40,7 @@ import picocli.CommandLine.Spec;
 final class RunCommand implements Callable<Integer> {
 
   /** Cron starts all jobs of a minute together, and their JVMs then compete for CPU time. */
-  private static final Duration SLOW_START = Duration.ofSeconds(30);
+  private static final Duration SLOW_START = Duration.ofMinutes(1);
 
   @Spec private CommandSpec spec;
 
