@@ -199,4 +199,17 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- RequestOrderTest needs ready sockets to be read in the order of their input. Netty does so only with Unsafe, which it avoids from JDK 25 on. -->
+    <profile>
+      <id>ordered-sockets</id>
+      <activation>
+        <jdk>[25,)</jdk>
+      </activation>
+      <properties>
+        <argLine>--sun-misc-unsafe-memory-access=allow</argLine>
+      </properties>
+    </profile>
+  </profiles>
 </project>
