@@ -87,7 +87,7 @@ final class TrainingRun {
     connect.add("--connect=" + new HostPort(HostPort.LOOPBACK, ports.get(1)));
     // Execute `run` first: its --wait also covers the time until the node serves.
     List<String> run = new ArrayList<>(connect);
-    run.addAll(List.of("--lease=training", "--wait=1m", "true"));
+    run.addAll(List.of("--lease=training", "--once-per=24h", "--wait=1m", "true"));
     execute(run, "run");
     for (String command : List.of("status", "leases", "members")) {
       execute(connect, command);
