@@ -41,7 +41,9 @@ final class DiskStallDetector {
   private final Ticker ticker;
   private final Duration limit;
 
-  private long flushed = -1;
+  /** Differs at first from an empty log's -1, so that the member's start is no part of a stall. */
+  private long flushed = Long.MIN_VALUE;
+
   private volatile long movedNanos;
   private volatile boolean stands;
   private long transferNanos;

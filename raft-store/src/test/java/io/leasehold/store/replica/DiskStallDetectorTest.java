@@ -91,6 +91,18 @@ final class DiskStallDetectorTest {
   }
 
   @Test
+  void timeBeforeTheFirstCheckOfAnEmptyLogIsNotAStall() {
+    server.flushed = -1;
+    server.last = 0;
+    time.advance(Duration.ofSeconds(5));
+
+    pass(TICK);
+    assertThat(disk.warning()).isEmpty();
+    pass(CONFIG.electionTimeoutMax());
+    assertThat(disk.warning()).isPresent();
+  }
+
+  @Test
   void idleLogIsNotAStall() {
     server.last = 10;
     server.lead(follower("n2", 10), follower("n3", 10));
