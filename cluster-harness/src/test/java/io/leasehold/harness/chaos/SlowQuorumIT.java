@@ -65,8 +65,10 @@ final class SlowQuorumIT {
     processes.subList(size / 2 + 1, size).forEach(Process::destroyForcibly);
     eventually(() -> assertThat(node.transfer("n1").join().leader()).isEqualTo("n1"));
     shims.setFsyncFault(control("n2"), "delay 200");
-    // This check commits an entry and polls the members.
-    eventually(() -> assertThat(node.failureTolerance().join()).hasValue(0));
+    // Each check commits an entry and polls the members, which report the median of five syncs.
+    for (int i = 0; i < 5; i++) {
+      eventually(() -> assertThat(node.failureTolerance().join()).hasValue(0));
+    }
 
     List<CompletableFuture<HttpResponse<String>>> responses = new ArrayList<>();
     for (int i = 0; i < 200; i++) {

@@ -48,9 +48,6 @@ public final class MemberWatch {
    */
   private static final Duration SETTLING = Duration.ofSeconds(5);
 
-  /** A peer reports its slowest recent sync, so one stall must not suspend load control. */
-  private static final Duration PEER_SYNC_MAX = Duration.ofMillis(500);
-
   private final PauseDetector pauses;
   private final Ticker ticker;
   private final Function<String, RaftPeerId> peers;
@@ -76,7 +73,7 @@ public final class MemberWatch {
    * @param wrong why the responding node is not that member
    * @param responds whether the latest request succeeded
    * @param obstacle the known cause of later failures, with the remedy
-   * @param syncTime zero if the member has reported none
+   * @param syncTime its median, or zero if the member has reported none
    */
   private record LastResponse(
       long nanos,
@@ -171,7 +168,7 @@ public final class MemberWatch {
               problem.map(text -> new Problem(text, since)),
               true,
               Optional.empty(),
-              answer.condition().flatMap(ReplicaCondition::syncTime).orElse(Duration.ZERO));
+              answer.condition().map(ReplicaCondition::medianSyncTime).orElse(Duration.ZERO));
         });
   }
 
@@ -235,7 +232,6 @@ public final class MemberWatch {
   public Duration quorumSyncTime(List<String> voters, String leader, String self, Duration own) {
     Map<String, Duration> times = new HashMap<>();
     lastResponses.forEach((member, last) -> times.put(member, last.syncTime()));
-    times.replaceAll((member, time) -> time.compareTo(PEER_SYNC_MAX) < 0 ? time : PEER_SYNC_MAX);
     times.keySet().removeIf(member -> !isHealthy(member));
     times.put(self, own);
     BinaryOperator<Duration> slower = BinaryOperator.maxBy(Duration::compareTo);

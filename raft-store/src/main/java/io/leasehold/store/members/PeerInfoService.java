@@ -233,6 +233,7 @@ final class PeerInfoService {
         .flatMap(ReplicaCondition::syncTime)
         .map(Duration::toNanos)
         .ifPresent(proto::setSyncNanos);
+    peerInfo.condition().ifPresent(it -> proto.setMedianSyncNanos(it.medianSyncTime().toNanos()));
     peerInfo
         .condition()
         .map(ReplicaCondition::avoidsLeadership)
@@ -355,6 +356,7 @@ final class PeerInfoService {
         proto.hasSyncNanos()
             ? Optional.of(Duration.ofNanos(proto.getSyncNanos()))
             : Optional.empty(),
+        Duration.ofNanos(proto.getMedianSyncNanos()),
         proto.getAvoidsLeadership(),
         proto.hasLeaderWait() ? Optional.of(leaderWait(proto.getLeaderWait())) : Optional.empty());
   }

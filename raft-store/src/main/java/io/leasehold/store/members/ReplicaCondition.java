@@ -8,6 +8,7 @@ import java.util.Optional;
  *
  * @param problem why it does not serve, as a phrase that follows its name
  * @param syncTime the slowest of its latest log syncs; empty before the first, and up to release 4
+ * @param medianSyncTime the median of those syncs; zero before the first, and up to release 6
  * @param avoidsLeadership whether it would be likely to give leadership away again
  * @param leaderWait empty unless it is a fit follower that waits, and up to release 5
  */
@@ -15,11 +16,12 @@ public record ReplicaCondition(
     long appliedIndex,
     Optional<String> problem,
     Optional<Duration> syncTime,
+    Duration medianSyncTime,
     boolean avoidsLeadership,
     Optional<LeaderWait> leaderWait) {
 
   /** The condition as release 4 reports it. */
   public ReplicaCondition(long appliedIndex, Optional<String> problem) {
-    this(appliedIndex, problem, Optional.empty(), false, Optional.empty());
+    this(appliedIndex, problem, Optional.empty(), Duration.ZERO, false, Optional.empty());
   }
 }

@@ -141,6 +141,7 @@ record ReplicaReport(
         stateMachine.appliedIndex(),
         problem(),
         syncTimes.slowest(),
+        syncTimes.median(),
         diskStalls.avoidsLeadership() || snapshots.warning().isPresent(),
         slowLeader.report());
   }

@@ -43,7 +43,7 @@ final class FakeProcess {
         Optional.empty(),
         Optional.of(
             new ReplicaCondition(
-                index, Optional.empty(), Optional.empty(), false, Optional.empty())),
+                index, Optional.empty(), Optional.empty(), Duration.ZERO, false, Optional.empty())),
         Optional.empty(),
         Optional.of(new PeerInfo.Run(run, uptime, index)).filter(any -> reportsRun));
   }

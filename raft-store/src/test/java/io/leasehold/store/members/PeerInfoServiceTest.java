@@ -50,6 +50,7 @@ final class PeerInfoServiceTest {
                 7,
                 Optional.of("has a stalled disk"),
                 Optional.of(Duration.ofMillis(3)),
+                Duration.ofMillis(2),
                 true,
                 Optional.of(new LeaderWait(4, Duration.ofMillis(1_600), 2, true)))),
         Optional.empty(),

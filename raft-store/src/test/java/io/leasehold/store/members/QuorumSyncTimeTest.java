@@ -34,7 +34,6 @@ final class QuorumSyncTimeTest {
           a sole voter,                       1, n1, 7,                      7
           a slow spare follower,              3, n1, 1 2 200,                2
           this member is the slow spare,      3, n2, 200 2 3,                200
-          one sync of the leader has stalled, 3, n2, 1 9000 3,               500
           both followers are slow,            3, n1, 1 300 200,              200
           the fast follower has died,         3, n1, 1 2:dead 200,           200
           the slow follower has died,         3, n1, 1 2 200:dead,           2
@@ -73,7 +72,8 @@ final class QuorumSyncTimeTest {
         new ReplicaCondition(
             0,
             state.endsWith("stalled") ? Optional.of("has a stalled disk") : Optional.empty(),
-            state.endsWith("unreported") ? Optional.empty() : Optional.of(syncTime(state)),
+            Optional.of(Duration.ofSeconds(9)), // one stalled sync, which must not count
+            state.endsWith("unreported") ? Duration.ZERO : syncTime(state),
             false,
             Optional.empty());
     watch.answered(

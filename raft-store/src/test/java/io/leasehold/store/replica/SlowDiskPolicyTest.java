@@ -311,6 +311,7 @@ final class SlowDiskPolicyTest {
               flushed,
               Optional.empty(),
               syncs.slowest(),
+              syncs.median(),
               detector.avoidsLeadership(),
               Optional.empty())
           : new ReplicaCondition(flushed, Optional.empty());
