@@ -42,7 +42,9 @@ record Views(Map<String, Result> results) {
                 .results()
                 .flatMap(block -> parts(block.group(2)).stream())
                 .toList());
-    return Pages.fill(page, new Views(shown)::render);
+    String filled = Pages.fill(page, new Views(shown)::render);
+    // A page without the conditions links to them, and could not explain a mark.
+    return page.contains("results: conditions") ? filled : filled.replaceAll("<sup>.</sup>", "");
   }
 
   /** Returns the parts that a view reads. */

@@ -21,10 +21,7 @@ final class PagesTest {
 
     for (String name : Pages.ALL) {
       String page = Files.readString(TOP.resolve(name));
-      assertThat(page)
-          .as("%s; run bench/measure --write", name)
-          .isEqualTo(views.fill(page))
-          .contains("<!-- results: conditions -->");
+      assertThat(page).as("%s; run bench/measure --write", name).isEqualTo(views.fill(page));
     }
   }
 
@@ -39,7 +36,8 @@ final class PagesTest {
                 : old);
 
     for (String page : Pages.ALL) {
-      assertThat(new Views(results).fill(Files.readString(TOP.resolve(page))))
+      String conditions = "<!-- results: conditions --><!-- end -->";
+      assertThat(new Views(results).fill(conditions + Files.readString(TOP.resolve(page))))
           .contains("<!-- results: conditions -->commit `new`, on m<!-- end -->");
     }
   }
@@ -50,7 +48,8 @@ final class PagesTest {
     int start = readme.indexOf("\n## Performance\n");
     String section = readme.substring(start, readme.indexOf("\n## ", start + 1));
 
-    assertThat(section).contains("<!-- results: headline -->");
-    assertThat(Pages.BLOCK.matcher(section).replaceAll("")).doesNotContainPattern("\\d");
+    assertThat(section).contains("<!-- results: medians -->");
+    String prose = section.replaceAll("(?s)```.*?```", "");
+    assertThat(Pages.BLOCK.matcher(prose).replaceAll("")).doesNotContainPattern("\\d");
   }
 }
