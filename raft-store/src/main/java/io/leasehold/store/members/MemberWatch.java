@@ -48,6 +48,11 @@ public final class MemberWatch {
    */
   private static final Duration SETTLING = Duration.ofSeconds(5);
 
+  /**
+   * A peer's sync time counts until the next poll, so a past stall must not suspend load control.
+   */
+  private static final Duration PEER_SYNC_MAX = Duration.ofMillis(500);
+
   private final PauseDetector pauses;
   private final Ticker ticker;
   private final Function<String, RaftPeerId> peers;
@@ -232,6 +237,7 @@ public final class MemberWatch {
   public Duration quorumSyncTime(List<String> voters, String leader, String self, Duration own) {
     Map<String, Duration> times = new HashMap<>();
     lastResponses.forEach((member, last) -> times.put(member, last.syncTime()));
+    times.replaceAll((member, time) -> time.compareTo(PEER_SYNC_MAX) < 0 ? time : PEER_SYNC_MAX);
     times.keySet().removeIf(member -> !isHealthy(member));
     times.put(self, own);
     BinaryOperator<Duration> slower = BinaryOperator.maxBy(Duration::compareTo);

@@ -34,6 +34,7 @@ final class QuorumSyncTimeTest {
           a sole voter,                       1, n1, 7,                      7
           a slow spare follower,              3, n1, 1 2 200,                2
           this member is the slow spare,      3, n2, 200 2 3,                200
+          the leader has had a long stall,    3, n2, 1 9000 3,               500
           both followers are slow,            3, n1, 1 300 200,              200
           the fast follower has died,         3, n1, 1 2:dead 200,           200
           the slow follower has died,         3, n1, 1 2 200:dead,           2
