@@ -109,8 +109,10 @@ final class TickClaim {
                   || !holdsJob.getAsBoolean()) {
                 return CompletableFuture.failedStage(cause);
               }
-              Throwable unknown =
-                  failure != null && cause instanceof LeaseIndeterminateException ? cause : null;
+              // Only a refusal uses up the extra attempt that an unknown outcome gets.
+              Throwable latestUnknown =
+                  cause instanceof LeaseIndeterminateException ? cause : earlier;
+              Throwable unknown = failure == null ? null : latestUnknown;
               return CompletableFuture.completedStage(number + 1)
                   .thenComposeAsync(next -> attempt(next, unknown, holdsJob), retries);
             })

@@ -7,12 +7,21 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.leasehold.LeaseIndeterminateException;
+import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
+import io.leasehold.LeaseUnavailableException;
+import io.leasehold.TimedLease;
 import io.leasehold.memory.InMemoryCluster;
 import io.leasehold.time.VirtualTime;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -27,8 +36,12 @@ final class TickClaimTest {
   }
 
   private TickClaim startRun(String host, Duration period) {
+    return startRun(cluster.node(host), host, period);
+  }
+
+  private TickClaim startRun(LeaseProvider leases, String host, Duration period) {
     return new TickClaim(
-        cluster.node(host),
+        leases,
         LeaseSettings.of("job", host, ofSeconds(10)),
         new TickClaim.Period(period, now()),
         this::now,
@@ -83,5 +96,32 @@ final class TickClaimTest {
 
     assertThat(result.handle((granted, failure) -> failure == null && granted))
         .isCompletedWithValue(held);
+  }
+
+  @Test
+  void ownLateGrantIsNotMistakenForAnotherHostsRun() {
+    Iterator<CompletableFuture<Boolean>> outcomes =
+        List.<CompletableFuture<Boolean>>of(
+                CompletableFuture.failedFuture(new LeaseIndeterminateException("no response")),
+                CompletableFuture.failedFuture(new LeaseUnavailableException("not sent")),
+                CompletableFuture.completedFuture(false), // the first request still holds the claim
+                CompletableFuture.completedFuture(true))
+            .iterator();
+    TimedLease lease = returning(TimedLease.class, outcomes::next);
+    TickClaim claim =
+        startRun(returning(LeaseProvider.class, () -> Optional.of(lease)), "a", ofMinutes(1));
+
+    CompletableFuture<Boolean> result = claim.acquire(() -> true);
+    time.advance(ofSeconds(3));
+
+    assertThat(result).isCompletedWithValue(true);
+  }
+
+  private static <T> T returning(Class<T> type, Supplier<?> results) {
+    return type.cast(
+        Proxy.newProxyInstance(
+            type.getClassLoader(),
+            new Class<?>[] {type},
+            (proxy, method, arguments) -> results.get()));
   }
 }
