@@ -112,7 +112,6 @@ final class Rollout extends FaultBenchmark {
   private double restart(Run run, String id, boolean kill) throws IOException {
     Cluster cluster = run.cluster();
     List<String> others = Cluster.others(id);
-    long lost = Cluster.IDS.stream().mapToLong(each -> cluster.ask(each, "lost")).sum();
     boolean leads = cluster.leader().equals(id);
     others.forEach(other -> cluster.ask(other, PROBE));
     if (kill) {
@@ -136,9 +135,11 @@ final class Rollout extends FaultBenchmark {
     double pause =
         others.stream().mapToLong(other -> cluster.ask(other, "end-probe")).max().orElseThrow()
             / 1e9;
-    for (String other : others) {
-      lost += cluster.ask(other, "lost");
-      cluster.ask(other, HOLD);
+    Patience.rest(minReady.minusNanos(System.nanoTime() - ready));
+    long lost = 0;
+    for (String each : Cluster.IDS) {
+      lost += cluster.ask(each, "lost");
+      cluster.ask(each, HOLD);
     }
     if (kill) {
       results.sample(run.row(), "Pause, leader killed, s", pause, 2);
@@ -149,7 +150,6 @@ final class Rollout extends FaultBenchmark {
       results.sample(run.row(), "Start until tolerance 1, s", (tolerant - started) / 1e9, 1);
       results.count(run.row(), "Leases lost", lost);
     }
-    Patience.rest(minReady.minusNanos(System.nanoTime() - ready));
     return pause;
   }
 }
