@@ -7,8 +7,10 @@ import static org.awaitility.Awaitility.await;
 
 import io.leasehold.store.StoreCluster.Client;
 import io.leasehold.testing.FreePorts;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -92,7 +94,8 @@ final class NewIpAddressIT {
           await("every member reports a failure tolerance of 1")
               .atMost(LIMIT.multipliedBy(2))
               .until(() -> cluster.nodes().stream().allMatch(node -> node.failureTolerance() == 1));
-          int unused = acceptAll(silent);
+          OldAddress old = new OldAddress(silent, args[1].equals(OLD));
+          int unused = old.acceptAll();
 
           // Both successors are possible: n1 either leads, or forwards its batch to n3.
           cluster.stop("n2");
@@ -100,16 +103,40 @@ final class NewIpAddressIT {
           await().atMost(LIMIT).until(() -> get(cluster.leader().transferLeadership("n1"), LIMIT));
           client.call(cluster.node("n1"));
 
-          assertThat(acceptAll(silent)).as("connections to the old address").isZero();
+          assertThat(old.acceptAll()).as("connections to the old address").isZero();
         }
       }
     }
+  }
 
-    private static int acceptAll(ServerSocket socket) throws Exception {
+  /** Counts the connections to n3's old address. */
+  private static final class OldAddress {
+
+    private final ServerSocket socket;
+    private final boolean hasName;
+    private int probes;
+
+    OldAddress(ServerSocket socket, boolean hasName) {
+      this.socket = socket;
+      this.hasName = hasName;
+    }
+
+    /**
+     * Accepts all waiting connections. Members try an outdated name every 5 s, with a port probe
+     * that sends nothing and then one channel. Those pairs do not count.
+     */
+    int acceptAll() throws IOException {
       socket.setSoTimeout(1);
-      for (int count = 0; ; count++) {
-        try {
-          socket.accept().close();
+      int count = 0;
+      while (true) {
+        try (Socket connection = socket.accept()) {
+          if (hasName && connection.getInputStream().read() < 0) {
+            probes++;
+          } else if (probes > 0) {
+            probes--;
+          } else {
+            count++;
+          }
         } catch (SocketTimeoutException e) {
           return count;
         }
