@@ -25,10 +25,12 @@ import java.util.concurrent.CompletableFuture;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A minority is down, so every commit waits for n2, whose fsync calls are delayed. n1 leads. */
+@Isolated("Members that are short of CPU time are really overloaded, and must reject acquires")
 final class SlowQuorumIT {
 
   private static final String ACQUIRE = "{\"owner\":\"a\",\"ttl\":\"5m\",\"renewal\":\"caller\"}";
@@ -77,9 +79,13 @@ final class SlowQuorumIT {
       responses.add(post(target, "new" + i + "/acquire", ACQUIRE, 50L * i));
     }
 
-    assertThat(responses.stream().filter(it -> it.join().statusCode() != 200).count())
+    assertThat(
+            responses.stream()
+                .map(CompletableFuture::join)
+                .filter(it -> it.statusCode() != 200)
+                .map(HttpResponse::body))
         .as("failed requests")
-        .isZero();
+        .isEmpty();
   }
 
   private CompletableFuture<HttpResponse<String>> post(
