@@ -4,7 +4,11 @@ import io.leasehold.harness.check.History.NodeRun;
 import io.leasehold.harness.check.history.HistoryEvent.Digest;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +22,7 @@ final class Durability implements Check {
   @Override
   public void check(History history, Findings findings) {
     long answer = history.header().parameters().answerNanos();
+    long recovery = history.header().parameters().recoveryNanos();
     TreeMap<Long, Hold> greatestBy = new TreeMap<>();
     for (Hold hold : acknowledged(history)) {
       Hold greatest = greatestBy.isEmpty() ? null : greatestBy.lastEntry().getValue();
@@ -25,12 +30,25 @@ final class Durability implements Check {
         greatestBy.put(history.faultFree().after(hold.grantedAt(), answer), hold);
       }
     }
+    Map<NodeRun, Long> indexes = new HashMap<>();
+    Set<NodeRun> caughtUp = new HashSet<>();
     for (Digest digest : history.digests()) {
+      NodeRun run = new NodeRun(digest.node(), digest.run());
+      boolean advances = digest.index() > indexes.getOrDefault(run, Long.MAX_VALUE);
+      indexes.put(run, digest.index());
       var entry = greatestBy.lowerEntry(digest.before());
       @Nullable Hold greatest = entry == null ? null : entry.getValue();
-      if (greatest == null || hasJustStarted(history, digest)) {
+      if (greatest == null || startedWithin(answer, history, digest)) {
         continue;
       }
+      // A new JVM applies its backlog slowly, so it gets more time while it makes progress.
+      if (advances && !caughtUp.contains(run) && startedWithin(recovery, history, digest)) {
+        if (digest.lastToken() >= greatest.token()) {
+          caughtUp.add(run);
+        }
+        continue;
+      }
+      caughtUp.add(run);
       findings.checked(Rule.S14, 1);
       if (digest.lastToken() < greatest.token()) {
         findings.violated(
@@ -44,16 +62,12 @@ final class Durability implements Check {
     }
   }
 
-  /**
-   * Whether the digest was taken so soon after its node's start that the replica may still be
-   * catching up.
-   */
-  private static boolean hasJustStarted(History history, Digest digest) {
+  /** Whether the digest was taken within so much fault-free time after its node's start. */
+  private static boolean startedWithin(long nanos, History history, Digest digest) {
     NodeHistory run =
         history.nodes().getOrDefault(new NodeRun(digest.node(), digest.run()), NodeHistory.UNKNOWN);
     long started = Math.max(0, run.startedAt());
-    long answer = history.header().parameters().answerNanos();
-    return history.faultFreeOf(digest.node()).after(started, answer) >= digest.before();
+    return history.faultFreeOf(digest.node()).after(started, nanos) >= digest.before();
   }
 
   /** Returns the acknowledged holds, sorted by the return time of their acquires. */

@@ -14,8 +14,11 @@ import io.leasehold.harness.check.history.HistoryEvent.Invoke;
 import io.leasehold.harness.check.history.HistoryEvent.Life;
 import io.leasehold.harness.check.history.HistoryEvent.Outcome;
 import io.leasehold.harness.check.history.HistoryEvent.Return;
+import java.nio.file.Path;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Each rule of safety: a history that breaks it, and the nearest one that does not. */
 class SafetyRulesTest {
@@ -407,6 +410,39 @@ class SafetyRulesTest {
                 .and(replica("n2", 2_111, 50, 0, 6, "aa"))
                 .violatedRulesAt(3_000))
         .containsExactly(Rule.S14);
+  }
+
+  /** The calls, digests and faults of a real run, in which n1 needed 11 s to catch up. */
+  @Test
+  @DisplayName("S14 slow catch-up after a restart is no violation")
+  void slowCatchUpAfterARestartIsNoViolation() throws Exception {
+    Path history = Path.of(getClass().getResource("slow-catch-up.jsonl.gz").toURI());
+
+    Verdict.Score score = HistoryChecker.check(history).verdict().rules().get(Rule.S14);
+
+    assertThat(score.judged()).isPositive();
+    assertThat(score.broken()).isZero();
+  }
+
+  @ParameterizedTest(name = "S14 restarted replica {0}")
+  @CsvSource({
+    "advances, 2000, 6, 5000, 51, false",
+    "is stuck, 2000, 6, 5000, 50, true",
+    "takes too long, 2000, 6, 11111, 51, true",
+    "had caught up, 2500, 7, 5000, 51, true"
+  })
+  void onlyAFirstCatchUpThatAdvancesGetsMoreTime(
+      String name, long firstAt, long token, long secondAt, long index, boolean violates) {
+    HistoryBuilder history =
+        new HistoryBuilder()
+            .granted(A, 10, 20, 7)
+            .life("n2", 1, 1_100, Life.Step.START)
+            .life("n2", 1, 1_110, Life.Step.READY)
+            .and(replica("n2", firstAt, 50, 0, token, "aa"))
+            .granted(C, 3_000, 3_010, 8)
+            .and(replica("n2", secondAt, index, 0, token, "aa"));
+
+    assertThat(history.violatedRulesAt(12_000).contains(Rule.S14)).as(name).isEqualTo(violates);
   }
 
   private static Digest replica(

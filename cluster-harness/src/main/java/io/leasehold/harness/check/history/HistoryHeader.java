@@ -64,7 +64,7 @@ public record HistoryHeader(
    * @param callbackNanos the time allowed between a not-alive sample and the call of the loss
    *     handler
    * @param recoveryNanos the time after the last fault within which every node must acquire and
-   *     release
+   *     release, and the time that a started replica has for its backlog
    */
   public record Parameters(
       @JsonProperty(required = true) double drift,
