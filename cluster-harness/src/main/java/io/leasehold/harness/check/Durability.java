@@ -16,6 +16,10 @@ import org.jspecify.annotations.Nullable;
  * S14: an acknowledged grant reaches every replica despite kills and power loss. After enough
  * fault-free time to catch up, each replica's last token is at least the granted one. S5 and S8
  * check that the hold itself survives: no other owner gets the lease early.
+ *
+ * <p>A new JVM applies its backlog slowly. Until a replica has first caught up, it therefore gets
+ * the recovery time instead of the response time, provided that its index advances and is not known
+ * to include the grant.
  */
 final class Durability implements Check {
 
@@ -41,11 +45,10 @@ final class Durability implements Check {
       if (greatest == null || startedWithin(answer, history, digest)) {
         continue;
       }
-      // A new JVM applies its backlog slowly, so it gets more time while it makes progress.
-      if (advances && !caughtUp.contains(run) && startedWithin(recovery, history, digest)) {
-        if (digest.lastToken() >= greatest.token()) {
-          caughtUp.add(run);
-        }
+      if (advances
+          && !caughtUp.contains(run)
+          && startedWithin(recovery, history, digest)
+          && !isAppliedBy(digest.index(), greatest, history)) {
         continue;
       }
       caughtUp.add(run);
@@ -60,6 +63,12 @@ final class Durability implements Check {
             List.of(Evidence.grantOf("hold", greatest), ReplicaDigests.evidence(digest)));
       }
     }
+  }
+
+  /** Whether any replica had the hold's token at this index or an earlier one. */
+  private static boolean isAppliedBy(long index, Hold hold, History history) {
+    return history.digests().stream()
+        .anyMatch(digest -> digest.index() <= index && digest.lastToken() >= hold.token());
   }
 
   /** Whether the digest was taken within so much fault-free time after its node's start. */

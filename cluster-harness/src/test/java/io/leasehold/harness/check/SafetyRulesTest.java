@@ -412,7 +412,7 @@ class SafetyRulesTest {
         .containsExactly(Rule.S14);
   }
 
-  /** The calls, digests and faults of a real run, in which n1 needed 11 s to catch up. */
+  /** Part of a real run, in which n1 was still catching up 10 s after it was ready. */
   @Test
   @DisplayName("S14 slow catch-up after a restart is no violation")
   void slowCatchUpAfterARestartIsNoViolation() throws Exception {
@@ -428,6 +428,7 @@ class SafetyRulesTest {
   @CsvSource({
     "advances, 2000, 6, 5000, 51, false",
     "is stuck, 2000, 6, 5000, 50, true",
+    "has passed the grant, 2000, 6, 5000, 61, true",
     "takes too long, 2000, 6, 11111, 51, true",
     "had caught up, 2500, 7, 5000, 51, true"
   })
@@ -440,6 +441,7 @@ class SafetyRulesTest {
             .life("n2", 1, 1_110, Life.Step.READY)
             .and(replica("n2", firstAt, 50, 0, token, "aa"))
             .granted(C, 3_000, 3_010, 8)
+            .and(replica("n3", 3_020, 60, 0, 8, "bb"))
             .and(replica("n2", secondAt, index, 0, token, "aa"));
 
     assertThat(history.violatedRulesAt(12_000).contains(Rule.S14)).as(name).isEqualTo(violates);
