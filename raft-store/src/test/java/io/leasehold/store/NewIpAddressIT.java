@@ -130,7 +130,7 @@ final class NewIpAddressIT {
       int count = 0;
       while (true) {
         try (Socket connection = socket.accept()) {
-          if (hasName && connection.getInputStream().read() < 0) {
+          if (hasName && closesWithoutData(connection)) {
             probes++;
           } else if (probes > 0) {
             probes--;
@@ -140,6 +140,15 @@ final class NewIpAddressIT {
         } catch (SocketTimeoutException e) {
           return count;
         }
+      }
+    }
+
+    private static boolean closesWithoutData(Socket connection) throws IOException {
+      connection.setSoTimeout(Math.toIntExact(LIMIT.toMillis()));
+      try {
+        return connection.getInputStream().read() < 0;
+      } catch (SocketTimeoutException e) {
+        return false;
       }
     }
   }
