@@ -27,7 +27,7 @@ import picocli.CommandLine.Option;
     name = "bench/measure",
     mixinStandardHelpOptions = true,
     description = {
-      "Runs the default parts, in about an hour on two slow cores, saves their output in"
+      "Runs the default parts, in about 75 minutes on two slow cores, saves their output in"
           + " bench/results, and rewrites the manual's tables. Other parts keep their results.",
       "Skips the parts that have a result of this commit on this machine, so run it again to resume.",
       "Exits with 1 if a part failed."
@@ -160,7 +160,11 @@ public final class Measure implements Callable<Integer> {
       Files.copy(newChart, Path.of(chart), StandardCopyOption.REPLACE_EXISTING);
     }
     result.write(Path.of(RESULTS), part.name());
-    work.close();
+    if (exitCode == 0) {
+      work.close();
+    } else {
+      System.err.println(part.name() + " exited with " + exitCode + "; logs: " + work.path());
+    }
     return true;
   }
 

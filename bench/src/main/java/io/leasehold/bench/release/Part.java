@@ -13,7 +13,7 @@ record Part(String name, String command, int maxExitCode) {
 
   private static final String LOAD = "load.Main --no-cycles --no-floor --place follower ";
 
-  /** About an hour on two slow cores. Includes every part that the README quotes. */
+  /** Every part from which the manual has a generated figure. */
   private static final List<String> DEFAULT =
       List.of(
           "comparison-short",
@@ -22,8 +22,11 @@ record Part(String name, String command, int maxExitCode) {
           "jmh",
           "tls-300",
           "tls-1000",
+          "newcomers-700",
+          "tls-400-limited",
           "plain-3000",
           "rollout",
+          "sick-instance",
           "memory");
 
   /** In the order of a run. The README's figures come first. */

@@ -26,8 +26,11 @@ final class SelectionTest {
             "jmh",
             "tls-300",
             "tls-1000",
+            "newcomers-700",
+            "tls-400-limited",
             "plain-3000",
             "rollout",
+            "sick-instance",
             "memory");
   }
 
