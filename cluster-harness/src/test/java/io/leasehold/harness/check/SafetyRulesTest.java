@@ -428,6 +428,8 @@ class SafetyRulesTest {
   @CsvSource({
     "advances, 2000, 6, 5000, 51, false",
     "is stuck, 2000, 6, 5000, 50, true",
+    "is just before the grant, 2000, 6, 5000, 59, false",
+    "has reached the grant, 2000, 6, 5000, 60, true",
     "has passed the grant, 2000, 6, 5000, 61, true",
     "takes too long, 2000, 6, 11111, 51, true",
     "had caught up, 2500, 7, 5000, 51, true"
