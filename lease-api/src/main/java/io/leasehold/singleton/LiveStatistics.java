@@ -48,6 +48,12 @@ final class LiveStatistics implements SingletonStatistics {
         && latestRunIs(it -> it.isWaiting() || it.state() == Singleton.State.CLOSED);
   }
 
+  @Override
+  public String toString() {
+    return "SingletonStatistics[taskStarts=%s, taskFailures=%s, failing=%s, stuck=%s, waiting=%s]"
+        .formatted(taskStarts(), taskFailures(), failing(), stuck(), waiting());
+  }
+
   private boolean latestRunIs(Predicate<SingletonStateMachine> condition) {
     return latestRun.get().filter(condition).isPresent();
   }

@@ -464,10 +464,11 @@ public final class Singleton implements AutoCloseable {
       Timer used = shared == null ? new ExecutorTimer("singleton-" + settings.name()) : shared;
       Runnable atEnd = shared == null ? ((ExecutorTimer) used)::close : () -> {};
       if (schedule == null) {
-        return new SingletonStateMachine(lease, task, events, used, retryDelay, counts, atEnd);
+        return new SingletonStateMachine(
+            lease, task::start, events, used, retryDelay, counts, atEnd);
       }
       // The statistics count the ticks instead of the grants.
-      AsyncSingletonTask loop =
+      SingletonStateMachine.Work loop =
           grant -> new TickLoop(schedule, task, lease, grant, used, counts).start();
       return new SingletonStateMachine(
           lease, loop, events, used, retryDelay, new TaskCounts(), atEnd);

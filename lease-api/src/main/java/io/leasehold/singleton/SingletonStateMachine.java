@@ -44,7 +44,7 @@ final class SingletonStateMachine {
   private final Lease lease;
   private final Periodic checks;
   private final SingletonListener listener;
-  private final AsyncSingletonTask task;
+  private final Work task;
   private final Timer timer;
   private final RetryDelay retryDelay;
   private final TaskCounts counts;
@@ -79,13 +79,18 @@ final class SingletonStateMachine {
   private long lostToken = -1;
   private boolean closing;
 
+  /** The work under one grant: the application's task, or the loop that runs its ticks. */
+  interface Work {
+    CompletionStage<?> start(TaskRun grant) throws Exception;
+  }
+
   /**
    * @param timer schedules retries and lease checks
    * @param atEnd runs once, on close
    */
   SingletonStateMachine(
       Lease lease,
-      AsyncSingletonTask task,
+      Work task,
       SingletonListener listener,
       Timer timer,
       RetryDelay retryDelay,
@@ -285,7 +290,7 @@ final class SingletonStateMachine {
     if (state == State.RUNNING) {
       enter(State.STOPPING);
       listener.cancelled(why);
-      current.cancel();
+      current.cancel(why);
       // Schedule this after the cancellation, so that a failing timer cannot keep the task running.
       alarm =
           timer.schedule(lease.settings().ttl(), () -> events.execute(() -> reportStuck(current)));

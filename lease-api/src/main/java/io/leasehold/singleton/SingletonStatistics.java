@@ -19,8 +19,9 @@ public interface SingletonStatistics {
    * returns, when the singleton stops, or after the retry interval and one more minute without a
    * failure.
    *
-   * <p>A periodic task is failing from a tick that throws or cannot be claimed, until a tick
-   * succeeds or this node no longer holds the lease.
+   * <p>A periodic task is failing from a tick that throws, cannot be claimed, or is skipped because
+   * an earlier run continues. This lasts until a run succeeds or this node no longer holds the
+   * lease.
    */
   boolean failing();
 

@@ -8,6 +8,9 @@ final class TaskCounts {
   final AtomicLong starts = new AtomicLong();
   final AtomicLong failures = new AtomicLong();
 
-  /** Whether the latest tick under the current grant threw, or could not be claimed. */
+  /**
+   * Whether the latest tick under the current grant threw, could not be claimed, or was skipped for
+   * an earlier run.
+   */
   volatile boolean tickFailed;
 }

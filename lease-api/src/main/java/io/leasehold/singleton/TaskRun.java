@@ -20,6 +20,7 @@ final class TaskRun implements SingletonContext {
   private final @Nullable Instant tickTime;
   private final List<Runnable> actions = new ArrayList<>();
   private volatile boolean cancelled;
+  private volatile String cancelReason = "its lease is no longer held";
   private volatile boolean over;
   private volatile boolean stopped;
   private volatile @Nullable Throwable failure;
@@ -92,6 +93,16 @@ final class TaskRun implements SingletonContext {
   @Nullable Throwable failure() {
     Throwable cause = failure;
     return cause == null ? null : Futures.unwrap(cause);
+  }
+
+  /** Returns why {@link #checkAlive()} is false, for the log. */
+  String cancelReason() {
+    return cancelReason;
+  }
+
+  void cancel(String reason) {
+    cancelReason = reason;
+    cancel();
   }
 
   /** Cancels the task. Idempotent. */

@@ -34,7 +34,7 @@ final class TickLoop {
   private final Ticks ticks;
   private final AsyncSingletonTask task;
   private final Lease lease;
-  private final SingletonContext grant;
+  private final TaskRun grant;
   private final Timer timer;
   private final TaskCounts counts;
   private final Periodic checks;
@@ -66,7 +66,7 @@ final class TickLoop {
       Schedule schedule,
       AsyncSingletonTask task,
       Lease lease,
-      SingletonContext grant,
+      TaskRun grant,
       Timer timer,
       TaskCounts counts) {
     this.schedule = schedule;
@@ -209,6 +209,10 @@ final class TickLoop {
 
   private void finish(TaskRun over) {
     Throwable failure = over.failure();
+    if (failure == null && !over.isHeld()) {
+      // The task can notice the loss, and return early, before the loss is reported.
+      cancel(over);
+    }
     boolean cancelled = over.isCancelled();
     if (!cancelled) {
       skipThrough(schedule.lastClosed(schedule.clock().instant()));
@@ -232,6 +236,7 @@ final class TickLoop {
     String cause;
     if (running != null) {
       cause = "the tick of " + running.tickTime() + " was still running";
+      counts.tickFailed = true;
     } else if (claimFailure != null) {
       cause = "its claim failed: " + claimFailure.getMessage();
       counts.tickFailed = true;
@@ -249,12 +254,24 @@ final class TickLoop {
   /** A graceful stop waits for a pending claim and its release, so that it costs no tick. */
   private void stop() {
     if (running != null) {
-      running.cancel();
+      cancel(running);
     } else if (!ended.isDone() && ((pending == null && release.isDone()) || !grant.isHeld())) {
       alarm.cancel();
       checks.cancel();
       counts.tickFailed = false;
       events.defer(() -> ended.complete(null));
+    }
+  }
+
+  /** Warns immediately, because the process may exit before the run has stopped. */
+  private void cancel(TaskRun current) {
+    boolean first = !current.isCancelled();
+    current.cancel();
+    if (first) {
+      warn(
+          "cancelled its tick of %s, which is not repeated: %s"
+              .formatted(current.tickTime(), grant.cancelReason()),
+          null);
     }
   }
 

@@ -43,6 +43,29 @@ final class RunOncePerIT extends RunTestBase {
   }
 
   @Test
+  void signalReportsTheCancelledTick() throws Exception {
+    Process run = runs.spawn(runs.stubborn(DAILY + " --kill-after=100ms"));
+    runs.awaitTree();
+    run.destroy();
+
+    assertThat(run.waitFor()).isEqualTo(143);
+    assertThat(directory.resolve("err"))
+        .content()
+        .contains("SIGTERM", "T00:00:00Z is not repeated")
+        .hasLineCount(1);
+  }
+
+  @Test
+  void lossReportsTheCancelledTick() throws Exception {
+    CompletableFuture<Integer> run = runs.run(runs.stubborn(DAILY));
+    runs.awaitTree();
+    member.revoke(runs.lease(), "hung");
+
+    assertThat(run.join()).isEqualTo(76);
+    assertThat(runs.err()).contains("was lost", "T00:00:00Z is not repeated").hasLineCount(1);
+  }
+
+  @Test
   void onlyOneOfTwoWaitersRuns() {
     Lease blocker = member.hold(runs.lease());
     var waiters =

@@ -203,7 +203,7 @@ public final class GuardedCommand {
                   grant ->
                       tick.isPresent()
                           ? runTick(claim, grant, tick.get(), wrapper)
-                          : runHolding(claim, grant, hold::enforce, wrapper))
+                          : runHolding(claim, grant, "", hold::enforce, wrapper))
               .orElseGet(() -> reportConflict(claim, signals));
     }
     await(hold.end(), signals);
@@ -308,15 +308,26 @@ public final class GuardedCommand {
       return NOT_ACQUIRED;
     }
     AtomicBoolean started = new AtomicBoolean();
-    int exitCode = runHolding(claim, grant, loss -> started.set(true), wrapper);
+    String lostTick = "; the tick of " + tick.time() + " is not repeated";
+    int exitCode = runHolding(claim, grant, lostTick, loss -> started.set(true), wrapper);
     if (!started.get()) {
       tick.release();
+    } else {
+      signals
+          .exitSignal()
+          .ifPresent(
+              signal -> report(claim, "had its command stopped by SIG" + signal.name() + lostTick));
     }
     return exitCode;
   }
 
+  /** Runs the command. {@code afterLoss} ends the message that reports a lost lease. */
   private int runHolding(
-      Claim claim, Grant grant, Consumer<CompletableFuture<LeaseLost>> onStart, Wrapper wrapper) {
+      Claim claim,
+      Grant grant,
+      String afterLoss,
+      Consumer<CompletableFuture<LeaseLost>> onStart,
+      Wrapper wrapper) {
     Lease lease = grant.lease();
     CompletableFuture<LeaseLost> loss = new CompletableFuture<>();
     Subscription unused = lease.onLost(loss::complete);
@@ -344,7 +355,7 @@ public final class GuardedCommand {
           loss.thenApply(LeaseLost::message)
               .completeOnTimeout("The local deadline passed", 1, TimeUnit.SECONDS)
               .join();
-      report(claim, "was lost, so the command was stopped: " + reason);
+      report(claim, "was lost, so the command was stopped: " + reason + afterLoss);
       return LOST;
     } catch (IOException e) {
       messages.accept("cannot start " + Quoted.text(command.get(0)) + ": " + causeOf(e));

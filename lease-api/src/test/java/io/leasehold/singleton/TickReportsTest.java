@@ -1,0 +1,102 @@
+package io.leasehold.singleton;
+
+import static java.time.Duration.ofMinutes;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.leasehold.LeaseSettings;
+import java.io.IOException;
+import org.junit.jupiter.api.Test;
+
+/** The warnings and statistics of a job's ticks. */
+final class TickReportsTest extends JobTestBase {
+
+  private static final String CANCELLED = "cancelled its tick of 1970-01-01T00:00:00Z";
+
+  @Test
+  void stopWarnsOnceWithoutWaitingForTheRun() {
+    var unused = start(everyMinute("a")).stop();
+    assertThat(log.messages()).singleElement().asString().contains(CANCELLED, "shutting down");
+
+    time.advance(ofSeconds(9));
+    job.last().ended.completeExceptionally(new InterruptedException());
+    assertThat(log.messages()).hasSize(1);
+  }
+
+  @Test
+  void stepDownNamesTheCancelledTick() {
+    var unused = start(everyMinute("a")).stepDown(ofMinutes(1));
+
+    assertThat(log.messages()).singleElement().asString().contains(CANCELLED, "stepping down");
+  }
+
+  @Test
+  void lossNamesTheCancelledTick() {
+    start(everyMinute("a"));
+    cluster.disconnect("a");
+    time.advance(ttl);
+
+    assertThat(log.messages()).filteredOn(line -> line.contains(CANCELLED)).hasSize(1);
+  }
+
+  @Test
+  void runThatReturnsBeforeItsLossIsReportedCountsAsCancelled() {
+    start(everyMinute("a"));
+    var unused = cluster.node("a").lease(LeaseSettings.of(name, "a", ttl)).release();
+    time.runDue();
+    assertThat(job.last().context.checkAlive()).isFalse();
+    assertThat(job.last().context.isCancelled()).isFalse();
+    job.last().end();
+
+    assertThat(log.messages()).singleElement().asString().contains(CANCELLED, "no longer held");
+  }
+
+  @Test
+  void idleJobStopsWithoutAWarning() {
+    Singleton singleton = start(everyMinute("a"));
+    job.last().end();
+    singleton.close();
+
+    assertThat(log.messages()).isEmpty();
+  }
+
+  @Test
+  void failedTickIsLoggedAndCounted() {
+    Singleton singleton = start(everyMinute("a"));
+    job.last().ended.completeExceptionally(new IOException("no database"));
+
+    assertThat(log.messages())
+        .singleElement()
+        .asString()
+        .endsWith("failed in its tick of 1970-01-01T00:00:00Z");
+    assertThat(singleton.statistics().toString())
+        .contains("taskStarts=1, taskFailures=1, failing=true, stuck=false");
+  }
+
+  @Test
+  void hungRunIsFailingFromTheFirstSkippedTickUntilItSucceeds() {
+    SingletonStatistics statistics = start(everyMinute("a")).statistics();
+    time.advance(ofSeconds(89));
+    assertThat(statistics.failing()).as("while the next tick can still start").isFalse();
+
+    time.advance(ofSeconds(5));
+    assertThat(statistics.failing()).isTrue();
+    time.advance(ofMinutes(10));
+    assertThat(statistics.failing()).isTrue();
+
+    job.last().end();
+    assertThat(statistics.failing()).isFalse();
+    assertThat(statistics.taskFailures()).isZero();
+  }
+
+  @Test
+  void forwardStepOfTheClockIsLoggedButIsNoFailure() {
+    SingletonStatistics statistics = start(everyMinute("a")).statistics();
+    job.last().end();
+    origin = origin.plusSeconds(220);
+    time.advance(ofSeconds(5));
+
+    assertThat(log.messages()).singleElement().asString().contains("skipped 3 ticks up to");
+    assertThat(statistics.failing()).isFalse();
+  }
+}
