@@ -15,7 +15,19 @@ public final class TimedOwner {
 
   private static final String RESOLVER = "#resolver";
 
+  private static final String SHEDLOCK = "/shedlock-";
+
   private TimedOwner() {}
+
+  /** Returns the owner of the ShedLock lock with this number. */
+  public static String ofShedLock(String owner, long number) {
+    return owner + SHEDLOCK + number;
+  }
+
+  /** Returns whether a stored owner has the mark of {@link #ofShedLock}. */
+  public static boolean isShedLock(String owner) {
+    return matches(owner) && owner.contains(SHEDLOCK);
+  }
 
   /** Marks the owner of a lease that decides whether a cluster survives, and so has a reserve. */
   public static String ofResolver(String owner) {

@@ -7,6 +7,7 @@ import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
 import io.leasehold.Subscription;
 import io.leasehold.TimedLease;
+import io.leasehold.holder.TimedOwner;
 import io.leasehold.time.ExecutorTimer;
 import io.leasehold.time.Ticker;
 import io.leasehold.time.Timer;
@@ -116,7 +117,7 @@ public final class LeaseLockProvider implements ExtensibleLockProvider, AutoClos
     LeaseSettings settings =
         template
             .withName(configuration.getName())
-            .withOwner(template.owner() + "/shedlock-" + LOCKS.incrementAndGet());
+            .withOwner(TimedOwner.ofShedLock(template.owner(), LOCKS.incrementAndGet()));
     TimedLease lease =
         leases
             .timedLease(settings.name(), settings.owner())

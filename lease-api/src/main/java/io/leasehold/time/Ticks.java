@@ -80,9 +80,14 @@ public final class Ticks {
     return owner + OWNER_MARK;
   }
 
+  /** Returns whether a timed lease is the claim of a tick. */
+  public static boolean isClaim(String timedLease, String owner) {
+    return owner.contains(OWNER_MARK) && SUFFIX.matcher(timedLease).find();
+  }
+
   /** Returns one name for all claims of a job, and the name of any other timed lease. */
   public static String meterTag(String timedLease, String owner) {
-    return owner.contains(OWNER_MARK)
+    return isClaim(timedLease, owner)
         ? SUFFIX.matcher(timedLease).replaceFirst("/tick")
         : timedLease;
   }

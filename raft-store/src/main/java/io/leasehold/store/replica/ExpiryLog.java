@@ -1,8 +1,10 @@
 package io.leasehold.store.replica;
 
+import io.leasehold.holder.TimedOwner;
 import io.leasehold.store.core.Event;
 import io.leasehold.store.logging.QueuedLogger;
 import io.leasehold.time.Ticker;
+import io.leasehold.time.Ticks;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -56,11 +58,20 @@ final class ExpiryLog {
     }
     Map<String, Expiries> byHolder = new LinkedHashMap<>();
     for (Event event : events) {
-      if (event instanceof Event.Expired expired) {
+      if (event instanceof Event.Expired expired && !isRoutine(expired)) {
         byHolder.computeIfAbsent(expired.holder().node(), unused -> new Expiries(expired)).count++;
       }
     }
     byHolder.forEach(this::log);
+  }
+
+  /**
+   * A healthy job leaves its tick's claim to expire, and its ShedLock lock at {@code
+   * lockAtLeastFor}. Their lines would use up the limit.
+   */
+  private static boolean isRoutine(Event.Expired expired) {
+    String owner = expired.holder().owner();
+    return Ticks.isClaim(expired.name(), owner) || TimedOwner.isShedLock(owner);
   }
 
   private void log(String holder, Expiries expiries) {

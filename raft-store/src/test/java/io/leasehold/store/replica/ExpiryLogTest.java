@@ -12,6 +12,8 @@ import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Logging of expired leases. */
 final class ExpiryLogTest {
@@ -52,8 +54,33 @@ final class ExpiryLogTest {
     assertThat(logged.messages()).hasSize(11).last().asString().contains("190 more leases expired");
   }
 
+  @ParameterizedTest
+  @CsvSource({"job/tick/7, a#tick/0123456789abcdef", "report, a/shedlock-7/0123456789abcdef"})
+  void healthyJobIsNotLoggedAndHidesNoExpiry(String name, String owner) {
+    log.beginAfter(() -> 0);
+    LongStream.rangeClosed(1, 20).forEach(index -> expire(index, name, owner));
+    expire(21);
+    time.advance(Duration.ofMinutes(1));
+    log.applied(22, List.of());
+
+    assertThat(logged.messages()).singleElement().asString().contains("'first' did not renew");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"job/tick/7, a", "job, a#ticket", "job, a/shedlock-7", "job, a/0123456789abcdef"})
+  void leaseThatOnlyResemblesAClaimOrLockIsLogged(String name, String owner) {
+    log.beginAfter(() -> 0);
+    expire(1, name, owner);
+
+    assertThat(logged.messages()).singleElement().asString().contains(name, owner);
+  }
+
   private void expire(long index) {
-    Holder holder = new Holder(new SessionId(1, 1), "n2", "first");
-    log.applied(index, List.of(new Event.Expired("job", holder, 1)));
+    expire(index, "job", "first");
+  }
+
+  private void expire(long index, String name, String owner) {
+    Holder holder = new Holder(new SessionId(1, 1), "n2", owner);
+    log.applied(index, List.of(new Event.Expired(name, holder, 1)));
   }
 }
