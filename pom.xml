@@ -560,7 +560,7 @@
               <configuration>
                 <oldVersion>
                   <file>
-                    <path>${project.basedir}/src/test/api/9e58e06.jar</path>
+                    <path>${project.basedir}/src/test/api/669351e.jar</path>
                   </file>
                 </oldVersion>
               </configuration>

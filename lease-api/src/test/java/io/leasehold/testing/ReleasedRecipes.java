@@ -11,8 +11,8 @@ import java.util.zip.ZipInputStream;
 
 /**
  * Runs test code against the recipes of an earlier release. Each fixture holds the packages {@code
- * lock}, {@code partition} and {@code singleton} of that release's jar. All other classes are the
- * current ones, so both versions can share a store.
+ * lock}, {@code partition} and {@code singleton} of that release's jar, and from release 7 also
+ * {@code time.Ticks}. All other classes are the current ones, so both versions can share a store.
  */
 public final class ReleasedRecipes extends ClassLoader {
 

@@ -164,7 +164,7 @@ final class OldFolderIT {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"9e6e8d9", "f9b15d6", "60ee112", "453f611", "9e58e06"})
+  @ValueSource(strings = {"9e6e8d9", "f9b15d6", "60ee112", "453f611", "9e58e06", "669351e"})
   void clusterWithValuesAndCombinedEntriesStartsWithoutOneMember(String release) throws Exception {
     unpack("cluster-" + release + ".zip", root);
     StoreCluster.delete(root.resolve("n2/table")); // n2 has to replay its snapshot and log
@@ -187,7 +187,7 @@ final class OldFolderIT {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"9e6e8d9", "f9b15d6", "60ee112", "453f611", "9e58e06"})
+  @ValueSource(strings = {"9e6e8d9", "f9b15d6", "60ee112", "453f611", "9e58e06", "669351e"})
   void flushedIndexOfAnEarlierReleaseRevealsALostLog(String release) throws Exception {
     unpack("cluster-" + release + ".zip", root);
     // Only node.flushed still knows of the entries after the snapshot.
@@ -201,7 +201,7 @@ final class OldFolderIT {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"9e6e8d9", "f9b15d6", "60ee112", "453f611", "9e58e06"})
+  @ValueSource(strings = {"9e6e8d9", "f9b15d6", "60ee112", "453f611", "9e58e06", "669351e"})
   void backupWithValuesIsRestored(String release) throws Exception {
     Path backup = copy("backup-" + release + ".zip");
     StoreConfig config = restoredConfig();

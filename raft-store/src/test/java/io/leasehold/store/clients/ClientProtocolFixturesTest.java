@@ -84,7 +84,8 @@ final class ClientProtocolFixturesTest {
         "schema-f9b15d6.txt",
         "schema-60ee112.txt",
         "schema-453f611.txt",
-        "schema-9e58e06.txt"
+        "schema-9e58e06.txt",
+        "schema-669351e.txt"
       })
   void releasedFieldsKeepTheirNamesNumbersAndTypes(String fixture) throws IOException {
     try (InputStream in = getClass().getResourceAsStream(fixture)) {

@@ -1,0 +1,47 @@
+package io.leasehold.testing;
+
+import io.leasehold.LeaseProvider;
+import io.leasehold.TimedLease;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
+import java.time.InstantSource;
+import java.util.function.Consumer;
+
+/** Describes each request for a timed lease in one line, for the fixtures of the ticks' claims. */
+public final class RecordedClaims {
+
+  private RecordedClaims() {}
+
+  /** Returns a provider that forwards every call, and reports those of its timed leases. */
+  public static LeaseProvider on(
+      LeaseProvider provider, InstantSource clock, Consumer<String> lines) {
+    return proxy(
+        LeaseProvider.class,
+        (proxy, method, arguments) -> {
+          if (!method.getName().equals("timedLease")) {
+            return method.invoke(provider, arguments);
+          }
+          String name = (String) arguments[0];
+          String owner = (String) arguments[1];
+          Consumer<String> calls =
+              call ->
+                  lines.accept("%s %s owner=%s %s".formatted(clock.instant(), name, owner, call));
+          return provider.timedLease(name, owner).map(lease -> reporting(lease, calls));
+        });
+  }
+
+  private static TimedLease reporting(TimedLease lease, Consumer<String> calls) {
+    return proxy(
+        TimedLease.class,
+        (proxy, method, arguments) -> {
+          if (method.getDeclaringClass() == TimedLease.class) {
+            calls.accept(method.getName() + (arguments == null ? "" : " " + arguments[0]));
+          }
+          return method.invoke(lease, arguments);
+        });
+  }
+
+  private static <T> T proxy(Class<T> type, InvocationHandler handler) {
+    return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
+  }
+}
