@@ -99,8 +99,8 @@ public final class ElectionTrigger implements LeaderWatch.Server {
   }
 
   /**
-   * Sends each peer a pre-vote with an empty log. The rejection has no side effects and reports the
-   * peer's last entry. Each blocking request runs on its own thread.
+   * Sends each peer a pre-vote with an empty log. The rejection changes no term or vote, and
+   * reports the peer's last entry. Each blocking request runs on its own thread.
    */
   @Override
   public CompletableFuture<Boolean> wouldLose(List<String> others) {

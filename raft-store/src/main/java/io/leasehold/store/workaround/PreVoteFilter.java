@@ -11,8 +11,9 @@ import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
 import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 
 /**
- * Makes Ratis reject selected pre-votes. A rejected pre-vote changes no state, so this cannot
- * affect safety.
+ * Makes Ratis reject selected pre-votes. A rejected pre-vote changes no term or vote, so this
+ * cannot affect safety. As for any pre-vote, a leader checks its quorum, and steps down without
+ * one.
  */
 public record PreVoteFilter(Predicate<RequestVoteRequestProto> rejects)
     implements ServerInterceptor {

@@ -12,6 +12,8 @@ import java.util.Arrays;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.proto.RaftProtos.RaftRpcReplyProto;
@@ -23,13 +25,20 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.thirdparty.io.grpc.Server;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
 import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
+import org.apache.ratis.util.CodeInjectionForTesting;
 import org.apache.ratis.util.NetUtils;
+import org.apache.ratis.util.Timestamp;
 
 /**
  * Races a server's election thread against a holder of the server's monitor. It impersonates one of
  * the two other voters, neither of which may be running.
  */
 public final class ElectionRaces implements AutoCloseable {
+
+  /**
+   * Ratis' injection point before a new leader's appenders start. One test at a time can use it.
+   */
+  public static final String TAKES_OFFICE = "LeaderState.placeholder";
 
   private static final Duration LIMIT = Duration.ofSeconds(30);
 
@@ -89,13 +98,68 @@ public final class ElectionRaces implements AutoCloseable {
 
   /** Requests an election that gets no response, and returns whether a pre-vote follows it. */
   public boolean preVotesAfterARequestedRound() throws Exception {
-    synchronized (server) {
-      ScriptedPeer leader = new ScriptedPeer(voter.getId(), term() + 1, server.getMemberId());
-      var unused = RatisInternals.append(server, leader.append(ScriptedPeer.at(1, 99), -1));
-      campaign(true);
-    }
+    requestElection();
     await().atMost(LIMIT).until(requests::poll, first -> first != null && !first.getPreVote());
     return await().atMost(LIMIT).until(requests::poll, Objects::nonNull).getPreVote();
+  }
+
+  /**
+   * Lets the server win an election, and stalls it for an election timeout before its appenders
+   * start. Returns whether it yields to a pre-vote that has arrived meanwhile.
+   */
+  public boolean yieldsAfterASlowStart() throws Exception {
+    CompletableFuture<Void> stall = new CompletableFuture<>();
+    CodeInjectionForTesting.put(
+        TAKES_OFFICE,
+        (local, remote, arguments) -> {
+          if (Thread.holdsLock(server)) {
+            stall.join();
+          }
+          return true;
+        });
+    FutureTask<Boolean> preVote = new FutureTask<>(this::grantsPreVote);
+    try {
+      elect();
+      new Thread(preVote).start();
+      await().atMost(LIMIT).until(() -> blockedIn(".ElectionRaces", server).isPresent());
+      awaitElectionTimeout();
+    } finally {
+      stall.complete(null);
+      CodeInjectionForTesting.remove(TAKES_OFFICE);
+    }
+    return preVote.get(LIMIT.toSeconds(), TimeUnit.SECONDS);
+  }
+
+  /** Makes the server a leader. It never becomes ready, because nobody accepts its appends. */
+  public void elect() throws Exception {
+    requestElection();
+    await()
+        .atMost(LIMIT)
+        .until(
+            () -> {
+              Optional.ofNullable(grants.poll()).ifPresent(Runnable::run);
+              return server.getInfo().isLeader();
+            });
+  }
+
+  /** Lets the longest election timeout pass. Ratis runs on real time. */
+  public void awaitElectionTimeout() {
+    Timestamp start = Timestamp.currentTime();
+    await()
+        .atMost(LIMIT)
+        .until(() -> start.elapsedTimeMs() > server.properties().maxRpcTimeoutMs());
+  }
+
+  /** Sends a pre-vote with a longer log, which a leader rejects unless it steps down. */
+  public boolean grantsPreVote() throws IOException {
+    RequestVoteRequestProto vote =
+        new ScriptedPeer(voter.getId(), term(), server.getMemberId())
+            .vote(ScriptedPeer.at(term(), 99));
+    return server
+        .getRaftServer()
+        .requestVote(vote.toBuilder().setPreVote(true).build())
+        .getServerReply()
+        .getSuccess();
   }
 
   /** Returns a thread that waits for a server's monitor within a class. */
@@ -114,6 +178,15 @@ public final class ElectionRaces implements AutoCloseable {
 
   private Optional<ThreadInfo> blockedElection() {
     return blockedIn(".LeaderElection", server);
+  }
+
+  /** Starts an election without a pre-vote, whatever the server's role. */
+  private void requestElection() throws Exception {
+    synchronized (server) {
+      ScriptedPeer leader = new ScriptedPeer(voter.getId(), term() + 1, server.getMemberId());
+      var unused = RatisInternals.append(server, leader.append(ScriptedPeer.at(1, 99), -1));
+      campaign(true);
+    }
   }
 
   /** Does what the election timer does. */

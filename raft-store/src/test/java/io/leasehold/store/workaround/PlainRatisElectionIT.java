@@ -4,19 +4,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import org.apache.ratis.util.TimeDuration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
-/** Ratis' election thread does not use the server's monitor. See {@link PlainServer}. */
+/** Defects of Ratis' elections. See {@link PlainServer}. */
 final class PlainRatisElectionIT {
   private PlainServer n1;
 
   @BeforeEach
-  void start(@TempDir Path folder) throws IOException {
+  void create(@TempDir Path folder) {
     n1 = new PlainServer(folder);
-    n1.start();
   }
 
   @AfterEach
@@ -26,6 +27,7 @@ final class PlainRatisElectionIT {
 
   @Test
   void candidateRaisesItsTermWithoutTheMonitor() throws Exception {
+    n1.start();
     try (ElectionRaces races = new ElectionRaces(n1.division(), n1.three.get(1))) {
       assertThat(races.termRisesWithoutTheMonitor()).isTrue();
     }
@@ -33,8 +35,18 @@ final class PlainRatisElectionIT {
 
   @Test
   void winnerOfAnEarlierElectionLeadsALaterTerm() throws Exception {
+    n1.start();
     try (ElectionRaces races = new ElectionRaces(n1.division(), n1.three.get(1))) {
       assertThat(races.leadsWithoutAVote()).isTrue();
+    }
+  }
+
+  @Test
+  @ResourceLock(ElectionRaces.TAKES_OFFICE)
+  void preVoteDeposesALeaderThatWasSlowToTakeOffice() throws Exception {
+    n1.start(TimeDuration.ONE_SECOND);
+    try (ElectionRaces races = new ElectionRaces(n1.division(), n1.three.get(1))) {
+      assertThat(races.yieldsAfterASlowStart()).isTrue();
     }
   }
 }

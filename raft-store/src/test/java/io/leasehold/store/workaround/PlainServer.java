@@ -49,6 +49,7 @@ import org.jspecify.annotations.Nullable;
 final class PlainServer implements AutoCloseable {
 
   static final Duration LIMIT = Duration.ofSeconds(30);
+  private static final TimeDuration NEVER = TimeDuration.ONE_MINUTE.multiply(10);
 
   final List<RaftPeer> five =
       Stream.of("n1", "n2", "n3", "n4", "n5").map(PlainServer::peer).toList();
@@ -79,13 +80,20 @@ final class PlainServer implements AutoCloseable {
 
   /** Starts the server, which never starts an election by itself. */
   void start() throws IOException {
+    start(NEVER);
+  }
+
+  /** Starts the server with an election timeout that applies after its first election. */
+  void start(TimeDuration timeout) throws IOException {
     RaftProperties properties = new RaftProperties();
     RaftServerConfigKeys.setStorageDir(properties, List.of(folder.toFile()));
     GrpcConfigKeys.Server.setHost(properties, "127.0.0.1");
     GrpcConfigKeys.Server.setPort(
         properties, Integer.parseInt(three.get(0).getAddress().replaceFirst(".*:", "")));
-    RaftServerConfigKeys.Rpc.setTimeoutMin(properties, TimeDuration.ONE_MINUTE.multiply(10));
-    RaftServerConfigKeys.Rpc.setTimeoutMax(properties, TimeDuration.ONE_MINUTE.multiply(11));
+    RaftServerConfigKeys.Rpc.setTimeoutMin(properties, timeout);
+    RaftServerConfigKeys.Rpc.setTimeoutMax(properties, timeout.multiply(1.1));
+    RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(properties, NEVER);
+    RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(properties, NEVER.multiply(1.1));
     RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(properties, false); // as in Leasehold
     server =
         RaftServer.newBuilder()
