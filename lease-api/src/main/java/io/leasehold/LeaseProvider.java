@@ -11,6 +11,10 @@ import java.util.function.Supplier;
  * io.leasehold.memory.InMemoryLeases} for tests and single processes. {@code
  * io.leasehold.etcd.EtcdLeases} and {@code io.leasehold.kubernetes.KubernetesLeases} support
  * migration between stores; each lists the contract rules that it does not meet.
+ *
+ * <p>The threads that run a provider's handlers, observers and dependent stages have the context
+ * class loader and the inheritable thread-locals of the code that built the provider. They inherit
+ * nothing from later callers. Remote clients share such threads; see docs/embedding.md.
  */
 public interface LeaseProvider extends AutoCloseable {
 

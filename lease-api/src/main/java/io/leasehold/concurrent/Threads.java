@@ -6,7 +6,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Creates the library's threads. Every thread has a name and is returned unstarted.
+ * Creates the library's threads. Every thread has a name and is returned unstarted. It inherits
+ * from the calling thread, so use {@link ThreadContext} for a thread that may run application code.
  *
  * @hidden
  */

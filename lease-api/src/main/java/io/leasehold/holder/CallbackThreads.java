@@ -1,6 +1,7 @@
 package io.leasehold.holder;
 
 import io.leasehold.Internal;
+import io.leasehold.concurrent.ThreadContext;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -20,6 +21,9 @@ public final class CallbackThreads implements Executor, AutoCloseable {
   private static final Duration CLOSE_LIMIT = Duration.ofSeconds(1);
   private static final String NAME = "lease-callbacks";
 
+  private static final ThreadLocal<Boolean> IN_CALLBACK = new ThreadLocal<>();
+
+  private final ThreadContext context = ThreadContext.capture();
   private final ThreadPoolExecutor pool =
       new ThreadPoolExecutor(
           0,
@@ -27,19 +31,18 @@ public final class CallbackThreads implements Executor, AutoCloseable {
           IDLE.toNanos(),
           TimeUnit.NANOSECONDS,
           new SynchronousQueue<>(),
-          CallbackThreads::newThread);
+          this::newThread);
 
-  private static Thread newThread(Runnable work) {
-    Thread thread = new CallbackThread(work);
-    thread.setDaemon(true);
-    return thread;
-  }
-
-  private static final class CallbackThread extends Thread {
-
-    CallbackThread(Runnable work) {
-      super(work, NAME);
-    }
+  private Thread newThread(Runnable work) {
+    return context.daemon(
+        NAME,
+        () -> {
+          try {
+            IN_CALLBACK.set(true);
+          } finally {
+            work.run(); // even if the heap is full
+          }
+        });
   }
 
   @Override
@@ -56,7 +59,7 @@ public final class CallbackThreads implements Executor, AutoCloseable {
   @Override
   public void close() {
     pool.shutdown();
-    if (Thread.currentThread() instanceof CallbackThread) {
+    if (IN_CALLBACK.get() != null) {
       return;
     }
     try {

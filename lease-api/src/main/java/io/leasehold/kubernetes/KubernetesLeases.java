@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.leasehold.LeaseProvider;
-import io.leasehold.concurrent.Threads;
+import io.leasehold.concurrent.ThreadContext;
 import io.leasehold.holder.StoreLeases;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -67,7 +67,8 @@ public final class KubernetesLeases {
   public static LeaseProvider on(KubernetesClient client, String namespace) {
     requireNonNull(client, "client");
     requireNonNull(namespace, "namespace");
-    ExecutorService executor = Executors.newCachedThreadPool(Threads.daemons("lease-kubernetes"));
+    ExecutorService executor =
+        Executors.newCachedThreadPool(ThreadContext.capture().daemons("lease-kubernetes"));
     KubernetesStore store =
         new KubernetesStore(client, namespace, new Observations(System::nanoTime), executor);
     return StoreLeases.inRealTime(store, executor::shutdownNow);

@@ -5,7 +5,7 @@ import io.leasehold.LeaseInspector;
 import io.leasehold.LeaseLimits;
 import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
-import io.leasehold.concurrent.Threads;
+import io.leasehold.concurrent.ThreadContext;
 import io.leasehold.holder.Arguments;
 import io.leasehold.text.Quoted;
 import io.leasehold.time.Timer;
@@ -24,7 +24,6 @@ record Contender(
   /** The length of {@link #newId()}. */
   static final int ID_LENGTH = 16;
 
-  static final Timer SYSTEM_TIMER = Contender::scheduleInRealTime;
   static final RandomGenerator SYSTEM_RANDOM = new SecureRandom();
 
   Contender {
@@ -83,22 +82,29 @@ record Contender(
     }
   }
 
+  /** Returns a real-time timer whose tasks run in the context of this method's caller. */
+  static Timer systemTimer() {
+    ThreadContext context = ThreadContext.capture();
+    return (delay, task) -> scheduleInRealTime(context, delay, task);
+  }
+
   /**
    * Uses the JDK's shared scheduler, so that a recipe has nothing to close. Each task gets its own
    * thread, because it completes a stage whose dependents may block.
    */
-  private static Timer.Cancellable scheduleInRealTime(Duration delay, Runnable task) {
+  private static Timer.Cancellable scheduleInRealTime(
+      ThreadContext context, Duration delay, Runnable task) {
     CompletableFuture<Boolean> due = new CompletableFuture<>();
     var unused =
         due.completeOnTimeout(true, delay.toNanos(), TimeUnit.NANOSECONDS)
-            .thenRun(() -> startWhenPossible(task));
+            .thenRun(() -> startWhenPossible(context, task));
     return () -> due.cancel(false);
   }
 
   /** The task must not run here, where it could block every timeout of the JVM. */
-  private static void startWhenPossible(Runnable task) {
-    if (!Threads.tryStart(Threads.daemon("lease-timeout", task))) {
-      var unused = scheduleInRealTime(Duration.ofMillis(100), task);
+  private static void startWhenPossible(ThreadContext context, Runnable task) {
+    if (!context.tryStart("lease-timeout", task)) {
+      var unused = scheduleInRealTime(context, Duration.ofMillis(100), task);
     }
   }
 }

@@ -10,7 +10,7 @@ import io.leasehold.LeaseSettings;
 import io.leasehold.concurrent.Futures;
 import io.leasehold.concurrent.LogQueue;
 import io.leasehold.concurrent.Restartable;
-import io.leasehold.concurrent.Threads;
+import io.leasehold.concurrent.ThreadContext;
 import io.leasehold.singleton.Singleton;
 import io.leasehold.singleton.SingletonListener;
 import io.leasehold.time.ExecutorTimer;
@@ -309,7 +309,10 @@ public final class Partitions implements AutoCloseable {
       return this;
     }
 
-    /** Sets the factory for task threads. The default creates daemon threads. */
+    /**
+     * Sets the factory for task threads. The default creates daemon threads with the context class
+     * loader and inheritable thread-locals of the caller of {@link #build} or {@link #start}.
+     */
     public Builder threadFactory(ThreadFactory factory) {
       this.threads = requireNonNull(factory, "factory");
       return this;
@@ -358,6 +361,7 @@ public final class Partitions implements AutoCloseable {
     public Partitions build(PartitionTask task) {
       requireNonNull(task, "task");
       ThreadFactory factory = threads;
+      ThreadContext captured = ThreadContext.capture();
       Set<Thread> running = ConcurrentHashMap.newKeySet();
       return build(
           running,
@@ -366,7 +370,7 @@ public final class Partitions implements AutoCloseable {
                   .threadFactory(
                       factory != null
                           ? factory
-                          : Threads.daemons("partition-" + settings.name() + "-" + number))
+                          : captured.daemons("partition-" + settings.name() + "-" + number))
                   .start(
                       context -> {
                         running.add(Thread.currentThread());
@@ -402,12 +406,16 @@ public final class Partitions implements AutoCloseable {
               .retryInterval(retryInterval)
               .random(random);
       copy.timer = timer;
-      return new Partitions(provider, settings, count, () -> copy.worker(startTask), taskThreads);
+      Supplier<ExecutorTimer> timers = ExecutorTimer.supplier("partitions-" + settings.name());
+      return new Partitions(
+          provider, settings, count, () -> copy.worker(startTask, timers), taskThreads);
     }
 
-    private Worker worker(BiFunction<Integer, Singleton.Builder, Singleton> startTask) {
+    private Worker worker(
+        BiFunction<Integer, Singleton.Builder, Singleton> startTask,
+        Supplier<ExecutorTimer> timers) {
       // The private timer creates its thread on first use, so a failed start leaves none behind.
-      ExecutorTimer own = timer == null ? new ExecutorTimer("partitions-" + settings.name()) : null;
+      ExecutorTimer own = timer == null ? timers.get() : null;
       Timer used = own == null ? requireNonNull(timer) : own;
       Duration retry = retryInterval;
       SplittableRandom jitter = new SplittableRandom(random.nextLong());

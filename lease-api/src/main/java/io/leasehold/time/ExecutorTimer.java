@@ -3,18 +3,22 @@ package io.leasehold.time;
 import static java.util.Objects.requireNonNull;
 
 import io.leasehold.concurrent.ShutdownSafeLogger;
-import io.leasehold.concurrent.Threads;
+import io.leasehold.concurrent.ThreadContext;
 import java.time.Duration;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * A real-time timer with one daemon thread. Tasks should be short, since they delay each other;
  * their exceptions are logged. Tasks scheduled after {@link #close()} are dropped. Thread-safe.
+ *
+ * <p>The thread has the context class loader and inheritable thread-locals of the timer's creator.
  */
 public final class ExecutorTimer implements Timer, AutoCloseable {
 
@@ -36,19 +40,34 @@ public final class ExecutorTimer implements Timer, AutoCloseable {
    * @since release 2
    */
   public ExecutorTimer(String threadName, Consumer<Throwable> onError) {
-    requireNonNull(threadName, "threadName");
+    this(ThreadContext.capture().daemons(requireNonNull(threadName, "threadName")), onError);
+  }
+
+  private ExecutorTimer(ThreadFactory threads, Consumer<Throwable> onError) {
     this.onError = requireNonNull(onError, "onError");
     executor =
         new ScheduledThreadPoolExecutor(
             1,
             work -> {
-              Thread thread = Threads.daemon(threadName, work);
+              Thread thread = threads.newThread(work);
               thread.setUncaughtExceptionHandler((ended, failure) -> replaceThread(failure));
               return thread;
             });
     executor.setRemoveOnCancelPolicy(true);
     // The JVM allocates when it first links a call, so link this one before the heap can be full.
     LockSupport.parkNanos(0);
+  }
+
+  /**
+   * Returns a supplier of timers whose threads have the context of this method's caller. For
+   * recipes, which one thread may build and another start.
+   *
+   * @hidden
+   * @since release 8
+   */
+  public static Supplier<ExecutorTimer> supplier(String threadName) {
+    ThreadFactory threads = ThreadContext.capture().daemons(threadName);
+    return () -> new ExecutorTimer(threads, error -> {});
   }
 
   /**

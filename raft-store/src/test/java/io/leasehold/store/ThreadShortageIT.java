@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.leasehold.concurrent.ThreadContext;
 import io.leasehold.store.StoreCluster.Client;
 import io.leasehold.store.core.BatchReply;
+import io.leasehold.testing.CallerContext;
 import java.net.ConnectException;
 import java.net.Socket;
 import java.nio.file.Path;
@@ -186,6 +188,30 @@ final class ThreadShortageIT {
       cluster.stop(failed.node());
       limit.lift();
       assertServes(cluster.start(failed.node()));
+    }
+  }
+
+  @Test
+  void capturedContextOutlastsAShortage() throws Exception {
+    run(CapturedContext.class);
+  }
+
+  static final class CapturedContext {
+    public static void main(String[] args) throws Exception {
+      ThreadLimit limit = new ThreadLimit(args[0]);
+      CallerContext application = CallerContext.of("application");
+      ThreadContext context = application.call(ThreadContext::capture);
+      CompletableFuture<CallerContext> seen = new CompletableFuture<>();
+      Runnable task = () -> seen.complete(CallerContext.current());
+
+      limit.impose(0);
+      for (int i = 0; i < 20; i++) { // more attempts than there are spare threads
+        assertThat(context.tryStart("task", task)).isFalse();
+      }
+      limit.lift();
+
+      assertThat(context.tryStart("task", task)).isTrue();
+      assertThat(seen.join()).isEqualTo(application);
     }
   }
 

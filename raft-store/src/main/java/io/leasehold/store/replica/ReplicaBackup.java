@@ -1,6 +1,6 @@
 package io.leasehold.store.replica;
 
-import io.leasehold.concurrent.Threads;
+import io.leasehold.concurrent.ThreadContext;
 import io.leasehold.store.ProposeException;
 import io.leasehold.store.StoreConfig;
 import io.leasehold.store.directory.BackupFile;
@@ -21,12 +21,13 @@ record ReplicaBackup(
     DataDirectory directory,
     LeaseStateMachine stateMachine,
     LocalServer local,
-    Clock wallClock) {
+    Clock wallClock,
+    ThreadContext context) {
 
   CompletionStage<Long> write(Path file, boolean confirmed) {
     return CompletableFuture.supplyAsync(
         () -> backupNow(file, confirmed),
-        task -> Threads.named("leasehold-" + config.nodeId() + "-backup", task).start());
+        task -> context.named("leasehold-" + config.nodeId() + "-backup", task).start());
   }
 
   private long backupNow(Path file, boolean confirmed) {

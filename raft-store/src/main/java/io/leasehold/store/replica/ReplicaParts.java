@@ -1,6 +1,7 @@
 package io.leasehold.store.replica;
 
 import io.leasehold.Subscription;
+import io.leasehold.concurrent.ThreadContext;
 import io.leasehold.store.LeaseStore;
 import io.leasehold.store.Member;
 import io.leasehold.store.StoreConfig;
@@ -462,7 +463,8 @@ final class ReplicaParts {
   }
 
   ReplicaBackup newBackups(Clock wallClock) {
-    return new ReplicaBackup(config, directory, stateMachine, local, wallClock);
+    return new ReplicaBackup(
+        config, directory, stateMachine, local, wallClock, ThreadContext.capture());
   }
 
   ClientBackend newClientBackend(LeaseStore store) {

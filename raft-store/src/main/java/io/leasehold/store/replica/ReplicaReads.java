@@ -1,6 +1,6 @@
 package io.leasehold.store.replica;
 
-import io.leasehold.concurrent.Threads;
+import io.leasehold.concurrent.ThreadContext;
 import io.leasehold.store.LeaseReading;
 import io.leasehold.store.LeaseStore.Moment;
 import io.leasehold.store.LeaseStore.Reading;
@@ -46,6 +46,7 @@ final class ReplicaReads {
     this.table = table;
     this.commits = commits;
     this.timer = timer;
+    ThreadContext context = ThreadContext.capture();
     this.digests =
         new ThreadPoolExecutor(
             0,
@@ -53,7 +54,7 @@ final class ReplicaReads {
             0,
             TimeUnit.SECONDS,
             new LinkedBlockingQueue<>(),
-            task -> Threads.named("leasehold-" + config.nodeId() + "-digest", task));
+            task -> context.named("leasehold-" + config.nodeId() + "-digest", task));
   }
 
   /** See {@link io.leasehold.store.LeaseStore#readAt}. */

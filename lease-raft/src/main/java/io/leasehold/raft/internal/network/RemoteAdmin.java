@@ -1,6 +1,6 @@
 package io.leasehold.raft.internal.network;
 
-import io.leasehold.concurrent.Threads;
+import io.leasehold.concurrent.ThreadContext;
 import io.leasehold.raft.internal.network.AdminSearch.Fit;
 import io.leasehold.raft.internal.remote.Address;
 import io.leasehold.store.admin.AdminCodec;
@@ -38,6 +38,7 @@ public final class RemoteAdmin implements AdminEndpoint {
   private final String name;
   private final Supplier<List<Address>> addresses;
   private final Duration searchTimeout;
+  private final ThreadContext context = ThreadContext.capture();
   private final Semaphore inFlight = new Semaphore(IN_FLIGHT_MAX);
 
   /**
@@ -153,7 +154,7 @@ public final class RemoteAdmin implements AdminEndpoint {
                   .formatted(IN_FLIGHT_MAX)));
     }
     return CompletableFuture.completedFuture(operation)
-        .thenApplyAsync(this::run, task -> Threads.daemon("lease-admin", task).start())
+        .thenApplyAsync(this::run, task -> context.daemon("lease-admin", task).start())
         .whenComplete((response, failure) -> inFlight.release());
   }
 

@@ -1,6 +1,5 @@
 package io.leasehold.raft.internal.runtime;
 
-import io.leasehold.concurrent.Threads;
 import io.leasehold.store.logging.QueuedLogger;
 import io.leasehold.time.Timer;
 import java.time.Duration;
@@ -226,7 +225,7 @@ public final class CallbackExecutor implements Executor, AutoCloseable {
   public void close() {
     closed = true;
     if (!tasks.isEmpty()) {
-      if (!Threads.tryStart(Threads.daemon(name + "-close", this::tickUntilEmpty))) {
+      if (!pool.context().tryStart(name + "-close", this::tickUntilEmpty)) {
         shutDown();
       }
     } else if (workers.get() == 0) {

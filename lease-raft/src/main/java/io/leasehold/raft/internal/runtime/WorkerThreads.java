@@ -1,6 +1,7 @@
 package io.leasehold.raft.internal.runtime;
 
-import io.leasehold.concurrent.Threads;
+import io.leasehold.concurrent.ThreadContext;
+import java.util.IdentityHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.SynchronousQueue;
@@ -9,11 +10,15 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Gives each task a thread immediately, and reuses idle ones among its users. The threads end when
  * they stay idle, or when the last user has closed. Thread-safe.
+ *
+ * <p>Only users with the same context class loader share threads. The threads have the {@link
+ * ThreadContext} of the first such user.
  */
 public final class WorkerThreads {
 
@@ -25,16 +30,15 @@ public final class WorkerThreads {
 
   private static final long IDLE_SECONDS = 10;
 
-  private final ThreadFactory factory;
-  private @Nullable ThreadPoolExecutor pool;
-  private int users;
+  private final Function<ThreadContext, ThreadFactory> factories;
+  private final IdentityHashMap<@Nullable ClassLoader, Pool> pools = new IdentityHashMap<>();
 
   public WorkerThreads() {
-    this(Threads.daemons("lease-worker"));
+    this.factories = context -> context.daemons("lease-worker");
   }
 
   WorkerThreads(ThreadFactory factory) {
-    this.factory = factory;
+    this.factories = context -> factory;
   }
 
   /**
@@ -44,38 +48,45 @@ public final class WorkerThreads {
    *     tasks
    */
   public synchronized Share open(String name) {
-    if (pool == null) {
-      pool =
-          new ThreadPoolExecutor(
-              0,
-              Integer.MAX_VALUE,
-              IDLE_SECONDS,
-              TimeUnit.SECONDS,
-              new SynchronousQueue<>(),
-              factory);
-    }
-    users++;
+    Pool pool =
+        pools.computeIfAbsent(Thread.currentThread().getContextClassLoader(), loader -> new Pool());
+    pool.users++;
     return new Share(name + "-", pool);
   }
 
-  private synchronized void release() {
-    if (--users == 0 && pool != null) {
-      pool.shutdown();
-      pool = null;
+  private synchronized void release(Pool pool) {
+    if (--pool.users == 0) {
+      pools.values().remove(pool);
+      pool.threads.shutdown();
     }
+  }
+
+  /** The threads of one class loader. */
+  private final class Pool {
+
+    final ThreadContext context = ThreadContext.capture();
+    final ThreadPoolExecutor threads =
+        new ThreadPoolExecutor(
+            0,
+            Integer.MAX_VALUE,
+            IDLE_SECONDS,
+            TimeUnit.SECONDS,
+            new SynchronousQueue<>(),
+            factories.apply(context));
+    int users;
   }
 
   /** One user's executor. Closing it rejects new tasks, and lets the running ones finish. */
   public final class Share implements Executor, AutoCloseable {
 
     private final String prefix;
-    private final Executor threads;
+    private final Pool pool;
     private final AtomicInteger named = new AtomicInteger();
     private final AtomicBoolean closed = new AtomicBoolean();
 
-    private Share(String prefix, Executor threads) {
+    private Share(String prefix, Pool pool) {
       this.prefix = prefix;
-      this.threads = threads;
+      this.pool = pool;
     }
 
     @Override
@@ -83,7 +94,7 @@ public final class WorkerThreads {
       if (closed.get()) {
         throw new RejectedExecutionException("the executor is closed");
       }
-      threads.execute(
+      pool.threads.execute(
           () -> {
             try {
               Thread thread = Thread.currentThread();
@@ -96,6 +107,10 @@ public final class WorkerThreads {
           });
     }
 
+    ThreadContext context() {
+      return pool.context;
+    }
+
     boolean isClosed() {
       return closed.get();
     }
@@ -103,7 +118,7 @@ public final class WorkerThreads {
     @Override
     public void close() {
       if (closed.compareAndSet(false, true)) {
-        release();
+        release(pool);
       }
     }
   }
