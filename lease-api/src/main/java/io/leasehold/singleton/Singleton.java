@@ -10,7 +10,7 @@ import io.leasehold.Subscription;
 import io.leasehold.concurrent.LogQueue;
 import io.leasehold.concurrent.Restartable;
 import io.leasehold.concurrent.ShutdownSafeLogger;
-import io.leasehold.concurrent.Threads;
+import io.leasehold.concurrent.ThreadContext;
 import io.leasehold.time.DurationText;
 import io.leasehold.time.ExecutorTimer;
 import io.leasehold.time.Ticks;
@@ -31,6 +31,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -295,7 +296,7 @@ public final class Singleton implements AutoCloseable {
     private final LeaseProvider provider;
     private final LeaseSettings settings;
     private Duration retryInterval = DEFAULT_RETRY_INTERVAL;
-    private ThreadFactory threads;
+    private @Nullable ThreadFactory threads;
     private @Nullable SingletonListener listener;
     private @Nullable Timer timer;
     private @Nullable Ticks ticks;
@@ -305,7 +306,6 @@ public final class Singleton implements AutoCloseable {
     private Builder(LeaseProvider provider, LeaseSettings settings) {
       this.provider = requireNonNull(provider, "provider");
       this.settings = requireNonNull(settings, "settings");
-      this.threads = Threads.daemons("singleton-" + settings.name());
     }
 
     /**
@@ -368,7 +368,10 @@ public final class Singleton implements AutoCloseable {
       return this;
     }
 
-    /** Sets the factory for task threads. The default creates daemon threads. */
+    /**
+     * Sets the factory for task threads. The default creates daemon threads with the context class
+     * loader and inheritable thread-locals of the caller of {@link #build} or {@link #start}.
+     */
     public Builder threadFactory(ThreadFactory factory) {
       this.threads = requireNonNull(factory, "factory");
       return this;
@@ -419,7 +422,11 @@ public final class Singleton implements AutoCloseable {
      * @since release 4
      */
     public Singleton build(SingletonTask task) {
-      TaskThreads onThreads = new TaskThreads(requireNonNull(task, "task"), threads);
+      ThreadFactory factory =
+          threads == null
+              ? ThreadContext.capture().daemons("singleton-" + settings.name())
+              : threads;
+      TaskThreads onThreads = new TaskThreads(requireNonNull(task, "task"), factory);
       return build(onThreads, onThreads::isOnTaskThread);
     }
 
@@ -435,13 +442,17 @@ public final class Singleton implements AutoCloseable {
     private Singleton build(AsyncSingletonTask task, BooleanSupplier onTaskThread) {
       // Copied, because the builder may change before a start.
       Timer shared = timer;
+      Supplier<? extends Timer> timers =
+          shared == null ? ExecutorTimer.supplier("singleton-" + settings.name()) : () -> shared;
       SingletonListener events = listener == null ? new SingletonLog(settings.name()) : listener;
       RetryDelay retryDelay = new RetryDelay(retryInterval, random);
       Schedule schedule = ticks == null ? null : schedule(ticks);
       return new Singleton(
           provider,
           settings,
-          counts -> stateMachine(task, schedule, events, shared, retryDelay, counts),
+          counts ->
+              stateMachine(
+                  task, schedule, events, timers.get(), shared == null, retryDelay, counts),
           onTaskThread);
     }
 
@@ -457,12 +468,12 @@ public final class Singleton implements AutoCloseable {
         AsyncSingletonTask task,
         @Nullable Schedule schedule,
         SingletonListener events,
-        @Nullable Timer shared,
+        Timer used,
+        boolean ownsTimer,
         RetryDelay retryDelay,
         TaskCounts counts) {
       Lease lease = provider.lease(settings);
-      Timer used = shared == null ? new ExecutorTimer("singleton-" + settings.name()) : shared;
-      Runnable atEnd = shared == null ? ((ExecutorTimer) used)::close : () -> {};
+      Runnable atEnd = ownsTimer ? ((ExecutorTimer) used)::close : () -> {};
       if (schedule == null) {
         return new SingletonStateMachine(
             lease, task::start, events, used, retryDelay, counts, atEnd);
