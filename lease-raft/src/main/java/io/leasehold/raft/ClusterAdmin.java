@@ -32,6 +32,7 @@ public interface ClusterAdmin {
    * nothing to close. Applications use {@link RaftLeases#admin} or {@link RemoteLeases#admin}.
    *
    * @throws IllegalArgumentException if the TLS files cannot be used
+   * @throws IllegalStateException if the JVM denies the use of {@code sun.misc.Unsafe}
    */
   static ClusterAdmin connect(RemoteLeasesConfig config) {
     String name = config.name().orElse("");

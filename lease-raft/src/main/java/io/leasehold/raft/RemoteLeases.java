@@ -79,6 +79,7 @@ public final class RemoteLeases implements LeaseProvider {
    * out, and then report why there is none. The client does not keep the JVM running.
    *
    * @throws IllegalArgumentException if the TLS files cannot be used
+   * @throws IllegalStateException if the JVM denies the use of {@code sun.misc.Unsafe}
    */
   public static RemoteLeases connect(RemoteLeasesConfig config) {
     return builder(config).connect();

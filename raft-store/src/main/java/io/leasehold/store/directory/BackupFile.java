@@ -5,6 +5,7 @@ import io.leasehold.store.StoreConfig;
 import io.leasehold.store.StoreStartException;
 import io.leasehold.store.codec.RowCodec;
 import io.leasehold.store.codec.UnreadableEntryException;
+import io.leasehold.store.codec.UnsafeAccess;
 import io.leasehold.store.disk.DurableFiles;
 import io.leasehold.store.rocks.RocksLeaseTable;
 import io.leasehold.store.rocks.TableException;
@@ -125,6 +126,7 @@ public final class BackupFile {
    * @param scratch an existing directory, in which the table is unpacked temporarily
    */
   public Verified verify(Path scratch) throws IOException {
+    UnsafeAccess.require(IllegalStateException::new);
     try (BackupArchive archive = new BackupArchive(file)) {
       BackupManifest manifest = archive.manifest();
       Path directory = createScratch(scratch);

@@ -3,6 +3,7 @@ package io.leasehold.store.replica;
 import io.leasehold.store.Member;
 import io.leasehold.store.StoreConfig;
 import io.leasehold.store.StoreStartException;
+import io.leasehold.store.codec.UnsafeAccess;
 import io.leasehold.store.directory.StartFailures;
 import io.leasehold.store.disk.Layout;
 import io.leasehold.store.logging.QueuedLogger;
@@ -30,6 +31,7 @@ public final class StartChecks {
       StartFailures.requireFileDescriptors(config);
       RatisVersion.check(ReflectionUtils.class.getClassLoader(), config.allowUnsupportedRatis());
       pinRatisClassLoader();
+      UnsafeAccess.require(problem -> new StoreStartException(problem, null));
       NativeLibrary.load(Layout.root(config));
       HostResolverProvider.register();
       for (Member member : config.members()) {

@@ -65,6 +65,8 @@ public final class NativeLibrary {
     String temp = named == null || named.isEmpty() ? System.getProperty("java.io.tmpdir") : named;
     try {
       unpackAndLoad(Path.of(temp));
+    } catch (IllegalCallerException denied) {
+      throw accessDenied(denied);
     } catch (IOException | RuntimeException | UnsatisfiedLinkError first) {
       List<String> attempts = new ArrayList<>(List.of(temp + " (" + first + ")"));
       for (Path directory : dataDirectories) {
@@ -72,6 +74,8 @@ public final class NativeLibrary {
           unpackAndLoad(
               Files.isDirectory(directory) ? directory : Files.createDirectories(directory));
           return;
+        } catch (IllegalCallerException denied) {
+          throw accessDenied(denied);
         } catch (IOException | RuntimeException | UnsatisfiedLinkError next) {
           first.addSuppressed(next);
           attempts.add(directory + " (" + next + ")");
@@ -82,6 +86,14 @@ public final class NativeLibrary {
               .formatted(String.join(" or ", attempts), DIRECTORY_VARIABLE),
           first);
     }
+  }
+
+  private static StoreStartException accessDenied(IllegalCallerException cause) {
+    Module module = NativeLibraryLoader.class.getModule();
+    return new StoreStartException(
+        "the JVM denies native access (--illegal-native-access=deny), which RocksDB needs: start Java with --enable-native-access="
+            + (module.isNamed() ? module.getName() : "ALL-UNNAMED"),
+        cause);
   }
 
   private static void unpackAndLoad(Path parent) throws IOException {

@@ -6,6 +6,7 @@ import io.leasehold.raft.internal.remote.Address;
 import io.leasehold.raft.internal.remote.Network;
 import io.leasehold.store.TlsFiles;
 import io.leasehold.store.clients.ClientProtocol;
+import io.leasehold.store.codec.UnsafeAccess;
 import io.leasehold.store.codec.proto.ClientProtos.Request;
 import io.leasehold.store.guard.HandshakeThreads;
 import io.leasehold.store.guard.PreparedHandshake;
@@ -68,8 +69,10 @@ public final class GrpcNetwork implements Network {
 
   /**
    * @throws IllegalArgumentException if the TLS files cannot be used
+   * @throws IllegalStateException if the JVM denies the use of {@code sun.misc.Unsafe}
    */
   public GrpcNetwork(String name, String cluster, Optional<TlsFiles> tls, boolean insecureNetwork) {
+    UnsafeAccess.require(IllegalStateException::new);
     this.insecureNetwork = insecureNetwork;
     GrpcLogging.hideStartupMessage();
     try {
