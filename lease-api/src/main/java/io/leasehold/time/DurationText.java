@@ -82,9 +82,9 @@ public final class DurationText {
     };
   }
 
+  /** The examples are within the limits of every setting and flag. */
   private static IllegalArgumentException malformed(String text) {
-    return new IllegalArgumentException(
-        "must be written like 250ms, 3s or 1m: " + Quoted.text(text));
+    return new IllegalArgumentException("must be written like 3s or 1m: " + Quoted.text(text));
   }
 
   /** Formats a duration exactly, in the largest unit that divides it. */

@@ -87,6 +87,7 @@ final class RunOncePerIT extends RunTestBase {
     "999ms, --wait=0s, must be 1s to 24h",
     "25h, --wait=0s, 1m suits any crontab line",
     "1m, --permits=2, combined with --permits",
+    "60, --wait=0s, written like 3s or 1m",
     "1m, --at-least=1s, combined with --at-least"
   })
   void badOptionsAreUsageErrors(String period, String other, String message) {

@@ -1,10 +1,12 @@
 package io.leasehold.harness.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.leasehold.raft.Role;
 import io.leasehold.raft.Setting;
 import io.leasehold.raft.Setting.Scope;
+import io.leasehold.raft.Syntax;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,6 +16,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -101,6 +104,25 @@ final class SettingsTableTest {
       assertThat(SOURCES)
           .as(key(setting))
           .allSatisfy(source -> assertThat(read(source, settings, member)).isEqualTo(unset));
+    }
+  }
+
+  @Test
+  void everyDurationAcceptsTheExamplesInItsError() {
+    for (Setting setting :
+        Setting.where(it -> it.scope() != Scope.SPRING && it.syntax().equals(Syntax.DURATION))) {
+      Map<String, String> settings = new HashMap<>(REQUIRED);
+      settings.put(key(setting), "60");
+      String error = catchThrowable(() -> ConfigInput.PROPERTIES.read(settings, true)).getMessage();
+
+      assertThat(Pattern.compile("\\d+[a-z]+").matcher(error).results().map(MatchResult::group))
+          .as(error)
+          .isNotEmpty()
+          .allSatisfy(
+              example -> {
+                settings.put(key(setting), example);
+                assertThat(SOURCES).noneMatch(source -> read(source, settings, true).isEmpty());
+              });
     }
   }
 
