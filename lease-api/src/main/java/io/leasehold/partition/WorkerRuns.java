@@ -65,4 +65,18 @@ final class WorkerRuns implements PartitionStatistics {
   public boolean backingOff() {
     return latest().map(Worker::backingOff).orElse(false);
   }
+
+  @Override
+  public String toString() {
+    return "PartitionStatistics[workers=%s, stopping=%s, taskStarts=%s, taskFailures=%s, failing=%s, stuck=%s, backingOff=%s, unowned=%s]"
+        .formatted(
+            workers(),
+            stopping(),
+            taskStarts(),
+            taskFailures(),
+            failing(),
+            stuck(),
+            backingOff(),
+            unowned());
+  }
 }

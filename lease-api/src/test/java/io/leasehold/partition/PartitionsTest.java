@@ -57,6 +57,36 @@ final class PartitionsTest {
   }
 
   @Test
+  void everyTaskRunsOnAThreadOfTheGivenFactory() {
+    List<String> threads = new CopyOnWriteArrayList<>();
+    Partitions worker =
+        Partitions.builder(leases, SETTINGS, 2)
+            .threadFactory(task -> new Thread(task, "application"))
+            .start(
+                context -> {
+                  threads.add(Thread.currentThread().getName());
+                  new CountDownLatch(1).await();
+                });
+    await().until(() -> threads.size() == 2);
+    worker.close();
+
+    assertThat(threads).containsExactly("application", "application");
+  }
+
+  @Test
+  void statisticsPrintTheirValues() {
+    try (Partitions worker =
+        Partitions.builder(leases, SETTINGS, 3).start(context -> new CountDownLatch(1).await())) {
+      await()
+          .untilAsserted(
+              () ->
+                  assertThat(worker.statistics())
+                      .hasToString(
+                          "PartitionStatistics[workers=1, stopping=0, taskStarts=3, taskFailures=0, failing=[], stuck=[], backingOff=false, unowned=[]]"));
+    }
+  }
+
+  @Test
   void taskMayCloseItsOwnWorker() throws Exception {
     CompletableFuture<Partitions> self = new CompletableFuture<>();
     CompletableFuture<Void> returned = new CompletableFuture<>();

@@ -241,4 +241,10 @@ public final class RemoteLeasesConfig {
   ClientSettings clientSettings() {
     return settings;
   }
+
+  @Override
+  public String toString() {
+    return "RemoteLeasesConfig[cluster=%s, seeds=%s, discovery=%s, name=%s, tls=%s, insecureNetwork=%s, %s]"
+        .formatted(cluster, seeds, discovery, name, tls, insecureNetwork, settings);
+  }
 }

@@ -3,6 +3,9 @@ package io.leasehold.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.leasehold.store.TlsFiles;
+import io.leasehold.store.TlsPassword;
+import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -48,5 +51,15 @@ final class RemoteLeasesConfigTest {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> config.withMargin(0))
         .withMessageStartingWith("margin");
+  }
+
+  @Test
+  void printsItsValuesButNoPassword() {
+    Path file = Path.of("app.p12");
+    TlsFiles tls = new TlsFiles(file, file, file).withPassword(TlsPassword.of("secret"));
+
+    assertThat(RemoteLeasesConfig.of("shop", "a:1").withTls(tls).toString())
+        .contains("cluster=shop", "a:1", "app.p12", "requestTimeout=PT5S")
+        .doesNotContain("secret");
   }
 }
