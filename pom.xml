@@ -109,6 +109,8 @@
     <maven-shade-plugin.version>3.6.2</maven-shade-plugin.version>
     <maven-site-plugin.version>3.21.0</maven-site-plugin.version>
     <maven-source-plugin.version>3.4.0</maven-source-plugin.version>
+    <pitest-junit5.version>1.2.3</pitest-junit5.version>
+    <pitest-plugin.version>1.30.2</pitest-plugin.version>
     <protobuf-plugin.version>3.10.3</protobuf-plugin.version>
     <spotless-plugin.version>3.11.0</spotless-plugin.version>
     <surefire-plugins.version>3.5.5</surefire-plugins.version>
@@ -1109,6 +1111,46 @@
         <japicmp.skip>true</japicmp.skip>
       </properties>
     </profile>
+    <!-- PIT on the code that exclusion rests on; see docs/internals/testing.md. -->
+    <profile>
+      <id>mutation</id>
+      <properties>
+        <jacoco.skip>true</jacoco.skip>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.pitest</groupId>
+            <artifactId>pitest-maven</artifactId>
+            <version>${pitest-plugin.version}</version>
+            <configuration>
+              <!-- A filter may select no class of a module. -->
+              <failWhenNoMutations>false</failWhenNoMutations>
+              <parseSurefireArgLine>false</parseSurefireArgLine>
+              <parseSurefireConfig>false</parseSurefireConfig>
+              <argLine>${test.jvm.options}</argLine>
+            </configuration>
+            <dependencies>
+              <dependency>
+                <groupId>org.pitest</groupId>
+                <artifactId>pitest-junit5-plugin</artifactId>
+                <version>${pitest-junit5.version}</version>
+              </dependency>
+            </dependencies>
+            <executions>
+              <execution>
+                <id>mutants</id>
+                <goals>
+                  <goal>mutationCoverage</goal>
+                </goals>
+                <phase>process-test-classes</phase>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+
     <!-- The libraries compile against the oldest supported Micrometer, because newer ones add overloads.
          This profile is not active in a published pom, so applications still get the current version.
          The server, which has no marker file, also uses the current version. -->

@@ -22,6 +22,10 @@
       junit.jupiter.execution.parallel.mode.default = same_thread
       junit.jupiter.execution.parallel.config.strategy = fixed
       junit.jupiter.execution.parallel.config.fixed.parallelism = 32</junit.parallel>
+    <!-- For PIT, in the profile "mutation". -->
+    <targetClasses>*.FencedFile,*.FencingGate,*.Ticks</targetClasses>
+    <targetTests>*.fencing.*Test,*.singleton.*Test,*TicksTest</targetTests>
+    <excludedTestClasses>*SimulationTest</excludedTestClasses>
   </properties>
 
   <dependencies>

@@ -17,6 +17,10 @@
     <module.name>io.leasehold.raft</module.name>
     <spring-boot-3.version>3.4.0</spring-boot-3.version>
     <unit.test.jvms>2</unit.test.jvms>
+    <!-- For PIT, in the profile "mutation". -->
+    <targetClasses>*.lease.AcquireOperation,*.lease.Grant,*.lease.GrantTable,*.lease.LeaseState,*.internal.session.*</targetClasses>
+    <targetTests>io.leasehold.raft.*Test</targetTests>
+    <excludedTestClasses>*.simulation.*,*.spring.*,*.network.*,*.runtime.*,*.ArchitectureTest,*.CheckAliveCostTest,*.ChurnTest,*.ReadmeTest,*.TidinessTest</excludedTestClasses>
   </properties>
 
   <dependencies>

@@ -16,6 +16,9 @@
   <properties>
     <module.name>io.leasehold.store</module.name>
     <unit.test.jvms>2</unit.test.jvms>
+    <!-- For PIT, in the profile "mutation". -->
+    <targetClasses>io.leasehold.store.core.*,*.LeaderClock</targetClasses>
+    <targetTests>io.leasehold.store.core.*Test,*.LeaderClockTest</targetTests>
   </properties>
 
   <dependencies>
