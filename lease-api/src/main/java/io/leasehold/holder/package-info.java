@@ -9,6 +9,11 @@
  * Grant} renews a held lease and enforces its deadline. A {@code Claim} makes the store requests of
  * one attempt, and {@code BackgroundRelease} retries its release. The client's lock guards all
  * lease state; store requests and user callbacks run outside it.
+ *
+ * <p>The Raft client has its own handles and state, but also uses {@code AcquireAndList}, {@code
+ * Arguments}, {@code DenialObserver}, {@code NameFilter}, {@code TimedOwner} and {@code
+ * WaitMeters}. Do not move these types: the fixtures with the recipes of earlier releases link to
+ * this package.
  */
 @NullMarked
 package io.leasehold.holder;

@@ -3,7 +3,7 @@ package io.leasehold.bench.faults;
 import io.leasehold.bench.process.ClassPaths;
 
 /**
- * What a cluster's nodes run.
+ * The system under test: the program that each node of a cluster runs.
  *
  * @param main {@link MemberNode} or {@link EtcdNode}
  */

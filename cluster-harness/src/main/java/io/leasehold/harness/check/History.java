@@ -100,8 +100,8 @@ record History(
   }
 
   /**
-   * When nobody waited for a call any more: at its return or the end of its process. A member may
-   * not notice that an HTTP caller is gone, and then continues until the end of the wait.
+   * Returns the time at which a call returned or its process exited, whichever came first. A member
+   * may not notice that an HTTP caller is gone, and then continues until the end of the wait.
    */
   long abandonedAt(Call call) {
     long ended = Math.min(call.returnedAt(), nodeOf(call.handle()).endedAt());

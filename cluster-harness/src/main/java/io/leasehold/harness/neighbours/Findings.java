@@ -7,7 +7,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** What the bystanders have observed since the last {@link #drain}. Thread-safe. */
+/**
+ * The failures and latencies of the well-behaved clients since the last {@link #drain}.
+ * Thread-safe.
+ */
 final class Findings {
 
   private final Map<String, List<String>> failures = new TreeMap<>();

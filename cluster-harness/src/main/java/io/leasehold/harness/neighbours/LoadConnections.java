@@ -41,14 +41,14 @@ final class LoadConnections {
 
   private static final int UNREAD_BUFFER_BYTES = 4_096;
 
-  /** What all loads of the process use. */
+  /** The resources that all loads of the process share. */
   record Shared(EventLoop loop, Bootstrap sockets, Random random, AtomicLong serials) {}
 
   /**
-   * What a load has done.
+   * A load's connection, request and response counts.
    *
    * @param rejected the responses that report a limit or an unavailable member
-   * @param invalid the responses that report a fault in the request, or a missing right
+   * @param invalid the responses that report an invalid request or a missing permission
    */
   record Counts(long connections, long sent, long served, long rejected, long invalid) {}
 

@@ -76,7 +76,7 @@ record Secrets(Path directory, boolean tls) {
   }
 
   /**
-   * What a caller presents.
+   * A client's credentials.
    *
    * @param tls empty for plaintext
    */

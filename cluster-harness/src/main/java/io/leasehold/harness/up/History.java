@@ -111,11 +111,6 @@ final class History {
     return kept.stream().filter(entry -> entry.number() > number).toList();
   }
 
-  /** Returns the latest sequence number, or 0 if there are no entries. */
-  long last() {
-    return last;
-  }
-
   /** Returns the number of lease changes so far. */
   long changes() {
     return changes;

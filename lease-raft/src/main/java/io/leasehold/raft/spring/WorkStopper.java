@@ -44,7 +44,10 @@ final class WorkStopper
     starter.workMayRun = true;
   }
 
-  /** Starting this bean would also start those that it depends on only to stop before them. */
+  /**
+   * Spring must not start this bean, because that would also start its dependencies. They are
+   * declared only so that this bean stops first.
+   */
   @Override
   public boolean isAutoStartup() {
     return false;

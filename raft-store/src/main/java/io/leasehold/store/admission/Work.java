@@ -39,7 +39,10 @@ public record Work(Kind kind, int units) {
    * need no token, so they never share a kind with changes.
    */
   public enum Kind {
-    /** A batch also renews its session, and the client omits its commands only once rejected. */
+    /**
+     * A session's commands, sent together. A batch also renews the session, so it must not wait
+     * long: the client sends a renewal without the commands only after a rejection.
+     */
     BATCHES("batches", 250),
     ENTRIES("closes and reconciliations of sessions", 500),
     CALLS("acquires and revocations", 2_000),

@@ -50,6 +50,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CallerGuard implements ServerInterceptor {
 
+  /** Part of the response to a non-member. Released callers look for this text. */
+  public static final String MEMBERS_ONLY = "is restricted to members";
+
   /** The header that names the caller. With TLS, the certificate must name the same node. */
   public static final Metadata.Key<String> FROM =
       Metadata.Key.of("leasehold-from", Metadata.ASCII_STRING_MARSHALLER);
@@ -229,8 +232,7 @@ public final class CallerGuard implements ServerInterceptor {
     if (called.equals(PROPOSE)) {
       return certified.isEmpty() || certified.get().stream().anyMatch(group::has)
           ? Optional.empty()
-          : refused(
-              PeerRefusal.NOT_OFFERED, called + " is restricted to members: " + certified.get());
+          : refused(PeerRefusal.NOT_OFFERED, called + " " + MEMBERS_ONLY + ": " + certified.get());
     }
     if (called.equals(PEER_INFO_METHOD) || OFFERED.contains(called)) {
       return Optional.empty();
@@ -241,7 +243,7 @@ public final class CallerGuard implements ServerInterceptor {
     PeerIdentity caller = PeerIdentity.of(caller(headers));
     if (!caller.isNear(self) || !group.has(caller.name())) {
       return refused(
-          PeerRefusal.NOT_OFFERED, called + " is restricted to members: " + quoted(caller.peer()));
+          PeerRefusal.NOT_OFFERED, called + " " + MEMBERS_ONLY + ": " + quoted(caller.peer()));
     }
     return mayBe(caller.name(), certified);
   }

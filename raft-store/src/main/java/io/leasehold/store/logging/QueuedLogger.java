@@ -46,12 +46,6 @@ public final class QueuedLogger {
     return target.isInfoEnabled();
   }
 
-  public void trace(String pattern, @Nullable Object... arguments) {
-    if (target.isTraceEnabled()) {
-      add(Level.TRACE, pattern, arguments);
-    }
-  }
-
   public void debug(String pattern, @Nullable Object... arguments) {
     if (target.isDebugEnabled()) {
       add(Level.DEBUG, pattern, arguments);

@@ -3,7 +3,8 @@ package io.leasehold.store.members;
 import java.time.Duration;
 
 /**
- * A fit follower's report that it waits for the leader.
+ * A follower's report that the leader is slow to commit its proposals. A follower that is itself
+ * short of CPU time or behind with its log sends none; see {@code Fitness}.
  *
  * @param term the leader's term
  * @param waited the age of the follower's oldest proposal that has not committed

@@ -23,7 +23,7 @@ final class WatchHub {
   private final Consumer<Throwable> fatal;
 
   /**
-   * @param fatal is told when a full heap has made a watcher miss a notification
+   * @param fatal is called when a full heap has made a watcher miss a notification
    */
   WatchHub(Consumer<Throwable> fatal) {
     this.fatal = fatal;

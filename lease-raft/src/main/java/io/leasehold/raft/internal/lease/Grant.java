@@ -68,10 +68,6 @@ final class Grant {
     return holder;
   }
 
-  LiveSession session() {
-    return session;
-  }
-
   long token() {
     return token;
   }

@@ -22,8 +22,9 @@ import org.jspecify.annotations.Nullable;
  * each lease that the observer wrongly considers held. Reads one page at a time, as the observer
  * consumes the events. Not thread-safe.
  *
- * <p>Uniformly slow pages cause no pause. With a TTL of 5 s or less, a pause can make a partition
- * worker read its group again from the start.
+ * <p>After a page that was much slower than the fastest, the watch pauses, to leave CPU time for
+ * renewals. So uniformly slow pages cause no pause. With a TTL of 5 s or less, a pause can make a
+ * partition worker read its group again from the start.
  */
 final class InitialState {
 

@@ -3,6 +3,7 @@ package io.leasehold.raft.internal.network;
 import io.leasehold.raft.internal.remote.Network;
 import io.leasehold.raft.internal.remote.StreamFailure;
 import io.leasehold.store.clients.ClientProtocol;
+import io.leasehold.store.guard.CallerGuard;
 import io.leasehold.store.guard.ConnectCause;
 import io.leasehold.store.tls.ClientTls;
 import java.time.Duration;
@@ -61,7 +62,7 @@ final class ConnectFailures {
   static String explain(Status status, boolean fromServer, boolean tls) {
     String detail = ConnectCause.detail(status);
     if (detail.contains(ClientProtocol.CONNECT.getFullMethodName() + " is not offered")
-        || detail.contains("is restricted to members")) {
+        || detail.contains(CallerGuard.MEMBERS_ONLY)) {
       return "this is a member's Raft port; " + CHECK_PORT;
     }
     return switch (ConnectCause.of(status)) {
