@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.leasehold.store.workaround.ElectionRaces;
-import io.leasehold.store.workaround.RatisInternals;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletionException;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.RaftServer;
 import org.junit.jupiter.api.AfterEach;
@@ -19,8 +21,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
 /**
- * A new leader has one election timeout to hear from a quorum, from the start of its appenders. The
- * test impersonates n2, which needs n1's pre-vote because n3 is down.
+ * A pre-vote does not depose a leader that is not ready yet. The test impersonates n2, which needs
+ * n1's pre-vote because n3 is down.
  */
 final class NewLeaderIT {
 
@@ -49,29 +51,42 @@ final class NewLeaderIT {
   @Test
   @ResourceLock(ElectionRaces.TAKES_OFFICE)
   void preVoteDoesNotDeposeALeaderThatWasSlowToTakeOffice() throws Exception {
-    assertThat(races.yieldsAfterASlowStart()).isFalse();
+    assertThat(races.yieldsAfterASlowStart(this::grantsPreVote)).isFalse();
     assertThat(n1.getInfo().isLeader()).isTrue();
   }
 
   @Test
-  void unreadyLeaderWithoutAQuorumGrantsAPreVoteAfterOneElectionTimeout() throws Exception {
+  void unreadyLeaderWithoutAQuorumStepsDownAndGrantsAPreVote() throws Exception {
     races.elect();
-    // The monitor keeps the periodic checks from deposing the leader first.
-    synchronized (RatisInternals.lock(n1)) {
-      races.awaitElectionTimeout();
-      assertThat(n1.getInfo().isLeader()).isTrue();
-      assertThat(n1.getInfo().isLeaderReady()).isFalse();
 
-      assertThat(races.grantsPreVote()).isTrue();
-      assertThat(n1.getInfo().isFollower()).isTrue();
-    }
+    await().atMost(LIMIT).until(this::grantsPreVote);
+    assertThat(n1.getInfo().isLeader()).isFalse();
   }
 
   @Test
-  void unreadyLeaderWithoutAQuorumStepsDownByItself() throws Exception {
+  void unreadyLeaderAnswersARealVote() throws Exception {
     races.elect();
+    long term = n1.getInfo().getCurrentTerm() + 1;
 
-    await().atMost(LIMIT).until(() -> !n1.getInfo().isLeader());
+    assertThat(grants(races.preVote().toBuilder().setPreVote(false).setCandidateTerm(term).build()))
+        .isTrue();
+  }
+
+  private boolean grantsPreVote() {
+    try {
+      return grants(races.preVote());
+    } catch (CompletionException e) {
+      assertThat(e).hasMessageContainingAll("ABORTED", "has won an election");
+      return false;
+    }
+  }
+
+  private boolean grants(RequestVoteRequestProto request) {
+    try (RaftPort port = new RaftPort(cluster.member("n1"))) {
+      return port.send(RaftServerProtocolServiceGrpc.getRequestVoteMethod(), request)
+          .getServerReply()
+          .getSuccess();
+    }
   }
 
   private RaftServer.Division division(String id) {

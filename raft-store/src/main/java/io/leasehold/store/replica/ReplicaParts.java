@@ -514,7 +514,7 @@ final class ReplicaParts {
             List.of(membership.peerInfoService(), admin),
             local.roleThreads(),
             new SentVotes(local::voteSent),
-            new PreVoteFilter(preVote -> isJustReplaced(preVote) || ties.losesTie(preVote)),
+            new PreVoteFilter(local, preVote -> isJustReplaced(preVote) || ties.losesTie(preVote)),
             callers,
             new ConnectionFilter(
                 config.nodeId(), tls, membership.callers()::connectionOpened, refusals, ticker),

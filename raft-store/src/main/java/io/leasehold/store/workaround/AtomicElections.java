@@ -9,7 +9,6 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.ratis.metrics.Timekeeper;
 import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.util.Timestamp;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,11 +25,6 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>That view also lets a requested election skip only its first pre-vote. A candidate that cannot
  * win would otherwise raise the term in every round, and so defeat each rival's campaign.
- *
- * <p>Finally, the view restarts the winner's time in office once its appenders have started. Ratis
- * gives a new leader one election timeout to hear from a quorum, but counts from before it builds
- * the leader's state. That can take a cold JVM the whole timeout, and the next pre-vote would then
- * make the leader step down.
  */
 public final class AtomicElections {
 
@@ -38,17 +32,15 @@ public final class AtomicElections {
 
   private final Object lock;
   private final AtomicReference<?> current;
-  private final AtomicReference<Timestamp> roleStart;
   private final Field thread;
   private final Field view;
   private final Field skipsPreVote;
 
-  @SuppressWarnings("unchecked") // The type of RoleInfo.transitionTime.
   private AtomicElections(RaftServer.Division division) throws ReflectiveOperationException {
     lock = RatisInternals.lock(division);
-    Object role = RatisInternals.field(division, "role");
-    current = (AtomicReference<?>) RatisInternals.field(role, "leaderElection");
-    roleStart = (AtomicReference<Timestamp>) RatisInternals.field(role, "transitionTime");
+    current =
+        (AtomicReference<?>)
+            RatisInternals.field(RatisInternals.field(division, "role"), "leaderElection");
     Class<?> server = division.getClass();
     Class<?> election =
         Class.forName(server.getPackageName() + ".LeaderElection", false, server.getClassLoader());
@@ -109,11 +101,7 @@ public final class AtomicElections {
             if (!election.equals(current.get())) {
               throw new IllegalStateException(election + " has been superseded");
             }
-            Object result = invoke(method, server, arguments);
-            if (method.getName().equals("changeToLeader")) {
-              roleStart.set(Timestamp.currentTime()); // Before a waiting pre-vote gets the monitor.
-            }
-            return result;
+            return invoke(method, server, arguments);
           }
         });
   }

@@ -185,6 +185,10 @@ public final class ElectionTrigger implements LeaderWatch.Server {
               .build();
       return Optional.of(self.getRaftServer().getServerRpc().requestVote(question));
     } catch (IOException | RuntimeException e) {
+      if (PreVoteFilter.isFromNewLeader(e)) {
+        // A new leader's term is later than that of the leader which this node has lost.
+        return Optional.of(RequestVoteReplyProto.newBuilder().setTerm(term + 1).build());
+      }
       LOG.debug("Cannot fetch the last log entry of member {}", other, e);
       return Optional.empty();
     }

@@ -12,6 +12,7 @@ import java.util.Arrays;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -107,7 +108,7 @@ public final class ElectionRaces implements AutoCloseable {
    * Lets the server win an election, and stalls it for an election timeout before its appenders
    * start. Returns whether it yields to a pre-vote that has arrived meanwhile.
    */
-  public boolean yieldsAfterASlowStart() throws Exception {
+  public boolean yieldsAfterASlowStart(Callable<Boolean> sendPreVote) throws Exception {
     CompletableFuture<Void> stall = new CompletableFuture<>();
     CodeInjectionForTesting.put(
         TAKES_OFFICE,
@@ -117,11 +118,13 @@ public final class ElectionRaces implements AutoCloseable {
           }
           return true;
         });
-    FutureTask<Boolean> preVote = new FutureTask<>(this::grantsPreVote);
+    FutureTask<Boolean> preVote = new FutureTask<>(sendPreVote);
     try {
       elect();
       new Thread(preVote).start();
-      await().atMost(LIMIT).until(() -> blockedIn(".ElectionRaces", server).isPresent());
+      await()
+          .atMost(LIMIT)
+          .until(() -> preVote.isDone() || blockedIn(".RaftServerProxy", server).isPresent());
       awaitElectionTimeout();
     } finally {
       stall.complete(null);
@@ -150,16 +153,12 @@ public final class ElectionRaces implements AutoCloseable {
         .until(() -> start.elapsedTimeMs() > server.properties().maxRpcTimeoutMs());
   }
 
-  /** Sends a pre-vote with a longer log, which a leader rejects unless it steps down. */
-  public boolean grantsPreVote() throws IOException {
+  /** Returns a pre-vote with a longer log, which a leader rejects unless it steps down. */
+  public RequestVoteRequestProto preVote() {
     RequestVoteRequestProto vote =
         new ScriptedPeer(voter.getId(), term(), server.getMemberId())
             .vote(ScriptedPeer.at(term(), 99));
-    return server
-        .getRaftServer()
-        .requestVote(vote.toBuilder().setPreVote(true).build())
-        .getServerReply()
-        .getSuccess();
+    return vote.toBuilder().setPreVote(true).build();
   }
 
   /** Returns a thread that waits for a server's monitor within a class. */

@@ -46,7 +46,11 @@ final class PlainRatisElectionIT {
   void preVoteDeposesALeaderThatWasSlowToTakeOffice() throws Exception {
     n1.start(TimeDuration.ONE_SECOND);
     try (ElectionRaces races = new ElectionRaces(n1.division(), n1.three.get(1))) {
-      assertThat(races.yieldsAfterASlowStart()).isTrue();
+      var server = n1.division().getRaftServer();
+      assertThat(
+              races.yieldsAfterASlowStart(
+                  () -> server.requestVote(races.preVote()).getServerReply().getSuccess()))
+          .isTrue();
     }
   }
 }
