@@ -58,7 +58,12 @@ final class ExpiryLog {
     }
     Map<String, Expiries> byHolder = new LinkedHashMap<>();
     for (Event event : events) {
-      if (event instanceof Event.Expired expired && !isRoutine(expired)) {
+      if (!(event instanceof Event.Expired expired)) {
+        continue;
+      }
+      if (isRoutine(expired)) {
+        LOG.debug("node {}: '{}' of '{}' expired", node, expired.name(), expired.holder().owner());
+      } else {
         byHolder.computeIfAbsent(expired.holder().node(), unused -> new Expiries(expired)).count++;
       }
     }

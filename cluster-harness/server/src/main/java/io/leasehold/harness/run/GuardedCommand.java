@@ -316,7 +316,10 @@ public final class GuardedCommand {
       signals
           .exitSignal()
           .ifPresent(
-              signal -> report(claim, "had its command stopped by SIG" + signal.name() + lostTick));
+              signal -> {
+                String event = "SIG" + signal.name() + " arrived during the command of ";
+                messages.accept(event + claim.subject() + lostTick);
+              });
     }
     return exitCode;
   }
