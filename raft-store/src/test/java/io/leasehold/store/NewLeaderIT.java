@@ -5,9 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.leasehold.store.workaround.ElectionRaces;
+import io.leasehold.store.workaround.ElectionTrigger;
+import io.leasehold.store.workaround.PeerTimers;
+import io.leasehold.store.workaround.RatisInternals;
+import io.leasehold.store.workaround.ServerView;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
@@ -70,6 +75,20 @@ final class NewLeaderIT {
 
     assertThat(grants(races.preVote().toBuilder().setPreVote(false).setCandidateTerm(term).build()))
         .isTrue();
+  }
+
+  @Test
+  void followerDoesNotCampaignAgainstAnUnreadyLeader() throws Exception {
+    // n1 stands in for the follower, and asks its own port.
+    Object parts = RaftPort.field(RaftPort.field(cluster.node("n1"), "replica"), "parts");
+    ServerView view = (ServerView) RaftPort.field(parts, "local");
+    ElectionTrigger follower = new ElectionTrigger(view, name -> n1.getId(), new PeerTimers());
+    races.elect();
+
+    synchronized (RatisInternals.lock(n1)) { // Keeps the leader from stepping down.
+      assertThat(view.lastEntry()).isNotNull();
+      await().atMost(LIMIT).until(() -> follower.wouldLose(List.of("n1")).join());
+    }
   }
 
   private boolean grantsPreVote() {

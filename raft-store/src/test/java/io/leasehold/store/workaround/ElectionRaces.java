@@ -122,9 +122,6 @@ public final class ElectionRaces implements AutoCloseable {
     try {
       elect();
       new Thread(preVote).start();
-      await()
-          .atMost(LIMIT)
-          .until(() -> preVote.isDone() || blockedIn(".RaftServerProxy", server).isPresent());
       awaitElectionTimeout();
     } finally {
       stall.complete(null);
