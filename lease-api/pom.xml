@@ -23,7 +23,7 @@
       junit.jupiter.execution.parallel.config.strategy = fixed
       junit.jupiter.execution.parallel.config.fixed.parallelism = 32</junit.parallel>
     <!-- For PIT, in the profile "mutation". -->
-    <targetClasses>*.FencedFile,*.FencingGate,*.Ticks</targetClasses>
+    <targetClasses>*.FencedFile,*.FencingGate,*.Ticks,*.Tick,*.CalendarSchedule,*.PeriodSchedule</targetClasses>
     <targetTests>*.fencing.*Test,*.singleton.*Test,*TicksTest</targetTests>
     <excludedTestClasses>*SimulationTest</excludedTestClasses>
   </properties>

@@ -1,22 +1,28 @@
 package io.leasehold.singleton;
 
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Derives a singleton's statistics from its totals and the state machine of its latest run. */
 final class LiveStatistics implements SingletonStatistics {
 
   private final TaskCounts counts;
+  private final @Nullable JobPlan job;
   private final BooleanSupplier isStarted;
   private final Supplier<Optional<SingletonStateMachine>> latestRun;
 
   LiveStatistics(
       TaskCounts counts,
+      @Nullable JobPlan job,
       BooleanSupplier isStarted,
       Supplier<Optional<SingletonStateMachine>> latestRun) {
     this.counts = counts;
+    this.job = job;
     this.isStarted = isStarted;
     this.latestRun = latestRun;
   }
@@ -33,12 +39,15 @@ final class LiveStatistics implements SingletonStatistics {
 
   @Override
   public boolean failing() {
-    return counts.tickFailed || latestRunIs(SingletonStateMachine::isFailing);
+    return counts.tickFailed
+        || startedJob().filter(it -> it.schedule().isFailing()).isPresent()
+        || latestRunIs(SingletonStateMachine::isFailing);
   }
 
   @Override
   public boolean stuck() {
-    return latestRunIs(SingletonStateMachine::isStuck);
+    TickRun running = counts.running;
+    return (running != null && running.isStuck()) || latestRunIs(SingletonStateMachine::isStuck);
   }
 
   @Override
@@ -49,9 +58,56 @@ final class LiveStatistics implements SingletonStatistics {
   }
 
   @Override
+  public boolean scheduled() {
+    return job != null;
+  }
+
+  @Override
+  public Optional<Instant> lastSuccess() {
+    return Optional.ofNullable(counts.lastSuccess);
+  }
+
+  @Override
+  public Optional<Instant> nextTick() {
+    return startedJob().flatMap(it -> it.schedule().nextAfter(it.clock().instant()));
+  }
+
+  @Override
+  public Optional<Instant> runningTick() {
+    return Optional.ofNullable(counts.running).map(TickRun::time);
+  }
+
+  @Override
+  public long finishedRuns() {
+    return counts.finishedRuns.get();
+  }
+
+  @Override
+  public Duration totalRunTime() {
+    return Duration.ofNanos(counts.runNanos.get());
+  }
+
+  @Override
   public String toString() {
-    return "SingletonStatistics[taskStarts=%s, taskFailures=%s, failing=%s, stuck=%s, waiting=%s]"
-        .formatted(taskStarts(), taskFailures(), failing(), stuck(), waiting());
+    String ofJob =
+        ", lastSuccess=%s, nextTick=%s, runningTick=%s, finishedRuns=%s, totalRunTime=%s"
+            .formatted(
+                text(lastSuccess()),
+                text(nextTick()),
+                text(runningTick()),
+                finishedRuns(),
+                totalRunTime());
+    return "SingletonStatistics[taskStarts=%s, taskFailures=%s, failing=%s, stuck=%s, waiting=%s%s]"
+        .formatted(
+            taskStarts(), taskFailures(), failing(), stuck(), waiting(), scheduled() ? ofJob : "");
+  }
+
+  private static String text(Optional<Instant> time) {
+    return time.map(Instant::toString).orElse("none");
+  }
+
+  private Optional<JobPlan> startedJob() {
+    return Optional.ofNullable(job).filter(any -> isStarted.getAsBoolean());
   }
 
   private boolean latestRunIs(Predicate<SingletonStateMachine> condition) {

@@ -1,55 +1,48 @@
 package io.leasehold.singleton;
 
-import io.leasehold.LeaseProvider;
-import io.leasehold.LeaseSettings;
-import io.leasehold.TimedLease;
-import io.leasehold.time.Ticks;
+import io.leasehold.time.Timer;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
-/** When a periodic singleton may claim its ticks, and where. */
-record Schedule(Ticks ticks, InstantSource clock, LeaseProvider provider, LeaseSettings settings) {
+/** The ticks of a job, and their claims. Thread-safe. */
+interface Schedule {
 
-  /** Keeps a tick within the 24 h of its claim, however long the period is. */
-  private static final Duration LATENESS_MAX = Duration.ofHours(1);
+  /**
+   * Returns the earliest tick that has not closed, which may be in the future. Returns null if the
+   * schedule has ended or {@linkplain #isFailing is failing}. May call application code.
+   */
+  @Nullable Tick current(Instant now);
 
-  private static final Duration RETRY_DELAY_MAX = Duration.ofSeconds(5);
+  /** Returns the next scheduled time, without calling application code. */
+  Optional<Instant> nextAfter(Instant now);
 
-  /** Returns the time after a tick in which its claim may be requested. */
-  Duration lateness() {
-    return Collections.min(List.of(ticks.period().dividedBy(2), LATENESS_MAX));
+  String claimName(Tick tick);
+
+  /** Returns a duration that outlasts the tick's {@link Tick#startDeadline} on every clock. */
+  Duration claimDuration(Tick tick, Instant now);
+
+  /** Returns whether the latest attempt to compute a tick has failed. */
+  default boolean isFailing() {
+    return false;
   }
 
-  /** A refused claim is tried again too, because its holder releases it if it cannot use it. */
-  Duration delayAfterRefusal() {
-    return lateness().dividedBy(10);
+  /** Keeps {@link #nextAfter} up to date, also without the lease, until the result is cancelled. */
+  default Timer.Cancellable follow(Timer timer, InstantSource clock, Duration checkInterval) {
+    return () -> {};
   }
 
-  Duration delayAfterFailure() {
-    return Collections.min(List.of(delayAfterRefusal(), RETRY_DELAY_MAX));
-  }
-
-  /** Returns the latest tick for which it is too late to request a claim. */
-  long lastClosed(Instant now) {
-    return ticks.at(now.minus(lateness()));
-  }
-
-  /** Returns whether a claim that has been granted by now still permits its tick to start. */
-  boolean permitsStart(long tick) {
-    return tick > lastClosed(clock.instant().minus(Ticks.GRACE));
-  }
-
-  /** Returns a handle for a tick's claim. No request is sent. */
-  TimedLease claim(long tick) {
-    return provider
-        .timedLease(ticks.claimName(tick), Ticks.claimOwner(settings.owner()))
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "A periodic singleton needs timed leases, which %s lacks; use the Raft or in-memory provider, and forward timedLease in a decorator"
-                        .formatted(provider.getClass().getName())));
+  /** Returns the time until {@link #current}, which has returned this tick, opens or changes. */
+  default Duration untilChange(@Nullable Tick tick, Instant now) {
+    Duration longest = Duration.ofDays(1); // Timers count in nanoseconds, which can overflow.
+    if (tick == null) {
+      return isFailing() ? Duration.ofSeconds(1) : longest;
+    }
+    Instant change = now.isBefore(tick.time()) ? tick.time() : tick.closes();
+    return Collections.min(List.of(Duration.between(now, change), longest));
   }
 }

@@ -2,7 +2,6 @@ package io.leasehold.singleton;
 
 import static java.util.Objects.requireNonNull;
 
-import io.leasehold.Lease;
 import io.leasehold.LeaseEvent;
 import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
@@ -13,12 +12,13 @@ import io.leasehold.concurrent.ShutdownSafeLogger;
 import io.leasehold.concurrent.ThreadContext;
 import io.leasehold.time.DurationText;
 import io.leasehold.time.ExecutorTimer;
-import io.leasehold.time.Ticks;
 import io.leasehold.time.Timer;
 import io.leasehold.time.VirtualTime;
 import java.time.Duration;
-import java.time.Instant;
 import java.time.InstantSource;
+import java.time.LocalTime;
+import java.time.ZoneId;
+import java.time.ZonedDateTime;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SplittableRandom;
@@ -30,8 +30,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -52,8 +52,9 @@ import org.jspecify.annotations.Nullable;
  *       timeout, the lease is left to expire.
  * </ul>
  *
- * <p>With {@link Builder#every(Duration)}, the holder instead runs the task once per tick, and
- * keeps the lease in between.
+ * <p>With {@link Builder#every(Duration)}, {@link Builder#daily} or {@link Builder#calendar}, the
+ * holder instead runs the task once per tick, and keeps the lease in between. {@link
+ * Builder#shutdownGrace} lets a running tick finish before a graceful stop.
  *
  * <p>If an {@link Error}, such as running out of memory, makes the singleton miss a grant, a
  * periodic check starts the task within two renewal intervals.
@@ -76,18 +77,18 @@ public final class Singleton implements AutoCloseable {
   private final Restartable runs;
   private final TaskCounts counts = new TaskCounts();
 
+  /** Null without a schedule. */
+  final @Nullable JobPlan job;
+
   /** The latest run; null before the first start. */
   private volatile @Nullable Run run;
 
-  private Singleton(
-      LeaseProvider provider,
-      LeaseSettings settings,
-      Function<TaskCounts, SingletonStateMachine> stateMachines,
-      BooleanSupplier onTaskThread) {
-    this.settings = settings;
-    this.provider = provider;
+  private Singleton(SingletonAssembly assembly, BooleanSupplier onTaskThread) {
+    this.settings = assembly.settings();
+    this.provider = assembly.provider();
+    this.job = assembly.job();
     this.onTaskThread = onTaskThread;
-    this.runs = new Restartable(settings.name(), () -> begin(stateMachines.apply(counts)));
+    this.runs = new Restartable(settings.name(), () -> begin(assembly.create(counts)));
   }
 
   private Run begin(SingletonStateMachine stateMachine) {
@@ -160,8 +161,11 @@ public final class Singleton implements AutoCloseable {
    * @since release 6
    */
   public SingletonStatistics statistics() {
-    return new LiveStatistics(
-        counts, this::isStarted, () -> Optional.ofNullable(run).map(it -> it.stateMachine));
+    return new LiveStatistics(counts, job, this::isStarted, this::latestRun);
+  }
+
+  Optional<SingletonStateMachine> latestRun() {
+    return Optional.ofNullable(run).map(it -> it.stateMachine);
   }
 
   /** Returns the local state without blocking. */
@@ -250,9 +254,10 @@ public final class Singleton implements AutoCloseable {
   }
 
   /**
-   * Calls {@link #shutdown()} and waits for up to the lease's TTL. A task that is still running
-   * then keeps its lease until it stops. Does not wait if called from the task. A pending interrupt
-   * is preserved and does not shorten the wait. Idempotent; never throws.
+   * Calls {@link #shutdown()} and waits for up to the lease's TTL, plus the grace of a running
+   * tick. A task that is still running then keeps its lease until it stops. Does not wait if called
+   * from the task. A pending interrupt is preserved and does not shorten the wait. Idempotent;
+   * never throws.
    */
   @Override
   public void close() {
@@ -261,9 +266,11 @@ public final class Singleton implements AutoCloseable {
     if (current == null || onTaskThread.getAsBoolean()) {
       return;
     }
+    boolean mayFinish = current.stateMachine.state() == State.RUNNING;
+    Duration limit = settings.ttl().plus(mayFinish ? ShutdownGrace.of(this) : Duration.ZERO);
     boolean interrupted = Thread.interrupted();
     try {
-      closed.toCompletableFuture().get(settings.ttl().toNanos(), TimeUnit.NANOSECONDS);
+      closed.toCompletableFuture().get(limit.toNanos(), TimeUnit.NANOSECONDS);
     } catch (InterruptedException e) {
       interrupted = true;
     } catch (TimeoutException e) {
@@ -295,17 +302,17 @@ public final class Singleton implements AutoCloseable {
 
     private final LeaseProvider provider;
     private final LeaseSettings settings;
+    private final JobOptions job;
     private Duration retryInterval = DEFAULT_RETRY_INTERVAL;
     private @Nullable ThreadFactory threads;
     private @Nullable SingletonListener listener;
     private @Nullable Timer timer;
-    private @Nullable Ticks ticks;
-    private @Nullable InstantSource clock;
     private RandomGenerator random = new SplittableRandom();
 
     private Builder(LeaseProvider provider, LeaseSettings settings) {
       this.provider = requireNonNull(provider, "provider");
       this.settings = requireNonNull(settings, "settings");
+      this.job = new JobOptions(provider, settings);
     }
 
     /**
@@ -349,11 +356,76 @@ public final class Singleton implements AutoCloseable {
      * @since release 7
      */
     public Builder every(Duration period, Duration offset) {
-      Ticks chosen =
-          new Ticks(
-              settings.name(), requireNonNull(period, "period"), requireNonNull(offset, "offset"));
-      var unusedAfterItsChecks = schedule(chosen).claim(0);
-      this.ticks = chosen;
+      job.every(requireNonNull(period, "period"), requireNonNull(offset, "offset"));
+      return this;
+    }
+
+    /**
+     * Runs the task once per local day, as a {@link #calendar}. If daylight saving skips the time,
+     * the tick moves forward by the length of the gap. If it repeats the time, the first one
+     * counts.
+     *
+     * @since release 8
+     */
+    public Builder daily(LocalTime time, ZoneId zone) {
+      job.calendar(CalendarRule.daily(requireNonNull(time, "time"), requireNonNull(zone, "zone")));
+      return this;
+    }
+
+    /**
+     * Runs the task at the times that a function gives, such as Spring's {@code
+     * CronExpression.parse("0 0 3 * * MON-FRI")::next}. The guarantee and the requirements are
+     * those of {@link #every(Duration)}. A tick is claimed late by up to half of the gap to the
+     * next one, and at most an hour. All nodes must have the same calendar and time-zone data.
+     *
+     * <p>The function must pick from fixed times, unlike {@code time -> time.plusHours(1)}, and
+     * must not block. It decides about daylight saving. Each node calls it once per tick, one tick
+     * ahead, and more often at the start. While it throws, no tick starts, the job is {@linkplain
+     * SingletonStatistics#failing failing}, and the call is repeated every second.
+     *
+     * <p>A result that does not advance counts as an exception. Spring 7.0 can return one when
+     * daylight saving ends by half an hour, as on Lord Howe Island.
+     *
+     * @param next returns the first time after its argument, or null to end the schedule. Fractions
+     *     of a second are dropped
+     * @throws IllegalStateException if this builder already has a schedule
+     * @since release 8
+     */
+    public Builder calendar(ZoneId zone, UnaryOperator<ZonedDateTime> next) {
+      job.calendar(new CalendarRule(requireNonNull(zone, "zone"), requireNonNull(next, "next")));
+      return this;
+    }
+
+    /**
+     * Cancels a scheduled run that lasts longer, and counts it as a failure. By default there is no
+     * limit. A run that ignores its cancellation keeps the lease, so that no other tick starts, and
+     * is {@linkplain SingletonStatistics#stuck stuck} after a TTL. An interrupt does not end a
+     * socket's read, so close the socket in {@link SingletonContext#onCancel}.
+     *
+     * @throws IllegalArgumentException if the limit is null, zero or negative
+     * @since release 8
+     */
+    public Builder timeout(Duration limit) {
+      job.timeout(limit);
+      return this;
+    }
+
+    /**
+     * Gives a running tick this long to finish when the singleton stops or steps down, or its
+     * provider closes. The default is zero. Meanwhile the lease is renewed, {@link
+     * SingletonContext#checkAlive()} stays true, and no new tick starts. The run is cancelled after
+     * the grace, at its {@link #timeout}, or as soon as the lease is lost. An idle job stops
+     * immediately.
+     *
+     * <p>From the singleton's start on, the provider's {@linkplain LeaseProvider#beforeClose limit
+     * for stopping work} is at least the TTL plus the grace.
+     *
+     * @throws IllegalArgumentException if the grace is null or negative, or over 24 h together with
+     *     the TTL
+     * @since release 8
+     */
+    public Builder shutdownGrace(Duration grace) {
+      job.shutdownGrace(grace);
       return this;
     }
 
@@ -364,7 +436,7 @@ public final class Singleton implements AutoCloseable {
      * @since release 7
      */
     public Builder clock(InstantSource source) {
-      this.clock = requireNonNull(source, "source");
+      job.clock(requireNonNull(source, "source"));
       return this;
     }
 
@@ -419,6 +491,8 @@ public final class Singleton implements AutoCloseable {
      * Returns a singleton that does nothing until {@link Singleton#start()}. Spring Boot starts
      * such a bean after the application's other beans.
      *
+     * @throws IllegalStateException if there is a timeout or a grace, but no schedule
+     * @throws IllegalArgumentException if the calendar has no next time, or does not advance
      * @since release 4
      */
     public Singleton build(SingletonTask task) {
@@ -440,49 +514,22 @@ public final class Singleton implements AutoCloseable {
     }
 
     private Singleton build(AsyncSingletonTask task, BooleanSupplier onTaskThread) {
-      // Copied, because the builder may change before a start.
       Timer shared = timer;
       Supplier<? extends Timer> timers =
           shared == null ? ExecutorTimer.supplier("singleton-" + settings.name()) : () -> shared;
       SingletonListener events = listener == null ? new SingletonLog(settings.name()) : listener;
       RetryDelay retryDelay = new RetryDelay(retryInterval, random);
-      Schedule schedule = ticks == null ? null : schedule(ticks);
       return new Singleton(
-          provider,
-          settings,
-          counts ->
-              stateMachine(
-                  task, schedule, events, timers.get(), shared == null, retryDelay, counts),
+          new SingletonAssembly(
+              provider,
+              settings,
+              task,
+              job.plan(shared),
+              events,
+              timers,
+              shared == null,
+              retryDelay),
           onTaskThread);
-    }
-
-    private Schedule schedule(Ticks chosen) {
-      InstantSource byDefault =
-          timer instanceof VirtualTime time
-              ? () -> Instant.EPOCH.plusNanos(time.nanos())
-              : InstantSource.system();
-      return new Schedule(chosen, clock == null ? byDefault : clock, provider, settings);
-    }
-
-    private SingletonStateMachine stateMachine(
-        AsyncSingletonTask task,
-        @Nullable Schedule schedule,
-        SingletonListener events,
-        Timer used,
-        boolean ownsTimer,
-        RetryDelay retryDelay,
-        TaskCounts counts) {
-      Lease lease = provider.lease(settings);
-      Runnable atEnd = ownsTimer ? ((ExecutorTimer) used)::close : () -> {};
-      if (schedule == null) {
-        return new SingletonStateMachine(
-            lease, task::start, events, used, retryDelay, counts, atEnd);
-      }
-      // The statistics count the ticks instead of the grants.
-      SingletonStateMachine.Work loop =
-          grant -> new TickLoop(schedule, task, lease, grant, used, counts).start();
-      return new SingletonStateMachine(
-          lease, loop, events, used, retryDelay, new TaskCounts(), atEnd);
     }
   }
 }

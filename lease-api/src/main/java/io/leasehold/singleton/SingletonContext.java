@@ -24,7 +24,7 @@ public interface SingletonContext {
    */
   default Instant tickTime() {
     throw new IllegalStateException(
-        "This task has no ticks; set a period with Singleton.Builder.every");
+        "This task has no ticks; set a period with Singleton.Builder.every, or use daily or calendar");
   }
 
   /**

@@ -10,6 +10,7 @@ import io.leasehold.Subscription;
 import io.leasehold.concurrent.EventQueue;
 import io.leasehold.concurrent.Futures;
 import io.leasehold.singleton.Singleton.State;
+import io.leasehold.time.DurationText;
 import io.leasehold.time.Periodic;
 import io.leasehold.time.Timer;
 import java.time.Duration;
@@ -45,6 +46,7 @@ final class SingletonStateMachine {
   private final Periodic checks;
   private final SingletonListener listener;
   private final Work task;
+  private final Duration grace;
   private final Timer timer;
   private final RetryDelay retryDelay;
   private final TaskCounts counts;
@@ -85,12 +87,14 @@ final class SingletonStateMachine {
   }
 
   /**
+   * @param grace the time that a job's tick has to finish in a graceful stop
    * @param timer schedules retries and lease checks
    * @param atEnd runs once, on close
    */
   SingletonStateMachine(
       Lease lease,
       Work task,
+      Duration grace,
       SingletonListener listener,
       Timer timer,
       RetryDelay retryDelay,
@@ -99,6 +103,7 @@ final class SingletonStateMachine {
     this.lease = lease;
     this.listener = listener;
     this.task = task;
+    this.grace = grace;
     this.timer = timer;
     this.retryDelay = retryDelay;
     this.counts = counts;
@@ -148,6 +153,16 @@ final class SingletonStateMachine {
     return done.minimalCompletionStage();
   }
 
+  void endGrace(String why) {
+    events.execute(
+        () -> {
+          TaskRun current = taskRun;
+          if (current != null && current.isFinishing()) {
+            cancel(current, why);
+          }
+        });
+  }
+
   CompletionStage<Void> shutdown() {
     events.execute(this::close);
     return closed.minimalCompletionStage();
@@ -174,15 +189,18 @@ final class SingletonStateMachine {
   }
 
   private void reconcile() {
+    if (closing) {
+      close();
+    }
     Duration elapsed = inState;
     Duration ttl = lease.settings().ttl();
     inState = inState.plus(lease.settings().renewalInterval());
     TaskRun current = taskRun;
-    if (closing) {
-      close();
-    }
     if (current != null) {
       checkTask(current);
+      if (current.isFinishing() && elapsed.compareTo(grace) > 0) {
+        graceElapsed(current);
+      }
     } else if (state == State.COMPETING && lease.checkAlive()) {
       if (grantSeen) {
         granted();
@@ -287,10 +305,18 @@ final class SingletonStateMachine {
   }
 
   private void cancel(TaskRun current, String why) {
-    if (state == State.RUNNING) {
+    cancel(current, why, "");
+  }
+
+  /** Cancels the task. The advice appears only in the warning for a running tick. */
+  private void cancel(TaskRun current, String why, String advice) {
+    if (state == State.RUNNING && taskRun == current) {
       enter(State.STOPPING);
-      listener.cancelled(why);
-      current.cancel(why);
+      if (!current.isFinishing()) {
+        listener.cancelled(why);
+      }
+      current.cancel(why + advice);
+      alarm.cancel();
       // Schedule this after the cancellation, so that a failing timer cannot keep the task running.
       alarm =
           timer.schedule(lease.settings().ttl(), () -> events.execute(() -> reportStuck(current)));
@@ -309,7 +335,7 @@ final class SingletonStateMachine {
       return;
     }
     alarm.cancel();
-    boolean cancelled = state != State.RUNNING;
+    boolean cancelled = state != State.RUNNING || over.isFinishing();
     if (!cancelled) {
       rest = retryDelay.next();
     }
@@ -437,8 +463,19 @@ final class SingletonStateMachine {
     TaskRun current = taskRun;
     if (state == State.COMPETING) {
       release();
-    } else if (current != null) {
-      cancel(current, why);
+    } else if (current != null && state == State.RUNNING && !current.isFinishing()) {
+      if (grace.isZero()) {
+        cancel(current, why, "; set shutdownGrace to let a running tick finish");
+      } else {
+        inState = Duration.ZERO;
+        listener.cancelled(why + "; a running tick has " + DurationText.of(grace) + " to finish");
+        current.requestFinish();
+        alarm = timer.schedule(grace, () -> events.execute(() -> graceElapsed(current)));
+      }
     }
+  }
+
+  private void graceElapsed(TaskRun current) {
+    cancel(current, "it outlasted its shutdownGrace of " + DurationText.of(grace));
   }
 }

@@ -1,5 +1,9 @@
 package io.leasehold.singleton;
 
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+
 /**
  * The live counters and problems of a {@link Singleton} on this node. Thread-safe; no method
  * blocks.
@@ -11,7 +15,7 @@ public interface SingletonStatistics {
   /** Returns the number of local task starts. Stopping the singleton does not reset it. */
   long taskStarts();
 
-  /** Returns the number of local tasks that threw without being cancelled. */
+  /** Returns the number of local tasks that threw without being cancelled, or timed out. */
   long taskFailures();
 
   /**
@@ -19,9 +23,9 @@ public interface SingletonStatistics {
    * returns, when the singleton stops, or after the retry interval and one more minute without a
    * failure.
    *
-   * <p>A periodic task is failing from a tick that throws, cannot be claimed, or is skipped because
-   * an earlier run continues. This lasts until a run succeeds or this node no longer holds the
-   * lease.
+   * <p>A periodic task is failing from a tick that throws, times out, cannot be claimed, or is
+   * skipped because an earlier run continues. This lasts until a run succeeds or this node no
+   * longer holds the lease. It is also failing while its calendar throws.
    */
   boolean failing();
 
@@ -34,4 +38,61 @@ public interface SingletonStatistics {
    * interval after the end of a task, and the time in which the singleton is not started.
    */
   boolean waiting();
+
+  /**
+   * Returns whether the singleton has a schedule. Otherwise it has no ticks, successes or run
+   * times.
+   *
+   * @since release 8
+   */
+  default boolean scheduled() {
+    return false;
+  }
+
+  /**
+   * Returns when a tick last ended on this node without an exception or a cancellation. Other nodes
+   * and earlier processes may have later successes.
+   *
+   * @since release 8
+   */
+  default Optional<Instant> lastSuccess() {
+    return Optional.empty();
+  }
+
+  /**
+   * Returns the next scheduled time, whether or not this node holds the lease. It is empty while
+   * the singleton is not started, and if its calendar has given no further time.
+   *
+   * @since release 8
+   */
+  default Optional<Instant> nextTick() {
+    return Optional.empty();
+  }
+
+  /**
+   * Returns the scheduled time of the tick that is running on this node, even if it is cancelled.
+   *
+   * @since release 8
+   */
+  default Optional<Instant> runningTick() {
+    return Optional.empty();
+  }
+
+  /**
+   * Returns the number of ticks that have ended on this node, with any result.
+   *
+   * @since release 8
+   */
+  default long finishedRuns() {
+    return 0;
+  }
+
+  /**
+   * Returns the total duration of the {@link #finishedRuns}.
+   *
+   * @since release 8
+   */
+  default Duration totalRunTime() {
+    return Duration.ZERO;
+  }
 }

@@ -20,7 +20,9 @@ final class TaskRun implements SingletonContext {
   private final @Nullable Instant tickTime;
   private final List<Runnable> actions = new ArrayList<>();
   private volatile boolean cancelled;
-  private volatile String cancelReason = "its lease is no longer held";
+  private volatile String cancelReason = "";
+  private volatile boolean finishing;
+  private volatile Runnable onFinishRequest = () -> {};
   private volatile boolean over;
   private volatile boolean stopped;
   private volatile @Nullable Throwable failure;
@@ -95,7 +97,22 @@ final class TaskRun implements SingletonContext {
     return cause == null ? null : Futures.unwrap(cause);
   }
 
-  /** Returns why {@link #checkAlive()} is false, for the log. */
+  /** Asks the task to start nothing new, and to end. Unlike a cancelled task, it stays alive. */
+  void requestFinish() {
+    finishing = true;
+    onFinishRequest.run();
+  }
+
+  boolean isFinishing() {
+    return finishing;
+  }
+
+  /** Sets the only action of {@link #requestFinish}. Call it while the task starts. */
+  void onFinishRequest(Runnable action) {
+    onFinishRequest = action;
+  }
+
+  /** Returns why the task was cancelled, for the log. */
   String cancelReason() {
     return cancelReason;
   }

@@ -20,6 +20,9 @@ import java.util.regex.Pattern;
  * <em>afterwards</em> still within {@link #GRACE} of the period's end. A claim outlasts that time
  * on every clock, so a second grant of it comes too late to start the tick.
  *
+ * <p>A calendar picks among the ticks of a one-second period, so their numbers are seconds since
+ * 1970. Its ticks have later deadlines, which their claims outlast in the same way.
+ *
  * @hidden
  */
 @Internal
@@ -119,7 +122,12 @@ public final class Ticks {
    * eighth for a fast clock in the store, and is capped at the 24 h of any timed lease.
    */
   public Duration claimDuration(long tick, Instant now) {
-    Duration needed = Duration.between(now, deadline(tick)).plus(CLOCK_ALLOWANCE);
+    return claimDuration(deadline(tick), now);
+  }
+
+  /** Like {@link #claimDuration(long, Instant)}, for a tick with its own deadline. */
+  public static Duration claimDuration(Instant deadline, Instant now) {
+    Duration needed = Duration.between(now, deadline).plus(CLOCK_ALLOWANCE);
     Duration withDrift = needed.plus(needed.dividedBy(8));
     return withDrift.compareTo(LeaseLimits.TTL_MAX) < 0 ? withDrift : LeaseLimits.TTL_MAX;
   }

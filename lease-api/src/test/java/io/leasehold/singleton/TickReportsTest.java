@@ -16,7 +16,10 @@ final class TickReportsTest extends JobTestBase {
   @Test
   void stopWarnsOnceWithoutWaitingForTheRun() {
     var unused = start(everyMinute("a")).stop();
-    assertThat(log.messages()).singleElement().asString().contains(CANCELLED, "shutting down");
+    assertThat(log.messages())
+        .singleElement()
+        .asString()
+        .contains(CANCELLED, "shutting down", "shutdownGrace");
 
     time.advance(ofSeconds(9));
     job.last().ended.completeExceptionally(new InterruptedException());
@@ -96,7 +99,10 @@ final class TickReportsTest extends JobTestBase {
     origin = origin.plusSeconds(220);
     time.advance(ofSeconds(5));
 
-    assertThat(log.messages()).singleElement().asString().contains("skipped 3 ticks up to");
+    assertThat(log.messages())
+        .singleElement()
+        .asString()
+        .contains("00:01:00Z and all others before 1970-01-01T00:04:00Z");
     assertThat(statistics.failing()).isFalse();
   }
 }

@@ -1,5 +1,6 @@
 package io.leasehold.singleton;
 
+import static java.time.Duration.ofHours;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofMinutes;
 import static java.util.concurrent.CompletableFuture.completedStage;
@@ -12,6 +13,9 @@ import io.leasehold.time.Timer;
 import io.leasehold.time.VirtualTime;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalTime;
+import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -19,14 +23,19 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.scheduling.support.CronExpression;
 
 /** Three periodic singletons with crashes, partitions, overruns, slow claims and clock steps. */
 final class TickSimulationTest {
 
   private static final int TICKS = 30;
+  private static final int HALF_HOURS = 5 * 48;
 
   private static LongStream seeds() {
     Long chosen = Long.getLong("seed");
@@ -53,8 +62,83 @@ final class TickSimulationTest {
     assertThat(
             seeds()
                 .mapToObj(seed -> new Run(period, seed, false).withFaults())
-                .anyMatch(starts -> starts.stream().distinct().count() < starts.size()))
+                .anyMatch(TickSimulationTest::repeats))
         .isTrue();
+  }
+
+  /** Both changes of daylight saving in each zone, with a time that the change skips or repeats. */
+  static Stream<Change> changes() {
+    return Stream.of("Europe/Berlin", "America/New_York", "America/Santiago", "Australia/Sydney")
+        .map(ZoneId::of)
+        .flatMap(
+            zone ->
+                Stream.of("2026-01-01T00:00:00Z", "2026-07-01T00:00:00Z")
+                    .map(from -> zone.getRules().nextTransition(Instant.parse(from)))
+                    .map(
+                        change ->
+                            new Change(
+                                zone,
+                                change.getInstant().minus(ofHours(60)),
+                                (change.isGap()
+                                        ? change.getDateTimeBefore()
+                                        : change.getDateTimeAfter())
+                                    .toLocalTime()
+                                    .plusMinutes(15))));
+  }
+
+  record Change(ZoneId zone, Instant origin, LocalTime time) {
+
+    Run daily(long seed, boolean claiming) {
+      return new Run(
+          ofMinutes(30),
+          seed,
+          claiming,
+          origin,
+          job -> job.daily(time, zone).shutdownGrace(ofMinutes(5)));
+    }
+
+    Run cron(long seed, boolean claiming) {
+      CronExpression uneven = CronExpression.parse("0 15,20 0-3,23 * * *");
+      return new Run(
+          ofMinutes(30),
+          seed,
+          claiming,
+          origin,
+          job -> job.calendar(zone, uneven::next).timeout(ofMinutes(20)));
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("changes")
+  void calendarRepeatsNoTickAndDailyRunsOncePerDay(Change change) {
+    for (long seed : seeds().limit(3).toArray()) {
+      Run cron = change.cron(seed, true);
+      assertThat(cron.withFaults(HALF_HOURS))
+          .as("seed %s", seed)
+          .hasSizeGreaterThan(20)
+          .doesNotHaveDuplicates();
+      Run daily = change.daily(seed, true);
+      daily.slowClaims = false; // A claim that takes hours skips its tick.
+      assertThat(daily.withFaults(HALF_HOURS))
+          .map(tick -> LocalDate.ofInstant(tick, change.zone()))
+          .as("seed %s", seed)
+          .hasSize(5)
+          .doesNotHaveDuplicates();
+      assertThat(cron.overlapped || daily.overlapped).as("overlap with seed %s", seed).isFalse();
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("changes")
+  void calendarsRepeatTicksWithoutTheClaim(Change change) {
+    assertThat(seeds().anyMatch(seed -> repeats(change.cron(seed, false).withFaults(HALF_HOURS))))
+        .isTrue();
+    assertThat(seeds().anyMatch(seed -> repeats(change.daily(seed, false).withFaults(HALF_HOURS))))
+        .isTrue();
+  }
+
+  private static boolean repeats(List<Instant> starts) {
+    return starts.stream().distinct().count() < starts.size();
   }
 
   private static final class Run {
@@ -71,8 +155,23 @@ final class TickSimulationTest {
     private final List<SingletonContext> active = new ArrayList<>();
     private boolean overlapped;
     private boolean faulty = true;
+    private boolean slowClaims = true;
+    private final Instant origin;
+    private final UnaryOperator<Singleton.Builder> schedule;
 
     Run(Duration period, long seed, boolean claiming) {
+      this(period, seed, claiming, Instant.EPOCH, job -> job.every(period));
+    }
+
+    /** Each period has two faults. */
+    Run(
+        Duration period,
+        long seed,
+        boolean claiming,
+        Instant origin,
+        UnaryOperator<Singleton.Builder> schedule) {
+      this.origin = origin;
+      this.schedule = schedule;
       this.period = period;
       this.ttl = period.toHours() > 3 ? ofMinutes(50) : period.dividedBy(4);
       this.random = new SplittableRandom(seed);
@@ -82,7 +181,7 @@ final class TickSimulationTest {
     }
 
     private CompletionStage<Boolean> claimOnAFastClock(TimedLease lease, Duration duration) {
-      return sometimesAfter(duration.multipliedBy(2), 20)
+      return sometimesAfter(slowClaims ? duration.multipliedBy(2) : Duration.ZERO, 20)
           .thenCompose(due -> lease.acquire(duration.multipliedBy(100).dividedBy(111)));
     }
 
@@ -99,14 +198,16 @@ final class TickSimulationTest {
                   });
       singletons.put(
           node,
-          Singleton.builder(claims.on(cluster.node(node)), LeaseSettings.of("job", node, ttl))
+          schedule
+              .apply(
+                  Singleton.builder(
+                      claims.on(cluster.node(node)), LeaseSettings.of("job", node, ttl)))
               .timer(untilCrash)
               .random(random)
               .retryInterval(ttl)
-              .every(period)
               .clock(
                   () ->
-                      Instant.EPOCH
+                      origin
                           .plusNanos(time.nanos())
                           .plusMillis(clockErrorMillis.getOrDefault(node, 0L)))
               .startAsync(
@@ -132,7 +233,11 @@ final class TickSimulationTest {
 
     List<Instant> withFaults() {
       // Short periods need more ticks to outlast a claim.
-      for (long left = Math.max(TICKS, 200 / period.toSeconds()); left > 0; left--) {
+      return withFaults(Math.max(TICKS, 200 / period.toSeconds()));
+    }
+
+    List<Instant> withFaults(long periods) {
+      for (long left = periods; left > 0; left--) {
         within(ttl, this::fault);
         within(period, this::fault);
         time.advance(period);

@@ -1,0 +1,79 @@
+package io.leasehold.singleton;
+
+import java.time.Instant;
+import java.time.LocalTime;
+import java.time.ZoneId;
+import java.time.ZonedDateTime;
+import java.time.temporal.ChronoUnit;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+
+/** The application's function from a time to the next scheduled one, in whole seconds. */
+record CalendarRule(ZoneId zone, UnaryOperator<ZonedDateTime> next) {
+
+  private static final int LAST_NANO = 999_999_999;
+
+  /** The function has returned a time that is not after its argument. */
+  private static final class NotAdvancingException extends IllegalArgumentException {
+    private static final long serialVersionUID = 1;
+
+    NotAdvancingException(ZonedDateTime from, ZonedDateTime result) {
+      super(
+          "calendar: does not advance: it returned %s for %s; return a later time"
+              .formatted(result, from));
+    }
+  }
+
+  /**
+   * {@link ZonedDateTime#of} moves a skipped time forward, and picks the first of a repeated one.
+   */
+  static CalendarRule daily(LocalTime time, ZoneId zone) {
+    return new CalendarRule(
+        zone,
+        from ->
+            // Start a day earlier, because a skipped time can move past midnight.
+            Stream.iterate(from.toLocalDate().minusDays(1), date -> date.plusDays(1))
+                .map(date -> ZonedDateTime.of(date, time.withNano(0), zone))
+                .filter(from::isBefore)
+                .findFirst()
+                .orElseThrow());
+  }
+
+  /** Returns the first scheduled second after a time, or {@link Tick#NEVER}. */
+  Instant after(Instant time) {
+    Instant second = time.truncatedTo(ChronoUnit.SECONDS);
+    Instant result = call(second);
+    // A time with a fraction can be later than the argument, and yet in the same second.
+    return result.equals(second) ? call(second.plusNanos(LAST_NANO)) : result;
+  }
+
+  private Instant call(Instant time) {
+    ZonedDateTime from = time.atZone(zone);
+    ZonedDateTime result = next.apply(from);
+    if (result == null) {
+      return Tick.NEVER;
+    }
+    if (!result.isAfter(from)) {
+      throw new NotAdvancingException(from, result);
+    }
+    return result.toInstant().truncatedTo(ChronoUnit.SECONDS);
+  }
+
+  /** Rejects a function that has no next time, or does not advance in its first two steps. */
+  void check(Instant now) {
+    try {
+      Instant first = after(now);
+      if (!first.equals(Tick.NEVER)) {
+        var unused = after(first);
+        return;
+      }
+    } catch (NotAdvancingException e) {
+      throw e;
+    } catch (Exception possiblyTemporary) {
+      return; // The job reports it, and tries again.
+    }
+    throw new IllegalArgumentException(
+        "calendar: has no next time after %s; check that its date exists and is in the future"
+            .formatted(now.atZone(zone)));
+  }
+}

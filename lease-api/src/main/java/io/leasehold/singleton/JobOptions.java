@@ -1,0 +1,109 @@
+package io.leasehold.singleton;
+
+import io.leasehold.LeaseLimits;
+import io.leasehold.LeaseProvider;
+import io.leasehold.LeaseSettings;
+import io.leasehold.time.DurationText;
+import io.leasehold.time.Ticks;
+import io.leasehold.time.Timer;
+import io.leasehold.time.VirtualTime;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Collections;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Collects and checks the builder's options for a scheduled job. Not thread-safe. */
+final class JobOptions {
+
+  /** Prevents overflow, since timers count in nanoseconds. */
+  private static final Duration TIMEOUT_MAX = Duration.ofDays(36_500);
+
+  private final LeaseSettings settings;
+  private final TickClaims claims;
+  private @Nullable Ticks ticks;
+  private @Nullable CalendarRule calendar;
+  private @Nullable InstantSource clock;
+  private @Nullable Duration timeout;
+  private @Nullable Duration grace;
+
+  JobOptions(LeaseProvider provider, LeaseSettings settings) {
+    this.settings = settings;
+    this.claims = new TickClaims(provider, settings.owner());
+  }
+
+  /** Replaces an earlier period, which released programs may rely on. */
+  void every(Duration period, Duration offset) {
+    if (calendar != null) {
+      throw twoSchedules();
+    }
+    Ticks chosen = new Ticks(settings.name(), period, offset);
+    var unusedAfterItsChecks = claims.named(chosen.claimName(0));
+    ticks = chosen;
+  }
+
+  void calendar(CalendarRule rule) {
+    if (ticks != null) {
+      throw twoSchedules();
+    }
+    every(Duration.ofSeconds(1), Duration.ZERO);
+    calendar = rule;
+  }
+
+  private IllegalStateException twoSchedules() {
+    return new IllegalStateException(
+        "Singleton %s already has a schedule; call only one of every, daily and calendar"
+            .formatted(settings.name()));
+  }
+
+  void clock(InstantSource source) {
+    clock = source;
+  }
+
+  void timeout(Duration limit) {
+    if (limit == null || limit.isNegative() || limit.isZero()) {
+      throw new IllegalArgumentException("timeout: must be positive: " + limit);
+    }
+    timeout = Collections.min(List.of(limit, TIMEOUT_MAX));
+  }
+
+  void shutdownGrace(Duration limit) {
+    if (limit == null || limit.isNegative()) {
+      throw new IllegalArgumentException("shutdownGrace: must not be null or negative: " + limit);
+    }
+    if (limit.compareTo(LeaseLimits.TTL_MAX.minus(settings.ttl())) > 0) {
+      throw new IllegalArgumentException(
+          "shutdownGrace: must be at most %s together with the TTL: %s"
+              .formatted(DurationText.of(LeaseLimits.TTL_MAX), DurationText.of(limit)));
+    }
+    grace = limit;
+  }
+
+  /** Returns null for a singleton without a schedule. */
+  @Nullable JobPlan plan(@Nullable Timer timer) {
+    if (ticks == null) {
+      if (timeout != null || grace != null) {
+        throw new IllegalStateException(
+            "%s needs a schedule, which singleton %s lacks; call every, daily or calendar"
+                .formatted(timeout != null ? "timeout" : "shutdownGrace", settings.name()));
+      }
+      return null;
+    }
+    InstantSource used = clock == null ? defaultClock(timer) : clock;
+    TickLog log = new TickLog(settings.name());
+    Schedule schedule = new PeriodSchedule(ticks);
+    if (calendar != null) {
+      calendar.check(used.instant());
+      schedule = new CalendarSchedule(calendar, ticks, log);
+      var unused = schedule.current(used.instant()); // The statistics then have a next tick.
+    }
+    return new JobPlan(schedule, used, claims, timeout, grace == null ? Duration.ZERO : grace, log);
+  }
+
+  private static InstantSource defaultClock(@Nullable Timer timer) {
+    return timer instanceof VirtualTime time
+        ? () -> Instant.EPOCH.plusNanos(time.nanos())
+        : InstantSource.system();
+  }
+}

@@ -1,0 +1,14 @@
+package io.leasehold.singleton;
+
+import java.time.Duration;
+import java.time.InstantSource;
+import org.jspecify.annotations.Nullable;
+
+/** When and for how long a scheduled singleton runs. */
+record JobPlan(
+    Schedule schedule,
+    InstantSource clock,
+    TickClaims claims,
+    @Nullable Duration timeout,
+    Duration shutdownGrace,
+    TickLog log) {}

@@ -1,0 +1,31 @@
+package io.leasehold.singleton;
+
+import io.leasehold.time.Ticks;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+
+/** The schedule of {@link Singleton.Builder#every(Duration)}. */
+record PeriodSchedule(Ticks ticks) implements Schedule {
+
+  @Override
+  public Tick current(Instant now) {
+    long number = ticks.at(now.minus(Tick.latenessFor(ticks.period()))) + 1;
+    return new Tick(ticks.timeOf(number), ticks.timeOf(number + 1));
+  }
+
+  @Override
+  public Optional<Instant> nextAfter(Instant now) {
+    return current(now).nextAfter(now);
+  }
+
+  @Override
+  public String claimName(Tick tick) {
+    return ticks.claimName(ticks.at(tick.time()));
+  }
+
+  @Override
+  public Duration claimDuration(Tick tick, Instant now) {
+    return ticks.claimDuration(ticks.at(tick.time()), now);
+  }
+}

@@ -1,0 +1,58 @@
+package io.leasehold.singleton;
+
+import io.leasehold.Lease;
+import io.leasehold.LeaseProvider;
+import io.leasehold.LeaseSettings;
+import io.leasehold.time.ExecutorTimer;
+import io.leasehold.time.Timer;
+import java.time.Duration;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Creates the state machine for each start of a singleton. It has a copy of the builder's values,
+ * because the builder may change before a start.
+ *
+ * @param job null without a schedule
+ * @param ownsTimer whether {@code timers} creates an {@link ExecutorTimer} for each start
+ */
+record SingletonAssembly(
+    LeaseProvider provider,
+    LeaseSettings settings,
+    AsyncSingletonTask task,
+    @Nullable JobPlan job,
+    SingletonListener listener,
+    Supplier<? extends Timer> timers,
+    boolean ownsTimer,
+    RetryDelay retryDelay) {
+
+  SingletonStateMachine create(TaskCounts counts) {
+    Lease lease = provider.lease(settings);
+    Timer timer = timers.get();
+    Runnable closeTimer = ownsTimer ? ((ExecutorTimer) timer)::close : () -> {};
+    JobPlan plan = job;
+    if (plan == null) {
+      return new SingletonStateMachine(
+          lease, task::start, Duration.ZERO, listener, timer, retryDelay, counts, closeTimer);
+    }
+    if (!plan.shutdownGrace().isZero()) {
+      // A closing provider waits for the longest TTL of its handles. Unlike a new method, this
+      // unused handle passes through any decorator.
+      var unused = provider.lease(settings.withTtl(settings.ttl().plus(plan.shutdownGrace())));
+    }
+    Timer.Cancellable following =
+        plan.schedule().follow(timer, plan.clock(), settings.renewalInterval());
+    return new SingletonStateMachine(
+        lease,
+        grant -> new TickLoop(plan, task, lease, grant, timer, counts).start(),
+        plan.shutdownGrace(),
+        listener,
+        timer,
+        retryDelay,
+        new TaskCounts(), // The statistics count the ticks instead of the grants.
+        () -> {
+          following.cancel();
+          closeTimer.run();
+        });
+  }
+}

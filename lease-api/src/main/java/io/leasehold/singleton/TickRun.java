@@ -1,0 +1,146 @@
+package io.leasehold.singleton;
+
+import static java.util.Objects.requireNonNull;
+
+import io.leasehold.time.DurationText;
+import io.leasehold.time.Ticker;
+import io.leasehold.time.Timer;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The run of one tick, with its timeout and its result. Confined to its {@link TickLoop}, except
+ * for {@link #time} and {@link #isStuck}.
+ */
+final class TickRun {
+
+  private final JobPlan job;
+  private final TaskRun context;
+  private final Duration ttl;
+  private final Timer timer;
+  private final Ticker ticker;
+  private final TaskCounts counts;
+  private final Runnable wake;
+  private final long startNanos;
+
+  /** Marks the timeout, and after that the time from which the run is stuck. */
+  private Timer.Cancellable alarm = () -> {};
+
+  private volatile boolean alarmFired;
+  private volatile boolean stuck;
+
+  /** The task's stage, until a callback is attached to it. */
+  private @Nullable CompletionStage<?> unobserved;
+
+  /**
+   * @param wake makes the loop call {@link #poll}
+   */
+  TickRun(
+      JobPlan job, TaskRun context, Duration ttl, Timer timer, TaskCounts counts, Runnable wake) {
+    this.job = job;
+    this.context = context;
+    this.ttl = ttl;
+    this.timer = timer;
+    this.ticker = timer instanceof Ticker virtual ? virtual : System::nanoTime;
+    this.counts = counts;
+    this.wake = wake;
+    this.startNanos = ticker.nanos();
+  }
+
+  Instant time() {
+    return context.tickTime();
+  }
+
+  boolean isStuck() {
+    return stuck;
+  }
+
+  void start(AsyncSingletonTask task) {
+    counts.running = this;
+    counts.starts.incrementAndGet();
+    try {
+      if (job.timeout() != null) {
+        setAlarm(job.timeout());
+      }
+      unobserved = requireNonNull(task.start(context), "The task returned no stage");
+    } catch (Throwable failure) {
+      context.stopped(failure);
+    }
+  }
+
+  private void setAlarm(Duration delay) {
+    alarm =
+        timer.schedule(
+            delay,
+            () -> {
+              alarmFired = true;
+              wake.run();
+            });
+  }
+
+  /** Enforces the timeout, and returns whether the task has stopped. */
+  boolean poll() {
+    if (unobserved != null) {
+      unobserved.whenComplete(
+          (result, failure) -> {
+            context.stopped(failure);
+            wake.run();
+          });
+      unobserved = null;
+    }
+    if (alarmFired && !context.hasStopped()) {
+      alarmFired = false;
+      if (context.isCancelled()) {
+        stuck = true;
+        job.log().stuck(time(), ttl);
+      } else {
+        countFailure();
+        cancel("it exceeded its timeout of " + DurationText.of(requireNonNull(job.timeout())));
+        setAlarm(ttl);
+      }
+    }
+    return context.hasStopped();
+  }
+
+  /** Warns immediately, because the process may exit before the task has stopped. Idempotent. */
+  void cancel(String reason) {
+    boolean first = !context.isCancelled();
+    context.cancel();
+    if (first) {
+      alarm.cancel();
+      alarmFired = false;
+      job.log().cancelled(time(), reason);
+    }
+  }
+
+  /** Records the result of the task, which has stopped. */
+  void finish() {
+    counts.running = null;
+    alarm.cancel();
+    Throwable failure = context.failure();
+    if (failure == null && !context.isHeld()) {
+      // The task can notice the loss, and return early, before the loss is reported.
+      cancel("its lease is no longer held");
+    }
+    boolean cancelled = context.isCancelled();
+    if (!cancelled && failure == null) {
+      counts.tickFailed = false;
+      counts.lastSuccess = job.clock().instant();
+    } else if (!cancelled) {
+      countFailure();
+    }
+    counts.runNanos.addAndGet(ticker.nanos() - startNanos);
+    counts.finishedRuns.incrementAndGet();
+    context.cancel();
+    if (failure != null && !(cancelled && Interrupts.explain(failure))) {
+      job.log().failed(time(), failure);
+    }
+  }
+
+  private void countFailure() {
+    counts.tickFailed = true;
+    counts.failures.incrementAndGet();
+  }
+}
