@@ -40,9 +40,26 @@ public final class SingletonMeters implements AutoCloseable {
         it -> (double) it.statistics().taskStarts());
     meters.counter(
         "failures",
-        "Tasks that threw without being cancelled",
+        "Tasks that threw without being cancelled, or timed out",
         singleton,
         it -> (double) it.statistics().taskFailures());
+    if (statistics.scheduled()) {
+      meters.timestamp(
+          "last.success",
+          "End of the job's last successful run on this instance",
+          statistics::lastSuccess);
+      meters.timestamp("next.tick", "The job's next scheduled time", statistics::nextTick);
+      meters.timestamp(
+          "running.tick",
+          "Scheduled time of the tick that is running on this instance",
+          statistics::runningTick);
+      meters.timer(
+          "runs",
+          "The job's finished runs on this instance, with any result",
+          singleton,
+          it -> it.statistics().finishedRuns(),
+          it -> it.statistics().totalRunTime());
+    }
   }
 
   /**

@@ -156,7 +156,10 @@ final class MetersDocumentTest {
   void singletonExportsTheDocumentedMetersUntilTheyAreClosed() throws IOException {
     try (InMemoryCluster cluster = InMemoryCluster.onVirtualTime(new VirtualTime())) {
       LeaseSettings settings = LeaseSettings.of("poller", "a", Duration.ofSeconds(10));
-      Singleton singleton = Singleton.builder(cluster.node("a"), settings).build(context -> {});
+      Singleton singleton =
+          Singleton.builder(cluster.node("a"), settings)
+              .every(Duration.ofHours(1))
+              .build(context -> {});
       SingletonMeters meters = SingletonMeters.register(singleton, registry);
       singleton.close();
 

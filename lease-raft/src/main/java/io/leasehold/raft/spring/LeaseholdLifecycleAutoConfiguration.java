@@ -3,7 +3,6 @@ package io.leasehold.raft.spring;
 import io.leasehold.Internal;
 import io.leasehold.partition.Partitions;
 import io.leasehold.singleton.Singleton;
-import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.LazyInitializationExcludeFilter;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -24,8 +23,8 @@ public final class LeaseholdLifecycleAutoConfiguration {
   // The starter and the stopper are not autowire candidates, so that injecting an application's own
   // lifecycle bean stays unambiguous.
   @Bean(name = WorkStarter.NAME, autowireCandidate = false)
-  static WorkStarter leaseholdWorkStarter(ConfigurableListableBeanFactory beans) {
-    return new WorkStarter(beans);
+  static WorkStarter leaseholdWorkStarter(ConfigurableApplicationContext context) {
+    return new WorkStarter(context.getBeanFactory(), context.getEnvironment());
   }
 
   @Bean(name = WorkStopper.NAME, autowireCandidate = false)

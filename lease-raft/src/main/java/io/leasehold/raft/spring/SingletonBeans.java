@@ -52,6 +52,15 @@ final class SingletonBeans {
     fields.put("state", singleton.state().name());
     fields.put("failing", singleton.statistics().failing());
     fields.put("stuck", singleton.statistics().stuck());
+    singleton
+        .statistics()
+        .lastSuccess()
+        .ifPresent(time -> fields.put("lastSuccess", time.toString()));
+    singleton.statistics().nextTick().ifPresent(time -> fields.put("nextTick", time.toString()));
+    singleton
+        .statistics()
+        .runningTick()
+        .ifPresent(time -> fields.put("runningTick", time.toString()));
     return fields;
   }
 }

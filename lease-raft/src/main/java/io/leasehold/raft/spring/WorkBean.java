@@ -1,6 +1,7 @@
 package io.leasehold.raft.spring;
 
 import io.leasehold.partition.Partitions;
+import io.leasehold.singleton.ShutdownGrace;
 import io.leasehold.singleton.Singleton;
 import java.util.List;
 import java.util.Optional;
@@ -10,15 +11,24 @@ import java.util.stream.Stream;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 
 /** The lifecycle methods of a {@link Singleton} or {@link Partitions} bean. */
-record WorkBean(String name, Runnable start, Supplier<CompletionStage<Void>> stop) {
+record WorkBean(
+    String name,
+    Runnable start,
+    Supplier<CompletionStage<Void>> stop,
+    Optional<Singleton> jobWithGrace) {
 
   /** Returns empty for any other bean. */
   static Optional<WorkBean> of(String name, Object bean) {
     if (bean instanceof Singleton singleton) {
-      return Optional.of(new WorkBean(name, singleton::start, singleton::stop));
+      return Optional.of(
+          new WorkBean(
+              name,
+              singleton::start,
+              singleton::stop,
+              Optional.of(singleton).filter(it -> !ShutdownGrace.of(it).isZero())));
     }
     if (bean instanceof Partitions partitions) {
-      return Optional.of(new WorkBean(name, partitions::start, partitions::stop));
+      return Optional.of(new WorkBean(name, partitions::start, partitions::stop, Optional.empty()));
     }
     return Optional.empty();
   }

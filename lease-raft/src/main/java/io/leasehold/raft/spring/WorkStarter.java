@@ -6,6 +6,7 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.context.Lifecycle;
 import org.springframework.context.Phased;
 import org.springframework.context.SmartLifecycle;
+import org.springframework.core.env.Environment;
 
 /**
  * Starts the {@link WorkBean}s after all other lifecycle beans, and a lazy one when it is created.
@@ -21,12 +22,14 @@ final class WorkStarter implements SmartLifecycle, BeanPostProcessor {
   }
 
   private final ConfigurableListableBeanFactory beans;
+  private final Environment environment;
   private volatile State state = State.NEW;
 
   /** True from the beginning, because a bean may start itself. {@link WorkStopper} clears it. */
   volatile boolean workMayRun = true;
 
-  WorkStarter(ConfigurableListableBeanFactory beans) {
+  WorkStarter(ConfigurableListableBeanFactory beans, Environment environment) {
+    this.environment = environment;
     this.beans = beans;
   }
 
@@ -69,6 +72,7 @@ final class WorkStarter implements SmartLifecycle, BeanPostProcessor {
 
   private void applyState(WorkBean work) {
     if (isRunning()) {
+      work.jobWithGrace().ifPresent(job -> ShutdownBudget.of(environment).warnIfTooShortFor(job));
       work.start().run();
     } else {
       var unused = work.stop().get();

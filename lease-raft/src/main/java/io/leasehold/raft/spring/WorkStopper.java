@@ -1,14 +1,14 @@
 package io.leasehold.raft.spring;
 
-import io.leasehold.concurrent.Futures;
+import io.leasehold.singleton.Singleton;
 import io.leasehold.store.logging.QueuedLogger;
 import io.leasehold.time.DurationText;
-import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.springframework.beans.factory.config.DestructionAwareBeanPostProcessor;
-import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.SmartLifecycle;
@@ -28,8 +28,6 @@ final class WorkStopper
   static final String NAME = "leaseholdWorkStopper";
 
   private static final QueuedLogger LOG = QueuedLogger.of(WorkStopper.class);
-  private static final String TIMEOUT_PROPERTY = "spring.lifecycle.timeout-per-shutdown-phase";
-  private static final Duration BOOT_DEFAULT_TIMEOUT = Duration.ofSeconds(30);
 
   private final ConfigurableApplicationContext context;
   private final WorkStarter starter;
@@ -58,24 +56,23 @@ final class WorkStopper
   public void stop() {
     starter.workMayRun = false;
     Map<String, CompletableFuture<Void>> stopping = new LinkedHashMap<>();
+    List<Singleton> jobs = new ArrayList<>();
     for (WorkBean work : WorkBean.in(context.getBeanFactory())) {
+      work.jobWithGrace().ifPresent(jobs::add);
       // A mock returns null, or a mock of a stage, which would never complete.
       if (work.stop().get() instanceof CompletableFuture<Void> stopped) {
         stopping.put(work.name(), stopped.toCompletableFuture());
       }
     }
-    Duration timeout =
-        Binder.get(context.getEnvironment())
-            .bind(TIMEOUT_PROPERTY, Duration.class)
-            .orElseGet(() -> BOOT_DEFAULT_TIMEOUT);
+    ShutdownBudget budget = ShutdownBudget.of(context.getEnvironment());
     var all = CompletableFuture.allOf(stopping.values().toArray(CompletableFuture<?>[]::new));
-    if (!Futures.awaitUninterruptibly(all, timeout)) {
+    if (!budget.awaitStop(all, jobs)) {
       stopping.values().removeIf(CompletableFuture::isDone);
       LOG.warn(
           "Beans {} have not stopped their tasks and released their leases within {}, so the other beans stop now; make the tasks end on cancellation, or raise {}",
           stopping.keySet(),
-          DurationText.of(timeout),
-          TIMEOUT_PROPERTY);
+          DurationText.of(budget.timeout()),
+          ShutdownBudget.PROPERTY);
     }
   }
 

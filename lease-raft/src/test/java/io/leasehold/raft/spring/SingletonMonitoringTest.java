@@ -12,8 +12,10 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -71,6 +73,42 @@ final class SingletonMonitoringTest {
               assertThat(registry.get("leasehold.singleton.failing").gauge().value()).isOne();
             });
     assertThat(registry.getMeters()).isEmpty();
+  }
+
+  @Test
+  void jobShowsItsTimesInTheMetersAndTheEndpoint() {
+    CompletableFuture<Void> first = new CompletableFuture<>();
+    CompletableFuture<Void> second = new CompletableFuture<>();
+    Singleton job =
+        Singleton.builder(leases, LeaseSettings.of("report", "a", TTL))
+            .timer(time)
+            .every(Duration.ofMinutes(1))
+            .startAsync(run -> first.isDone() ? second : first);
+    runner
+        .withBean(MeterRegistry.class, () -> registry)
+        .withBean("report", Singleton.class, () -> job)
+        .run(
+            context -> {
+              time.advance(Duration.ofSeconds(7));
+              assertThat(registry.get("leasehold.singleton.last.success").gauge().value()).isZero();
+              first.complete(null);
+              time.advance(Duration.ofMinutes(1));
+
+              assertThat(List.of("last.success", "running.tick", "next.tick"))
+                  .map(name -> registry.get("leasehold.singleton." + name).gauge().value())
+                  .containsExactly(7.0, 60.0, 120.0);
+              assertThat(
+                      registry
+                          .get("leasehold.singleton.runs")
+                          .functionTimer()
+                          .mean(TimeUnit.SECONDS))
+                  .isEqualTo(7.0);
+              assertThat(new SingletonBeans(context.getBeanFactory()).describe().get(0))
+                  .containsEntry("lastSuccess", "1970-01-01T00:00:07Z")
+                  .containsEntry("runningTick", "1970-01-01T00:01:00Z")
+                  .containsEntry("nextTick", "1970-01-01T00:02:00Z");
+              second.complete(null);
+            });
   }
 
   @Test

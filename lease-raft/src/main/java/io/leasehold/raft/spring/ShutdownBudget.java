@@ -1,0 +1,69 @@
+package io.leasehold.raft.spring;
+
+import io.leasehold.concurrent.Futures;
+import io.leasehold.singleton.ShutdownGrace;
+import io.leasehold.singleton.Singleton;
+import io.leasehold.store.logging.QueuedLogger;
+import io.leasehold.time.DurationText;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.core.env.Environment;
+
+/**
+ * Fits the jobs' graces into Spring's timeout for a shutdown phase, so that no other bean stops
+ * under a run that has not been cancelled.
+ */
+record ShutdownBudget(Duration timeout) {
+
+  static final String PROPERTY = "spring.lifecycle.timeout-per-shutdown-phase";
+
+  private static final QueuedLogger LOG = QueuedLogger.of(ShutdownBudget.class);
+  private static final Duration BOOT_DEFAULT = Duration.ofSeconds(30);
+  private static final Duration RESERVE_MAX = Duration.ofSeconds(5);
+
+  static ShutdownBudget of(Environment environment) {
+    return new ShutdownBudget(
+        Binder.get(environment).bind(PROPERTY, Duration.class).orElseGet(() -> BOOT_DEFAULT));
+  }
+
+  /** Returns the end of the timeout, in which a cancelled run stops and its lease is released. */
+  private Duration reserve() {
+    return Collections.min(List.of(RESERVE_MAX, timeout.dividedBy(2)));
+  }
+
+  private Duration graceMax() {
+    return timeout.minus(reserve());
+  }
+
+  private boolean shortensGraceOf(Singleton job) {
+    return ShutdownGrace.of(job).compareTo(graceMax()) > 0;
+  }
+
+  void warnIfTooShortFor(Singleton job) {
+    if (shortensGraceOf(job)) {
+      Duration grace = ShutdownGrace.of(job);
+      LOG.warn(
+          "Singleton {} gets only {} of its shutdownGrace of {}, because {} is {}; raise that property to {}s",
+          job.name(),
+          DurationText.of(graceMax()),
+          DurationText.of(grace),
+          PROPERTY,
+          DurationText.of(timeout),
+          grace.plus(RESERVE_MAX).plusMillis(999).toSeconds());
+    }
+  }
+
+  /** Waits for stopping work, and ends the graces in time. Returns whether the work has stopped. */
+  boolean awaitStop(CompletableFuture<?> stopped, List<Singleton> jobs) {
+    if (Futures.awaitUninterruptibly(stopped, graceMax())) {
+      return true;
+    }
+    String reason =
+        "%s ended its shutdownGrace after %s".formatted(PROPERTY, DurationText.of(graceMax()));
+    jobs.stream().filter(this::shortensGraceOf).forEach(job -> ShutdownGrace.end(job, reason));
+    return Futures.awaitUninterruptibly(stopped, reserve());
+  }
+}
