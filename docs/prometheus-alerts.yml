@@ -221,3 +221,53 @@ groups:
         annotations:
           summary: "No instance of singleton {{ $labels.singleton }} is running, or none can be scraped"
           remedy: "Start the instances, or fix the scrape. If the singleton was retired or renamed, silence this alert for its name for seven days."
+
+  # A restart resets a job's meters, and a calendar's gaps vary, so these rules remember the first three ticks
+  # after the latest success, in epoch seconds. Each follows the next tick until that is due, allowing for 30 s
+  # of clock error, and then keeps its own previous value. They record 0 for none, because last_over_time would
+  # revive an ended series. Keep them in one group and in this order.
+  - name: leasehold-jobs
+    rules:
+      # 0 while the job is stopped everywhere, or started on a release that does not report its successes.
+      - record: leasehold:job_next_tick:seconds
+        expr: |
+          (max by (cluster, singleton) (leasehold_singleton_next_tick_seconds)
+            unless on (cluster, singleton) (leasehold_singleton_started > 0 unless leasehold_singleton_next_tick_seconds))
+          or 0 * max by (cluster, singleton) (last_over_time(leasehold_singleton_next_tick_seconds[1d]))
+            and on (cluster, singleton) leasehold_singleton_started
+
+      - record: leasehold:job_first_tick_since_success:seconds
+        expr: |
+          (last_over_time(leasehold:job_first_tick_since_success:seconds[1d]) <= time() + 30)
+            > max by (cluster, singleton) (max_over_time(leasehold_singleton_last_success_seconds[1d]))
+          or last_over_time(leasehold:job_next_tick:seconds[1d])
+
+      - record: leasehold:job_second_tick_since_success:seconds
+        expr: |
+          (last_over_time(leasehold:job_second_tick_since_success:seconds[1d]) <= time() + 30)
+            > (leasehold:job_first_tick_since_success:seconds > 0)
+          or last_over_time(leasehold:job_next_tick:seconds[1d]) > leasehold:job_first_tick_since_success:seconds
+          or 0 * leasehold:job_first_tick_since_success:seconds
+
+      - record: leasehold:job_third_tick_since_success:seconds
+        expr: |
+          (last_over_time(leasehold:job_third_tick_since_success:seconds[1d]) <= time() + 30)
+            > (leasehold:job_second_tick_since_success:seconds > 0)
+          or last_over_time(leasehold:job_next_tick:seconds[1d]) > (leasehold:job_second_tick_since_success:seconds > 0)
+          or 0 * leasehold:job_second_tick_since_success:seconds
+
+      # The second tick may start late by half of the gap to the third, at most an hour, and run until the third.
+      - alert: LeaseholdJobNotSucceeding
+        expr: |
+          time() - leasehold:job_second_tick_since_success:seconds > clamp_max(
+            ((leasehold:job_third_tick_since_success:seconds > 0) - leasehold:job_second_tick_since_success:seconds) / 2, 3600)
+          and last_over_time(leasehold:job_next_tick:seconds[1d]) > 0
+          unless (
+            max by (cluster, singleton) (leasehold_singleton_running_tick_seconds) >= leasehold:job_second_tick_since_success:seconds
+            and leasehold:job_third_tick_since_success:seconds > time())
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: "Two ticks in a row of job {{ $labels.singleton }} have not succeeded on any scraped instance"
+          remedy: "If leasehold_singleton_running_tick_seconds shows an old tick, that run hangs: take a thread dump, restart its instance and give the job a timeout. Otherwise check the instances' logs for failed or cancelled ticks and crashes, and their health for a lost quorum."

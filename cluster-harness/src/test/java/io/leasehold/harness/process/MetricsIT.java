@@ -164,7 +164,9 @@ final class MetricsIT {
 
   @Test
   void everyAlertHasASeveritySummaryAndRemedy() throws IOException {
-    String alerts = Files.readString(DOCS.resolve("prometheus-alerts.yml"));
+    String alerts =
+        Files.readString(DOCS.resolve("prometheus-alerts.yml"))
+            .replaceAll("- record: .*\\R +expr: ", "");
     int rules = found("(?m)^      - alert: Leasehold\\w+$", alerts).size();
 
     assertThat(rules).isGreaterThanOrEqualTo(5);
