@@ -2,6 +2,7 @@ x-shop: &shop
   image: eclipse-temurin:17-jre-noble
   command: [java, -jar, /shop.jar]
   restart: unless-stopped
+  stop_grace_period: 60s # longer than the job's grace
 x-cluster: &cluster
   LEASEHOLD_MEMBERS: n1=n1:7101, n2=n2:7101, n3=n3:7101
   LEASEHOLD_DIR: /data

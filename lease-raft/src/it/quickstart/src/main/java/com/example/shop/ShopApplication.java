@@ -4,29 +4,41 @@ import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
 import io.leasehold.partition.PartitionContext;
 import io.leasehold.partition.Partitions;
+import io.leasehold.singleton.Singleton;
+import io.leasehold.singleton.SingletonTask;
 import java.time.Duration;
-import net.javacrumbs.shedlock.spring.annotation.EnableSchedulerLock;
-import net.javacrumbs.shedlock.spring.annotation.SchedulerLock;
+import java.time.ZoneId;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.context.annotation.Bean;
-import org.springframework.scheduling.annotation.EnableScheduling;
-import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.scheduling.support.CronExpression;
 
 @SpringBootApplication
-@EnableScheduling
-@EnableSchedulerLock(defaultLockAtMostFor = "30s")
 public class ShopApplication {
 
   public static void main(String[] args) {
     SpringApplication.run(ShopApplication.class, args);
   }
 
-  @Scheduled(cron = "*/5 * * * * *")
-  @SchedulerLock(name = "report", lockAtLeastFor = "4s")
-  public void report() {
-    System.out.println("Sent the report");
+  @Bean
+  Singleton report(
+      LeaseProvider leases,
+      SingletonTask sendReport,
+      @Value("${leasehold.id:shop}") String id,
+      @Value("${report.grace:20s}") Duration grace) {
+    return Singleton.builder(leases, LeaseSettings.of("report", id, Duration.ofSeconds(10)))
+        .calendar(ZoneId.of("UTC"), CronExpression.parse("*/10 * * * * *")::next)
+        .timeout(Duration.ofSeconds(20)) // cancels a run that hangs
+        .shutdownGrace(grace) // lets a run finish when this instance stops
+        .build(sendReport);
+  }
+
+  @Bean
+  SingletonTask sendReport() {
+    return run ->
+        System.out.println(
+            "Sent the report of " + run.tickTime() + " with token " + run.fencingToken());
   }
 
   @Bean

@@ -26,6 +26,8 @@ final class QuickStartIT {
   private static final Path DOCS = Path.of("../../../../docs");
   private static final String JAR = System.getProperty("application.jar");
   private static final Pattern TASK = Pattern.compile("Consuming (\\d) with token (\\d+)\\R");
+  private static final Pattern REPORT =
+      Pattern.compile("Sent the report of \\S+0Z with token \\d+");
 
   @TempDir Path directory;
   private final List<JavaProcess> started = new ArrayList<>();
@@ -58,7 +60,7 @@ final class QuickStartIT {
         .untilAsserted(
             () -> {
               assertThat(owners()).hasSize(6).containsValues(started.toArray(JavaProcess[]::new));
-              assertThat(started).anyMatch(service -> service.output().contains("Sent the report"));
+              assertThat(started).anyMatch(service -> REPORT.matcher(service.output()).find());
             });
 
     JavaProcess client = startDocumentedClient(clientPort);

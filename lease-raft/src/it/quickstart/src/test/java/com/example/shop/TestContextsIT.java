@@ -7,7 +7,7 @@ import com.example.support.JavaProcess;
 import io.leasehold.LeaseProvider;
 import io.leasehold.memory.InMemoryLeases;
 import io.leasehold.partition.Partitions;
-import net.javacrumbs.shedlock.core.LockProvider;
+import io.leasehold.singleton.Singleton;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.test.context.SpringBootTest;
@@ -27,7 +27,10 @@ final class TestContextsIT {
 
   private static void assertRunsInMemory(ApplicationContext context) {
     assertThat(context.getBean(LeaseProvider.class)).isInstanceOf(InMemoryLeases.class);
-    assertThat(context.getBeansOfType(LockProvider.class)).hasSize(1);
+    Singleton report = context.getBean(Singleton.class);
+    await()
+        .atMost(JavaProcess.TIMEOUT)
+        .untilAsserted(() -> assertThat(report.statistics().lastSuccess()).isPresent());
     await()
         .atMost(JavaProcess.TIMEOUT)
         .untilAsserted(() -> assertThat(context.getBean(Partitions.class).owned()).hasSize(6));
