@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The schedule of a {@link CalendarRule}. It keeps the current tick, so that it calls the rule once
- * per tick. Only the first call and a step of the clock need a search.
+ * per tick. Only the first call, a failure and a step of the clock need a search.
  */
 final class CalendarSchedule implements Schedule {
 
@@ -66,7 +66,7 @@ final class CalendarSchedule implements Schedule {
   private void advance(Instant now) {
     Tick known = tick;
     boolean farBehind = known != null && known.following().isBefore(now.minus(Tick.LATENESS_MAX));
-    if (now.isBefore(validFrom) || farBehind) {
+    if (failing || now.isBefore(validFrom) || farBehind) {
       known = search(now);
       tick = known;
       validFrom = now;

@@ -83,6 +83,10 @@ public final class Singleton implements AutoCloseable {
   /** The latest run; null before the first start. */
   private volatile @Nullable Run run;
 
+  /** Not a method, so that it also works on a test's spy, which is a copy of this object. */
+  final Supplier<Optional<SingletonStateMachine>> latestRun =
+      () -> Optional.ofNullable(run).map(it -> it.stateMachine);
+
   private Singleton(SingletonAssembly assembly, BooleanSupplier onTaskThread) {
     this.settings = assembly.settings();
     this.provider = assembly.provider();
@@ -161,11 +165,7 @@ public final class Singleton implements AutoCloseable {
    * @since release 6
    */
   public SingletonStatistics statistics() {
-    return new LiveStatistics(counts, job, this::isStarted, this::latestRun);
-  }
-
-  Optional<SingletonStateMachine> latestRun() {
-    return Optional.ofNullable(run).map(it -> it.stateMachine);
+    return new LiveStatistics(counts, job, this::isStarted, latestRun);
   }
 
   /** Returns the local state without blocking. */
@@ -266,7 +266,9 @@ public final class Singleton implements AutoCloseable {
     if (current == null || onTaskThread.getAsBoolean()) {
       return;
     }
-    boolean mayFinish = current.stateMachine.state() == State.RUNNING;
+    TickRun tick = counts.running;
+    boolean mayFinish =
+        current.stateMachine.state() == State.RUNNING && (tick == null || !tick.isStuck());
     Duration limit = settings.ttl().plus(mayFinish ? ShutdownGrace.of(this) : Duration.ZERO);
     boolean interrupted = Thread.interrupted();
     try {

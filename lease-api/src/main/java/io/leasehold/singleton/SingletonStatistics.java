@@ -61,7 +61,8 @@ public interface SingletonStatistics {
 
   /**
    * Returns the next scheduled time, whether or not this node holds the lease. It is empty while
-   * the singleton is not started, and if its calendar has given no further time.
+   * the singleton is not started, and if its calendar has given no further time. A calendar is not
+   * called after the provider has closed.
    *
    * @since release 8
    */

@@ -183,7 +183,8 @@ final class TickLoop {
           single
               ? "the tick of " + unsettled
               : "the tick of " + unsettled + " and all others before " + next;
-      String cause = "it was too late; check for pauses, a slow store and steps of the clock";
+      String cause =
+          "it was too late; check for pauses, a slow store, steps of the clock and a failing calendar";
       if (running != null) {
         cause = "the tick of " + running.time() + " was still running";
         counts.tickFailed = true;

@@ -167,6 +167,22 @@ final class CalendarTest extends JobTestBase {
   }
 
   @Test
+  void functionThatThrowsForOneTickCostsOnlyThatTick() {
+    record(
+        calendar(
+            from -> {
+              if (from.toEpochSecond() == 180) {
+                throw new IllegalStateException("no holidays");
+              }
+              return MINUTELY.apply(from);
+            }));
+    time.advance(ofMinutes(5));
+
+    assertThat(ticks).hasSize(5).doesNotContain("1970-01-01T00:03:00Z");
+    assertThat(log.messages()).hasSize(2).last().asString().contains("skipped", "00:03:00Z");
+  }
+
+  @Test
   void nullEndsTheScheduleAfterItsLastTick() {
     Singleton singleton =
         record(calendar(from -> from.toEpochSecond() < 120 ? MINUTELY.apply(from) : null));

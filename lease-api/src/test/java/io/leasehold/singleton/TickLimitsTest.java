@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalTime;
 import java.time.ZoneOffset;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -97,6 +98,16 @@ final class TickLimitsTest extends JobTestBase {
 
     time.advance(ttl);
     assertThat(singleton.statistics().stuck()).isTrue();
+  }
+
+  @Test
+  void closeDoesNotWaitOutTheGraceOfAStuckRun() {
+    ttl = ofMillis(200);
+    Singleton singleton = start(everyMinute("a").timeout(ttl).shutdownGrace(ofHours(1)));
+    time.advance(ofSeconds(1));
+
+    assertThat(CompletableFuture.runAsync(singleton::close)).succeedsWithin(ofMinutes(1));
+    assertThat(job.last().context.isHeld()).isTrue();
   }
 
   @Test
