@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,6 +22,9 @@ import org.postgresql.Driver;
 
 /** Three processes of the quick start's jar, with {@link FencedReport} and a JDBC driver added. */
 final class FencedShops implements AutoCloseable {
+
+  /** Shorter than the quick start's, so that more ticks fall within a restart. */
+  static final Duration PERIOD = Duration.ofSeconds(10);
 
   private static final List<String> IDS = List.of("n1", "n2", "n3");
   private static final Pattern PAUSED = Pattern.compile("Paused the report of (\\S+Z)");
@@ -46,6 +50,7 @@ final class FencedShops implements AutoCloseable {
             "org.springframework.boot.loader.launch.PropertiesLauncher",
             "--spring.main.sources=" + FencedReport.class.getName(),
             "--leasehold.members=" + String.join(",", members),
+            "--report.cron=*/" + PERIOD.toSeconds() + " * * * * *",
             "--report.url=" + database.url()));
     command.addAll(List.of(options));
   }

@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 import com.example.support.JavaProcess;
 import java.nio.file.Path;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -23,7 +22,6 @@ import org.junit.jupiter.api.io.TempDir;
 final class RollingRestartIT {
 
   private static final int RESTARTS = Integer.getInteger("restarts", 3);
-  private static final Duration PERIOD = Duration.ofSeconds(10);
   private static final Pattern WARNING =
       Pattern.compile(
           "WARN.*Singleton report cancelled its tick of (\\S+), which is not repeated: .*shutdownGrace");
@@ -37,7 +35,7 @@ final class RollingRestartIT {
     /** Counts from the first SIGTERM, because a cluster that is still starting may skip a tick. */
     List<Instant> lost() {
       Instant last = Collections.max(finished);
-      return Stream.iterate(signalled.get(0), last::isAfter, tick -> tick.plus(PERIOD))
+      return Stream.iterate(signalled.get(0), last::isAfter, tick -> tick.plus(FencedShops.PERIOD))
           .filter(tick -> !finished.contains(tick))
           .toList();
     }
