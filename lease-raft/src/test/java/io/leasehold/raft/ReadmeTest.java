@@ -43,6 +43,8 @@ final class ReadmeTest {
       import java.nio.file.Path;
       import java.sql.*;
       import java.time.Duration;
+      import java.time.LocalTime;
+      import java.time.ZoneId;
       import java.util.*;
       import java.util.concurrent.*;
       import java.util.concurrent.atomic.*;
