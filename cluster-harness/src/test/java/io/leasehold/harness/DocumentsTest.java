@@ -6,6 +6,7 @@ import static java.util.stream.Collectors.toSet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.harness.check.Rule;
+import io.leasehold.store.Release;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -139,6 +140,24 @@ final class DocumentsTest {
         .map(page -> docs.relativize(page).toString())
         .filteredOn(page -> !listed.contains(page))
         .containsExactly("README.md");
+  }
+
+  @Test
+  void onlyUpgradePagesNameEarlierReleases() throws IOException {
+    Path docs = TOP.resolve("docs");
+    List<Path> pages =
+        Stream.concat(Stream.of(TOP.resolve("README.md")), MarkdownLinks.pages(docs).stream())
+            .filter(page -> !page.startsWith(docs.resolve("internals")))
+            .filter(page -> !page.getFileName().toString().startsWith("upgrading"))
+            .toList();
+
+    assertThat(pages).contains(docs.resolve("jobs.md"));
+    for (Path page : pages) {
+      // The anchor of a link to an upgrade page may have a number.
+      assertThat(found("(?i)(?<!#from-)\\breleases?[\\s-](\\d+)\\b", Files.readString(page)))
+          .as("releases named in %s", page)
+          .isSubsetOf(String.valueOf(Release.NUMBER));
+    }
   }
 
   @Test
