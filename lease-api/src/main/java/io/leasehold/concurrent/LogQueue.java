@@ -16,6 +16,19 @@ import org.jspecify.annotations.Nullable;
  * Writes log lines in order on a thread of its own, so that a blocked appender blocks no caller.
  * The thread runs while the queue is {@linkplain #open open} or has lines. Thread-safe.
  *
+ * <p>A line has the timestamp of its write, and a thread name that starts with {@code
+ * leasehold-log/}. The caller's MDC, the source location and the message's separate arguments are
+ * lost. A delayed line ends with a note such as {@code (logged 2500 ms late)}.
+ *
+ * <p>A member is {@code DEGRADED} once its log has been blocked for 5 s. A full queue drops
+ * ordinary lines, which {@code leasehold.log.dropped} counts. Once audit lines have filled their
+ * reserve too, the node rejects revocations and administrative changes, over HTTP with 503.
+ *
+ * <p>Waiting lines are lost if the process is killed, exits without closing its provider, or exits
+ * while its log is blocked or slow. Lines that an appender fails to write may not even be counted,
+ * because Logback does not pass such failures on. A request does not wait for its audit line, so in
+ * these cases a change can take effect without a record.
+ *
  * @hidden
  */
 @Internal
