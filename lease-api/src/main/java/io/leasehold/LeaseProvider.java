@@ -15,6 +15,16 @@ import java.util.function.Supplier;
  * <p>The threads that run a provider's handlers, observers and dependent stages have the context
  * class loader and the inheritable thread-locals of the code that built the provider. They inherit
  * nothing from later callers. Remote clients share such threads; see docs/embedding.md.
+ *
+ * <p>Code that runs within a call has the caller's context instead. Examples are a stage that is
+ * already complete, and a recipe's {@code onCancel} actions in {@code stepDown} or {@code close}.
+ * The rule also does not cover Ratis' threads, which can run the watchers and stages of a bare
+ * {@code StoreNode}, or the JDK's, which run the timeouts of a Pekko lease.
+ *
+ * <p>In providers and recipes, inheritable values pass through a chain of threads. If a {@code
+ * childValue} refers to its parent value, that chain grows in memory; give such a job its own
+ * {@code threadFactory}. If the JVM cannot run a new thread for a second, the next threads can lack
+ * the values.
  */
 public interface LeaseProvider extends AutoCloseable {
 
