@@ -54,6 +54,10 @@ import org.jspecify.annotations.Nullable;
  * tasks fail. It briefly holds {@code <name>/present/<id>} when another worker joins with the same
  * owner, so that the group does not mistake that join for a restart after a crash.
  *
+ * <p>A task or process that lasts more than six TTLs before each failure does not count as failing
+ * repeatedly. If the healthy workers' caps add up to less than the partition count, a failing
+ * worker keeps the partitions that they cannot adopt.
+ *
  * @since release 3
  */
 public final class Partitions implements AutoCloseable {

@@ -10,6 +10,10 @@ import java.util.function.Supplier;
  * provider; docs/metrics.md lists the meters. Spring Boot registers them for each such bean that is
  * created at startup.
  *
+ * <p>In a large new group, {@code unassigned} includes other workers' partitions until this worker
+ * has read their owners. While a worker is stopped or not yet started, all its gauges except {@code
+ * stopping} and {@code stuck} are 0.
+ *
  * @since release 3
  */
 public final class PartitionMeters implements AutoCloseable {

@@ -11,6 +11,13 @@ import java.util.function.BooleanSupplier;
  * with any provider; docs/metrics.md lists the meters. Spring Boot registers them for each such
  * bean that is created at startup.
  *
+ * <p>Closing this object removes the meters. Closing only the singleton keeps them, so that a stuck
+ * task stays visible. While a singleton is stopped, closed or not yet started, its gauges are 0,
+ * except for {@code last.success} and those of a task that has not ended yet.
+ *
+ * <p>The gauge {@code waiting} includes the time in which the store is unavailable or the provider
+ * is closed, but not a {@code stepDown} cooldown or the retry interval after a task.
+ *
  * @since release 6
  */
 public final class SingletonMeters implements AutoCloseable {
