@@ -64,7 +64,14 @@ record Part(String name, String command, int maxExitCode) {
           of(
               "comparison",
               "compare.Compare --warm-up 2m --chart bench/results/comparison.png --rows leader-64,leader-256,leader-1,new-names-64,spread-64,spread-256,handover,remote-64,dc-64,dc-1,dc-handover,tls-64"),
+          of(
+              "handover",
+              "compare.Compare --warm-up 1m --chart bench/results/handover.png --rows handover --stores leasehold,jgroups,zookeeper"),
           of("round-trips", "compare.RoundTrips"),
+          of("zones", "compare.RoundTrips --settings zones"),
+          of(
+              "read-write",
+              "compare.Compare --recipes uncontended-read,uncontended-write,read-write-light --warm-up 1m"),
           of("recipes", "compare.Compare --recipes --warm-up 2m"),
           of(
               "in-memory",
