@@ -384,8 +384,12 @@ public final class DataDirectory implements AutoCloseable {
    *     been purged
    */
   void requireLogUpTo(long tableIndex, long snapshotIndex) throws IOException {
-    long last = Math.max(snapshotIndex, LogTail.lastIndex(raftGroup()).orElse(-1));
     long had = Math.max(tableIndex, opened(applied).index());
+    if (had <= snapshotIndex) {
+      // The log must not be read after an installation: Ratis is appending, and renames segments.
+      return;
+    }
+    long last = Math.max(snapshotIndex, LogTail.lastIndex(raftGroup()).orElse(-1));
     if (had > Math.max(0, last)) {
       throw new StoreStartException(
           "data directory %s has lost the end of its log, which had entry %s and %s: %s"

@@ -490,6 +490,22 @@ final class LeaseStateMachineTest {
   }
 
   @Test
+  void installSucceedsWhileRatisRenamesALogSegment() throws IOException {
+    apply(1, open());
+    apply(2, acquire(2, "printer"));
+    snapshot();
+    // Like a segment that is renamed after the listing, a broken link is listed but unreadable.
+    Path segments = directory.raft().resolve(group.getUuid() + "/current");
+    Files.createSymbolicLink(segments.resolve("log_inprogress_3"), segments.resolve("renamed"));
+
+    machine.pause();
+    machine.reinitialize();
+
+    assertThat(listener.calls).endsWith("replaced 2");
+    assertThat(machine.appliedState().leases()).isEqualTo(1);
+  }
+
+  @Test
   void snapshotWithoutNewEntriesReusesTheLastOne() {
     apply(1, open());
 
