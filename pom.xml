@@ -562,7 +562,7 @@
               <configuration>
                 <oldVersion>
                   <file>
-                    <path>${project.basedir}/src/test/api/669351e.jar</path>
+                    <path>${project.basedir}/src/test/api/618e7c3.jar</path>
                   </file>
                 </oldVersion>
               </configuration>

@@ -14,26 +14,31 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** An instance of release 7 (669351e), on the node "old", shares a job with a current one. */
+/** An instance of release 7 or 8, on the node "old", shares a job with a current one. */
+@ParameterizedClass
+@ValueSource(strings = {"669351e", "618e7c3"})
 final class MixedTicksTest {
-
-  private static final PeriodicJob OLD =
-      ReleasedRecipes.load("669351e", PeriodicJob.class, LinkedPeriodicJob.class);
 
   private record Run(String node, long tickSecond) {}
 
   private final VirtualTime time = new VirtualTime();
   private final InMemoryCluster cluster = InMemoryCluster.onVirtualTime(time);
   private final List<Run> runs = new ArrayList<>();
+  private final PeriodicJob old;
+
+  MixedTicksTest(String commit) {
+    old = ReleasedRecipes.load(commit, PeriodicJob.class, LinkedPeriodicJob.class);
+  }
 
   @ParameterizedTest
   @ValueSource(strings = {"io.leasehold.singleton.Singleton", "io.leasehold.time.Ticks"})
   void oldInstanceUsesTheReleasedClass(String name) throws ClassNotFoundException {
-    ClassLoader released = OLD.getClass().getClassLoader();
+    ClassLoader released = old.getClass().getClassLoader();
 
     assertThat(released.loadClass(name).getClassLoader()).isInstanceOf(ReleasedRecipes.class);
   }
@@ -84,7 +89,7 @@ final class MixedTicksTest {
 
     Instance(String node, Duration clockError) {
       this.node = node;
-      PeriodicJob job = node.equals("old") ? OLD : new LinkedPeriodicJob();
+      PeriodicJob job = node.equals("old") ? old : new LinkedPeriodicJob();
       Timer timer = (delay, task) -> time.schedule(delay, () -> runUnlessCrashed(task));
       shutdown =
           job.start(

@@ -15,16 +15,25 @@ import io.leasehold.testing.RecordedClaims;
 import io.leasehold.time.VirtualTime;
 import java.io.IOException;
 import java.io.InputStream;
+import java.time.DayOfWeek;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.time.LocalTime;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.time.ZonedDateTime;
+import java.time.temporal.ChronoUnit;
+import java.time.temporal.TemporalAdjusters;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
 /**
  * Instances of different releases repeat no tick only if they make the same claims. Release 7
- * (669351e) wrote the fixture from {@link #transcript}.
+ * (669351e) wrote its fixture from {@link #transcript}, and release 8 (618e7c3) from {@link
+ * #calendarTranscript}.
  */
 final class ReleasedTicksTest {
 
@@ -35,9 +44,17 @@ final class ReleasedTicksTest {
 
   @Test
   void namesOwnersAndDurationsOfClaimsMatchRelease7() throws IOException {
-    try (InputStream fixture = getClass().getResourceAsStream("ticks-669351e.txt")) {
-      assertThat(transcript())
-          .isEqualTo(new String(fixture.readAllBytes(), UTF_8).lines().toList());
+    assertThat(transcript()).isEqualTo(fixture("ticks-669351e.txt"));
+  }
+
+  @Test
+  void claimsOfCalendarsMatchRelease8() throws IOException {
+    assertThat(calendarTranscript()).isEqualTo(fixture("calendar-618e7c3.txt"));
+  }
+
+  private List<String> fixture(String name) throws IOException {
+    try (InputStream in = getClass().getResourceAsStream(name)) {
+      return new String(in.readAllBytes(), UTF_8).lines().toList();
     }
   }
 
@@ -52,17 +69,52 @@ final class ReleasedTicksTest {
 
   private void recordClaims(Duration period, Duration offset) {
     lines.add("# every %s with the offset %s".formatted(period, offset));
+    recordClaims(START, period.multipliedBy(2), job -> job.every(period, offset));
+  }
+
+  List<String> calendarTranscript() {
+    recordDaily("00:00", "UTC", START);
+    recordDaily("09:15:30.500", "Asia/Kathmandu", START);
+    // Daylight saving time skips 02:30 in March, and repeats it in October.
+    recordDaily("02:30", "Europe/Berlin", Instant.parse("2026-03-28T00:00:00Z"));
+    recordDaily("02:30", "Europe/Berlin", Instant.parse("2026-10-24T00:00:00Z"));
+    recordCalendar("each second", ofSeconds(2), from -> from.withNano(0).plusSeconds(1));
+    recordCalendar(
+        "minutes 0 and 1 of each hour",
+        ofHours(2),
+        from -> from.truncatedTo(ChronoUnit.HOURS).plusMinutes(from.getMinute() == 0 ? 1 : 60));
+    recordCalendar(
+        "Fridays",
+        ofDays(9),
+        from -> from.truncatedTo(ChronoUnit.DAYS).with(TemporalAdjusters.next(DayOfWeek.FRIDAY)));
+    ZonedDateTime last = START.plusSeconds(90).atZone(ZoneOffset.UTC);
+    recordCalendar("one time", ofHours(1), from -> from.isBefore(last) ? last : null);
+    return lines;
+  }
+
+  private void recordDaily(String time, String zone, Instant start) {
+    lines.add("# daily at %s in %s".formatted(time, zone));
+    recordClaims(start, ofDays(3), job -> job.daily(LocalTime.parse(time), ZoneId.of(zone)));
+  }
+
+  private void recordCalendar(String title, Duration length, UnaryOperator<ZonedDateTime> next) {
+    lines.add("# calendar of " + title);
+    recordClaims(START, length, job -> job.calendar(ZoneOffset.UTC, next));
+  }
+
+  private void recordClaims(
+      Instant start, Duration length, UnaryOperator<Singleton.Builder> schedule) {
     VirtualTime time = new VirtualTime();
-    InstantSource clock = () -> START.plusNanos(time.nanos());
+    InstantSource clock = () -> start.plusNanos(time.nanos());
     try (InMemoryCluster cluster = InMemoryCluster.onVirtualTime(time)) {
       LeaseProvider leases = RecordedClaims.on(cluster.node("n1"), clock, lines::add);
       var unused =
-          Singleton.builder(leases, LeaseSettings.of("jobs/report", "a", ofHours(1)))
+          schedule
+              .apply(Singleton.builder(leases, LeaseSettings.of("jobs/report", "a", ofHours(1))))
               .timer(time)
               .clock(clock)
-              .every(period, offset)
               .startAsync(context -> completedStage(null));
-      time.advance(period.multipliedBy(2));
+      time.advance(length);
     }
   }
 }
