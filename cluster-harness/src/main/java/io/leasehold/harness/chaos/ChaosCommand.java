@@ -77,7 +77,7 @@ public final class ChaosCommand implements ExtraCommand {
       description =
           "Comma-separated faults: kill, pause, partition, holder, leader, slow,"
               + " delay, lossy, transfer, wall, drift, fsync, disk, restart, restart-all,"
-              + " power, wipe, heap, log, large-session, client-kill, client-pause,"
+              + " power, wipe, heap, log, locked-log, large-session, client-kill, client-pause,"
               + " client-partition, client-link, and on pods stray and clone; or all, or none"
               + " (default: ${DEFAULT-VALUE}).")
   private List<String> faults;

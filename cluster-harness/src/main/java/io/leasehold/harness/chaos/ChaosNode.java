@@ -1,5 +1,6 @@
 package io.leasehold.harness.chaos;
 
+import io.leasehold.harness.chaos.Network.Undo;
 import io.leasehold.harness.check.history.HistoryEvent.Life.Step;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -21,6 +22,7 @@ final class ChaosNode {
   private static final Duration END_LIMIT = Duration.ofSeconds(6);
 
   private static final Duration RESPONSE_LIMIT = Duration.ofSeconds(2);
+  private static final Duration DUMP_LIMIT = Duration.ofSeconds(5);
   private static final int HEAP_ATTEMPTS = 15;
 
   private final String id;
@@ -35,6 +37,11 @@ final class ChaosNode {
   private boolean shouldRun;
   private boolean ready;
   private boolean calibrated;
+  private boolean logLocked;
+  private boolean threadsSaved;
+
+  /** Whether the latest status request got no response. */
+  private boolean unresponsive;
 
   ChaosNode(NodeLaunch launch) throws IOException {
     this.id = launch.id();
@@ -94,6 +101,9 @@ final class ChaosNode {
   /** Starts a new process once the previous one has exited. Does not wait until it is ready. */
   void start() throws IOException {
     if (worker != null && !worker.endsWithin(END_LIMIT)) {
+      if (!shouldRun) { // Otherwise, an overlapping fault has already restarted the node.
+        saveThreads("has not exited");
+      }
       kill();
       worker.endsWithin(END_LIMIT);
     }
@@ -108,6 +118,9 @@ final class ChaosNode {
     }
     run++;
     calibrated = false;
+    logLocked = false;
+    threadsSaved = false;
+    unresponsive = false;
     ready = false;
     shouldRun = true;
     heapExhausted = false;
@@ -181,6 +194,7 @@ final class ChaosNode {
   }
 
   void kill() throws IOException {
+    saveThreadsIfUnresponsive();
     shouldRun = false;
     ready = false;
     env.log().life(id, run, Step.KILL);
@@ -190,6 +204,7 @@ final class ChaosNode {
 
   /** Pauses the process permanently to stop its writes. Call {@link #killAndWait} afterwards. */
   void freeze() throws IOException {
+    saveThreadsIfUnresponsive();
     shouldRun = false;
     ready = false;
     env.log().life(id, run, Step.KILL);
@@ -241,8 +256,11 @@ final class ChaosNode {
       return List.of();
     }
     try {
-      return List.of(running().ask("status", RESPONSE_LIMIT).split(" "));
+      String response = running().ask("status", RESPONSE_LIMIT);
+      unresponsive = false;
+      return List.of(response.split(" "));
     } catch (IOException e) {
+      unresponsive = true;
       return List.of();
     }
   }
@@ -311,9 +329,69 @@ final class ChaosNode {
     }
     if (attempts == 0) {
       env.log().say("%s has not responded since its heap was exhausted; see %s", id, logFile());
+      saveThreadsIfUnresponsive();
     }
     if (isReady()) {
       env.log().life(id, run, Step.RESUME);
+    }
+  }
+
+  /**
+   * Leaks a hold on the lock of the member's Raft log. The result kills and restarts the process,
+   * because releasing the hold would deliver overdue loss notifications and hide them from S13.
+   */
+  Undo lockLog() throws FaultNotPossibleException {
+    try {
+      String outcome = ask("lock-log", RESPONSE_LIMIT);
+      if (!outcome.equals("true")) {
+        throw new FaultNotPossibleException("cannot lock the log: " + outcome);
+      }
+    } catch (IOException e) {
+      // A slow process executes the request later, so it still needs the restart.
+      env.log().say("%s has not confirmed that its log is locked", id);
+    }
+    logLocked = true;
+    int lockedRun = run;
+    return () -> {
+      if (run == lockedRun && shouldRun) {
+        var unused = status(); // Shows whether the process hangs.
+        if (isAlive()) {
+          kill();
+          start();
+        }
+      }
+    };
+  }
+
+  boolean hasLockedLog() {
+    return logLocked;
+  }
+
+  /** Saves the thread dump of a running process that has not started or does not respond. */
+  void saveThreadsUnlessServing() {
+    if (isRunning() && status().isEmpty()) {
+      saveThreads(isServingCommands() ? "does not respond" : "has not started");
+    }
+  }
+
+  private void saveThreadsIfUnresponsive() {
+    if (unresponsive) {
+      saveThreads("does not respond");
+    }
+  }
+
+  /** Saves a thread dump, once per process, and prints its path or why there is none. */
+  void saveThreads(String symptom) {
+    if (threadsSaved || paused || !isAlive()) {
+      return;
+    }
+    threadsSaved = true;
+    Path file = env.settings().folder().resolve(id + "-" + run + ".threads.txt");
+    try {
+      Files.writeString(file, running().threadDump(DUMP_LIMIT));
+      env.log().say("%s %s; its thread dump is in %s", id, symptom, file);
+    } catch (IOException e) {
+      env.log().say("%s %s; cannot save its thread dump: %s", id, symptom, e);
     }
   }
 

@@ -114,6 +114,7 @@ final class ChaosRun implements AutoCloseable {
         log.mark(Mark.What.END);
       } catch (IOException e) {
         if (!isAborted()) {
+          cluster.nodes().forEach(ChaosNode::saveThreadsUnlessServing);
           throw e;
         }
         cluster.close(); // Stops all writers before their histories are merged.
@@ -225,7 +226,12 @@ final class ChaosRun implements AutoCloseable {
 
   private void injectFaults(RunLog log, FaultRunner faults) throws IOException {
     FaultPlan plan =
-        FaultPlan.of(settings.seed(), settings.duration(), settings.kinds(), settings.nodes());
+        FaultPlan.of(
+            settings.seed(),
+            settings.duration(),
+            settings.kinds(),
+            settings.nodes(),
+            settings.ttl());
     long begin = log.now();
     if (settings.autoReplace()) {
       ReplacementWatch wipes = new ReplacementWatch(cluster.members(), replacements, log);
@@ -293,6 +299,7 @@ final class ChaosRun implements AutoCloseable {
             settings.duration(),
             settings.kinds(),
             settings.nodes(),
+            settings.ttl(),
             settings.network() == NetworkKind.PODS);
     SerialFaults serial = new SerialFaults(plan, faults, cluster, log);
     long deadline = begin + end.toNanos();
@@ -412,6 +419,7 @@ final class ChaosRun implements AutoCloseable {
     for (ChaosNode node : nodes) {
       if (!node.endsWithin(Duration.ofSeconds(10))) {
         log.say("%s did not exit within 10 s", node.id());
+        node.saveThreads("has not exited");
       }
     }
   }

@@ -32,7 +32,8 @@ enum FaultKind {
   CLIENT_PARTITION("a remote client is partitioned from all members"),
   CLIENT_LINK("a remote client is partitioned from the member it is connected to"),
   STRAY("a second process with a member's id runs elsewhere, with an empty data directory"),
-  CLONE("a second process with a member's id runs elsewhere, with an old copy of its data");
+  CLONE("a second process with a member's id runs elsewhere, with an old copy of its data"),
+  LOCKED_LOG("a hold on the lock of a node's Raft log leaks, until the node is restarted");
 
   private final String meaning;
 

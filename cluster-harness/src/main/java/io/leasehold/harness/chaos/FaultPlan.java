@@ -1,7 +1,9 @@
 package io.leasehold.harness.chaos;
 
+import io.leasehold.harness.check.history.SteadyLeases;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
@@ -97,15 +99,15 @@ record FaultPlan(List<Planned> faults, Duration end) {
    * Client faults fall within the bursts of member faults, so they change neither those nor the
    * fault-free periods between them.
    */
-  static FaultPlan of(long seed, Duration duration, Set<FaultKind> kinds, int nodes) {
+  static FaultPlan of(long seed, Duration duration, Set<FaultKind> kinds, int nodes, Duration ttl) {
     List<FaultKind> planned = kinds.stream().filter(FaultKind::isPlanned).sorted().toList();
     List<FaultKind> ofMembers = planned.stream().filter(kind -> !kind.targetsClient()).toList();
     List<FaultKind> ofClients = planned.stream().filter(FaultKind::targetsClient).toList();
     Generator clients =
-        new Generator(new Random(seed).nextLong(), duration, ofClients, Integer.MAX_VALUE);
+        new Generator(new Random(seed).nextLong(), duration, ofClients, Integer.MAX_VALUE, ttl);
     return ofMembers.isEmpty()
         ? clients.plan()
-        : clients.addTo(new Generator(seed, duration, ofMembers, nodes).plan());
+        : clients.addTo(new Generator(seed, duration, ofMembers, nodes, ttl).plan());
   }
 
   /**
@@ -117,14 +119,14 @@ record FaultPlan(List<Planned> faults, Duration end) {
    *     to an old address when the leader stops
    */
   static List<Planned> serial(
-      long seed, Duration duration, Set<FaultKind> kinds, int nodes, boolean moves) {
+      long seed, Duration duration, Set<FaultKind> kinds, int nodes, Duration ttl, boolean moves) {
     List<FaultKind> single =
         kinds.stream()
             .filter(FaultKind::isPlanned)
             .filter(kind -> kind != FaultKind.RESTART_ALL)
             .sorted()
             .toList();
-    return new Generator(seed, duration, single, nodes).serial(moves);
+    return new Generator(seed, duration, single, nodes, ttl).serial(moves);
   }
 
   /** The faults that begin at or after the given time, grouped by burst. */
@@ -163,14 +165,16 @@ record FaultPlan(List<Planned> faults, Duration end) {
     private final Duration duration;
     private final List<FaultKind> kinds;
     private final int nodes;
+    private final Duration ttl;
     private final List<FaultKind> deck = new ArrayList<>();
 
-    Generator(long seed, Duration duration, List<FaultKind> kinds, int nodes) {
+    Generator(long seed, Duration duration, List<FaultKind> kinds, int nodes, Duration ttl) {
       this.random = new Random(seed);
       this.aim = new Random(~seed);
       this.duration = duration;
       this.kinds = kinds;
       this.nodes = nodes;
+      this.ttl = ttl;
     }
 
     FaultPlan plan() {
@@ -286,6 +290,14 @@ record FaultPlan(List<Planned> faults, Duration end) {
               }
               // Some outlast the TTL of the steady leases.
               yield millis(5_000, 12_000);
+            }
+            case LOCKED_LOG -> {
+              if (random.nextBoolean()) {
+                parameters.put(AT, LEADER);
+              }
+              // A client may block only once a request times out. Its leases must then expire, and
+              // S13 counts a loss as unreported only if the process runs on for 9 s.
+              yield Collections.max(List.of(ttl, SteadyLeases.TTL)).plusSeconds(20);
             }
             // The process runs on beside later faults; see Duplicates.
             case STRAY, CLONE -> Duration.ZERO;

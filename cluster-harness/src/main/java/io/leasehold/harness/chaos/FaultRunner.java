@@ -191,6 +191,7 @@ final class FaultRunner {
           FSYNC,
           DISK,
           LOG,
+          LOCKED_LOG,
           LARGE_SESSION,
           STRAY,
           CLONE ->
@@ -220,7 +221,8 @@ final class FaultRunner {
           DISK,
           RESTART_ALL,
           HEAP,
-          LOG ->
+          LOG,
+          LOCKED_LOG ->
           true;
     };
   }
@@ -306,6 +308,7 @@ final class FaultRunner {
         Path blocker = Files.writeString(victim.logBlocker(), "");
         yield () -> Files.deleteIfExists(blocker);
       }
+      case LOCKED_LOG -> victim.lockLog();
       default -> throw new IllegalStateException(fault.kind() + " is done to processes");
     };
   }
@@ -357,6 +360,7 @@ final class FaultRunner {
       case WALL, FSYNC -> "a preloaded library";
       case DISK -> "a small ext4, filled";
       case LOG -> "a standard error stream that blocks";
+      case LOCKED_LOG -> "a read hold that is never released, then a signal";
       case DRIFT -> "libfaketime";
       case KILL, PAUSE, RESTART, RESTART_ALL, CLIENT_KILL, CLIENT_PAUSE -> "signals";
       case WIPE -> "a signal, then deletion of the data directory";

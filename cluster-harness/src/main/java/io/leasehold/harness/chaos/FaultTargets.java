@@ -55,6 +55,7 @@ final class FaultTargets {
                           && !hasActiveFault.test(node));
       case PAUSE, RESTART, HEAP, CLIENT_PAUSE, CLIENT_PARTITION, CLIENT_LINK ->
           chosenOr(chosen, ChaosNode::isReady);
+      case LOCKED_LOG -> chosenOr(chosen, node -> node.isReady() && !node.hasLockedLog());
       // Without a leader, use the planned node, which may become the next leader.
       case LEADER -> List.of(members.stream().filter(ChaosNode::leads).findFirst().orElse(chosen));
       // Any node counts as a holder, since all hold leases nearly all the time. Prefer a follower,

@@ -25,6 +25,7 @@ record ProgramCommand(List<String> words) {
   /** The command of a member or remote client, which caches addresses for the given time. */
   static ProgramCommand node(Duration addressCache) {
     List<String> words = new ArrayList<>(ofThisProcess(WorkloadMain.class, 256).words());
+    words.add(1, "-XX:+PrintConcurrentLocks"); // Thread dumps then name the locks' owners.
     if (!addressCache.equals(DEFAULT_ADDRESS_CACHE)) {
       words.add(1, "-Dsun.net.inetaddr.ttl=" + addressCache.toSeconds());
     }

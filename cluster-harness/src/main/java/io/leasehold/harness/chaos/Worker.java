@@ -28,6 +28,7 @@ final class Worker {
   private final LongSupplier clock;
   private final CompletableFuture<Long> ended;
   private volatile Optional<Hello> hello = Optional.empty();
+  private volatile Optional<ThreadDump> dump = Optional.empty();
 
   private Worker(Process process, LongSupplier clock) {
     this.process = process;
@@ -66,11 +67,17 @@ final class Worker {
           } else {
             response(word).complete(rest);
           }
+        } else {
+          addToDump(line);
         }
       }
     } catch (IOException e) {
       // The process has exited; pending requests get no response.
     }
+  }
+
+  private void addToDump(String line) {
+    dump.ifPresent(requested -> requested.add(line));
   }
 
   private void greet(String[] words) {
@@ -169,6 +176,28 @@ final class Worker {
       Shell.run("kill", "-" + name, await("hello", Duration.ofSeconds(10)));
     } catch (IOException e) {
       throwUnlessExited(e);
+    }
+  }
+
+  /**
+   * Returns the JVM's thread dump. It uses SIGQUIT, which needs neither free heap nor a thread of
+   * the program.
+   */
+  String threadDump(Duration limit) throws IOException {
+    if (!hasSent("hello")) {
+      throw new IOException("the JVM has not reported its PID");
+    }
+    ThreadDump requested = new ThreadDump();
+    dump = Optional.of(requested);
+    try {
+      signal("QUIT");
+      String text = requested.await(limit);
+      if (text.isEmpty()) {
+        throw new IOException("no response to SIGQUIT within " + limit.toMillis() + " ms");
+      }
+      return text;
+    } finally {
+      dump = Optional.empty();
     }
   }
 

@@ -5,6 +5,7 @@ import io.leasehold.concurrent.LogQueue;
 import io.leasehold.raft.RaftLeases;
 import io.leasehold.store.Member;
 import io.leasehold.store.StoreStatus;
+import java.io.IOException;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -61,6 +62,7 @@ final class MemberRole implements Role {
                         responses.println("@transfer " + (failure == null ? done : failure)));
       }
       case "committed" -> responses.println("@committed " + isAdditionCommitted());
+      case "lock-log" -> responses.println("@lock-log " + lockLog());
       case "block" -> responses.println("@block " + large.block());
       case "grow" -> responses.println("@grow " + large.grow());
       case "unblock" -> large.unblock();
@@ -74,6 +76,15 @@ final class MemberRole implements Role {
       }
     }
     return true;
+  }
+
+  private String lockLog() {
+    try {
+      LeakedLogLock.plant(leases);
+      return "true";
+    } catch (ReflectiveOperationException | IOException | RuntimeException e) {
+      return e.toString();
+    }
   }
 
   /**
