@@ -45,6 +45,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -83,7 +84,12 @@ public final class RaftLeases implements LeaseProvider {
     this(
         store,
         new ClientProvider(
-            new LocalTransport(store), runtime, newSessionIds, settings, meters, closedLast),
+            new LocalTransport(store, runtime, settings.requestTimeout()),
+            runtime,
+            newSessionIds,
+            settings,
+            meters,
+            closedLast),
         Optional.empty());
   }
 
@@ -507,17 +513,22 @@ public final class RaftLeases implements LeaseProvider {
               config.clientSettings(),
               random);
       assembly.closeFirst(holds);
+      LocalTransport transport =
+          new LocalTransport(
+              store,
+              runtime,
+              Collections.max(
+                  List.of(config.clientSettings().requestTimeout(), config.store().readTimeout())));
       ClientProvider provider =
           assembly.startProvider(
-              new LocalTransport(store),
+              transport,
               runtime,
               RandomSessionIds.create(random),
               config.clientSettings(),
               metrics,
               shutdownHook);
       ReleasesFile record = internals.releasesFile();
-      PendingReleases pending =
-          PendingReleases.start(runtime, new LocalTransport(store), record.read());
+      PendingReleases pending = PendingReleases.start(runtime, transport, record.read());
       assembly.closeFirst(() -> record.save(pending.with(provider.client().unfinishedBatches())));
       SystemClocks.detectSuspends(timer, provider.client()::distrustClock)
           .ifPresent(assembly::closeFirst);

@@ -35,10 +35,11 @@ final class AsynchronousTransportTest {
 
   private final VirtualTime time = new VirtualTime();
   private final Executor later = task -> time.schedule(Duration.ZERO, task);
-  private final Transport local = new LocalTransport(new ManualStore(time));
   private final Deque<Runnable> responses = new ArrayDeque<>();
   private final List<Throwable> errors = new ArrayList<>();
   private final ClientRuntime runtime = new ClientRuntime(time, time, later, later, errors::add);
+  private final Transport local =
+      new LocalTransport(new ManualStore(time), runtime, Duration.ofMinutes(1));
 
   @Test
   void watchReportsAChangeMadeWhileItsPageWasInTransitExactlyOnce() {
@@ -58,6 +59,7 @@ final class AsynchronousTransportTest {
     List.of("b", "c").forEach(acquire);
     List<String> events = new ArrayList<>();
     client.inspector().watchAll(event -> events.add(event.kind() + " " + event.name()));
+    time.runDue();
 
     // Lease "a" is too late for the first page; "d" will be on the second.
     List.of("a", "d").forEach(acquire);

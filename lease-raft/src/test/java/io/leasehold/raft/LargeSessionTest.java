@@ -150,10 +150,18 @@ final class LargeSessionTest {
   void changesDuringAPagedWatchAreReportedOnceAndAfterTheState() {
     List<Lease> held = hold(HELD);
     List<LeaseEvent> seen = new ArrayList<>();
-    var unused = fixture.holder.inspector().watchAll(seen::add);
-
-    held.get(1).release(); // on the first page, which has been read
-    held.get(999).release(); // on the last page
+    var unused =
+        fixture
+            .holder
+            .inspector()
+            .watchAll(
+                event -> {
+                  if (seen.isEmpty()) {
+                    held.get(1).release(); // on the first page, which has been read
+                    held.get(999).release(); // on the last page
+                  }
+                  seen.add(event);
+                });
     fixture.advance(ClientFixture.PAST_LINGER);
 
     assertThat(seen).hasSize(HELD).extracting(LeaseEvent::name).doesNotContain("held-999");

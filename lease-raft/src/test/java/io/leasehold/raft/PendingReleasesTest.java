@@ -147,7 +147,9 @@ final class PendingReleasesTest {
     Executor later = task -> fixture.time.schedule(Duration.ZERO, task);
     ClientRuntime runtime =
         new ClientRuntime(fixture.time, fixture.time, later, later, store::abort);
-    PendingReleases pending = PendingReleases.start(runtime, new LocalTransport(store), record);
+    PendingReleases pending =
+        PendingReleases.start(
+            runtime, new LocalTransport(store, runtime, Duration.ofMinutes(1)), record);
     fixture.settle();
     return pending;
   }

@@ -59,8 +59,8 @@ public final class SnapshotFiles implements StateMachineStorage {
   private volatile @Nullable Snapshot latest;
   private volatile long replacements;
 
-  @GuardedBy("this")
-  private boolean isBeingReplaced;
+  /** Read without the monitor, which is held during disk access. */
+  private volatile boolean isBeingReplaced;
 
   @GuardedBy("this")
   private boolean isBeingInstalled;
@@ -173,7 +173,7 @@ public final class SnapshotFiles implements StateMachineStorage {
   }
 
   /** Whether an installation is in progress, which includes reopening the table. */
-  synchronized boolean isBeingReplaced() {
+  boolean isBeingReplaced() {
     return isBeingReplaced;
   }
 

@@ -259,7 +259,7 @@ public final class MemberWatch {
    * Returns warnings by member name.
    *
    * @param lead empty unless this node is the leader
-   * @param lastIndex the last entry of the local log
+   * @param lastIndex the last flushed entry of the local log
    */
   Map<String, String> warnings(Optional<LeaderView> lead, long lastIndex) {
     Map<String, String> warnings = new TreeMap<>();

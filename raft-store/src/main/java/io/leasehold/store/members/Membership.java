@@ -32,6 +32,7 @@ import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
@@ -78,8 +79,8 @@ public final class Membership implements AutoCloseable {
     /** Empty unless this node is the leader. */
     Optional<LeaderView> lead();
 
-    /** Returns the last log index, flushed or not; -1 if the log is empty. */
-    long lastIndex();
+    /** Requests a membership change from this node, without blocking. Has no timeout. */
+    CompletableFuture<RaftClientReply> configure(SetConfigurationRequest request);
 
     /** Returns the last log index that is on disk. Takes no lock. */
     long flushedIndex();
@@ -471,7 +472,7 @@ public final class Membership implements AutoCloseable {
 
   /** Returns health warnings about other members, by name. */
   public Map<String, String> warnings() {
-    return local.isBound() ? watch.warnings(local.lead(), local.lastIndex()) : Map.of();
+    return local.isBound() ? watch.warnings(local.lead(), local.flushedIndex()) : Map.of();
   }
 
   /** Returns a warning if this member has too many unapplied entries. */

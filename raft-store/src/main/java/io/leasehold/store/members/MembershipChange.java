@@ -5,14 +5,15 @@ import io.leasehold.store.Member;
 import io.leasehold.store.ProposeException;
 import io.leasehold.store.directory.PeerIdentity;
 import io.leasehold.store.directory.Peers;
+import io.leasehold.time.DurationText;
 import io.leasehold.time.Ticker;
 import io.leasehold.time.Timer;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -58,6 +59,7 @@ public final class MembershipChange {
   private final JoinCheck joinCheck;
   private final Function<Member, CompletableFuture<Void>> serving;
   private final Ticker ticker;
+  private final Timer timer;
   private final Delay pause;
 
   /**
@@ -79,6 +81,7 @@ public final class MembershipChange {
     this.joinCheck = joinCheck;
     this.serving = serving;
     this.ticker = ticker;
+    this.timer = timer;
     this.pause = new Delay(timer, PAUSE);
   }
 
@@ -397,15 +400,17 @@ public final class MembershipChange {
     return roster
         .link(leader.get())
         .map(link -> link.askToConfigure(request, LIMIT))
-        .orElseGet(() -> here(self.getRaftServer(), request));
+        .orElseGet(() -> here(request));
   }
 
-  private static CompletableFuture<RaftClientReply> here(
-      RaftServer server, SetConfigurationRequest request) {
-    try {
-      return server.setConfigurationAsync(request);
-    } catch (IOException | RuntimeException e) {
-      return CompletableFuture.failedFuture(e);
-    }
+  private CompletableFuture<RaftClientReply> here(SetConfigurationRequest request) {
+    CompletableFuture<RaftClientReply> reply = local.configure(request);
+    Timer.Cancellable limit =
+        timer.schedule(
+            LIMIT,
+            () ->
+                reply.completeExceptionally(
+                    new TimeoutException("no response within " + DurationText.of(LIMIT))));
+    return reply.whenComplete((answer, failure) -> limit.cancel());
   }
 }

@@ -11,6 +11,7 @@ import io.leasehold.store.workaround.AppendCompletions;
 import io.leasehold.store.workaround.AtomicAppends;
 import io.leasehold.store.workaround.AtomicElections;
 import io.leasehold.store.workaround.ConfigurationHistory;
+import io.leasehold.store.workaround.LastLogEntry;
 import io.leasehold.store.workaround.RatisInternals;
 import io.leasehold.store.workaround.RoleSnapshot;
 import io.leasehold.store.workaround.RoleThreads;
@@ -30,11 +31,11 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
 import org.apache.ratis.protocol.ClientId;
-import org.apache.ratis.protocol.RaftClientAsynchronousProtocol;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftConfiguration;
@@ -57,8 +58,7 @@ public final class LocalServer
         LogProgress,
         Membership.Server,
         ReportedRole.Server,
-        Watchdog.Server,
-        RaftClientAsynchronousProtocol {
+        Watchdog.Server {
 
   private static final QueuedLogger LOG = QueuedLogger.of(LocalServer.class);
 
@@ -68,6 +68,8 @@ public final class LocalServer
   private static final Duration RESPONDED_WITHIN = Duration.ofSeconds(5);
 
   private final Function<String, RaftPeerId> peers;
+  private final ProposalThread proposals;
+  private final LastLogEntry lastEntry = new LastLogEntry();
   private final RoleThreads roleThreads = new RoleThreads(this);
   private volatile RaftServer.@Nullable Division division;
   private volatile @Nullable ExecutorService appendCompletions;
@@ -77,7 +79,8 @@ public final class LocalServer
   /**
    * @param peers maps member names to peer ids
    */
-  public LocalServer(Function<String, RaftPeerId> peers) {
+  public LocalServer(Function<String, RaftPeerId> peers, ProposalThread proposals) {
+    this.proposals = proposals;
     this.peers = peers;
   }
 
@@ -352,10 +355,24 @@ public final class LocalServer
     };
   }
 
+  /** Submits a request on the {@link ProposalThread}. */
+  CompletableFuture<RaftClientReply> submit(RaftClientRequest request) {
+    return proposals.submit(() -> RatisInternals.submit(division(), request));
+  }
+
+  /** Whether {@link #submit} rejects requests, because an earlier one is blocked. */
+  boolean rejectsProposals() {
+    return proposals.isBlocked();
+  }
+
+  /** Whether a call is blocked, or the log was locked at its latest read. Takes no lock. */
+  public boolean isBlocked() {
+    return proposals.isBlocked() || lastEntry.wasLocked();
+  }
+
   @Override
-  public CompletableFuture<RaftClientReply> submitClientRequestAsync(RaftClientRequest request)
-      throws IOException {
-    return RatisInternals.submit(division(), request);
+  public CompletableFuture<RaftClientReply> configure(SetConfigurationRequest request) {
+    return proposals.submit(() -> division().getRaftServer().setConfigurationAsync(request));
   }
 
   /**
@@ -396,13 +413,10 @@ public final class LocalServer
   @Override
   public CompletableFuture<Boolean> transfer(@Nullable String to, Duration limit) {
     RaftServer.Division from = division();
-    try {
-      return from.getRaftServer()
-          .transferLeadershipAsync(toTransfer(from.getId(), to, limit))
-          .handle((answer, failure) -> failure == null && answer.isSuccess());
-    } catch (IOException | RuntimeException e) {
-      return CompletableFuture.completedFuture(false);
-    }
+    return proposals
+        .submit(
+            () -> from.getRaftServer().transferLeadershipAsync(toTransfer(from.getId(), to, limit)))
+        .handle((answer, failure) -> failure == null && answer.isSuccess());
   }
 
   /** Builds a transfer request; a null {@code to} names no successor. */
@@ -431,7 +445,7 @@ public final class LocalServer
   public @Nullable TermIndex lastEntry() {
     RaftServer.Division self = division();
     try {
-      return self.getRaftLog().getLastEntryTermIndex();
+      return lastEntry.read(self.getRaftLog());
     } catch (IllegalStateException e) {
       LOG.debug(LOG_CLOSED, e);
       return null;

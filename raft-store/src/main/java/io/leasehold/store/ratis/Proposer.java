@@ -12,7 +12,6 @@ import io.leasehold.store.directory.PeerIdentity;
 import io.leasehold.store.members.MemberLink;
 import io.leasehold.store.members.Roster;
 import io.leasehold.store.ratis.AttemptTargets.Target;
-import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -20,7 +19,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.Message;
-import org.apache.ratis.protocol.RaftClientAsynchronousProtocol;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroupId;
@@ -31,7 +29,8 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 
 /**
- * Makes single attempts to commit a batch, locally on the leader or by forwarding. Thread-safe.
+ * Makes single attempts to commit a batch, locally on the leader or by forwarding. Thread-safe;
+ * never waits for the local server.
  *
  * <p>If the leader is unknown or unresponsive, another member is first asked whether it leads. A
  * rejected query has no effect, whereas a rejected batch may have been appended by a leader that
@@ -41,7 +40,7 @@ public final class Proposer {
 
   private final String node;
   private final Supplier<RaftGroupId> group;
-  private final RaftClientAsynchronousProtocol server;
+  private final LocalServer server;
   private final Supplier<Optional<String>> knownLeader;
   private final Roster roster;
   private final BatchCodec batches;
@@ -50,15 +49,10 @@ public final class Proposer {
   private final AtomicLong callIds = new AtomicLong();
   private final AttemptTargets targets;
 
-  /**
-   * @param server the local server
-   * @param knownLeader the leader according to that server
-   */
   public Proposer(
       String node,
       Supplier<RaftGroupId> group,
-      RaftClientAsynchronousProtocol server,
-      Supplier<Optional<String>> knownLeader,
+      LocalServer server,
       Roster roster,
       BatchCodec batches,
       ForwardedProposals forwarded) {
@@ -66,7 +60,9 @@ public final class Proposer {
     this.node = node;
     this.group = group;
     this.server = server;
-    this.knownLeader = knownLeader;
+    // A blocked leader cannot learn of its successor, so the other members must be asked.
+    this.knownLeader =
+        () -> server.leader().filter(id -> !id.equals(node) || !server.rejectsProposals());
     this.roster = roster;
     this.batches = batches;
     this.targets = new AttemptTargets(knownLeader, roster::others);
@@ -139,21 +135,18 @@ public final class Proposer {
   }
 
   private CompletableFuture<List<BatchReply>> submit(ProposedMessage message) {
-    CompletableFuture<RaftClientReply> reply;
-    try {
-      reply = server.submitClientRequestAsync(request(node, message, false));
-    } catch (IOException | RuntimeException e) {
-      reply = CompletableFuture.failedFuture(e);
-    }
-    return reply.handle(
-        (answer, failure) -> {
-          if (failure != null) {
-            throw exception(Futures.unwrap(failure), message.mayBeInLog());
-          }
-          return answer.isSuccess() && !message.replies().isEmpty()
-              ? message.replies()
-              : result(answer, message.mayBeInLog());
-        });
+    return server
+        .submit(request(node, message, false))
+        .handle(
+            (answer, failure) -> {
+              if (failure != null) {
+                targets.suggest(Optional.empty()); // A peer may still have named this member.
+                throw exception(Futures.unwrap(failure), message.mayBeInLog());
+              }
+              return answer.isSuccess() && !message.replies().isEmpty()
+                  ? message.replies()
+                  : result(answer, message.mayBeInLog());
+            });
   }
 
   /** Discards leader hints and fails requests pending at members other than the new leader. */

@@ -156,6 +156,13 @@ final class Operations implements MembershipChange.Leading {
     return roster
         .link(leader)
         .map(link -> link.askToTransfer(local.toTransfer(roster.peer(leader), to, limit)))
-        .orElseGet(() -> local.transfer(to, limit));
+        .orElseGet(() -> transferHere(to, limit));
+  }
+
+  /** Ratis' own timeout starts only once the request has the server's monitor. */
+  private CompletableFuture<Boolean> transferHere(String to, Duration limit) {
+    CompletableFuture<Boolean> done = local.transfer(to, limit);
+    Timer.Cancellable timeout = timer.schedule(limit, () -> done.complete(false));
+    return done.whenComplete((result, failure) -> timeout.cancel());
   }
 }

@@ -21,10 +21,16 @@ record ReplicaBackup(
     DataDirectory directory,
     LeaseStateMachine stateMachine,
     LocalServer local,
+    BlockedServerWarning blocked,
     Clock wallClock,
     ThreadContext context) {
 
   CompletionStage<Long> write(Path file, boolean confirmed) {
+    Optional<String> obstacle = blocked.warning();
+    if (!confirmed && obstacle.isPresent()) { // An unconfirmed backup reads the log.
+      throw new ProposeException(
+          "no backup was written to %s: %s".formatted(file, obstacle.get()), true, null);
+    }
     return CompletableFuture.supplyAsync(
         () -> backupNow(file, confirmed),
         task -> context.named("leasehold-" + config.nodeId() + "-backup", task).start());

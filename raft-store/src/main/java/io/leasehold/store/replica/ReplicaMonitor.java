@@ -4,6 +4,7 @@ import io.leasehold.store.directory.DataDirectory;
 import io.leasehold.store.members.Membership;
 import io.leasehold.store.ratis.LeaseStateMachine;
 import io.leasehold.store.ratis.LocalServer;
+import io.leasehold.store.ratis.ProposalThread;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -20,6 +21,7 @@ final class ReplicaMonitor {
   static final Duration TICK = Duration.ofMillis(200);
 
   private final DataDirectory directory;
+  private final ProposalThread proposals;
   private final LocalServer local;
   private final LeaseStateMachine stateMachine;
   private final Membership membership;
@@ -32,12 +34,15 @@ final class ReplicaMonitor {
   /** Completes once the peers have had time to report why the server stopped. */
   private @Nullable CompletableFuture<Void> pollAfterStop;
 
+  private CompletableFuture<?> fileCheck = CompletableFuture.completedFuture(null);
+
   /**
    * @param alwaysChecks run at every tick
    * @param serverChecks run while the Raft server is alive
    */
   ReplicaMonitor(
       DataDirectory directory,
+      ProposalThread proposals,
       LocalServer local,
       LeaseStateMachine stateMachine,
       Membership membership,
@@ -47,6 +52,7 @@ final class ReplicaMonitor {
       List<Runnable> serverChecks,
       BooleanSupplier closed) {
     this.directory = directory;
+    this.proposals = proposals;
     this.local = local;
     this.stateMachine = stateMachine;
     this.membership = membership;
@@ -90,6 +96,18 @@ final class ReplicaMonitor {
   private void checkDataDirectory() {
     // Cap the saved index, since a leader may apply entries that only its followers have flushed.
     directory.noteApplied(Math.min(stateMachine.appliedIndex(), local.flushedIndex()));
+    if (fileCheck.isDone()) {
+      fileCheck =
+          proposals.submit(
+              () -> {
+                checkFiles();
+                return CompletableFuture.completedFuture(null);
+              });
+    }
+  }
+
+  /** Runs on the proposal thread, so that a stalled disk does not stop the timer. */
+  private void checkFiles() {
     try {
       if (directory.isVoteLost(local::term)) {
         throw new IOException("the vote file is empty, possibly because the disk is full");

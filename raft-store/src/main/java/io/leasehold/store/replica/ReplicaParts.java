@@ -48,6 +48,7 @@ import io.leasehold.store.ratis.ForwardedProposals;
 import io.leasehold.store.ratis.KnownGroup;
 import io.leasehold.store.ratis.LeaseStateMachine;
 import io.leasehold.store.ratis.LocalServer;
+import io.leasehold.store.ratis.ProposalThread;
 import io.leasehold.store.ratis.Proposer;
 import io.leasehold.store.ratis.RatisSettings;
 import io.leasehold.store.rocks.TableReader;
@@ -101,6 +102,7 @@ final class ReplicaParts {
   private final EventLoops eventLoops = new EventLoops();
   private final RatisThreads ratisThreads;
   final NodeTimer timer;
+  private final ProposalThread proposals;
   final MemberCalls memberCalls;
   private final Roster roster;
   private final Routes routes;
@@ -155,6 +157,9 @@ final class ReplicaParts {
     this.routes = new Routes(ticker);
     this.timer = new NodeTimer("leasehold-" + config.nodeId(), supervisor::abort);
     opened.push(timer::close);
+    this.proposals = new ProposalThread(config.nodeId(), ticker, supervisor::abort);
+    proposals.start();
+    opened.push(proposals::close);
     SnapshotSchedule snapshotSchedule =
         new SnapshotSchedule(config.snapshotLogBytes(), SNAPSHOT_INTERVAL, ticker);
     RaftPeerId self = directory.identity().peer();
@@ -181,7 +186,7 @@ final class ReplicaParts {
     this.roster = new Roster(config, self, directory.identity()::addressOf, connect);
     opened.push(roster::close);
     this.successors = new Successors(roster, timer);
-    this.local = new LocalServer(roster::peer);
+    this.local = new LocalServer(roster::peer, proposals);
     directory.logEvents().useTerm(local::term);
     this.ratisThreads = new RatisThreads(local);
     PauseDetector pauses = new PauseDetector(config.nodeId(), ticker);
@@ -215,13 +220,7 @@ final class ReplicaParts {
     ForwardedProposals forwarded = new ForwardedProposals(ticker);
     this.proposer =
         new Proposer(
-            config.nodeId(),
-            directory.identity()::groupId,
-            local,
-            local::leader,
-            roster,
-            batches,
-            forwarded);
+            config.nodeId(), directory.identity()::groupId, local, roster, batches, forwarded);
     this.operations = new Operations(config, local, roster, proposer, ticker, timer);
     this.memberCalls = new MemberCalls(channels, membership::clientAddress);
     this.accounts =
@@ -323,6 +322,7 @@ final class ReplicaParts {
         new PeerNetwork(
             config.nodeId(), local, roster, channels, membership.polls(), timers, appenders);
     Reconnector reconnector = network.reconnector(local, ticker, timer);
+    BlockedServerWarning blocked = new BlockedServerWarning(config.nodeId(), local::isBlocked);
     this.report =
         new ReplicaReport(
             config,
@@ -334,6 +334,7 @@ final class ReplicaParts {
             routes,
             reconnector,
             diskStalls,
+            blocked,
             slowLeader,
             syncTimes,
             tls,
@@ -368,6 +369,7 @@ final class ReplicaParts {
     this.monitor =
         new ReplicaMonitor(
             directory,
+            proposals,
             local,
             stateMachine,
             membership,
@@ -376,12 +378,14 @@ final class ReplicaParts {
             List.of(
                 () -> pauses.tick(leasesInUse()),
                 () -> tls.ifPresent(MemberTls::tick),
+                proposals::tick,
                 expiry::tick),
             List.of(
                 watchdog::tick,
                 new ReplicationCheck(node, local, roster, appenders::replicatesTo)::tick,
                 diskStalls::tick,
                 fitness::tick,
+                blocked::tick,
                 slowLeader::tick,
                 corruptionStepDown::tick,
                 this::watchMembers,
@@ -464,7 +468,13 @@ final class ReplicaParts {
 
   ReplicaBackup newBackups(Clock wallClock) {
     return new ReplicaBackup(
-        config, directory, stateMachine, local, wallClock, ThreadContext.capture());
+        config,
+        directory,
+        stateMachine,
+        local,
+        report.blocked(),
+        wallClock,
+        ThreadContext.capture());
   }
 
   ClientBackend newClientBackend(LeaseStore store) {
@@ -477,6 +487,7 @@ final class ReplicaParts {
         directory,
         supervisor,
         timer,
+        proposals,
         local,
         stateMachine,
         roster,

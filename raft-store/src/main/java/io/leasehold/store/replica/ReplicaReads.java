@@ -63,13 +63,17 @@ final class ReplicaReads {
   }
 
   /**
-   * See {@link io.leasehold.store.LeaseStore#digestAt}. The view is opened on the apply thread,
-   * before the next entry.
+   * See {@link io.leasehold.store.LeaseStore#digestAt}. The view of a future index is opened on the
+   * apply thread, before the next entry. The caller never opens it, because that may wait for the
+   * disk.
    */
   CompletableFuture<TableDigest> digestAt(long index) {
+    Thread caller = Thread.currentThread();
     return reached(index)
-        .thenApply(done -> open())
-        .thenApplyAsync(view -> readAndClose(view, TableReader::digest), digests);
+        .<Optional<TableReader>>thenApply(
+            done -> Thread.currentThread().equals(caller) ? Optional.empty() : Optional.of(open()))
+        .thenApplyAsync(
+            view -> readAndClose(view.orElseGet(this::open), TableReader::digest), digests);
   }
 
   /** Releases reads that wait for this index. Called on the apply thread. */

@@ -45,6 +45,7 @@ record ReplicaReport(
     Routes routes,
     Reconnector reconnector,
     DiskStallDetector diskStalls,
+    BlockedServerWarning blocked,
     SlowLeaderDetector slowLeader,
     SyncTimes syncTimes,
     Optional<MemberTls> tls,
@@ -117,6 +118,7 @@ record ReplicaReport(
         .callerWarning()
         .or(snapshots::warning)
         .or(diskStalls::warning)
+        .or(blocked::warning)
         .or(snapshots::lastFailure)
         .or(diskMeasure::warning)
         .or(() -> tls.flatMap(MemberTls::warning))
@@ -154,6 +156,8 @@ record ReplicaReport(
       return Optional.of("has stopped serving");
     } else if (diskStalls.isStalled()) {
       return Optional.of("has a stalled disk");
+    } else if (blocked.warning().isPresent()) {
+      return Optional.of("has a blocked Raft server");
     } else if (!local.isBound() || waitsFor().isPresent()) {
       return Optional.of("is not serving yet");
     } else if (leader.isEmpty()) {

@@ -12,6 +12,7 @@ import io.leasehold.store.members.Successors;
 import io.leasehold.store.ratis.FatalErrorHandler;
 import io.leasehold.store.ratis.LeaseStateMachine;
 import io.leasehold.store.ratis.LocalServer;
+import io.leasehold.store.ratis.ProposalThread;
 import io.leasehold.store.tls.MemberTls;
 import io.leasehold.store.workaround.RatisInternals;
 import io.leasehold.store.workaround.ServerClosing;
@@ -42,6 +43,7 @@ final class ReplicaShutdown {
   private final DataDirectory directory;
   private final Supervisor supervisor;
   private final NodeTimer timer;
+  private final ProposalThread proposals;
   private final LocalServer local;
   private final LeaseStateMachine stateMachine;
   private final Roster roster;
@@ -63,6 +65,7 @@ final class ReplicaShutdown {
       DataDirectory directory,
       Supervisor supervisor,
       NodeTimer timer,
+      ProposalThread proposals,
       LocalServer local,
       LeaseStateMachine stateMachine,
       Roster roster,
@@ -79,6 +82,7 @@ final class ReplicaShutdown {
     this.directory = directory;
     this.supervisor = supervisor;
     this.timer = timer;
+    this.proposals = proposals;
     this.local = local;
     this.stateMachine = stateMachine;
     this.roster = roster;
@@ -202,6 +206,7 @@ final class ReplicaShutdown {
         return;
       }
       serverClosed = true;
+      proposals.stop();
       membership.close();
       snapshots.stop();
       try {
@@ -238,6 +243,7 @@ final class ReplicaShutdown {
     reads.close("the node is closed");
     roster.close();
     timer.close();
+    proposals.close();
     tls.ifPresent(MemberTls::close);
     directory.close();
     LOG.info("node {} closed", config.nodeId());

@@ -22,6 +22,8 @@ public interface ServerView {
 
   long entriesToApply();
 
-  /** Returns the last log entry; null if the log is empty or closed. */
+  /**
+   * Returns the last log entry; null if the log is empty or closed. Stale while the log is locked.
+   */
   @Nullable TermIndex lastEntry();
 }

@@ -28,7 +28,8 @@ final class LocalServerTest {
             });
     RaftServer.Division division =
         stub(RaftServer.Division.class, (self, method, arguments) -> closed);
-    LocalServer server = new LocalServer(RaftPeerId::valueOf);
+    LocalServer server =
+        new LocalServer(RaftPeerId::valueOf, new ProposalThread("n1", () -> 0, error -> {}));
     server.bind(
         stub(RaftServer.class, (self, method, arguments) -> division), RaftGroupId.randomId());
 

@@ -14,8 +14,8 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Reads a session's claims (the leases that it holds or waits for) from the local replica or, on a
- * remote client, from a member. Each page is a separate timer task, so a scan does not block the
- * apply thread or delay deadlines. Thread-safe.
+ * remote client, from a member. The transport reads each page asynchronously. The timer only
+ * requests the pages, so that a long scan does not recurse. Thread-safe.
  */
 final class ClaimScanner {
 

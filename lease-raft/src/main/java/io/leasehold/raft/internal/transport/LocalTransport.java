@@ -2,6 +2,7 @@ package io.leasehold.raft.internal.transport;
 
 import io.leasehold.Subscription;
 import io.leasehold.holder.NameFilter;
+import io.leasehold.raft.internal.runtime.ClientRuntime;
 import io.leasehold.store.LeaseStore;
 import io.leasehold.store.ProposeException;
 import io.leasehold.store.core.Batch;
@@ -11,15 +12,29 @@ import io.leasehold.store.core.ClaimPage;
 import io.leasehold.store.core.Event;
 import io.leasehold.store.core.ReplyKind;
 import io.leasehold.store.core.SessionId;
+import io.leasehold.time.DurationText;
+import io.leasehold.time.Timer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
 
-/** Connects a client to the replica in the same process. Reads run on the calling thread. */
-public record LocalTransport(LeaseStore store) implements Transport {
+/**
+ * Connects a client to the replica in the same process. No call blocks: queries of the table run on
+ * the runtime's read threads.
+ *
+ * @param readTimeout the timeout of a query. It must not be shorter than the store's own wait for
+ *     an index
+ */
+public record LocalTransport(LeaseStore store, ClientRuntime runtime, Duration readTimeout)
+    implements Transport {
+
+  /** The additional time for a read of all leases, whose duration grows with the table. */
+  private static final Duration SCAN_TIME = Duration.ofMinutes(1);
 
   @Override
   public String node() {
@@ -43,7 +58,32 @@ public record LocalTransport(LeaseStore store) implements Transport {
 
   @Override
   public CompletionStage<View> readAt(long index) {
-    return store.readAt(index).thenApply(LocalView::new);
+    // The store's timeout comes first, unless its timer waits for the disk.
+    return within(
+        readTimeout.multipliedBy(2),
+        store.readAt(index).<View>thenApply(LocalView::new).toCompletableFuture());
+  }
+
+  @Override
+  public boolean queriesBlock() {
+    return false;
+  }
+
+  private <T> CompletionStage<T> within(Duration timeout, CompletableFuture<T> read) {
+    if (!read.isDone()) {
+      Timer.Cancellable limit =
+          runtime.timer().schedule(timeout, () -> read.completeExceptionally(timedOut(timeout)));
+      var unused = read.whenComplete((result, failure) -> limit.cancel());
+    }
+    return read;
+  }
+
+  private static ProposeException timedOut(Duration timeout) {
+    return new ProposeException(
+        "this replica was not read within %s; check its disk and its load"
+            .formatted(DurationText.of(timeout)),
+        true,
+        null);
   }
 
   @Override
@@ -83,32 +123,40 @@ public record LocalTransport(LeaseStore store) implements Transport {
     }
   }
 
-  private record LocalView(LeaseStore.Reading table) implements View {
+  private final class LocalView implements View {
+
+    private final LeaseStore.Reading table;
+
+    LocalView(LeaseStore.Reading table) {
+      this.table = table;
+    }
+
     @Override
     public CompletionStage<LeaseStore.Moment> find(String name) {
-      return read(() -> table.find(name));
+      return read(readTimeout, () -> table.find(name));
     }
 
     @Override
     public CompletionStage<LeaseStore.Moment> page(String prefix, String after, int limit) {
-      return read(() -> table.page(prefix, after, limit));
+      return read(readTimeout, () -> table.page(prefix, after, limit));
     }
 
     @Override
     public CompletionStage<LeaseStore.Moment> all() {
-      return read(table::all);
+      return read(readTimeout.plus(SCAN_TIME), table::all);
     }
 
     @Override
     public CompletionStage<ClaimPage> claims(SessionId session, Optional<Claim> after, int limit) {
-      return read(() -> table.claims(session, after, limit));
+      return read(readTimeout, () -> table.claims(session, after, limit));
     }
 
-    private static <T> CompletionStage<T> read(Supplier<T> read) {
+    /** A query that times out in the queue is skipped. */
+    private <T> CompletionStage<T> read(Duration timeout, Supplier<T> query) {
       try {
-        return CompletableFuture.completedFuture(read.get());
-      } catch (ProposeException e) {
-        return CompletableFuture.failedFuture(e);
+        return within(timeout, CompletableFuture.supplyAsync(query, runtime.reads()));
+      } catch (RejectedExecutionException e) {
+        return CompletableFuture.failedFuture(new ProposeException(ClientRuntime.CLOSED, true, e));
       }
     }
   }

@@ -94,9 +94,23 @@ public final class ClientDriver {
       Options options,
       ClientMetrics meters) {
     this(
-        new LocalTransport(store),
+        store,
         new ClientRuntime(
             ticker, timer, callbacks, task -> timer.schedule(Duration.ZERO, task), store::abort),
+        sessionIds,
+        options,
+        meters);
+  }
+
+  private ClientDriver(
+      LeaseStore store,
+      ClientRuntime runtime,
+      Supplier<SessionId> sessionIds,
+      Options options,
+      ClientMetrics meters) {
+    this(
+        new LocalTransport(store, runtime, options.requestTimeout()),
+        runtime,
         sessionIds,
         options,
         meters);

@@ -1,0 +1,45 @@
+package io.leasehold.store.replica;
+
+import io.leasehold.store.logging.QueuedLogger;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Warns while the Raft server stays blocked. It does not stop the member, because all members may
+ * share the cause, such as a stalled log collector. The node's timer calls {@link #tick}.
+ */
+final class BlockedServerWarning {
+
+  /** Unlike a timeout, a count is unaffected by a pause of the process. */
+  static final int TICKS = 5;
+
+  private static final QueuedLogger LOG = QueuedLogger.of(BlockedServerWarning.class);
+
+  private static final String WARNING =
+      "this member's Raft server is blocked and cannot append to its log; check its disk and its console, and if both work, take a thread dump and restart the process";
+
+  private final String node;
+  private final BooleanSupplier blocked;
+  private volatile int blockedTicks;
+
+  BlockedServerWarning(String node, BooleanSupplier blocked) {
+    this.node = node;
+    this.blocked = blocked;
+  }
+
+  void tick() {
+    int before = blockedTicks;
+    int now = blocked.getAsBoolean() ? Math.min(TICKS, before + 1) : 0;
+    blockedTicks = now;
+    if (before < TICKS && now == TICKS) {
+      LOG.warn("node {}: {}", node, WARNING);
+    } else if (before == TICKS && now == 0) {
+      LOG.info("the Raft server of node {} is no longer blocked", node);
+    }
+  }
+
+  /** Thread-safe. */
+  Optional<String> warning() {
+    return blockedTicks == TICKS ? Optional.of(WARNING) : Optional.empty();
+  }
+}
