@@ -96,7 +96,12 @@ public final class ClientDriver {
     this(
         store,
         new ClientRuntime(
-            ticker, timer, callbacks, task -> timer.schedule(Duration.ZERO, task), store::abort),
+            ticker,
+            timer,
+            new ClientRuntime.Pools(
+                callbacks, callbacks, task -> timer.schedule(Duration.ZERO, task)),
+            task -> timer.schedule(Duration.ZERO, task),
+            store::abort),
         sessionIds,
         options,
         meters);
