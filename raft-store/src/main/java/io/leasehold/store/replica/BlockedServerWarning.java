@@ -38,6 +38,15 @@ final class BlockedServerWarning {
     }
   }
 
+  /** Skips a check during the warning, when the server can neither step down nor lead. */
+  Runnable unlessBlocked(Runnable check) {
+    return () -> {
+      if (blockedTicks < TICKS) {
+        check.run();
+      }
+    };
+  }
+
   /** Thread-safe. */
   Optional<String> warning() {
     return blockedTicks == TICKS ? Optional.of(WARNING) : Optional.empty();

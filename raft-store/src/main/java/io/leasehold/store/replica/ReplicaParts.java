@@ -381,10 +381,11 @@ final class ReplicaParts {
                 proposals::tick,
                 expiry::tick),
             List.of(
-                watchdog::tick,
-                new ReplicationCheck(node, local, roster, appenders::replicatesTo)::tick,
+                blocked.unlessBlocked(watchdog::tick),
+                blocked.unlessBlocked(
+                    new ReplicationCheck(node, local, roster, appenders::replicatesTo)::tick),
                 diskStalls::tick,
-                fitness::tick,
+                blocked.unlessBlocked(fitness::tick),
                 blocked::tick,
                 slowLeader::tick,
                 corruptionStepDown::tick,
