@@ -5,11 +5,13 @@ import static org.awaitility.Awaitility.await;
 
 import io.leasehold.Lease;
 import io.leasehold.LeaseSettings;
+import io.leasehold.Subscription;
 import io.leasehold.raft.MemberInternals;
 import io.leasehold.raft.RaftLeases;
 import io.leasehold.spring.FencedLock;
 import io.leasehold.spring.LeaseLockRegistry;
 import io.leasehold.store.FreeMembers;
+import io.leasehold.store.StoreLock;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -19,6 +21,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -186,6 +189,31 @@ final class SpringNodeIT {
       AvailabilityChangeEvent.publish(application, LivenessState.CORRECT);
       await("it is broken again")
           .until(() -> availability.getLivenessState() == LivenessState.BROKEN);
+    }
+  }
+
+  @Test
+  @SuppressWarnings("try") // The hold only needs to be closed.
+  void lockedLogShowsInTheIndicatorButLeavesLivenessCorrect() {
+    try (ConfigurableApplicationContext application = run(PlainApplication.class)) {
+      HealthIndicator health =
+          application.getBean("leaseholdHealthIndicator", HealthIndicator.class);
+      await("the node is healthy").until(() -> isUp(health));
+      MemberInternals member = new MemberInternals(application.getBean(RaftLeases.class));
+
+      try (Subscription held = StoreLock.LOG_WRITE.hold(member.store().store())) {
+        await("the indicator names the cause")
+            .untilAsserted(
+                () ->
+                    assertThat(CompletableFuture.supplyAsync(health::health))
+                        .succeedsWithin(Duration.ofSeconds(20))
+                        .asString()
+                        .contains("DOWN", "is blocked"));
+        assertThat(application.getBean(ApplicationAvailability.class).getLivenessState())
+            .isEqualTo(LivenessState.CORRECT);
+      }
+
+      await("the node recovers").until(() -> isUp(health));
     }
   }
 

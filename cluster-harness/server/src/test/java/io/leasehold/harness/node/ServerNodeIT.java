@@ -17,10 +17,12 @@ import io.leasehold.raft.RemoteLeasesConfig;
 import io.leasehold.store.Member;
 import io.leasehold.store.admin.BackupSender;
 import io.leasehold.store.guard.HttpsCertificate;
+import io.leasehold.store.ratis.LocalServer;
 import io.leasehold.testing.FreePorts;
 import io.leasehold.testing.RecordedLog;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.lang.reflect.Field;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -34,6 +36,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import org.apache.ratis.server.raftlog.RaftLogBase;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -114,6 +117,38 @@ final class ServerNodeIT {
         .succeedsWithin(wait)
         .isEqualTo(1);
     assertThat(err.toString()).contains("has no right");
+  }
+
+  @Test
+  void probesAndScrapesRespondWhileTheLogIsLocked() throws Exception {
+    try (ServerNode member = startMember()) {
+      Awaitility.await()
+          .atMost(Duration.ofMinutes(1))
+          .until(NodeClient.of(member.http())::isHealthy);
+      try (var unused = raftLog(member).writeLock()) {
+        Awaitility.await()
+            .atMost(Duration.ofSeconds(40))
+            .untilAsserted(
+                () -> {
+                  HttpResponse<String> health = get(member, "/health");
+                  assertThat(health.statusCode()).isEqualTo(503);
+                  assertThat(health.body()).contains("is blocked");
+                  assertThat(get(member, "/live").statusCode()).isEqualTo(200);
+                  assertThat(get(member, "/status").body()).contains("is blocked");
+                  assertThat(get(member, "/metrics").body()).contains("leasehold_", "ratis_");
+                });
+      }
+    }
+  }
+
+  private static RaftLogBase raftLog(ServerNode member) throws ReflectiveOperationException {
+    Object value = member.backend();
+    for (String name : List.of("leases", "store", "replica", "parts", "local")) {
+      Field field = value.getClass().getDeclaredField(name);
+      field.setAccessible(true);
+      value = field.get(value);
+    }
+    return (RaftLogBase) ((LocalServer) value).division().getRaftLog();
   }
 
   @Test
