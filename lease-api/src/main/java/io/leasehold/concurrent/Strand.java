@@ -6,8 +6,7 @@ import io.leasehold.Internal;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +19,10 @@ import org.jspecify.annotations.Nullable;
  * <p>A thread that finds the strand idle runs tasks until the queue is empty, including those that
  * other threads add, unless a {@linkplain #Strand(Consumer, int, Executor) limit} is set. A strand
  * with a limit also leaves the tasks of {@linkplain VirtualThreads virtual threads} to its
- * executor.
+ * executor, and those of a thread whose {@linkplain StackRoom stack is nearly full}.
+ *
+ * <p>An {@link Error} never leaves the strand claimed. If it ends a drain, the next call reports it
+ * and runs the remaining tasks.
  *
  * @hidden
  */
@@ -29,18 +31,26 @@ public final class Strand implements Executor {
 
   private static final System.Logger LOGGER = ShutdownSafeLogger.of(Strand.class);
 
+  // These flags are reset by assignment, because any call can overflow the stack.
+  private static final AtomicIntegerFieldUpdater<Strand> CLAIMED =
+      AtomicIntegerFieldUpdater.newUpdater(Strand.class, "claimed");
+  private static final AtomicIntegerFieldUpdater<Strand> REQUESTED =
+      AtomicIntegerFieldUpdater.newUpdater(Strand.class, "requested");
+
   private final Queue<Runnable> queue = new ConcurrentLinkedQueue<>();
-
-  /** The calls that the current drain has yet to cover; 0 if the strand is idle. */
-  private final AtomicLong waiting = new AtomicLong();
-
   private final Consumer<Throwable> failures;
   private final int tasksPerDrain;
   private final @Nullable Executor overflow;
   private final BooleanSupplier onVirtualThread;
 
-  /** Whether the executor is about to run the tasks of virtual threads. */
-  private final AtomicBoolean requested = new AtomicBoolean();
+  /** 1 while a thread runs tasks, or has passed the drain to the executor. */
+  private volatile int claimed;
+
+  /** 1 if the executor is about to run the tasks that callers have left to it. */
+  private volatile int requested;
+
+  /** A failure whose thread had no stack left to report it. Confined to the strand. */
+  private @Nullable Throwable unreported;
 
   /** Creates a strand for user handlers, whose exceptions are logged. */
   public Strand() {
@@ -101,10 +111,14 @@ public final class Strand implements Executor {
 
   /** Runs the queued tasks, or leaves them to the thread that is running one. */
   public void runOne() {
-    if (overflow != null && onVirtualThread.getAsBoolean()) {
+    if (claimed != 0) {
+      return; // the claiming thread checks the queue again after it has given up the claim
+    }
+    // The stack comes first, because an overflow in a class initializer is permanent.
+    if (overflow != null && (!StackRoom.sufficesForTasks() || onVirtualThread.getAsBoolean())) {
       requestDrain(overflow);
     } else {
-      drainUnlessBusy();
+      drain(false);
     }
   }
 
@@ -113,43 +127,54 @@ public final class Strand implements Executor {
    * arrives meanwhile runs all queued tasks.
    */
   private void requestDrain(Executor executor) {
-    boolean busy = waiting.getAndUpdate(calls -> calls == 0 ? 0 : calls + 1) > 0;
-    if (!busy && requested.compareAndSet(false, true)) {
+    if (REQUESTED.compareAndSet(this, 0, 1)) {
       try {
         executor.execute(this::drainAsRequested);
-      } catch (Throwable rejectedOrOutOfMemory) {
-        drainAsRequested();
+      } catch (Throwable rejectedOrExhausted) {
+        requested = 0;
+        if (!StackRoom.sufficesForTasks()) {
+          throw rejectedOrExhausted;
+        }
+        drain(false);
       }
     }
   }
 
   private void drainAsRequested() {
-    requested.set(false);
-    drainUnlessBusy();
+    requested = 0;
+    drain(false);
   }
 
-  private void drainUnlessBusy() {
-    if (waiting.getAndIncrement() == 0) {
-      drain();
-    }
-  }
-
-  private void drain() {
+  /**
+   * Runs the queued tasks, unless another thread does.
+   *
+   * @param hasClaim whether another thread has passed its claim to this one
+   */
+  private void drain(boolean hasClaim) {
     int left = tasksPerDrain;
-    long calls;
-    do {
-      calls = waiting.get();
-      for (Runnable next = queue.poll(); next != null; next = queue.poll()) {
-        run(next);
-        left = Math.max(0, left - 1);
-        if (left == 0 && overflow != null && !queue.isEmpty()) {
-          if (continueOn(overflow)) {
-            return;
+    while (hasClaim || (!queue.isEmpty() && CLAIMED.compareAndSet(this, 0, 1))) {
+      hasClaim = false;
+      try {
+        report();
+        for (Runnable next = queue.poll(); next != null; next = queue.poll()) {
+          run(next);
+          left = Math.max(0, left - 1);
+          if (left == 0 && overflow != null && !queue.isEmpty()) {
+            if (continueOn(overflow)) {
+              return;
+            }
+            left = tasksPerDrain;
           }
-          left = tasksPerDrain;
         }
+      } catch (Throwable e) { // A task may have been taken from the queue, and not run.
+        if (unreported == null) {
+          unreported = e;
+        }
+        claimed = 0;
+        throw e;
       }
-    } while (waiting.addAndGet(-calls) != 0);
+      claimed = 0;
+    }
   }
 
   /** Returns whether the executor has taken over the drain. */
@@ -167,18 +192,18 @@ public final class Strand implements Executor {
 
   /** The rest of a drain, which only one thread may claim. */
   private final class Continuation implements Runnable {
-    private boolean claimed;
+    private boolean taken;
 
     synchronized boolean claim() {
-      boolean first = !claimed;
-      claimed = true;
+      boolean first = !taken;
+      taken = true;
       return first;
     }
 
     @Override
     public void run() {
       if (claim()) {
-        drain();
+        drain(true);
       }
     }
   }
@@ -187,15 +212,21 @@ public final class Strand implements Executor {
     try {
       task.run();
     } catch (Throwable failure) { // Tasks in other JVM languages can throw checked exceptions.
-      report(failure);
+      unreported = failure;
+      report();
     }
   }
 
-  private void report(Throwable failure) {
-    try {
-      failures.accept(failure);
-    } catch (Throwable ignored) {
-      // Reporting this could fail as well, and anything thrown here would block the strand forever.
+  private void report() {
+    Throwable failure = unreported;
+    if (failure != null) {
+      try {
+        failures.accept(failure);
+      } catch (Throwable reporting) {
+        // Ends the drain only if this thread's stack is full, when the next tasks would fail too.
+        StackRoom.requireForExecutor();
+      }
+      unreported = null;
     }
   }
 }

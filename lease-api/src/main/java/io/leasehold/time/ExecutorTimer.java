@@ -3,6 +3,7 @@ package io.leasehold.time;
 import static java.util.Objects.requireNonNull;
 
 import io.leasehold.concurrent.ShutdownSafeLogger;
+import io.leasehold.concurrent.StackRoom;
 import io.leasehold.concurrent.ThreadContext;
 import java.time.Duration;
 import java.util.concurrent.RejectedExecutionException;
@@ -88,11 +89,15 @@ public final class ExecutorTimer implements Timer, AutoCloseable {
 
   @Override
   public Cancellable schedule(Duration delay, Runnable task) {
+    StackRoom.requireForExecutor();
     try {
       ScheduledFuture<?> future =
           executor.schedule(
               () -> runLogged(task), Math.max(0, delay.toNanos()), TimeUnit.NANOSECONDS);
-      return () -> future.cancel(false);
+      return () -> {
+        StackRoom.requireForExecutor();
+        future.cancel(false);
+      };
     } catch (RejectedExecutionException closed) {
       return () -> {};
     }

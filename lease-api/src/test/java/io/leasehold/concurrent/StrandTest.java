@@ -1,6 +1,7 @@
 package io.leasehold.concurrent;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -54,6 +55,45 @@ final class StrandTest {
     failing.execute(() -> ran.add("next"));
 
     assertThat(ran).containsExactly("next");
+  }
+
+  @Test
+  void stackOverflowAtAnyDepthDoesNotLeaveTheStrandClaimed() {
+    Strand silent = new Strand(failure -> {});
+    assertThatThrownBy(() -> recurse(silent, () -> descend(50)))
+        .isInstanceOf(StackOverflowError.class);
+
+    silent.execute(() -> ran.add("next"));
+
+    assertThat(ran).containsExactly("next");
+  }
+
+  @Test
+  void threadWithANearlyFullStackLeavesItsTasksToTheExecutor() {
+    List<Throwable> failures = new ArrayList<>();
+    List<Runnable> requests = new ArrayList<>();
+    Strand limited = new Strand(failures::add, Integer.MAX_VALUE, requests::add);
+
+    assertThatThrownBy(() -> recurse(limited, () -> descend(50)))
+        .isInstanceOf(StackOverflowError.class);
+
+    assertThat(failures).isEmpty();
+    assertThat(requests).hasSize(1);
+  }
+
+  @SuppressWarnings("InfiniteRecursion") // the fault under test
+  private static void recurse(Strand strand, Runnable task) {
+    try {
+      recurse(strand, task);
+    } finally {
+      strand.execute(task);
+    }
+  }
+
+  private static void descend(int calls) {
+    if (calls > 0) {
+      descend(calls - 1);
+    }
   }
 
   @Test

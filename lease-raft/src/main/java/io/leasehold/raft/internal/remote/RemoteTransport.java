@@ -122,8 +122,12 @@ public final class RemoteTransport implements Transport, AutoCloseable {
   }
 
   public ConnectionStatus status() {
-    String stopped = stopReason;
+    String stopped = fatalError == null ? stopReason : abortReason();
     return stopped == null ? selector.status() : ConnectionStatus.disconnected(stopped);
+  }
+
+  private String abortReason() {
+    return "this client stopped after " + fatalError + "; restart the process";
   }
 
   @Override
@@ -180,7 +184,7 @@ public final class RemoteTransport implements Transport, AutoCloseable {
 
   private void send(Batch batch, int attempt, CompletableFuture<BatchReply> result) {
     if (fatalError != null) {
-      stop("this client stopped after " + fatalError + "; restart the process");
+      stop(abortReason());
     }
     selector.proposed(!isRoutine(batch));
     MemberStream member = selector.current();

@@ -1,5 +1,6 @@
 package io.leasehold.raft.internal.runtime;
 
+import io.leasehold.concurrent.StackRoom;
 import io.leasehold.concurrent.ThreadContext;
 import java.util.IdentityHashMap;
 import java.util.concurrent.Executor;
@@ -94,6 +95,7 @@ public final class WorkerThreads {
       if (closed.get()) {
         throw new RejectedExecutionException("the executor is closed");
       }
+      StackRoom.requireForExecutor();
       pool.threads.execute(
           () -> {
             try {
