@@ -2,6 +2,7 @@ package io.leasehold.raft.meters;
 
 import io.leasehold.LeaseLost;
 import io.leasehold.concurrent.LogQueue;
+import io.leasehold.store.logging.QueuedLogger;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.DistributionSummary;
 import io.micrometer.core.instrument.Tags;
@@ -9,6 +10,7 @@ import io.micrometer.core.instrument.Timer;
 import java.util.EnumMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -16,8 +18,10 @@ import java.util.function.Function;
 /** Records client metrics in Micrometer. Thread-safe. */
 final class MicrometerClientMetrics implements ClientMetrics {
 
+  private static final QueuedLogger LOG = QueuedLogger.of(MicrometerClientMetrics.class);
+
   private final MeterRegistrations registrations;
-  private final Function<String, OfLease> leases;
+  private final Function<String, Optional<OfLease>> leases;
   private final Map<RenewalOutcome, Timer> renewals;
   private final Map<AttemptFailure, Counter> attemptsFailed;
   private final Map<Limit, Counter> limited;
@@ -32,10 +36,10 @@ final class MicrometerClientMetrics implements ClientMetrics {
   MicrometerClientMetrics(MeterRegistrations registrations, boolean taggedWithLease) {
     this.registrations = registrations;
     if (taggedWithLease) {
-      Map<String, OfLease> known = new ConcurrentHashMap<>();
-      leases = name -> known.computeIfAbsent(name, each -> new OfLease(Tags.of("lease", each)));
+      Map<String, Optional<OfLease>> known = new ConcurrentHashMap<>();
+      leases = name -> known.computeIfAbsent(name, this::register);
     } else {
-      OfLease all = new OfLease(Tags.empty());
+      Optional<OfLease> all = Optional.of(new OfLease(Tags.empty()));
       leases = name -> all;
     }
     renewals =
@@ -55,6 +59,19 @@ final class MicrometerClientMetrics implements ClientMetrics {
     registrations.gauge(NodeMeter.WAITING, Tags.empty(), () -> waiting);
     registrations.gauge(NodeMeter.UNSENT, Tags.empty(), () -> unsent);
     registrations.counter(NodeMeter.LOG_DROPPED, Tags.empty(), LogQueue.SHARED::dropped);
+  }
+
+  /** Runs the registry's filters and listeners, whose failure must not reach the client. */
+  private Optional<OfLease> register(String lease) {
+    try {
+      return Optional.of(new OfLease(Tags.of("lease", lease)));
+    } catch (RuntimeException e) {
+      LOG.warn(
+          "The meter registry rejected the meters of lease '{}', so they are not recorded; check its filters and listeners",
+          lease,
+          e);
+      return Optional.empty();
+    }
   }
 
   /** The meters of one lease, or of all leases together. */
@@ -112,14 +129,19 @@ final class MicrometerClientMetrics implements ClientMetrics {
 
   @Override
   public void acquireEnded(String lease, boolean queued, AcquireOutcome outcome, long nanos) {
-    OfLease meters = leases.apply(lease);
-    of(queued ? meters.queuedAcquires : meters.acquires, outcome)
-        .record(nanos, TimeUnit.NANOSECONDS);
+    leases
+        .apply(lease)
+        .ifPresent(
+            it ->
+                of(queued ? it.queuedAcquires : it.acquires, outcome)
+                    .record(nanos, TimeUnit.NANOSECONDS));
   }
 
   @Override
   public void releaseEnded(String lease, ReleaseOutcome outcome, long nanos) {
-    of(leases.apply(lease).releases, outcome).record(nanos, TimeUnit.NANOSECONDS);
+    leases
+        .apply(lease)
+        .ifPresent(it -> of(it.releases, outcome).record(nanos, TimeUnit.NANOSECONDS));
   }
 
   @Override
@@ -160,12 +182,12 @@ final class MicrometerClientMetrics implements ClientMetrics {
 
   @Override
   public void lost(String lease, LeaseLost.Reason reason) {
-    of(leases.apply(lease).losses, reason).increment();
+    leases.apply(lease).ifPresent(it -> of(it.losses, reason).increment());
   }
 
   @Override
   public void handedOver(String lease) {
-    leases.apply(lease).handovers.increment();
+    leases.apply(lease).ifPresent(it -> it.handovers.increment());
   }
 
   @Override
