@@ -19,6 +19,17 @@ public final class Threads {
     return create(null, name, true, task);
   }
 
+  /**
+   * Returns a daemon thread that may outlive the calling application, and so has neither its
+   * context class loader nor its inheritable thread-locals.
+   */
+  public static Thread sharedDaemon(String name, Runnable task) {
+    Thread thread = new Thread(null, task, name, 0, false);
+    thread.setDaemon(true);
+    thread.setContextClassLoader(Threads.class.getClassLoader());
+    return thread;
+  }
+
   /** Returns a thread that keeps the JVM alive while it runs. */
   public static Thread nonDaemon(String name, Runnable task) {
     return create(null, name, false, task);

@@ -66,9 +66,9 @@ final class ClientProvider implements LeaseProvider {
     return client;
   }
 
-  /** Makes a request that succeeds only with a quorum. */
+  /** Makes a request that succeeds only with a quorum, and while the strand and its timer work. */
   CompletionStage<?> readWithQuorum() {
-    return client.probe(Placeholders.PROBED_LEASE);
+    return StallCheck.around(runtime, () -> client.probe(Placeholders.PROBED_LEASE));
   }
 
   @Override
@@ -120,6 +120,7 @@ final class ClientProvider implements LeaseProvider {
       LOG.warn(
           "The leases of this node could not be released in time; they expire after their TTL", e);
     }
+    client.loseRemaining();
     client.failTimedCalls();
     closeAll(closedLast);
     ended.countDown();

@@ -2,9 +2,11 @@ package io.leasehold.raft;
 
 import io.leasehold.Subscription;
 import io.leasehold.concurrent.LogQueue;
+import io.leasehold.raft.internal.runtime.Backstop;
 import io.leasehold.raft.internal.runtime.CallbackExecutor;
 import io.leasehold.raft.internal.runtime.ClientRuntime;
 import io.leasehold.raft.internal.runtime.FallbackExecutor;
+import io.leasehold.raft.internal.runtime.SharedTimer;
 import io.leasehold.raft.internal.runtime.ShutdownHook;
 import io.leasehold.raft.internal.runtime.SystemClocks;
 import io.leasehold.raft.internal.runtime.WorkerThreads;
@@ -78,21 +80,23 @@ final class ProviderAssembly {
 
   private ClientRuntime.Pools startPools(
       Timer timer, WorkerThreads threads, @Nullable Executor application) {
+    SharedTimer.Share deadlines = SystemClocks.deadlineTimer();
+    closeLast(deadlines);
     CallbackExecutor ownCallbacks = new CallbackExecutor(name, timer, threads);
-    CallbackExecutor ownLosses = CallbackExecutor.forLosses(name, timer, threads);
+    CallbackExecutor ownLosses = CallbackExecutor.forLosses(name, deadlines, threads);
     CallbackExecutor reads = CallbackExecutor.forReads(name, timer, threads);
     Executor callbacks = ownCallbacks;
     Executor losses = ownLosses;
     if (application != null) {
       callbacks = FallbackExecutor.forCallbacks(application, ownCallbacks, timer);
-      FallbackExecutor guarded = FallbackExecutor.forLosses(application, ownLosses, timer);
+      FallbackExecutor guarded = FallbackExecutor.forLosses(application, ownLosses, deadlines);
       closeLast(guarded::awaitStarts);
       losses = guarded;
     }
     closeLast(ownLosses);
     closeLast(reads);
     closeLast(ownCallbacks);
-    return new ClientRuntime.Pools(callbacks, losses, reads);
+    return new ClientRuntime.Pools(callbacks, losses, reads, new Backstop(deadlines, ownLosses));
   }
 
   ClientProvider startProvider(

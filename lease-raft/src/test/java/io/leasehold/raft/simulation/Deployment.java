@@ -35,7 +35,7 @@ record Deployment(
     group.setBehaviour(plan.behaviour());
     GrantHistory history = new GrantHistory(world);
     List<SimulatedNode> nodes = new ArrayList<>();
-    HolderInvariants holders = new HolderInvariants(history, nodes);
+    HolderInvariants holders = new HolderInvariants(world, history, nodes);
     group.observe(new LogInvariants(world, history));
     group.observe(new MessageLimits(world, plan.clientOptions().batchSize()));
     names.forEach(name -> nodes.add(new SimulatedNode(world, group, plan, name, List.of(watcher))));

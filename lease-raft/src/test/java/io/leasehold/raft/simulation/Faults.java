@@ -23,6 +23,7 @@ final class Faults {
   private enum Kind {
     PAUSE,
     PAUSE_AT_NEXT,
+    BLOCK_TIMER,
     SUSPEND,
     CRASH,
     CRASH_ALL,
@@ -52,6 +53,7 @@ final class Faults {
     switch (kind) {
       case PAUSE -> pause(node);
       case PAUSE_AT_NEXT -> pauseAtNext(node);
+      case BLOCK_TIMER -> node.process().blockClientTimer(duration());
       case SUSPEND -> suspend(node);
       case CRASH -> crash(node);
       case CRASH_ALL -> {
@@ -176,6 +178,7 @@ final class Faults {
     group.setBehaviour(SimulatedGroup.Behaviour.PROMPT);
     for (SimulatedNode node : nodes) {
       node.process().resume();
+      node.process().blockClientTimer(0);
       node.restart();
     }
   }

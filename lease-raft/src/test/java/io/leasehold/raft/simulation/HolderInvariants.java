@@ -14,6 +14,10 @@ import java.util.Set;
 /** Checks, after every step, the grants that nodes consider valid. */
 final class HolderInvariants {
 
+  /** The strand's longest head start, with room for a changing clock rate and scheduling delays. */
+  private static final long LOSS_DELAY_NANOS_MAX = 1_000_000_000L;
+
+  private final World world;
   private final GrantHistory history;
   private final List<SimulatedNode> nodes;
   private final Map<GrantKey, GrantState> states = new HashMap<>();
@@ -21,7 +25,8 @@ final class HolderInvariants {
   private List<GrantState> seen = new ArrayList<>();
   private long step;
 
-  HolderInvariants(GrantHistory history, List<SimulatedNode> nodes) {
+  HolderInvariants(World world, GrantHistory history, List<SimulatedNode> nodes) {
+    this.world = world;
     this.history = history;
     this.nodes = nodes;
   }
@@ -36,6 +41,7 @@ final class HolderInvariants {
     boolean closed;
     int losses;
     long seenAtStep;
+    long endedNanos;
 
     boolean needsLossReport() {
       return delivered && !released && !closed && losses == 0;
@@ -59,6 +65,7 @@ final class HolderInvariants {
     }
     for (GrantState state : alive) {
       state.ended |= state.seenAtStep != step;
+      state.endedNanos = world.nanos();
     }
     List<GrantState> former = alive;
     alive = seen;
@@ -131,6 +138,12 @@ final class HolderInvariants {
     if (state.released) {
       throw new Violation(
           Rule.LOSS_ONCE, "loss reported on %s after the release: %s".formatted(node.name(), lost));
+    }
+    long delayNanos = Math.min(world.nanos() - state.endedNanos, node.process().runningNanos());
+    if (state.ended && !state.closed && delayNanos > LOSS_DELAY_NANOS_MAX) {
+      throw new Violation(
+          Rule.LOSS_IN_TIME,
+          "loss reported %d ns late on %s: %s".formatted(delayNanos, node.name(), lost));
     }
     state.losses++;
     if (state.losses > 1) {

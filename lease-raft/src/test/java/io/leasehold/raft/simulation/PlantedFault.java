@@ -39,7 +39,7 @@ enum PlantedFault {
           "lease/GrantTable",
           "    endOverdue();\n    long beforeNanos = session.renewedNanos();\n",
           "    long beforeNanos = firstSentNanos;\n"),
-      client("lease/Grant", "      STATE.compareAndSet(this, LIVE, OVERDUE);\n", "")),
+      client("lease/Grant", "      invalidate();\n", "")),
 
   ALIVE_UNTIL_THE_RELEASE_IS_CONFIRMED(
       EnumSet.of(Rule.RELEASED),
@@ -49,8 +49,11 @@ enum PlantedFault {
           "null"),
       client(
           "lease/LeaseState",
+          "!(current.isAliveAt(client.nowNanos()) && current.end())",
+          "!current.isAliveAt(client.nowNanos())"),
+      client(
+          "lease/LeaseState",
           """
-                current.end();
                 forget(current);
                 lastRelease = sendRelease(current.token());
           """,
@@ -109,10 +112,8 @@ enum PlantedFault {
 
   LOSS_TOLD_TWICE(
       EnumSet.of(Rule.LOSS_ONCE),
-      client(
-          "lease/LeaseState",
-          "    if (!lost.end()) {\n      return;\n    }\n    forget(lost);\n",
-          "    lost.end();\n")),
+      client("lease/LossNotifier", "begun.compareAndSet(false, true)", "true"),
+      client("lease/LossNotifier", "    loss.markSubmitted();\n", "")),
 
   LOSS_TOLD_AFTER_A_RELEASE(
       EnumSet.of(Rule.LOSS_ONCE),
@@ -120,14 +121,15 @@ enum PlantedFault {
           "lease/LeaseState",
           "      forget(current);\n      lastRelease = sendRelease",
           "      lastRelease = sendRelease"),
-      client(
-          "lease/LeaseState",
-          "    if (!lost.end()) {\n      return;\n    }\n",
-          "    lost.end();\n")),
+      client("lease/Grant", "return moveTo(Phase.RELEASED);", "return moveTo(Phase.INVALID);")),
+
+  LOSS_WAITS_FOR_THE_TIMER(
+      EnumSet.of(Rule.LOSS_IN_TIME),
+      client("lease/DeadlineWatch", "if (!spent) {", "if (false) {")),
 
   LOSS_NOT_TOLD(
       EnumSet.of(Rule.LOSS_ONCE),
-      client("lease/LeaseState", "    client.losses().deliver(this, loss);\n", "")),
+      client("lease/LeaseState", "      client.losses().deliver(lost);\n", "")),
 
   LARGE_SESSION_LISTED_IN_ONE_RESPONSE(
       EnumSet.of(Rule.BOUNDED),

@@ -49,16 +49,16 @@ final class SimulatedDialer implements Network {
       SimulatedProcess process,
       ClientDriver.Options clientOptions,
       Routes routes) {
-    ClientRuntime runtime =
-        new ClientRuntime(
-            process,
-            process,
-            process,
-            process,
-            error ->
-                group
-                    .world()
-                    .fail(new Violation(Violation.Rule.NO_ERROR, process + " aborted", error)));
+    ClientRuntime runtime = new ClientRuntime(process, process, process, process, process::abort);
+    return startClient(group, process, clientOptions, routes, runtime);
+  }
+
+  static ClientDriver startClient(
+      SimulatedGroup group,
+      SimulatedProcess process,
+      ClientDriver.Options clientOptions,
+      Routes routes,
+      ClientRuntime runtime) {
     RemoteTransport transport =
         new RemoteTransport(
             new SimulatedDialer(group, process, routes),

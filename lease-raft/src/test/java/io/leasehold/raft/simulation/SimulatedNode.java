@@ -1,6 +1,7 @@
 package io.leasehold.raft.simulation;
 
 import io.leasehold.raft.internal.lease.ClientDriver;
+import io.leasehold.raft.internal.transport.LocalTransport;
 import io.leasehold.store.core.SessionId;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -70,14 +71,17 @@ final class SimulatedNode {
     ClientDriver started =
         group.members().contains(name)
             ? new ClientDriver(
-                new SimulatedStore(group, group.start(process)),
-                process,
-                process,
-                process,
+                new LocalTransport(new SimulatedStore(group, group.start(process))),
+                process.newRuntime(),
                 () -> new SessionId(world.random().nextLong(), world.random().nextLong()),
                 plan.clientOptions(),
                 new WatchRestarts(world))
-            : SimulatedDialer.startClient(group, process, plan.clientOptions());
+            : SimulatedDialer.startClient(
+                group,
+                process,
+                plan.clientOptions(),
+                new Routes(group, Routes.Seed.DIRECT, true, 0),
+                process.newRuntime());
     if (!plan.bootClock()) {
       process.useClock(SimulatedProcess.Clock.MONOTONIC);
       process.onWaking(started::distrustClock);

@@ -1,5 +1,7 @@
 package io.leasehold.raft.simulation;
 
+import io.leasehold.raft.internal.runtime.Backstop;
+import io.leasehold.raft.internal.runtime.ClientRuntime;
 import io.leasehold.time.Ticker;
 import io.leasehold.time.Timer;
 import java.time.Duration;
@@ -30,6 +32,8 @@ public final class SimulatedProcess implements Ticker, Timer, Executor {
   private boolean suspended;
   private boolean paused;
   private boolean dead;
+  private long timerBlockedUntilNanos;
+  private long resumedNanos;
 
   /**
    * Creates a running process.
@@ -122,6 +126,39 @@ public final class SimulatedProcess implements Ticker, Timer, Executor {
     return alarm;
   }
 
+  /** Returns a client's runtime with a deadline thread, and a timer that can be blocked. */
+  ClientRuntime newRuntime() {
+    return new ClientRuntime(
+        this,
+        (delay, task) -> schedule(delay, () -> runOnClientTimer(task)),
+        new ClientRuntime.Pools(this, this, this, new Backstop(this, this)),
+        this,
+        this::abort);
+  }
+
+  void abort(Throwable error) {
+    world.fail(new Violation(Violation.Rule.NO_ERROR, this + " aborted", error));
+  }
+
+  private void runOnClientTimer(Runnable task) {
+    long blockedNanos = timerBlockedUntilNanos - world.nanos();
+    if (blockedNanos > 0) {
+      world.after(blockedNanos, () -> run(task));
+    } else {
+      task.run();
+    }
+  }
+
+  /** Delays the client's renewals, timeouts and deadline checks. Its other threads continue. */
+  void blockClientTimer(long nanos) {
+    timerBlockedUntilNanos = world.nanos() + nanos;
+  }
+
+  /** Returns the global time since the last pause; zero during one. */
+  long runningNanos() {
+    return isRunning() ? world.nanos() - resumedNanos : 0;
+  }
+
   /** Runs a callback, as another thread of the process would. */
   @Override
   public void execute(Runnable callback) {
@@ -179,6 +216,7 @@ public final class SimulatedProcess implements Ticker, Timer, Executor {
     }
     if (paused) {
       paused = false;
+      resumedNanos = world.nanos();
       int missed = backlog.size();
       for (int i = 0; i < missed; i++) {
         Runnable work = backlog.remove();

@@ -71,6 +71,8 @@ public final class Violation extends AssertionError {
     RELEASED,
     /** S6, S13: each loss is reported exactly once, and no false loss is reported. */
     LOSS_ONCE,
+    /** L10: a running process reports a loss promptly, even if its client's timer is blocked. */
+    LOSS_IN_TIME,
     /** A grant that arrives after its local deadline is not returned to the caller. */
     HONEST_GRANT,
     /** S8: an acquire is rejected only if another holder had the lease during the call. */

@@ -362,6 +362,11 @@ final class AcquireOperation implements QueuedAcquire.Outcome {
     if (queued != null) {
       client.meters().handedOver(holder.name());
     }
+    if (client.losses().isClosed()) { // the close has stopped waiting for this strand
+      holder.undo(token);
+      fail(failures.stopped(ClientRuntime.CLOSED, true));
+      return;
+    }
     if (releases.isEmpty() && !callers.isEmpty()) {
       holder.accept(grant);
     } else {

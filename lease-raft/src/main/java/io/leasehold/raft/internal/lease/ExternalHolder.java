@@ -28,6 +28,6 @@ public final class ExternalHolder {
 
   /** Whether a lost grant is being kept. */
   public static boolean awaitsRelease(Lease lease) {
-    return lease instanceof RaftLease raft && raft.state().hasDeferredRelease();
+    return lease instanceof RaftLease raft && raft.state().awaitsRelease();
   }
 }

@@ -2,31 +2,29 @@ package io.leasehold.raft.internal.lease;
 
 import io.leasehold.LeaseLost;
 import io.leasehold.raft.internal.session.LiveSession;
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
+import java.util.concurrent.atomic.AtomicReferenceFieldUpdater;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A grant with its local deadline. The end is latched: once seen invalid, a grant never becomes
- * valid again. {@link #isAliveAt} and {@link #end} are thread-safe and neither lock nor allocate.
+ * valid again. One compare-and-set decides whether it is released or lost, and with which reason.
+ * The methods on that state are thread-safe, and neither lock nor allocate.
  */
 final class Grant {
 
-  private static final int LIVE = 0;
-
-  /** A thread has seen the deadline pass, but the loss has not been reported yet. */
-  private static final int OVERDUE = 1;
-
-  private static final int ENDED = 2;
-
-  private static final VarHandle STATE;
-
-  static {
-    try {
-      STATE = MethodHandles.lookup().findVarHandle(Grant.class, "state", int.class);
-    } catch (ReflectiveOperationException e) {
-      throw new ExceptionInInitializerError(e);
-    }
+  /** The states before a {@link Loss}, and the final state without one. */
+  private enum Phase {
+    LIVE,
+    /** No longer valid, but no thread has decided on the loss yet. */
+    INVALID,
+    /** Ended by a close that the store has yet to confirm. */
+    CLOSING,
+    RELEASED
   }
+
+  /** Not a VarHandle, whose first use at each call site allocates. */
+  private static final AtomicReferenceFieldUpdater<Grant, Object> STATE =
+      AtomicReferenceFieldUpdater.newUpdater(Grant.class, Object.class, "state");
 
   private final Holder holder;
   private final LiveSession session;
@@ -34,7 +32,9 @@ final class Grant {
   private final long grantedIndex;
   private final long validityNanos;
   private final long renewalIntervalNanos;
-  private volatile int state = LIVE;
+
+  /** A {@link Phase} or the {@link Loss}. */
+  private volatile Object state = Phase.LIVE;
 
   /** The calls that received this grant or may still receive it. Confined to the strand. */
   private int recipients;
@@ -99,9 +99,13 @@ final class Grant {
     return recipients == 0;
   }
 
+  long deadlineNanos() {
+    return session.renewedNanos() + validityNanos;
+  }
+
   /** Time from {@code nowNanos} to the deadline; not positive once it has passed. */
   long remainingNanos(long nowNanos) {
-    return validityNanos - (nowNanos - session.renewedNanos());
+    return deadlineNanos() - nowNanos;
   }
 
   /**
@@ -113,15 +117,55 @@ final class Grant {
    */
   boolean isAliveAt(long nowNanos) {
     if (remainingNanos(nowNanos) <= 0) {
-      STATE.compareAndSet(this, LIVE, OVERDUE);
+      invalidate();
       return false;
     }
-    return state == LIVE;
+    return state == Phase.LIVE;
   }
 
-  /** Ends the grant; returns true for the first call only. */
+  void invalidate() {
+    STATE.compareAndSet(this, Phase.LIVE, Phase.INVALID);
+  }
+
+  /** Ends the grant without a loss; returns false if it is already released or lost. */
   boolean end() {
-    return (int) STATE.getAndSet(this, ENDED) != ENDED;
+    return moveTo(Phase.RELEASED);
+  }
+
+  /** Ends the grant with a loss, unless it is already released or lost. */
+  void lose(Loss loss) {
+    moveTo(loss);
+  }
+
+  /** Ends the validity, and leaves it open whether the grant is released or lost. */
+  void beginClose() {
+    moveTo(Phase.CLOSING);
+  }
+
+  private boolean moveTo(Object next) {
+    for (Object now = state; now instanceof Phase && now != Phase.RELEASED; now = state) {
+      if (STATE.compareAndSet(this, now, next)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  boolean isClosing() {
+    return state == Phase.CLOSING;
+  }
+
+  /** Whether a close has ended the grant, and its deadline has not passed. */
+  boolean awaitsCloseAt(long nowNanos) {
+    return isClosing() && remainingNanos(nowNanos) > 0;
+  }
+
+  boolean isReleased() {
+    return state == Phase.RELEASED;
+  }
+
+  @Nullable Loss loss() {
+    return state instanceof Loss loss ? loss : null;
   }
 
   /** The owner of a grant, and the ways in which the client can end that grant. */

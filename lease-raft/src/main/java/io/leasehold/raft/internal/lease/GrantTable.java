@@ -20,6 +20,7 @@ final class GrantTable {
 
   private final ClientRuntime runtime;
   private final Consumer<Grant> onDeadline;
+  private final DeadlineWatch watch;
   private final RenewalSchedule schedule;
   private final ClientMetrics meters;
   private final TreeMap<Long, List<Grant>> byValidity = new TreeMap<>();
@@ -33,10 +34,12 @@ final class GrantTable {
   GrantTable(
       ClientRuntime runtime,
       Consumer<Grant> onDeadline,
+      DeadlineWatch watch,
       RenewalSchedule schedule,
       ClientMetrics meters) {
     this.runtime = runtime;
     this.onDeadline = onDeadline;
+    this.watch = watch;
     this.schedule = schedule;
     this.meters = meters;
   }
@@ -46,6 +49,7 @@ final class GrantTable {
         byValidity.computeIfAbsent(grant.validityNanos(), validity -> new ArrayList<>());
     grants.add(grant);
     grant.slot = grants.size() - 1;
+    watch.cover(grant);
     scheduleDeadlineCheck();
     schedule.add(grant.renewalIntervalNanos(), grant.validityNanos(), runtime.nowNanos());
     schedule.addClaims(grant.validityNanos(), 1);
@@ -122,11 +126,15 @@ final class GrantTable {
     }
   }
 
+  private @Nullable Grant nearest() {
+    return byValidity.isEmpty() ? null : byValidity.firstEntry().getValue().get(0);
+  }
+
   private void scheduleDeadlineCheck() {
-    if (byValidity.isEmpty()) {
+    Grant next = nearest();
+    if (next == null) {
       return;
     }
-    Grant next = byValidity.firstEntry().getValue().get(0);
     long remainingNanos = Math.max(0, next.remainingNanos(runtime.nowNanos()));
     long dueNanos = runtime.nowNanos() + remainingNanos;
     if (wakeUp != null && wakeUpNanos - dueNanos <= 0) {
@@ -143,15 +151,21 @@ final class GrantTable {
     wakeUp = null;
     endOverdue();
     scheduleDeadlineCheck();
+    watch.checked(nearest());
   }
 
   /** Schedules the next deadline check again, in case an error has dropped it. */
   void reschedule() {
-    stop();
+    cancelWakeUp();
     woken();
   }
 
   void stop() {
+    cancelWakeUp();
+    watch.checked(null);
+  }
+
+  private void cancelWakeUp() {
     if (wakeUp != null) {
       wakeUp.cancel();
       wakeUp = null;

@@ -37,8 +37,8 @@ import java.util.stream.Stream;
 
 /**
  * Assembles a client on a {@link Transport}, creates its handles and shuts it down. Responses,
- * events and timeouts all run on one strand, so each loss is reported once, whichever reveals it
- * first. The public methods are thread-safe.
+ * events and timeouts all run on one strand; a {@link DeadlineWatch} reports losses if that is
+ * blocked. The public methods are thread-safe.
  */
 public final class LeaseClient {
 
@@ -57,6 +57,10 @@ public final class LeaseClient {
   private final Subscription events;
 
   private boolean stopped;
+
+  /** The grants that a running close has taken from their leases. */
+  private volatile List<Grant> closing = List.of();
+
   private volatile List<Batch> unfinished = List.of();
 
   public LeaseClient(
@@ -70,7 +74,9 @@ public final class LeaseClient {
     this.config = config;
     session = new SessionClient(transport, runtime, newIds, config, meters);
     releaser = new Releaser(session);
-    grants = new GrantTable(runtime, this::deadlinePassed, session.schedule(), meters);
+    LossNotifier losses = new LossNotifier(runtime, config);
+    DeadlineWatch watch = new DeadlineWatch(runtime, config, this::forEachGrant, losses);
+    grants = new GrantTable(runtime, this::deadlinePassed, watch, session.schedule(), meters);
     lossLog = new LossLog(runtime::nowNanos, runtime::after);
     admin = new AdminClient(runtime, session, transport, config);
     context =
@@ -84,7 +90,7 @@ public final class LeaseClient {
             releaser,
             new AcquireCounters(meters),
             lossLog,
-            new LossNotifier(runtime.losses()),
+            losses,
             new Timeouts(runtime, config.requestTimeout()));
     registry = new LeaseRegistry(context);
     inspector = new RaftInspector(context, transport);
@@ -140,6 +146,34 @@ public final class LeaseClient {
     return inspector.deniedWatch();
   }
 
+  /** Safe on any thread. A grant may be visited twice. */
+  private void forEachGrant(Consumer<Grant> action) {
+    registry.forEach(
+        state -> {
+          Grant grant = state.grant();
+          if (grant != null) {
+            action.accept(grant);
+          }
+        });
+    closing.forEach(action);
+  }
+
+  /**
+   * Reports the grants that {@link #close} has neither released nor reported, because the strand is
+   * blocked. Call before the provider's threads end.
+   */
+  public void loseRemaining() {
+    context.losses().close();
+    long nowNanos = runtime.nowNanos();
+    forEachGrant(
+        grant -> {
+          if (grant.isAliveAt(nowNanos)) {
+            grant.beginClose();
+          }
+          context.losses().reportWithoutStrand(grant);
+        });
+  }
+
   private void deadlinePassed(Grant grant) {
     grant.holder().losePastDeadline(grant);
     releaser.releaseInBackground(grant.holder().name(), grant.token());
@@ -182,7 +216,8 @@ public final class LeaseClient {
     List<Grant> ended = new ArrayList<>();
     List<Grant> toRelease = new ArrayList<>();
     boolean keepSession = registry.anyMatch(LeaseState::hasDeferredRelease);
-    for (Grant grant : grants.all()) {
+    closing = grants.all();
+    for (Grant grant : closing) {
       if (!grant.holder().endForClose(grant)) {
         // The application has released this grant, but that call has not reached the strand yet.
         toRelease.add(grant);
@@ -221,6 +256,7 @@ public final class LeaseClient {
         answer -> {
           if (answer instanceof CommandResult.Applied) {
             released.add(grant);
+            grant.end();
           }
         });
   }
@@ -235,11 +271,13 @@ public final class LeaseClient {
       return; // reentered: stopping the session also fails the close command
     }
     stopped = true;
-    if (!confirmed) {
-      ended.stream()
-          .filter(grant -> !released.contains(grant))
-          .forEach(grant -> grant.holder().lostByClose(grant));
+    for (Grant grant : ended) {
+      if (confirmed) {
+        grant.end();
+      }
+      grant.holder().lostByClose(grant);
     }
+    closing = List.of();
     session.stop(ClientRuntime.CLOSED);
     if (!confirmed) {
       // The stopped session only notes these, because its close may have stood in for them.

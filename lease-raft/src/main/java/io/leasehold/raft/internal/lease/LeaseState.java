@@ -75,6 +75,12 @@ final class LeaseState implements AcquireOperation.Owner {
     return deferredRelease != null;
   }
 
+  /** Whether a lost grant is kept, or will be when the strand continues. Safe on any thread. */
+  boolean awaitsRelease() {
+    Grant current = grant;
+    return (heldExternally && current != null && current.loss() != null) || hasDeferredRelease();
+  }
+
   /** Leaves the lease to expire when the provider closes. Safe on any thread. */
   void expireOnClose() {
     expiresOnClose = true;
@@ -108,9 +114,13 @@ final class LeaseState implements AcquireOperation.Owner {
     }
   }
 
-  private void countLoss(LeaseLost.Reason reason) {
+  /** Logs and counts a loss. A close has one log line for all of its leases. */
+  private void record(LeaseLost loss) {
+    if (loss.reason() != LeaseLost.Reason.CLOSED) {
+      client.lossLog().lost(loss);
+    }
     if (metered && !heldByWaiter) {
-      client.meters().lost(name, reason);
+      client.meters().lost(name, loss.reason());
     }
   }
 
@@ -170,10 +180,9 @@ final class LeaseState implements AcquireOperation.Owner {
   void release(@Nullable Grant ended, Completion<Void> future) {
     Grant current = grant;
     if (current != null && (ended == null || ended == current)) {
-      if (ended == null && !current.isAliveAt(client.nowNanos())) {
+      if (ended == null && !(current.isAliveAt(client.nowNanos()) && current.end())) {
         losePastDeadline(current); // the deadline passed before the release
       }
-      current.end();
       forget(current);
       lastRelease = sendRelease(current.token());
     }
@@ -294,7 +303,8 @@ final class LeaseState implements AcquireOperation.Owner {
   public void accept(Grant granted) {
     Grant former = grant;
     if (former != null) {
-      forget(former); // ended by a release that has not reached the strand yet
+      losePastDeadline(former);
+      forget(former); // if a release has ended it, and has not reached the strand yet
     }
     grant = granted;
     client.grants().add(granted);
@@ -323,11 +333,7 @@ final class LeaseState implements AcquireOperation.Owner {
 
   @Override
   public void losePastDeadline(Grant grant) {
-    lose(
-        grant,
-        LeaseLost.Reason.UNREACHABLE,
-        "The local deadline passed without a renewal acknowledged by the store; check the network, the disks and whether this process was paused",
-        true);
+    lose(grant, LeaseLost.Reason.UNREACHABLE, LossNotifier.PAST_DEADLINE, true);
   }
 
   @Override
@@ -336,19 +342,23 @@ final class LeaseState implements AcquireOperation.Owner {
   }
 
   private void lose(Grant lost, LeaseLost.Reason reason, String message, boolean overdue) {
-    if (!lost.end()) {
+    Loss loss = grant == lost ? client.losses().decide(lost, reason, message) : null;
+    if (loss == null) {
       return;
     }
-    forget(lost);
     if (keepsLostGrants) {
       client.releaser().leaveToExpire(lost.token());
     } else if (heldExternally) {
       deferRelease(lost, overdue);
     }
-    LeaseLost loss = new LeaseLost(name, owner, lost.token(), reason, message);
-    client.lossLog().lost(loss);
-    countLoss(reason);
-    client.losses().deliver(this, loss);
+    // The grant stays current meanwhile, so the DeadlineWatch finds it if a meter blocks.
+    try {
+      client.grants().count(lost, false);
+      record(loss.event());
+    } finally {
+      client.losses().deliver(lost);
+      forget(lost);
+    }
   }
 
   private record DeferredRelease(long token, Timer.Cancellable timer) {}
@@ -359,8 +369,8 @@ final class LeaseState implements AcquireOperation.Owner {
    */
   private void deferRelease(Grant lost, boolean overdue) {
     sendDeferredRelease();
-    long ttlNanos = (long) (lost.validityNanos() / (1 - client.config().margin()));
-    Duration delay = Duration.ofNanos(overdue ? ttlNanos - lost.validityNanos() : ttlNanos);
+    long marginNanos = client.config().marginNanos(lost.validityNanos());
+    Duration delay = Duration.ofNanos(overdue ? marginNanos : lost.validityNanos() + marginNanos);
     client.releaser().leaveToExpire(lost.token());
     deferredRelease =
         new DeferredRelease(lost.token(), client.runtime().after(delay, this::sendDeferredRelease));
@@ -398,28 +408,23 @@ final class LeaseState implements AcquireOperation.Owner {
     }
   }
 
-  /** Ends a grant without releasing it; returns false if it had already ended. */
+  /** Ends a grant without releasing it; returns false if the application has released it. */
   @Override
   public boolean endForClose(Grant ending) {
-    boolean wasLive = ending.end();
+    ending.beginClose();
     forget(ending);
-    return wasLive;
+    return !ending.isReleased();
   }
 
-  /** Reports that the provider closed without releasing this grant. */
+  /** Reports that the provider closed without releasing this grant, unless it was released. */
   @Override
   public void lostByClose(Grant ended) {
-    countLoss(LeaseLost.Reason.CLOSED);
-    client
-        .losses()
-        .deliver(
-            this,
-            new LeaseLost(
-                name,
-                owner,
-                ended.token(),
-                LeaseLost.Reason.CLOSED,
-                "The provider was closed without a confirmed release; the lease expires after its TTL, unless a restarted member completes its release first"));
+    Loss loss =
+        client.losses().decide(ended, LeaseLost.Reason.CLOSED, LossNotifier.UNCONFIRMED_CLOSE);
+    if (loss != null) {
+      record(loss.event());
+      client.losses().deliver(ended);
+    }
   }
 
   private void forget(Grant ended) {

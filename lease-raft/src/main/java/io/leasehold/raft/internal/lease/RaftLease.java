@@ -78,7 +78,8 @@ final class RaftLease implements Lease, WaitMeters {
     Completion<Void> future =
         completion(
             () -> {},
-            new CallMetrics.OfRelease(client, settings.name(), grant != null, client.nowNanos()));
+            new CallMetrics.OfRelease(
+                client, settings.name(), grant != null && grant.loss() == null, client.nowNanos()));
     Grant ended = grant != null && grant.isAliveAt(client.nowNanos()) && grant.end() ? grant : null;
     client.runtime().run(() -> state.release(ended, future));
     return future;

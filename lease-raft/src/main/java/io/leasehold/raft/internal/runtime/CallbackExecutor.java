@@ -1,5 +1,6 @@
 package io.leasehold.raft.internal.runtime;
 
+import io.leasehold.concurrent.FullHeap;
 import io.leasehold.store.logging.QueuedLogger;
 import io.leasehold.time.Timer;
 import java.time.Duration;
@@ -48,6 +49,7 @@ public final class CallbackExecutor implements Executor, AutoCloseable {
   private final AtomicInteger limit;
   private final WorkerThreads.Share pool;
   private final CountDownLatch terminated = new CountDownLatch(1);
+  private final Runnable runTasks = FullHeap.retrying(this::runUntilEmpty);
   private volatile boolean closed;
 
   /** Creates the default executor for a node's observers and completions. */
@@ -82,6 +84,10 @@ public final class CallbackExecutor implements Executor, AutoCloseable {
     }
     tasks.add(task);
     wakeOne();
+    if (pool.isClosed() && tasks.remove(task)) {
+      // The close may have missed this task, and the caller must not run application code.
+      throw new RejectedExecutionException("the callback executor is closed");
+    }
   }
 
   /**
@@ -100,11 +106,7 @@ public final class CallbackExecutor implements Executor, AutoCloseable {
         waking.set(false);
       }
     }
-    if (!begun && pool.isClosed()) {
-      // The pool closed concurrently. Drain the queue here, because other submitters may rely on
-      // the worker that never started.
-      drain();
-    } else if (!begun) {
+    if (!begun) {
       scheduleTick();
     }
   }
@@ -112,19 +114,22 @@ public final class CallbackExecutor implements Executor, AutoCloseable {
   /** Returns whether a worker started. */
   private boolean begin() {
     workers.incrementAndGet();
+    boolean begun = false;
     try {
       pool.execute(this::work);
-      return true;
+      begun = true;
     } catch (RejectedExecutionException e) {
-      workers.decrementAndGet();
-      return false;
+      // The pool has closed.
     } catch (OutOfMemoryError e) {
-      workers.decrementAndGet();
       LOG.warn(
           "Cannot start a callback thread; retrying. Check the process's thread and memory limits",
           e);
-      return false;
+    } finally {
+      if (!begun) {
+        workers.decrementAndGet();
+      }
     }
+    return begun;
   }
 
   private void scheduleTick() {
@@ -171,19 +176,26 @@ public final class CallbackExecutor implements Executor, AutoCloseable {
   private void work() {
     waking.set(false); // before polling, so that a later submitter wakes another worker
     try {
-      isMine.set(true);
-      for (Runnable task = tasks.poll(); task != null; task = tasks.poll()) {
-        if (!tasks.isEmpty()) {
-          startsInTick.incrementAndGet();
-          wakeOne();
-        }
-        run(task);
-      }
+      runTasks.run();
     } finally {
       try {
         workerEnded();
       } finally {
         isMine.remove();
+      }
+    }
+  }
+
+  private void runUntilEmpty() {
+    isMine.set(true);
+    for (Runnable task = tasks.poll(); task != null; task = tasks.poll()) {
+      try {
+        if (!tasks.isEmpty()) {
+          startsInTick.incrementAndGet();
+          wakeOne();
+        }
+      } finally {
+        run(task); // even if the heap is full
       }
     }
   }

@@ -48,7 +48,7 @@ public final class ClientRuntime {
    * @param losses runs loss handlers
    * @param reads runs reads of the table, and no application code
    */
-  public record Pools(Executor callbacks, Executor losses, Executor reads) {}
+  public record Pools(Executor callbacks, Executor losses, Executor reads, Backstop backstop) {}
 
   /** Creates a runtime with one executor for all {@link Pools}. */
   public ClientRuntime(
@@ -57,7 +57,12 @@ public final class ClientRuntime {
       Executor callbacks,
       Executor overflow,
       Consumer<Throwable> onFatalError) {
-    this(ticker, timer, new Pools(callbacks, callbacks, callbacks), overflow, onFatalError);
+    this(
+        ticker,
+        timer,
+        new Pools(callbacks, callbacks, callbacks, Backstop.withoutTimer(callbacks)),
+        overflow,
+        onFatalError);
   }
 
   /**
@@ -81,8 +86,12 @@ public final class ClientRuntime {
               if (failure instanceof Error) {
                 // Report the error before logging it, because logging needs memory.
                 onFatalError.accept(failure);
+                LOG.error(
+                    "A lease client task failed, so the provider stops; restart the process",
+                    failure);
+              } else {
+                LOG.error("A lease client task failed", failure);
               }
-              LOG.error("A lease client task failed", failure);
             },
             TASKS_PER_DRAIN,
             overflow);
@@ -102,6 +111,10 @@ public final class ClientRuntime {
 
   public Executor losses() {
     return pools.losses();
+  }
+
+  public Backstop backstop() {
+    return pools.backstop();
   }
 
   public Executor reads() {

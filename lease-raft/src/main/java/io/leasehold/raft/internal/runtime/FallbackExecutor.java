@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 public final class FallbackExecutor implements Executor {
 
   /** The longest that a loss handler waits for the application's executor. */
-  static final Duration LOSS_WAIT = Duration.ofMillis(250);
+  public static final Duration LOSS_WAIT = Duration.ofMillis(250);
 
   /**
    * Tasks other than loss handlers move to the fallback only after the application's executor has
@@ -73,15 +73,14 @@ public final class FallbackExecutor implements Executor {
   @Override
   public void execute(Runnable task) {
     Once once = new Once(task);
+    submitted.add(once); // first, because the application's executor may block in execute
+    scheduleTick();
     try {
       primary.execute(once::runOnPrimary);
     } catch (RuntimeException | Error e) {
       warn("is rejecting tasks", e);
       fallback.execute(once);
-      return;
     }
-    submitted.add(once);
-    scheduleTick();
   }
 
   private void scheduleTick() {
@@ -116,12 +115,12 @@ public final class FallbackExecutor implements Executor {
         return;
       }
       warn("is blocked or discards tasks", null);
-      submitted.remove(once);
       try {
         fallback.execute(once);
       } catch (RejectedExecutionException e) {
         LOG.debug("The provider is closed; leaving a task to the callback executor", e);
       }
+      submitted.remove(once);
     }
   }
 

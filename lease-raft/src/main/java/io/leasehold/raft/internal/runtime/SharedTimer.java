@@ -13,8 +13,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One timer thread and one suspend detector for any number of remote clients, while at least one is
- * open. With a thread each, a failover's timeouts would starve the event loops that the clients
+ * One timer thread and one suspend detector for any number of providers, while at least one is
+ * open. With a thread each, a failover's timeouts would starve the event loops that remote clients
  * share, and they would take healthy members for dead. Thread-safe.
  */
 public final class SharedTimer {

@@ -20,6 +20,8 @@ public final class SystemClocks {
   private static final SharedTimer SHARED =
       new SharedTimer(
           () -> SharedTimer.Running.onThread("lease-remote-timer"), SystemClocks::detectSuspends);
+  private static final SharedTimer DEADLINES =
+      new SharedTimer(() -> DeadlineThread.start(ticker()), (timer, onSuspend) -> Optional.empty());
 
   private SystemClocks() {}
 
@@ -42,5 +44,10 @@ public final class SystemClocks {
    */
   public static SharedTimer.Share sharedTimer(Consumer<Throwable> onFatalError) {
     return SHARED.open(onFatalError);
+  }
+
+  /** Opens the timer of a {@link Backstop}, on the thread that all providers share. */
+  public static SharedTimer.Share deadlineTimer() {
+    return DEADLINES.open(error -> {});
   }
 }

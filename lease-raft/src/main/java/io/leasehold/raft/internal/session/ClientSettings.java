@@ -52,4 +52,9 @@ public record ClientSettings(
   public long validityNanos(Duration ttl) {
     return (long) (ttl.toNanos() * (1 - margin));
   }
+
+  /** Returns the time from a grant's deadline to the end of its TTL. */
+  public long marginNanos(long validityNanos) {
+    return (long) (validityNanos / (1 - margin)) - validityNanos;
+  }
 }

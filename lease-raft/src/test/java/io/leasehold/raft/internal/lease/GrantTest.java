@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.raft.ClientFixture;
 import io.leasehold.raft.internal.runtime.ClientRuntime;
+import io.leasehold.raft.internal.session.ClientSettings;
 import io.leasehold.raft.internal.session.LiveSession;
 import io.leasehold.raft.internal.session.RenewalSchedule;
 import io.leasehold.raft.meters.ClientMetrics;
 import io.leasehold.store.core.SessionId;
 import io.leasehold.time.VirtualTime;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -75,15 +77,19 @@ final class GrantTest {
     List<Grant> overdue = new ArrayList<>();
     long[] readings = {999, 1_000};
     int[] reads = {0};
+    ClientRuntime runtime =
+        new ClientRuntime(
+            () -> readings[Math.min(reads[0]++, 1)],
+            time,
+            Runnable::run,
+            Runnable::run,
+            error -> {});
+    ClientSettings config = new ClientSettings(0.2, Duration.ZERO, Duration.ZERO, Duration.ZERO, 1);
     GrantTable grants =
         new GrantTable(
-            new ClientRuntime(
-                () -> readings[Math.min(reads[0]++, 1)],
-                time,
-                Runnable::run,
-                Runnable::run,
-                error -> {}),
+            runtime,
             overdue::add,
+            new DeadlineWatch(runtime, config, action -> {}, new LossNotifier(runtime, config)),
             new RenewalSchedule(VALIDITY),
             ClientMetrics.NONE);
     LiveSession renewed = new LiveSession(new SessionId(1, 1), 0);

@@ -82,6 +82,15 @@ final class FallbackExecutorTest {
   }
 
   @Test
+  void lossHandlerMovesToTheFallbackIfTheExecutorBlocksItsCaller() {
+    Executor blocking = task -> time.advance(FallbackExecutor.LOSS_WAIT);
+
+    FallbackExecutor.forLosses(blocking, fallback, time).execute(() -> ran.add("task"));
+
+    assertThat(ran).containsExactly("fallback", "task");
+  }
+
+  @Test
   void otherTasksMoveToTheFallbackOnlyIfTheExecutorStalls() {
     Executor callbacks = FallbackExecutor.forCallbacks(backlog::add, fallback, time);
     for (int i = 0; i < 5; i++) {
