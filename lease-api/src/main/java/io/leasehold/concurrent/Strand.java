@@ -127,6 +127,7 @@ public final class Strand implements Executor {
    * arrives meanwhile runs all queued tasks.
    */
   private void requestDrain(Executor executor) {
+    StackRoom.requireForExecutor(); // before other callers can rely on this request
     if (REQUESTED.compareAndSet(this, 0, 1)) {
       try {
         executor.execute(this::drainAsRequested);

@@ -1,5 +1,7 @@
 package io.leasehold.raft;
 
+import static java.util.Objects.requireNonNull;
+
 import io.leasehold.Subscription;
 import io.leasehold.concurrent.LogQueue;
 import io.leasehold.raft.internal.runtime.Backstop;
@@ -28,6 +30,7 @@ final class ProviderAssembly {
 
   private final String name;
   private final List<AutoCloseable> opened = new CopyOnWriteArrayList<>();
+  private SharedTimer.@Nullable Share deadlines;
 
   private ProviderAssembly(String name) {
     this.name = name;
@@ -80,7 +83,7 @@ final class ProviderAssembly {
 
   private ClientRuntime.Pools startPools(
       Timer timer, WorkerThreads threads, @Nullable Executor application) {
-    SharedTimer.Share deadlines = SystemClocks.deadlineTimer();
+    deadlines = SystemClocks.deadlineTimer();
     closeLast(deadlines);
     CallbackExecutor ownCallbacks = new CallbackExecutor(name, timer, threads);
     CallbackExecutor ownLosses = CallbackExecutor.forLosses(name, deadlines, threads);
@@ -108,6 +111,7 @@ final class ProviderAssembly {
       boolean shutdownHook) {
     ClientProvider provider =
         new ClientProvider(transport, runtime, newSessionIds, settings, metrics, opened);
+    requireNonNull(deadlines).onSuspend(provider.client()::suspended);
     if (shutdownHook) {
       closeLast(ShutdownHook.install(provider::closeInFull, name));
     }

@@ -530,8 +530,6 @@ public final class RaftLeases implements LeaseProvider {
       ReleasesFile record = internals.releasesFile();
       PendingReleases pending = PendingReleases.start(runtime, transport, record.read());
       assembly.closeFirst(() -> record.save(pending.with(provider.client().unfinishedBatches())));
-      SystemClocks.detectSuspends(timer, provider.client()::distrustClock)
-          .ifPresent(assembly::closeFirst);
       // The warm-up uses the time in which the replica is still looking for a leader.
       WarmUp.run();
       return new RaftLeases(store, provider, Optional.of(holds));

@@ -234,7 +234,6 @@ public final class RemoteLeases implements LeaseProvider {
               config.clientSettings(),
               metrics,
               shutdownHook);
-      timer.onSuspend(provider.client()::distrustClock);
       List<Address> seeds = config.remoteSettings(name).seeds();
       Supplier<List<Address>> addresses =
           () -> Stream.concat(transport.status().address().stream(), seeds.stream()).toList();

@@ -23,11 +23,19 @@ final class StallCheck {
   /** Makes a request, which succeeds only once a task has also passed the timer and the strand. */
   static CompletionStage<?> around(ClientRuntime runtime, Supplier<CompletionStage<?>> request) {
     CompletableFuture<Boolean> passed = new CompletableFuture<>();
-    CompletableFuture<Boolean> result =
-        request.get().thenCompose(read -> passed).toCompletableFuture();
-    var unusedTask = runtime.after(Duration.ZERO, () -> passed.complete(true));
+    CompletableFuture<Boolean> result = new CompletableFuture<>();
     failUnless(passed, BEFORE_TIMEOUT, result, runtime);
     failUnless(result, AFTER_TIMEOUT, result, runtime); // in case the timer blocks meanwhile
+    var unusedTask = runtime.after(Duration.ZERO, () -> passed.complete(true));
+    var unusedStage =
+        request
+            .get()
+            .thenCompose(read -> passed)
+            .handle(
+                (done, failure) ->
+                    failure == null
+                        ? result.complete(true)
+                        : result.completeExceptionally(failure));
     return result;
   }
 

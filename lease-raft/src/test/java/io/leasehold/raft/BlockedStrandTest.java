@@ -43,6 +43,7 @@ final class BlockedStrandTest {
   private final List<Throwable> errors = new ArrayList<>();
   private Executor application = Runnable::run;
   private Runnable inMeter = () -> {};
+  private Duration pauseAfterNextAlarm = Duration.ZERO;
   private boolean timerBlocked;
   private int backstopTasks;
   private final ClientRuntime runtime =
@@ -53,7 +54,7 @@ final class BlockedStrandTest {
               Runnable::run,
               call -> application.execute(call),
               Runnable::run,
-              new Backstop(time, this::runForBackstop)),
+              new Backstop(this::scheduleForBackstop, this::runForBackstop)),
           Runnable::run,
           errors::add);
   private final ClientDriver client =
@@ -89,7 +90,7 @@ final class BlockedStrandTest {
             "short UNREACHABLE 425", "usual UNREACHABLE 8100", "long UNREACHABLE 16100");
     assertThat(counted).containsOnly(UNREACHABLE).hasSize(3);
     assertThat(store.table().leases()).isEmpty();
-    assertThat(backstopTasks).as("three scans, three relays, one limited wait").isEqualTo(7);
+    assertThat(backstopTasks).as("one scan and one relay per deadline").isEqualTo(6);
   }
 
   @Test
@@ -263,6 +264,42 @@ final class BlockedStrandTest {
   }
 
   @Test
+  void unconfirmedCloseReportsAHoldAtItsDeadline() {
+    hold("a", ofSeconds(1));
+    store.holdProposals();
+
+    var unused = client.close();
+    time.advance(TTL);
+
+    assertThat(losses).containsExactly("a CLOSED 850");
+    assertThat(counted).containsExactly(CLOSED);
+  }
+
+  @Test
+  void alarmThatFiresWhileItIsSetDoesNotCancelALaterOne() {
+    hold("long", TTL);
+    timerBlocked = true;
+    pauseAfterNextAlarm = ofSeconds(1);
+
+    hold("short", ofMillis(500));
+    time.advance(TTL);
+
+    // The strand has sent one renewal, immediately after its pause.
+    assertThat(losses).containsExactly("short UNREACHABLE 425", "long UNREACHABLE 9100");
+  }
+
+  @Test
+  void suspendEndsTheHoldsOfABlockedStrand() {
+    hold("a", TTL);
+    time.schedule(ofSeconds(1), () -> client.node().suspended("suspended"));
+
+    blockFor(ofSeconds(2));
+
+    assertThat(losses).containsExactly("a UNREACHABLE 1100");
+    assertThat(store.table().leases()).isEmpty();
+  }
+
+  @Test
   void grantThatArrivesAfterTheCloseHasReturnedIsNotHeld() {
     store.holdProposals();
     CompletionStage<Boolean> acquired = client.lease(LeaseSettings.of("a", "me", TTL)).acquire();
@@ -325,6 +362,16 @@ final class BlockedStrandTest {
             task.run();
           }
         });
+  }
+
+  private Timer.Cancellable scheduleForBackstop(Duration delay, Runnable task) {
+    Timer.Cancellable scheduled = time.schedule(delay, task);
+    Duration pause = pauseAfterNextAlarm;
+    if (!pause.isZero()) {
+      pauseAfterNextAlarm = Duration.ZERO;
+      time.advance(pause);
+    }
+    return scheduled;
   }
 
   private void runForBackstop(Runnable task) {

@@ -36,12 +36,12 @@ final class FaultyApplicationIT {
   }
 
   @Test
-  void registryThatRejectsOneLeaseDelaysNoLoss(@TempDir Path root) throws Exception {
+  void registryThatRejectsOneLeaseAffectsNoCallOrLoss(@TempDir Path root) throws Exception {
     Scenario.runInChild(ThrowingRegistry.class, root);
   }
 
   @Test
-  void providerThatBlocksTheSharedTimerDelaysNoLoss(@TempDir Path root) throws Exception {
+  void providerThatBlocksTheSharedTimerSilencesNoLoss(@TempDir Path root) throws Exception {
     Scenario.runInChild(BlockedTimer.class, root);
   }
 
@@ -151,8 +151,8 @@ final class FaultyApplicationIT {
 
         assertThat(get(own).reason()).isEqualTo(LeaseLost.Reason.UNREACHABLE);
         assertThat(get(foreign).reason()).isEqualTo(LeaseLost.Reason.UNREACHABLE);
-        assertThat(get(faulty.health()).serves()).isFalse();
-        assertThat(get(other.health()).serves()).isFalse();
+        assertThat(faulty.health()).succeedsWithin(Duration.ofSeconds(20));
+        assertThat(other.health()).succeedsWithin(Duration.ofSeconds(20));
         faulty.close();
         assertThat(get(lasting).reason()).isEqualTo(LeaseLost.Reason.CLOSED);
       } finally {

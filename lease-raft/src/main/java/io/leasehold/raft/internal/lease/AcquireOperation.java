@@ -362,13 +362,13 @@ final class AcquireOperation implements QueuedAcquire.Outcome {
     if (queued != null) {
       client.meters().handedOver(holder.name());
     }
-    if (client.losses().isClosed()) { // the close has stopped waiting for this strand
-      holder.undo(token);
-      fail(failures.stopped(ClientRuntime.CLOSED, true));
-      return;
-    }
     if (releases.isEmpty() && !callers.isEmpty()) {
       holder.accept(grant);
+      if (client.losses().isClosed()) { // the close has stopped waiting for this strand
+        holder.releaseIfAbandoned(grant);
+        fail(failures.stopped(ClientRuntime.CLOSED, true));
+        return;
+      }
     } else {
       holder.undo(token); // already released, or no caller is left
     }

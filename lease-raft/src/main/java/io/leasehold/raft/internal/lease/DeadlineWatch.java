@@ -54,7 +54,7 @@ final class DeadlineWatch {
       }
       Alarm earlier = new Alarm(grant);
       if (alarm.compareAndSet(current, earlier)) {
-        cancel(current);
+        replaced(current, earlier);
         return;
       }
       cancel(earlier);
@@ -67,7 +67,26 @@ final class DeadlineWatch {
    * @param next the grant with the nearest deadline, if there is any
    */
   void checked(@Nullable Grant next) {
-    cancel(alarm.getAndSet(next == null ? null : new Alarm(next)));
+    Alarm later = next == null ? null : new Alarm(next);
+    replaced(alarm.getAndSet(later), later);
+  }
+
+  /** Ensures a scan for grants that have become invalid before their deadlines. */
+  void scanSoon() {
+    var unused =
+        runtime.backstop().after(Duration.ofNanos(HEAD_START_NANOS_MAX), this::reportEnded);
+  }
+
+  /** Cancels the alarm, which would keep a closed client reachable. */
+  void stop() {
+    cancel(alarm.getAndSet(null));
+  }
+
+  private static void replaced(@Nullable Alarm former, @Nullable Alarm next) {
+    if (next != null && next.spent) {
+      next.startScan(); // its first scan may have relied on the former alarm
+    }
+    cancel(former);
   }
 
   private static void cancel(@Nullable Alarm former) {
@@ -85,6 +104,25 @@ final class DeadlineWatch {
     return grant.deadlineNanos() + headStartNanos(grant);
   }
 
+  private void reportEnded() {
+    long nowNanos = runtime.nowNanos();
+    int[] reported = {0};
+    forEachGrant.accept(
+        grant -> {
+          if (grant.isAliveAt(nowNanos) || grant.awaitsCloseAt(nowNanos)) {
+            cover(grant);
+          } else if (losses.reportWithoutStrand(grant)) {
+            reported[0]++;
+          }
+        });
+    if (reported[0] > 0 && !runtime.isClosing()) {
+      LOG.warn(
+          "The lease client is blocked or busy, so another thread reported the loss of {} leases;"
+              + " take a thread dump if it does not recover",
+          reported[0]);
+    }
+  }
+
   private final class Alarm {
     final long scanNanos;
     final Timer.Cancellable timer;
@@ -98,37 +136,26 @@ final class DeadlineWatch {
       timer =
           schedule(
               Duration.ofNanos(deadlineNanos - runtime.nowNanos()),
-              () -> schedule(headStart, this::startScan));
+              () -> schedule(headStart, this::scanUnlessCancelled));
     }
 
     private Timer.Cancellable schedule(Duration delay, Runnable task) {
       return runtime.backstop().timer().schedule(delay, task);
     }
 
-    private void startScan() {
+    private void scanUnlessCancelled() {
       if (!spent) {
-        var unused = runtime.backstop().after(Duration.ZERO, this::scan);
+        startScan();
       }
+    }
+
+    void startScan() {
+      var unused = runtime.backstop().after(Duration.ZERO, this::scan);
     }
 
     private void scan() {
       spent = true; // first, so that a grant that the scan misses sets its own alarm
-      long nowNanos = runtime.nowNanos();
-      int[] reported = {0};
-      forEachGrant.accept(
-          grant -> {
-            if (grant.isAliveAt(nowNanos) || grant.awaitsCloseAt(nowNanos)) {
-              cover(grant);
-            } else if (losses.reportWithoutStrand(grant)) {
-              reported[0]++;
-            }
-          });
-      if (reported[0] > 0) {
-        LOG.warn(
-            "The lease client is blocked or busy, so another thread reported the loss of {} leases;"
-                + " take a thread dump if it does not recover",
-            reported[0]);
-      }
+      reportEnded();
     }
   }
 }

@@ -65,12 +65,12 @@ final class GrantTable {
       }
       grant.slot = -1;
       schedule.addClaims(grant.validityNanos(), -1);
-      count(grant, false);
+      schedule.remove(grant.renewalIntervalNanos(), grant.validityNanos());
       if (grants.isEmpty()) {
         byValidity.remove(grant.validityNanos());
       }
     }
-    schedule.remove(grant.renewalIntervalNanos(), grant.validityNanos());
+    count(grant, false);
   }
 
   /** Includes a grant of this table in the gauge of held leases, or excludes it. */
@@ -151,7 +151,9 @@ final class GrantTable {
     wakeUp = null;
     endOverdue();
     scheduleDeadlineCheck();
-    watch.checked(nearest());
+    if (!runtime.isClosing()) { // a close takes grants from this table before they are released
+      watch.checked(nearest());
+    }
   }
 
   /** Schedules the next deadline check again, in case an error has dropped it. */
@@ -162,7 +164,7 @@ final class GrantTable {
 
   void stop() {
     cancelWakeUp();
-    watch.checked(null);
+    watch.stop();
   }
 
   private void cancelWakeUp() {

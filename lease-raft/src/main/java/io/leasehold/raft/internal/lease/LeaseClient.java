@@ -23,6 +23,7 @@ import io.leasehold.store.core.Command;
 import io.leasehold.store.core.Placeholders;
 import io.leasehold.store.core.SessionId;
 import io.leasehold.time.Timer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -48,6 +49,7 @@ public final class LeaseClient {
   private final SessionClient session;
   private final Releaser releaser;
   private final GrantTable grants;
+  private final DeadlineWatch watch;
   private final LossLog lossLog;
   private final LeaseRegistry registry;
   private final AdminClient admin;
@@ -75,7 +77,7 @@ public final class LeaseClient {
     session = new SessionClient(transport, runtime, newIds, config, meters);
     releaser = new Releaser(session);
     LossNotifier losses = new LossNotifier(runtime, config);
-    DeadlineWatch watch = new DeadlineWatch(runtime, config, this::forEachGrant, losses);
+    watch = new DeadlineWatch(runtime, config, this::forEachGrant, losses);
     grants = new GrantTable(runtime, this::deadlinePassed, watch, session.schedule(), meters);
     lossLog = new LossLog(runtime::nowNanos, runtime::after);
     admin = new AdminClient(runtime, session, transport, config);
@@ -172,11 +174,23 @@ public final class LeaseClient {
           }
           context.losses().reportWithoutStrand(grant);
         });
+    watch.stop();
   }
 
   private void deadlinePassed(Grant grant) {
     grant.holder().losePastDeadline(grant);
     releaser.releaseInBackground(grant.holder().name(), grant.token());
+    grants.remove(grant); // also if a release has ended it, and then failed to reach the strand
+  }
+
+  /**
+   * Like {@link #distrustClock}, for the deadline thread. The grants end immediately, and are
+   * reported even if the strand is blocked.
+   */
+  public void suspended(String why) {
+    forEachGrant(Grant::invalidate);
+    watch.scanSoon();
+    var unused = runtime.timer().schedule(Duration.ZERO, () -> distrustClock(why));
   }
 
   /**

@@ -6,6 +6,7 @@ import io.leasehold.raft.internal.runtime.ClientRuntime;
 import io.leasehold.raft.internal.runtime.FallbackExecutor;
 import io.leasehold.raft.internal.session.ClientSettings;
 import io.leasehold.store.logging.QueuedLogger;
+import io.leasehold.time.Timer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,6 +31,7 @@ final class LossNotifier {
 
   private final ClientRuntime runtime;
   private final ClientSettings config;
+  private final AtomicBoolean warned = new AtomicBoolean();
   private volatile boolean closed;
 
   /** Also keeps a lease with handlers reachable after the application drops its handles. */
@@ -123,8 +125,7 @@ final class LossNotifier {
     List<Runnable> calls = loss.unsubmitted();
     for (Runnable call : calls) {
       try {
-        limitWait(grant, call);
-        executor.execute(call);
+        executor.execute(limitWait(grant, call));
       } catch (RejectedExecutionException e) {
         LOG.warn(
             "The provider is closed; an onLost handler was not called for {}", loss.event(), e);
@@ -135,16 +136,30 @@ final class LossNotifier {
   }
 
   /** Waits for the application's executor no longer than half of a short margin. */
-  private void limitWait(Grant grant, Runnable call) {
+  private Runnable limitWait(Grant grant, Runnable call) {
     if (!usesOwnThreads()) {
       Duration limit =
           Duration.ofNanos(
               Math.max(0, grant.remainingNanos(runtime.nowNanos()))
                   + config.marginNanos(grant.validityNanos()) / 2);
       if (limit.compareTo(FallbackExecutor.LOSS_WAIT) < 0) {
-        var unused = runtime.backstop().after(limit, call);
+        Timer.Cancellable rescue = runtime.backstop().after(limit, () -> runOverdue(call));
+        return () -> {
+          rescue.cancel();
+          call.run();
+        };
       }
     }
+    return call;
+  }
+
+  private void runOverdue(Runnable call) {
+    if (warned.compareAndSet(false, true)) {
+      LOG.warn(
+          "The callback executor did not start an onLost handler within half of the lease's margin;"
+              + " running it on the provider's own threads. Enlarge the executor, or raise the TTL");
+    }
+    call.run();
   }
 
   /** Notes that the provider's threads are about to end, so that no later loss can be reported. */

@@ -6,6 +6,7 @@ import io.leasehold.LeaseLost;
 import io.leasehold.LeaseSettings;
 import io.leasehold.LeaseUnavailableException;
 import io.leasehold.Subscription;
+import io.leasehold.concurrent.StackRoom;
 import io.leasehold.holder.Arguments;
 import io.leasehold.holder.WaitMeters;
 import io.leasehold.raft.internal.runtime.Completion;
@@ -80,6 +81,7 @@ final class RaftLease implements Lease, WaitMeters {
             () -> {},
             new CallMetrics.OfRelease(
                 client, settings.name(), grant != null && grant.loss() == null, client.nowNanos()));
+    StackRoom.requireForExecutor(); // or the grant could end here, and still be renewed
     Grant ended = grant != null && grant.isAliveAt(client.nowNanos()) && grant.end() ? grant : null;
     client.runtime().run(() -> state.release(ended, future));
     return future;

@@ -19,9 +19,10 @@ public final class SystemClocks {
   private static final Path UPTIME = Path.of("/proc/uptime");
   private static final SharedTimer SHARED =
       new SharedTimer(
-          () -> SharedTimer.Running.onThread("lease-remote-timer"), SystemClocks::detectSuspends);
+          () -> SharedTimer.Running.onThread("lease-remote-timer"),
+          (timer, onSuspend) -> Optional.empty());
   private static final SharedTimer DEADLINES =
-      new SharedTimer(() -> DeadlineThread.start(ticker()), (timer, onSuspend) -> Optional.empty());
+      new SharedTimer(() -> DeadlineThread.start(ticker()), SystemClocks::detectSuspends);
 
   private SystemClocks() {}
 
@@ -30,7 +31,7 @@ public final class SystemClocks {
   }
 
   /** Starts a detector if the ticker excludes suspends and the uptime is readable. */
-  public static Optional<Subscription> detectSuspends(Timer timer, Consumer<String> onSuspend) {
+  private static Optional<Subscription> detectSuspends(Timer timer, Consumer<String> onSuspend) {
     if (BOOT_TIME.isPresent() || !Files.isReadable(UPTIME)) {
       return Optional.empty();
     }
@@ -46,7 +47,10 @@ public final class SystemClocks {
     return SHARED.open(onFatalError);
   }
 
-  /** Opens the timer of a {@link Backstop}, on the thread that all providers share. */
+  /**
+   * Opens the timer of a {@link Backstop}, on the thread that all providers share. That thread also
+   * detects suspends.
+   */
   public static SharedTimer.Share deadlineTimer() {
     return DEADLINES.open(error -> {});
   }

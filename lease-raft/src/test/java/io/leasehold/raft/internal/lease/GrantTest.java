@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** The client's local view of one grant. */
 final class GrantTest {
@@ -68,6 +69,18 @@ final class GrantTest {
     assertThat(grant.end()).isTrue();
     assertThat(grant.end()).isFalse();
     assertThat(grant.isAliveAt(RENEWED)).isFalse();
+  }
+
+  @Test
+  @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  void grantWhoseReleaseNeverReachedTheStrandIsDroppedAtItsDeadline() {
+    fixture.held();
+    fixture.holder.node().grants().all().forEach(Grant::end);
+    fixture.store.holdProposals();
+
+    fixture.advance(Duration.ofSeconds(5));
+
+    assertThat(fixture.holder.isIdle()).isTrue();
   }
 
   /** A concurrent checkAlive may have returned false just before the renewal was recorded. */
