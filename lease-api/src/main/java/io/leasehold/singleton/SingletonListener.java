@@ -24,7 +24,7 @@ public interface SingletonListener {
   /** Reports that the lease is held, just before the task starts. */
   void started(SingletonContext context);
 
-  /** Reports that the task is about to be cancelled. */
+  /** Reports that the task is about to be cancelled, or that a loss has just cancelled it. */
   void cancelled(String why);
 
   /** Reports that the task is still running one TTL after its cancellation. */

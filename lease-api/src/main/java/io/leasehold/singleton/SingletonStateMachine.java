@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A singleton's lifecycle. Events from the lease, the task, the timer and the user are handled one
  * at a time on an {@link EventQueue}. Private methods run on that queue, except for {@link
- * #stopWork}; the others are thread-safe.
+ * #stopWork}, {@link #onLost} and {@link #cancelDirectly}; the others are thread-safe.
  *
  * <p>An {@link Error} can drop any event, so {@link #reconcile} periodically compares the state
  * with the lease and the task.
@@ -67,6 +67,9 @@ final class SingletonStateMachine {
   /** Whether this node is competing, or resting only because an acquire failed. */
   private volatile boolean waiting = true;
 
+  private volatile @Nullable LeaseLost latestLoss;
+
+  private Subscription losses = () -> {};
   private Timer.Cancellable alarm = () -> {};
   private Duration rest = Duration.ZERO;
 
@@ -115,7 +118,11 @@ final class SingletonStateMachine {
   }
 
   State state() {
-    return state;
+    TaskRun current = taskRun;
+    State seen = state;
+    return seen == State.RUNNING && current != null && current.lossReason() != null
+        ? State.STOPPING
+        : seen;
   }
 
   /** Returns the current run, or null if no task is running. */
@@ -140,7 +147,7 @@ final class SingletonStateMachine {
     events.execute(
         () -> {
           checks.start();
-          subscriptions.add(lease.onLost(lost -> events.execute(() -> lost(lost))));
+          subscribeToLosses();
           subscriptions.add(provider.beforeClose(this::stopWork));
           compete();
         });
@@ -243,6 +250,19 @@ final class SingletonStateMachine {
         .acquire(QUEUE_WAIT)
         .whenComplete(
             (granted, failure) -> events.execute(() -> onAcquireResult(attempt, granted, failure)));
+    if (attempt > 1) {
+      subscribeToLosses();
+    }
+  }
+
+  /**
+   * Each attempt has its own handler. A handler gets one loss at a time, and its previous call may
+   * still be running this queue's events or the application's dependent actions.
+   */
+  private void subscribeToLosses() {
+    Subscription previous = losses;
+    losses = lease.onLost(this::onLost);
+    previous.close();
   }
 
   private void onAcquireResult(
@@ -272,15 +292,17 @@ final class SingletonStateMachine {
       return;
     }
     TaskRun begun = new TaskRun(lease, token, null);
+    begun.onStop(() -> events.execute(() -> ended(begun)));
     taskRun = begun;
     enter(State.RUNNING);
     counts.starts.incrementAndGet();
     try {
+      cancelDirectly(begun, latestLoss); // in case the handler ran just before taskRun was set
       listener.started(begun);
       unobserved = requireNonNull(task.start(begun), "The task returned no stage");
     } catch (Throwable failure) {
       begun.stopped(failure);
-      events.execute(() -> ended(begun));
+      begun.reportIfStopped();
     }
     observe(begun);
   }
@@ -290,9 +312,26 @@ final class SingletonStateMachine {
       unobserved.whenComplete(
           (done, failure) -> {
             current.stopped(failure);
-            events.execute(() -> ended(current));
+            current.reportIfStopped();
           });
       unobserved = null;
+    }
+  }
+
+  /** Cancels the task before entering the queue, where any event may block. */
+  private void onLost(LeaseLost lost) {
+    latestLoss = lost;
+    TaskRun current = taskRun;
+    cancelDirectly(current, lost);
+    events.execute(() -> lost(lost));
+    if (current != null) {
+      current.reportIfStopped();
+    }
+  }
+
+  private static void cancelDirectly(@Nullable TaskRun run, @Nullable LeaseLost lost) {
+    if (run != null && lost != null && run.fencingToken() == lost.fencingToken()) {
+      run.lose(lost.message());
     }
   }
 
@@ -333,6 +372,10 @@ final class SingletonStateMachine {
   private void ended(TaskRun over) {
     if (taskRun != over) {
       return;
+    }
+    String loss = over.lossReason();
+    if (loss != null) {
+      cancel(over, loss); // The task's end can overtake the event of its loss.
     }
     alarm.cancel();
     boolean cancelled = state != State.RUNNING || over.isFinishing();
@@ -390,6 +433,7 @@ final class SingletonStateMachine {
   private void afterRelease() {
     if (closing) {
       signalWorkEnded();
+      losses.close();
       subscriptions.forEach(Subscription::close);
       enter(State.CLOSED);
       checks.cancel();

@@ -26,6 +26,14 @@ final class TaskRun implements SingletonContext {
   private volatile boolean over;
   private volatile boolean stopped;
   private volatile @Nullable Throwable failure;
+  private volatile Runnable onStop = () -> {};
+  private volatile @Nullable String lossReason;
+
+  /** Whether {@link #lose} is running the cancellation actions. */
+  private volatile boolean losing;
+
+  /** The latest tick, if this run is a job's grant. */
+  private volatile @Nullable TaskRun tick;
 
   TaskRun(Lease lease, long fencingToken, @Nullable Instant tickTime) {
     this.lease = lease;
@@ -88,8 +96,67 @@ final class TaskRun implements SingletonContext {
     stopped = true;
   }
 
+  /**
+   * Stays false during the cancellation actions of a loss. Otherwise an action that ends the task
+   * would release the lease, which may block, before the remaining actions.
+   */
   boolean hasStopped() {
-    return stopped;
+    return stopped && !losing;
+  }
+
+  /** Sets the only action of {@link #reportIfStopped}, which must be idempotent. */
+  void onStop(Runnable action) {
+    onStop = action;
+  }
+
+  /** Reports the end of this run or its tick. Call it after {@link #stopped} and {@link #lose}. */
+  void reportIfStopped() {
+    TaskRun latest = tick;
+    if (hasStopped()) {
+      onStop.run();
+    } else if (latest != null) {
+      latest.reportIfStopped();
+    }
+  }
+
+  /** Returns the context for a tick under this grant, to which {@link #lose} then applies. */
+  TaskRun newTick(Instant time) {
+    TaskRun next = new TaskRun(lease, fencingToken, time);
+    tick = next;
+    String reason = lossReason;
+    if (reason != null) {
+      next.lose(reason);
+    }
+    return next;
+  }
+
+  /**
+   * Cancels the application's task or tick on this thread, unless it has stopped. The event queues,
+   * which may be blocked, catch up through {@link #lossReason}.
+   */
+  void lose(String reason) {
+    synchronized (lock) {
+      if (stopped || lossReason != null) {
+        return;
+      }
+      losing = true;
+      lossReason = reason;
+    }
+    try {
+      TaskRun latest = tick;
+      if (latest == null) {
+        cancel(reason);
+      } else {
+        latest.lose(reason);
+      }
+    } finally {
+      losing = false;
+    }
+  }
+
+  /** Returns null unless the lease was reported lost while the task ran. */
+  @Nullable String lossReason() {
+    return lossReason;
   }
 
   @Nullable Throwable failure() {

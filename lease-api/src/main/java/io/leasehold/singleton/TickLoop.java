@@ -244,7 +244,7 @@ final class TickLoop {
       var unused = release.whenComplete((result, failure) -> wake());
     } else if (permitsStart(tick)) {
       settleUntil(tick.following());
-      TaskRun context = new TaskRun(lease, grant.fencingToken(), tick.time());
+      TaskRun context = grant.newTick(tick.time());
       running = new TickRun(job, context, lease.settings().ttl(), timer, counts, this::wake);
       running.start(task);
     }

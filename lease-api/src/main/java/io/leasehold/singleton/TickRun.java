@@ -31,6 +31,9 @@ final class TickRun {
   private volatile boolean alarmFired;
   private volatile boolean stuck;
 
+  /** Whether {@link #cancel} has run. A loss cancels the context earlier, on another thread. */
+  private boolean cancelled;
+
   /** The task's stage, until a callback is attached to it. */
   private @Nullable CompletionStage<?> unobserved;
 
@@ -58,6 +61,7 @@ final class TickRun {
   }
 
   void start(AsyncSingletonTask task) {
+    context.onStop(wake);
     counts.running = this;
     counts.starts.incrementAndGet();
     try {
@@ -86,13 +90,14 @@ final class TickRun {
       unobserved.whenComplete(
           (result, failure) -> {
             context.stopped(failure);
-            wake.run();
+            context.reportIfStopped();
           });
       unobserved = null;
     }
+    noticeLoss();
     if (alarmFired && !context.hasStopped()) {
       alarmFired = false;
-      if (context.isCancelled()) {
+      if (cancelled) {
         stuck = true;
         job.log().stuck(time(), ttl);
       } else {
@@ -104,10 +109,18 @@ final class TickRun {
     return context.hasStopped();
   }
 
+  private void noticeLoss() {
+    String reason = context.lossReason();
+    if (reason != null) {
+      cancel(reason);
+    }
+  }
+
   /** Warns immediately, because the process may exit before the task has stopped. Idempotent. */
   void cancel(String reason) {
-    boolean first = !context.isCancelled();
+    boolean first = !cancelled;
     context.cancel();
+    cancelled = true;
     if (first) {
       alarm.cancel();
       alarmFired = false;
@@ -119,12 +132,12 @@ final class TickRun {
   void finish() {
     counts.running = null;
     alarm.cancel();
+    noticeLoss();
     Throwable failure = context.failure();
     if (failure == null && !context.isHeld()) {
       // The task can notice the loss, and return early, before the loss is reported.
       cancel("its lease is no longer held");
     }
-    boolean cancelled = context.isCancelled();
     if (!cancelled && failure == null) {
       counts.tickFailed = false;
       counts.lastSuccess = job.clock().instant();
