@@ -4,10 +4,13 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.leasehold.Lease;
 import io.leasehold.LeaseLost;
 import io.leasehold.Subscription;
+import io.leasehold.concurrent.Futures;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.apache.pekko.coordination.lease.LeaseException;
@@ -19,6 +22,11 @@ import org.jspecify.annotations.Nullable;
  * Lease#onLost} handler applies to all. Thread-safe; callbacks run outside the lock.
  */
 final class LossCallbacks {
+
+  /** A loss waits for the TTL divided by this, which is a quarter of the safety margin. */
+  private static final int WAIT_DIVISOR = 20;
+
+  private static final Duration WAIT_MAX = Duration.ofSeconds(1);
 
   private final Lease lease;
   private final LoggingAdapter log;
@@ -48,16 +56,23 @@ final class LossCallbacks {
   /**
    * Sets the callback for the current grant, replacing any earlier one. It is called at most once.
    *
-   * @param resultDelivered completes when the caller has the acquire's result; the callback waits
-   *     for it
+   * @param result the acquire's stage, which this thread completes next; the callback waits for it
+   * @param resultDelivered completes after that stage's dependent actions. They may block, so the
+   *     callback waits for them only briefly
    * @return whether the lease is held
    */
-  boolean put(Consumer<Optional<Throwable>> callback, CompletionStage<?> resultDelivered) {
+  boolean put(
+      Consumer<Optional<Throwable>> callback,
+      CompletionStage<?> result,
+      CompletionStage<?> resultDelivered) {
     synchronized (lock) {
       // If the grant is still valid, its loss handler has not run yet and will find the callback.
       OptionalLong token = lease.fencingToken();
       if (token.isPresent()) {
-        callbacks.put(token.getAsLong(), new Callback(callback, resultDelivered));
+        callbacks.put(
+            token.getAsLong(),
+            new Callback(
+                callback, result, resultDelivered.toCompletableFuture(), Thread.currentThread()));
       }
       return token.isPresent();
     }
@@ -88,8 +103,24 @@ final class LossCallbacks {
     }
     if (callback != null) {
       CompletionStage<Void> unusedAfterwards =
-          callback.resultDelivered().thenRun(() -> invoke(callback.receiver(), lost));
+          awaitDelivery(callback).thenRun(() -> invoke(callback.receiver(), lost));
     }
+  }
+
+  /** Returns the stage that the callback must still follow. */
+  private CompletionStage<?> awaitDelivery(Callback callback) {
+    CompletableFuture<?> delivered = callback.resultDelivered();
+    // With a direct executor, a dependent action can cause the loss on its own thread.
+    if (callback.deliveringThread() == Thread.currentThread()
+        || Futures.awaitUninterruptibly(delivered, waitLimit())) {
+      return delivered;
+    }
+    return callback.result();
+  }
+
+  private Duration waitLimit() {
+    Duration limit = lease.settings().ttl().dividedBy(WAIT_DIVISOR);
+    return limit.compareTo(WAIT_MAX) < 0 ? limit : WAIT_MAX;
   }
 
   private void invoke(Consumer<Optional<Throwable>> receiver, LeaseLost lost) {
@@ -110,5 +141,8 @@ final class LossCallbacks {
   }
 
   private record Callback(
-      Consumer<Optional<Throwable>> receiver, CompletionStage<?> resultDelivered) {}
+      Consumer<Optional<Throwable>> receiver,
+      CompletionStage<?> result,
+      CompletableFuture<?> resultDelivered,
+      Thread deliveringThread) {}
 }

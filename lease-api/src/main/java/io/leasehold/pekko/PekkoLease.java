@@ -15,8 +15,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.coordination.lease.LeaseException;
 import org.apache.pekko.coordination.lease.LeaseSettings;
@@ -79,7 +79,7 @@ final class PekkoLease extends org.apache.pekko.coordination.lease.javadsl.Lease
   /** Like {@link #acquire(Consumer)}, but keeps any callback of the current grant. */
   @Override
   public CompletionStage<Boolean> acquire() {
-    return acquireHolding(resultDelivered -> lease.checkAlive());
+    return acquireHolding((result, delivered) -> lease.checkAlive());
   }
 
   /**
@@ -94,14 +94,15 @@ final class PekkoLease extends org.apache.pekko.coordination.lease.javadsl.Lease
   @Override
   public CompletionStage<Boolean> acquire(Consumer<Optional<Throwable>> leaseLostCallback) {
     losses.open();
-    return acquireHolding(resultDelivered -> losses.put(leaseLostCallback, resultDelivered));
+    return acquireHolding((result, delivered) -> losses.put(leaseLostCallback, result, delivered));
   }
 
   /**
-   * @param holds tests whether a grant is still valid; its argument completes after the returned
-   *     stage
+   * @param holds tests whether a grant is still valid; receives the returned stage, and one that
+   *     completes after that stage's dependent actions
    */
-  private CompletionStage<Boolean> acquireHolding(Predicate<CompletionStage<?>> holds) {
+  private CompletionStage<Boolean> acquireHolding(
+      BiPredicate<CompletionStage<?>, CompletionStage<?>> holds) {
     if (!releaseSent.toCompletableFuture().isDone()) {
       // Report the lease as not acquired: the previous singleton is still stopping, and its release
       // would undo this acquire.
@@ -123,7 +124,7 @@ final class PekkoLease extends org.apache.pekko.coordination.lease.javadsl.Lease
               if (failure != null) {
                 outcome.completeExceptionally(toPekkoException("acquire", failure));
               } else {
-                outcome.complete(granted && (timed || holds.test(resultDelivered)));
+                outcome.complete(granted && (timed || holds.test(outcome, resultDelivered)));
               }
               resultDelivered.complete(null);
             });

@@ -6,6 +6,7 @@ import io.leasehold.Lease;
 import io.leasehold.LeaseLost;
 import io.leasehold.LeaseSettings;
 import io.leasehold.Subscription;
+import io.leasehold.concurrent.Threads;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,7 +36,7 @@ final class LossCallbacksTest {
   void callbackIsCalledOnceForTheLossOfItsHold() {
     callbacks.open();
     lease.token = OptionalLong.of(7);
-    assertThat(callbacks.put(into(first), DELIVERED)).isTrue();
+    assertThat(callbacks.put(into(first), DELIVERED, DELIVERED)).isTrue();
 
     lease.reportLossOf(6);
     assertThat(first).isEmpty();
@@ -52,7 +53,7 @@ final class LossCallbacksTest {
   void callbackIsNotRegisteredWithoutAHold() {
     callbacks.open();
 
-    assertThat(callbacks.put(into(first), DELIVERED)).isFalse();
+    assertThat(callbacks.put(into(first), DELIVERED, DELIVERED)).isFalse();
     lease.reportLossOf(7);
 
     assertThat(first).isEmpty();
@@ -62,9 +63,9 @@ final class LossCallbacksTest {
   void lateLossOfAnEarlierHoldCallsOnlyThatHoldsCallback() {
     callbacks.open();
     lease.token = OptionalLong.of(7);
-    assertThat(callbacks.put(into(first), DELIVERED)).isTrue();
+    assertThat(callbacks.put(into(first), DELIVERED, DELIVERED)).isTrue();
     lease.token = OptionalLong.of(8);
-    assertThat(callbacks.put(into(second), DELIVERED)).isTrue();
+    assertThat(callbacks.put(into(second), DELIVERED, DELIVERED)).isTrue();
 
     lease.reportLossOf(7);
 
@@ -76,7 +77,7 @@ final class LossCallbacksTest {
   void lossEventAfterAReleaseCallsNoCallback() {
     callbacks.open();
     lease.token = OptionalLong.of(7);
-    assertThat(callbacks.put(into(first), DELIVERED)).isTrue();
+    assertThat(callbacks.put(into(first), DELIVERED, DELIVERED)).isTrue();
 
     callbacks.clear();
     lease.reportLossOf(7);
@@ -89,11 +90,27 @@ final class LossCallbacksTest {
     callbacks.open();
     lease.token = OptionalLong.of(7);
     CompletableFuture<Void> delivered = new CompletableFuture<>();
-    assertThat(callbacks.put(into(first), delivered)).isTrue();
+    assertThat(callbacks.put(into(first), DELIVERED, delivered)).isTrue();
 
     lease.reportLossOf(7);
     assertThat(first).isEmpty();
     delivered.complete(null);
+
+    assertThat(first).hasSize(1);
+  }
+
+  @Test
+  void lossOnAnotherThreadNeverPrecedesTheAcquireResult() {
+    callbacks.open();
+    lease.token = OptionalLong.of(7);
+    CompletableFuture<Void> result = new CompletableFuture<>();
+    assertThat(callbacks.put(into(first), result, new CompletableFuture<>())).isTrue();
+
+    CompletableFuture.runAsync(
+            () -> lease.reportLossOf(7), task -> Threads.daemon("loss", task).start())
+        .join();
+    assertThat(first).isEmpty();
+    result.complete(null);
 
     assertThat(first).hasSize(1);
   }
@@ -135,7 +152,7 @@ final class LossCallbacksTest {
 
     @Override
     public LeaseSettings settings() {
-      throw new UnsupportedOperationException();
+      return LeaseSettings.of("printer", "a", Duration.ofSeconds(1));
     }
 
     @Override

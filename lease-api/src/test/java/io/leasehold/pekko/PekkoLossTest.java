@@ -6,6 +6,7 @@ import static io.leasehold.pekko.PekkoNodes.TTL;
 import static io.leasehold.pekko.PekkoNodes.WAIT;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leasehold.concurrent.Threads;
 import io.leasehold.memory.InMemoryCluster;
 import io.leasehold.time.VirtualTime;
 import java.util.ArrayList;
@@ -146,6 +147,28 @@ final class PekkoLossTest {
     assertThat(former.release()).isCompletedWithValue(true);
 
     assertThat(order).containsExactly("acquired: true", "revoked meanwhile: true", "lost");
+  }
+
+  @Test
+  void callbackRunsWhileADependentActionOfItsAcquireBlocks() {
+    Lease former = nodes.start("n1").lease("printer", A);
+    assertThat(former.acquire()).isCompletedWithValue(true);
+    Lease lease = nodes.start("n2").lease("printer", B);
+    List<String> order = new ArrayList<>();
+    CompletionStage<Void> unusedResult =
+        lease
+            .acquire(reason -> order.add("lost"))
+            .thenRun(
+                () -> {
+                  CompletableFuture.runAsync(
+                          () -> revoke("printer"), task -> Threads.daemon("loss", task).start())
+                      .join();
+                  order.add("unblocked");
+                });
+
+    assertThat(former.release()).isCompletedWithValue(true);
+
+    assertThat(order).containsExactly("lost", "unblocked");
   }
 
   @Test
