@@ -296,7 +296,7 @@ final class AcquireOperation implements Operation {
       WaiterWatch opened =
           new WaiterWatch(client.store(), settings.name(), () -> client.run(this::mayBeFree));
       watch = opened;
-      client.send(opened::open);
+      client.changeWatch(opened::open);
     }
   }
 
@@ -342,7 +342,7 @@ final class AcquireOperation implements Operation {
     phase = Phase.ENDED;
     timer.cancel();
     if (watch != null) {
-      client.send(watch::close);
+      client.changeWatch(watch::close);
     }
     state.ended(this);
   }

@@ -8,8 +8,8 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * One acquire attempt and the resulting grant, with a unique identity in the store. Methods are
- * called with no lock held and must not block; their stages may complete on any thread.
- * Thread-safe.
+ * called with no lock held and should not block, which would delay other requests; their stages may
+ * complete on any thread. Thread-safe.
  *
  * @hidden
  */

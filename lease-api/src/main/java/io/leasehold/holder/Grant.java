@@ -93,6 +93,10 @@ final class Grant {
     return deadlineNanos - client.nanos();
   }
 
+  long deadlineNanos() {
+    return deadlineNanos;
+  }
+
   Recipients recipients() {
     return recipients;
   }
@@ -112,9 +116,11 @@ final class Grant {
     if (ended) {
       return;
     }
-    timer.cancel();
+    Timer.Cancellable previous = timer;
     long nextNanos = dueNanos - deadlineNanos < 0 ? dueNanos : deadlineNanos;
     timer = client.scheduleAt(nextNanos, this::onTimer);
+    // Cancel last, so that a failure to schedule leaves a deadline check.
+    previous.cancel();
   }
 
   private void onTimer() {

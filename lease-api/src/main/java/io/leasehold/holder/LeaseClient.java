@@ -1,6 +1,7 @@
 package io.leasehold.holder;
 
 import io.leasehold.LeaseUnavailableException;
+import io.leasehold.concurrent.FullHeap;
 import io.leasehold.concurrent.Futures;
 import io.leasehold.concurrent.ShutdownSafeLogger;
 import io.leasehold.time.Ticker;
@@ -14,6 +15,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -30,6 +32,8 @@ final class LeaseClient {
   private final Ticker ticker;
   private final Timer timer;
   private final Callbacks callbacks;
+  private final Executor sender;
+  private final Executor watcher;
   private final Queue<Runnable> requests = new ConcurrentLinkedQueue<>();
   private final HoldTable<LeaseState> states = new HoldTable<>();
   private final Set<BackgroundRelease> pendingReleases = new LinkedHashSet<>();
@@ -37,11 +41,19 @@ final class LeaseClient {
   private final OutageLog outageLog;
   private boolean closed;
 
-  LeaseClient(ClaimStore store, Ticker ticker, Timer timer, Callbacks callbacks) {
+  LeaseClient(
+      ClaimStore store,
+      Ticker ticker,
+      Timer timer,
+      Callbacks callbacks,
+      Executor sender,
+      Executor watcher) {
     this.store = store;
     this.ticker = ticker;
     this.timer = timer;
     this.callbacks = callbacks;
+    this.sender = sender;
+    this.watcher = watcher;
     this.outageLog = new OutageLog(ticker);
   }
 
@@ -68,17 +80,26 @@ final class LeaseClient {
    * Thread-safe.
    */
   <T> T call(Supplier<T> action) {
-    T result;
-    synchronized (lock) {
-      result = action.get();
+    try {
+      synchronized (lock) {
+        return action.get();
+      }
+    } finally {
+      // Also after a failure, because the action may have queued a loss.
+      if (!Thread.holdsLock(lock)) {
+        dispatch();
+      }
     }
-    if (!Thread.holdsLock(lock)) {
+  }
+
+  private void dispatch() {
+    try {
       for (Runnable next = requests.poll(); next != null; next = requests.poll()) {
         next.run();
       }
-      callbacks.start();
+    } finally {
+      callbacks.start(timer);
     }
-    return result;
   }
 
   /** As {@link #call}, without a result. Thread-safe. */
@@ -91,9 +112,17 @@ final class LeaseClient {
             });
   }
 
-  /** Queues a task to run after unlocking. */
-  void send(Runnable request) {
-    requests.add(request);
+  /** Queues a call of the store, which goes to the sender after unlocking. */
+  private void send(Runnable request) {
+    requests.add(() -> sender.execute(request));
+  }
+
+  /**
+   * Queues the opening or closing of a watch. jetcd does both on the calling thread and under a
+   * lock, so they must not share a thread with renewals.
+   */
+  void changeWatch(Runnable change) {
+    requests.add(() -> watcher.execute(change));
   }
 
   /** Sends a request to the store and handles the response under the lock. */
@@ -119,7 +148,7 @@ final class LeaseClient {
   private static <R> CompletionStage<R> started(Supplier<CompletionStage<R>> request) {
     try {
       return request.get();
-    } catch (RuntimeException notSent) {
+    } catch (RuntimeException | Error notSent) {
       return CompletableFuture.failedFuture(notSent);
     }
   }
@@ -129,9 +158,13 @@ final class LeaseClient {
     return timer.schedule(delay, () -> run(task));
   }
 
-  /** Schedules a task for the given {@link #nanos()} reading. */
+  /**
+   * Schedules an idempotent task for the given {@link #nanos()} reading. The task is repeated if
+   * the heap is full, so that no deadline check is dropped.
+   */
   Timer.Cancellable scheduleAt(long nanos, Runnable task) {
-    return schedule(Duration.ofNanos(Math.max(0, nanos - nanos())), task);
+    return timer.schedule(
+        Duration.ofNanos(Math.max(0, nanos - nanos())), FullHeap.retrying(() -> run(task)));
   }
 
   /** Queues a user callback to run after unlocking. */

@@ -4,6 +4,7 @@ import io.leasehold.LeaseLost;
 import io.leasehold.LeaseSettings;
 import io.leasehold.LeaseUnavailableException;
 import io.leasehold.Subscription;
+import io.leasehold.time.Timer;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -242,18 +244,29 @@ final class LeaseState implements SharedHold {
             "the provider was closed while the lease was in use; it is left to expire");
         return;
       }
-      BackgroundRelease.begin(
-          client,
-          held.settings(),
-          held.claim(),
-          fault ->
-              fault.ifPresent(
-                  why ->
-                      reportLoss(
-                          held,
-                          LeaseLost.Reason.CLOSED,
-                          "the provider was closed and could not release it: " + why)));
+      releaseOnClose(held);
     }
+  }
+
+  /** Reports a loss if the release fails, or is still unconfirmed at the grant's deadline. */
+  private void releaseOnClose(Grant held) {
+    AtomicBoolean settled = new AtomicBoolean();
+    Consumer<Optional<String>> settle =
+        fault -> {
+          if (!settled.getAndSet(true) && fault.isPresent()) {
+            reportLoss(
+                held,
+                LeaseLost.Reason.CLOSED,
+                "the provider was closed and could not release it: " + fault.get());
+          }
+        };
+    Timer.Cancellable deadline =
+        client.scheduleAt(
+            held.deadlineNanos(),
+            () ->
+                settle.accept(Optional.of("the store did not respond before the local deadline")));
+    BackgroundRelease.begin(
+        client, held.settings(), held.claim(), settle.andThen(fault -> deadline.cancel()));
   }
 
   private void updateUse() {

@@ -34,6 +34,8 @@ public final class StoreLeases implements LeaseProvider {
   private final BeforeClose beforeClose = new BeforeClose();
 
   /**
+   * Creates a provider that calls the store on the current thread, for virtual time.
+   *
    * @param closeLimit how long {@link #close()} waits for releases
    * @param closeThreads runs as the last step of closing
    */
@@ -44,28 +46,37 @@ public final class StoreLeases implements LeaseProvider {
       Callbacks callbacks,
       Duration closeLimit,
       Runnable closeThreads) {
-    this.client = new LeaseClient(store, ticker, timer, callbacks);
+    this(
+        new LeaseClient(store, ticker, timer, callbacks, Runnable::run, Runnable::run),
+        closeLimit,
+        closeThreads);
+  }
+
+  private StoreLeases(LeaseClient client, Duration closeLimit, Runnable closeThreads) {
+    this.client = client;
     this.closeLimit = closeLimit;
     this.closeThreads = closeThreads;
   }
 
   /**
-   * Returns a provider on the system clock. Its daemon threads, {@code lease-timer} and {@code
-   * lease-callbacks}, stop when it closes.
+   * Returns a provider on the system clock. Its daemon threads, {@code lease-timer}, {@code
+   * lease-requests}, {@code lease-watches} and {@code lease-callbacks}, stop when it closes.
    *
    * @param closed runs when the provider closes
    */
   public static StoreLeases inRealTime(ClaimStore store, Runnable closed) {
     ExecutorTimer timer = new ExecutorTimer("lease-timer");
     CallbackThreads threads = new CallbackThreads();
+    Callbacks callbacks = new Callbacks(threads);
+    RequestThread requests = new RequestThread("lease-requests");
+    RequestThread watches = new RequestThread("lease-watches");
     return new StoreLeases(
-        store,
-        System::nanoTime,
-        timer,
-        new Callbacks(threads),
+        new LeaseClient(store, System::nanoTime, timer, callbacks, requests, watches),
         CLOSE_LIMIT,
         () -> {
-          timer.close();
+          requests.close();
+          watches.close();
+          callbacks.closeTimer(timer, timer::close);
           threads.close();
           closed.run();
         });

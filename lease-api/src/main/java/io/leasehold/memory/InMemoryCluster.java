@@ -100,13 +100,14 @@ public final class InMemoryCluster implements AutoCloseable {
     requireTokenBase(tokenBase);
     ExecutorTimer timer = new ExecutorTimer("lease-timer");
     CallbackThreads threads = new CallbackThreads();
+    Callbacks callbacks = new Callbacks(threads);
     return new InMemoryCluster(
         System::nanoTime,
         timer,
-        new Callbacks(threads),
+        callbacks,
         tokenBase,
         () -> {
-          timer.close();
+          callbacks.closeTimer(timer, timer::close);
           threads.close();
         });
   }

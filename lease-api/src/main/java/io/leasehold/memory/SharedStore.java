@@ -72,7 +72,7 @@ final class SharedStore {
       setAlarm();
     }
     if (!Thread.holdsLock(lock)) {
-      callbacks.start();
+      callbacks.start(timer);
     }
     return result;
   }

@@ -26,6 +26,7 @@ import io.leasehold.servers.Warnings;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -71,6 +72,26 @@ final class EtcdFaultsIT {
           .until(() -> held.stream().allMatch(Lease::checkAlive));
     } finally {
       members.forEach(EtcdProcess::close);
+    }
+  }
+
+  @Test
+  void interceptorThatBlocksAWatchDelaysNoCallOrRequest() {
+    CompletableFuture<Void> unblocked = new CompletableFuture<>();
+    BeforeNextCall interceptor =
+        new BeforeNextCall("Watch", new AtomicReference<>(unblocked::join));
+    try (EtcdProcess etcd = EtcdProcess.start(directory);
+        Client client = clientOf(etcd).interceptor(interceptor).build();
+        LeaseProvider leases = EtcdLeases.on(client)) {
+      try {
+        assertThat(
+                CompletableFuture.completedFuture(leases.lease(PRINTER))
+                    .thenComposeAsync(lease -> lease.acquire(TIMEOUT)))
+            .succeedsWithin(TIMEOUT)
+            .isEqualTo(true);
+      } finally {
+        unblocked.complete(null);
+      }
     }
   }
 

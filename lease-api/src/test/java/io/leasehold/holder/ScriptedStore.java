@@ -15,6 +15,7 @@ final class ScriptedStore implements ClaimStore {
   final List<CompletableFuture<OptionalLong>> acquires = new ArrayList<>();
   final List<CompletableFuture<Optional<LeaseLost.Reason>>> renewals = new ArrayList<>();
   final List<CompletableFuture<Void>> releases = new ArrayList<>();
+  Runnable onRelease = () -> {};
 
   @Override
   public Claim claim(LeaseSettings settings) {
@@ -31,7 +32,9 @@ final class ScriptedStore implements ClaimStore {
 
       @Override
       public CompletionStage<Void> giveBack() {
-        return addPending(releases);
+        CompletionStage<Void> pending = addPending(releases);
+        onRelease.run();
+        return pending;
       }
     };
   }
