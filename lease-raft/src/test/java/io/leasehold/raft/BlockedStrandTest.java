@@ -59,7 +59,7 @@ final class BlockedStrandTest {
           errors::add);
   private final ClientDriver client =
       new ClientDriver(
-          new LocalTransport(store),
+          new LocalTransport(store, runtime, ClientDriver.REQUEST_TIMEOUT),
           runtime,
           () -> new SessionId(0, 1),
           ClientDriver.Options.DEFAULT,

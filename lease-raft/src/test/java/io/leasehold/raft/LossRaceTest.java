@@ -79,7 +79,7 @@ final class LossRaceTest {
               errors::add);
       client =
           new ClientDriver(
-              new LocalTransport(store),
+              new LocalTransport(store, runtime, ClientDriver.REQUEST_TIMEOUT),
               runtime,
               () -> new SessionId(0, 1),
               ClientDriver.Options.DEFAULT,

@@ -1,6 +1,7 @@
 package io.leasehold.raft.simulation;
 
 import io.leasehold.raft.internal.lease.ClientDriver;
+import io.leasehold.raft.internal.runtime.ClientRuntime;
 import io.leasehold.raft.internal.transport.LocalTransport;
 import io.leasehold.store.core.SessionId;
 import java.util.List;
@@ -68,11 +69,15 @@ final class SimulatedNode {
 
   private ClientDriver newHolder() {
     incarnation++;
+    ClientRuntime runtime = process.newRuntime();
     ClientDriver started =
         group.members().contains(name)
             ? new ClientDriver(
-                new LocalTransport(new SimulatedStore(group, group.start(process))),
-                process.newRuntime(),
+                new LocalTransport(
+                    new SimulatedStore(group, group.start(process)),
+                    runtime,
+                    plan.clientOptions().requestTimeout()),
+                runtime,
                 () -> new SessionId(world.random().nextLong(), world.random().nextLong()),
                 plan.clientOptions(),
                 new WatchRestarts(world))
@@ -81,7 +86,7 @@ final class SimulatedNode {
                 process,
                 plan.clientOptions(),
                 new Routes(group, Routes.Seed.DIRECT, true, 0),
-                process.newRuntime());
+                runtime);
     if (!plan.bootClock()) {
       process.useClock(SimulatedProcess.Clock.MONOTONIC);
       process.onWaking(started::distrustClock);

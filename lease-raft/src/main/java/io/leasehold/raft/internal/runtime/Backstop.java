@@ -15,11 +15,6 @@ import java.util.concurrent.RejectedExecutionException;
  */
 public record Backstop(Timer timer, Executor threads) {
 
-  /** For a client that runs on one thread, which nothing could replace. */
-  static Backstop withoutTimer(Executor threads) {
-    return new Backstop((delay, task) -> () -> {}, threads);
-  }
-
   /**
    * Runs a task on the provider's threads after a delay, unless the provider has closed. The task
    * may block. It must be idempotent, because it is repeated if it runs out of memory.

@@ -48,7 +48,13 @@ public final class ClientRuntime {
    * @param losses runs loss handlers
    * @param reads runs reads of the table, and no application code
    */
-  public record Pools(Executor callbacks, Executor losses, Executor reads, Backstop backstop) {}
+  public record Pools(Executor callbacks, Executor losses, Executor reads, Backstop backstop) {
+
+    /** For a client that runs on one thread, and so has no deadline thread. */
+    public Pools(Executor callbacks, Executor losses, Executor reads) {
+      this(callbacks, losses, reads, new Backstop((delay, task) -> () -> {}, losses));
+    }
+  }
 
   /** Creates a runtime with one executor for all {@link Pools}. */
   public ClientRuntime(
@@ -57,12 +63,7 @@ public final class ClientRuntime {
       Executor callbacks,
       Executor overflow,
       Consumer<Throwable> onFatalError) {
-    this(
-        ticker,
-        timer,
-        new Pools(callbacks, callbacks, callbacks, Backstop.withoutTimer(callbacks)),
-        overflow,
-        onFatalError);
+    this(ticker, timer, new Pools(callbacks, callbacks, callbacks), overflow, onFatalError);
   }
 
   /**
