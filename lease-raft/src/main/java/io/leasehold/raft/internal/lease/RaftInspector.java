@@ -168,8 +168,7 @@ final class RaftInspector implements LeaseInspector, AcquireAndList {
       Function<Stream<LeaseStatus>, T> collect) {
     return transport
         .viewAt(barrier)
-        .thenComposeAsync(
-            query, transport.queriesBlock() ? client.runtime().reads() : Runnable::run)
+        .thenCompose(query)
         .whenComplete(
             (rows, failure) -> {
               // A failed barrier says nothing about the replica.

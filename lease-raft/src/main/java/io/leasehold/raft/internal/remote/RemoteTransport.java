@@ -368,11 +368,6 @@ public final class RemoteTransport implements Transport, AutoCloseable {
     return CompletableFuture.completedFuture(new RemoteView(reads, barrier));
   }
 
-  @Override
-  public boolean queriesBlock() {
-    return false;
-  }
-
   /**
    * Stops the client before its next batch, because an error has left it in an unknown state. Does
    * not allocate.

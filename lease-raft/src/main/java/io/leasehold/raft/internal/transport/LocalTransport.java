@@ -64,11 +64,6 @@ public record LocalTransport(LeaseStore store, ClientRuntime runtime, Duration r
         store.readAt(index).<View>thenApply(LocalView::new).toCompletableFuture());
   }
 
-  @Override
-  public boolean queriesBlock() {
-    return false;
-  }
-
   private <T> CompletionStage<T> within(Duration timeout, CompletableFuture<T> read) {
     if (!read.isDone()) {
       Timer.Cancellable limit =

@@ -120,11 +120,6 @@ public interface Transport {
     return barrier.index().thenCompose(this::readAt);
   }
 
-  /** Whether a view's queries read the disk on the calling thread. */
-  default boolean queriesBlock() {
-    return true;
-  }
-
   /** Returns why the store cannot serve this client yet, if known, for timeout messages. */
   Optional<String> notReadyReason();
 
