@@ -453,7 +453,8 @@ public final class RaftLeases implements LeaseProvider {
      *
      * <p>These tasks run on the provider's own threads instead, with a logged warning: those that
      * the executor rejects, loss handlers that it has not started within 250 ms, and all waiting
-     * tasks once it has started none for about 5 s.
+     * tasks once it has started none for about 5 s. After a lease's deadline, a loss handler waits
+     * for at most half of the lease's margin.
      */
     public Builder callbackExecutor(Executor executor) {
       this.callbacks = requireNonNull(executor, "executor");
