@@ -300,6 +300,19 @@ final class BlockedStrandTest {
   }
 
   @Test
+  void grantInFlightDuringASuspendIsNotHeldWhileTheTimerIsBlocked() {
+    store.holdProposals();
+    CompletionStage<Boolean> acquired = client.lease(LeaseSettings.of("a", "me", TTL)).acquire();
+    timerBlocked = true;
+
+    client.node().suspended("suspended");
+    store.resumeProposals();
+
+    assertThat(acquired).isCompletedExceptionally();
+    assertThat(store.table().leases()).isEmpty();
+  }
+
+  @Test
   void grantThatArrivesAfterTheCloseHasReturnedIsNotHeld() {
     store.holdProposals();
     CompletionStage<Boolean> acquired = client.lease(LeaseSettings.of("a", "me", TTL)).acquire();

@@ -364,9 +364,11 @@ final class AcquireOperation implements QueuedAcquire.Outcome {
     }
     if (releases.isEmpty() && !callers.isEmpty()) {
       holder.accept(grant);
-      if (client.losses().isClosed()) { // the close has stopped waiting for this strand
+      // Another thread may have ended all grants without waiting for this strand.
+      boolean closed = client.losses().isClosed();
+      if (closed || client.session().isSuspendPending()) {
         holder.releaseIfAbandoned(grant);
-        fail(failures.stopped(ClientRuntime.CLOSED, true));
+        fail(closed ? failures.stopped(ClientRuntime.CLOSED, true) : failures.grantedTooLate());
         return;
       }
     } else {

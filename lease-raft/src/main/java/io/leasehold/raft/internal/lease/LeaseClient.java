@@ -188,6 +188,7 @@ public final class LeaseClient {
    * reported even if the strand is blocked.
    */
   public void suspended(String why) {
+    session.noteSuspend(); // first, so that the strand accepts no grant that this scan misses
     forEachGrant(Grant::invalidate);
     watch.scanSoon();
     var unused = runtime.timer().schedule(Duration.ZERO, () -> distrustClock(why));

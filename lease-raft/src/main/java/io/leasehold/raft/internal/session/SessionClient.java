@@ -65,6 +65,7 @@ public final class SessionClient implements BatchSender.Owner, Reconciliation.Se
 
   private State state = State.NEW;
   private volatile @Nullable LiveSession session;
+  private volatile boolean suspendPending;
   private Timer.@Nullable Cancellable wakeUp;
   private long sequence;
   private long lastSentNanos;
@@ -175,8 +176,19 @@ public final class SessionClient implements BatchSender.Owner, Reconciliation.Se
     return session;
   }
 
+  /** Announces a call of {@link #distrustClock}. Safe on any thread. */
+  public void noteSuspend() {
+    suspendPending = true;
+  }
+
+  /** Whether the send times may predate a suspend, so that no deadline is reliable. */
+  public boolean isSuspendPending() {
+    return suspendPending;
+  }
+
   /** Discards all send times after the clock has stalled, so that no deadline counts from them. */
   public void distrustClock() {
+    suspendPending = false;
     if (session != null) {
       session.distrust(runtime.nowNanos());
     }
