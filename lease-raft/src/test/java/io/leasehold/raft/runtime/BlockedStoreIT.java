@@ -168,6 +168,30 @@ final class BlockedStoreIT {
   }
 
   @Test
+  void leaderCommitsWhileTheCheckOfItsFilesIsBlocked() {
+    start("n1");
+    try (Subscription vote = StoreLock.VOTE_FILE.hold(store(member))) {
+      assertTimerWorks();
+      acquire(member, "later", LONG_TTL);
+    }
+  }
+
+  @Test
+  void leadersTimeoutsDoNotWaitForAnExpiryScan() {
+    start("n1");
+    acquire(member, "expiring", TIMEOUT);
+    try (Subscription table = StoreLock.TABLE.hold(store(member))) {
+      assertTimerWorks();
+      assertTimerWorks(); // The scan has begun by now.
+    }
+  }
+
+  /** Takes at least {@link #TIMEOUT}. */
+  private void assertTimerWorks() {
+    assertAllEnd(Map.of("digest", returns(() -> member.digestAt(Long.MAX_VALUE))));
+  }
+
+  @Test
   void followerWithAFullLogQueueKeepsItsLeaseAfterAReadTimesOut() {
     startThree(1);
     Lease lease = acquire(member, "kept", LONG_TTL);

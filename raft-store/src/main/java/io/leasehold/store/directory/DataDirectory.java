@@ -203,7 +203,7 @@ public final class DataDirectory implements AutoCloseable {
       requireEmpty("is not empty and does not belong to a node");
       begin(NodeIdentity.Origin.NOTHING);
     }
-    applied = AppliedIndexFile.open(root, config.nodeId());
+    applied = AppliedIndexFile.open(root);
     flushed = new FlushedIndexFile(root);
     DurableFiles.deleteTree(backups());
     Files.createDirectories(raft());
@@ -370,7 +370,7 @@ public final class DataDirectory implements AutoCloseable {
     return opened(flushed);
   }
 
-  /** Records that an entry is applied and flushed. Thread-safe and non-blocking. */
+  /** Records that an entry is applied and flushed. Waits for the disk; for one thread. */
   public void noteApplied(long index) {
     opened(applied).advanceTo(index);
   }
@@ -483,9 +483,6 @@ public final class DataDirectory implements AutoCloseable {
   /** Releases the directory; idempotent. */
   @Override
   public void close() {
-    if (applied != null) {
-      applied.close();
-    }
     if (flushed != null) {
       flushed.close();
     }

@@ -365,8 +365,9 @@ public final class LocalServer
     return proposals.isBlocked();
   }
 
-  /** Whether a call is blocked, or the log was locked at its latest read. Takes no lock. */
-  public boolean isBlocked() {
+  /** Returns whether a call is blocked or the log is locked. Waits briefly for the log's lock. */
+  public boolean checkBlocked() {
+    var unused = lastEntry();
     return proposals.isBlocked() || lastEntry.wasLocked();
   }
 

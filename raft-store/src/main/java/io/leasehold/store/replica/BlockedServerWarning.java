@@ -3,6 +3,7 @@ package io.leasehold.store.replica;
 import io.leasehold.store.logging.QueuedLogger;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 
 /**
  * Warns while the Raft server stays blocked. It does not stop the member, because all members may
@@ -20,16 +21,22 @@ final class BlockedServerWarning {
 
   private final String node;
   private final BooleanSupplier blocked;
+  private final LongSupplier flushedIndex;
+  private long flushed;
   private volatile int blockedTicks;
 
-  BlockedServerWarning(String node, BooleanSupplier blocked) {
+  BlockedServerWarning(String node, BooleanSupplier blocked, LongSupplier flushedIndex) {
     this.node = node;
     this.blocked = blocked;
+    this.flushedIndex = flushedIndex;
   }
 
   void tick() {
     int before = blockedTicks;
-    int now = blocked.getAsBoolean() ? Math.min(TICKS, before + 1) : 0;
+    long flushedBefore = flushed;
+    flushed = flushedIndex.getAsLong();
+    // A log that advances is only contended.
+    int now = flushed == flushedBefore && blocked.getAsBoolean() ? Math.min(TICKS, before + 1) : 0;
     blockedTicks = now;
     if (before < TICKS && now == TICKS) {
       LOG.warn("node {}: {}", node, WARNING);

@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
  * until the next time in the {@link ExpiryIndex}, so it neither scans nor writes while all sessions
  * renew. Leases with waiters go first, so that a hand-over does not wait for a mass expiry.
  *
- * <p>Thread-safe. Changes arrive on the apply thread, and scans run on the timer. At most one batch
- * is in flight.
+ * <p>Thread-safe. Changes arrive on the apply thread, and scans run on the disk thread. At most one
+ * batch is in flight.
  */
 final class ExpiryProposer {
 
@@ -287,7 +287,7 @@ final class ExpiryProposer {
 
   private void proposeDue(List<Command> due, long now, long ofEpoch) {
     synchronized (lock) {
-      if (epoch != ofEpoch || !leading) {
+      if (epoch != ofEpoch || !leading || inFlight) { // A tick may have proposed during the scan.
         return;
       }
       if (due.isEmpty()) {

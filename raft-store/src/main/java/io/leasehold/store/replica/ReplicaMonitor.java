@@ -4,7 +4,6 @@ import io.leasehold.store.directory.DataDirectory;
 import io.leasehold.store.members.Membership;
 import io.leasehold.store.ratis.LeaseStateMachine;
 import io.leasehold.store.ratis.LocalServer;
-import io.leasehold.store.ratis.ProposalThread;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -21,7 +20,6 @@ final class ReplicaMonitor {
   static final Duration TICK = Duration.ofMillis(200);
 
   private final DataDirectory directory;
-  private final ProposalThread proposals;
   private final LocalServer local;
   private final LeaseStateMachine stateMachine;
   private final Membership membership;
@@ -34,15 +32,12 @@ final class ReplicaMonitor {
   /** Completes once the peers have had time to report why the server stopped. */
   private @Nullable CompletableFuture<Void> pollAfterStop;
 
-  private CompletableFuture<?> fileCheck = CompletableFuture.completedFuture(null);
-
   /**
    * @param alwaysChecks run at every tick
    * @param serverChecks run while the Raft server is alive
    */
   ReplicaMonitor(
       DataDirectory directory,
-      ProposalThread proposals,
       LocalServer local,
       LeaseStateMachine stateMachine,
       Membership membership,
@@ -52,7 +47,6 @@ final class ReplicaMonitor {
       List<Runnable> serverChecks,
       BooleanSupplier closed) {
     this.directory = directory;
-    this.proposals = proposals;
     this.local = local;
     this.stateMachine = stateMachine;
     this.membership = membership;
@@ -64,8 +58,9 @@ final class ReplicaMonitor {
   }
 
   /** Starts the checks. Called by the thread that starts the node. */
-  void start(NodeTimer timer) {
+  void start(NodeTimer timer, NodeTimer disk) {
     timer.repeat(TICK, this::tick);
+    disk.repeat(TICK, this::checkDataDirectory);
   }
 
   private void tick() {
@@ -79,7 +74,6 @@ final class ReplicaMonitor {
       expiryLog.beginAfter(() -> Math.max(local.committedIndex(), local.lastIndex()));
     }
     if (local.isAlive()) {
-      checkDataDirectory();
       serverChecks.forEach(Runnable::run);
     } else if (pollAfterStop == null) {
       // The server has stopped. Poll the peers before reporting an unknown cause: Ratis stops a
@@ -93,20 +87,21 @@ final class ReplicaMonitor {
     }
   }
 
+  /** Runs on the disk thread, so that a stalled disk does not stop the timer. */
   private void checkDataDirectory() {
-    // Cap the saved index, since a leader may apply entries that only its followers have flushed.
-    directory.noteApplied(Math.min(stateMachine.appliedIndex(), local.flushedIndex()));
-    if (fileCheck.isDone()) {
-      fileCheck =
-          proposals.submit(
-              () -> {
-                checkFiles();
-                return CompletableFuture.completedFuture(null);
-              });
+    if (isRunning()) {
+      // Cap the saved index, since a leader may apply entries that only its followers have flushed.
+      directory.noteApplied(Math.min(stateMachine.appliedIndex(), local.flushedIndex()));
+    }
+    if (isRunning()) { // The node may have closed during a stalled write.
+      checkFiles();
     }
   }
 
-  /** Runs on the proposal thread, so that a stalled disk does not stop the timer. */
+  private boolean isRunning() {
+    return !closed.getAsBoolean() && local.isBound() && local.isAlive();
+  }
+
   private void checkFiles() {
     try {
       if (directory.isVoteLost(local::term)) {

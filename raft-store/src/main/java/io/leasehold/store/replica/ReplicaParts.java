@@ -102,6 +102,10 @@ final class ReplicaParts {
   private final EventLoops eventLoops = new EventLoops();
   private final RatisThreads ratisThreads;
   final NodeTimer timer;
+
+  /** Runs the scheduled work that may wait for the disk. It has no timeouts. */
+  private final NodeTimer disk;
+
   private final ProposalThread proposals;
   final MemberCalls memberCalls;
   private final Roster roster;
@@ -157,6 +161,8 @@ final class ReplicaParts {
     this.routes = new Routes(ticker);
     this.timer = new NodeTimer("leasehold-" + config.nodeId(), supervisor::abort);
     opened.push(timer::close);
+    this.disk = new NodeTimer("leasehold-" + config.nodeId() + "-disk", supervisor::abort);
+    opened.push(disk::close);
     this.proposals = new ProposalThread(config.nodeId(), ticker, supervisor::abort);
     proposals.start();
     opened.push(proposals::close);
@@ -268,7 +274,7 @@ final class ReplicaParts {
             timer);
     ExpiryLog expiryLog = new ExpiryLog(config.nodeId());
     ExpiryProposer expiry =
-        new ExpiryProposer(stateMachine.clock(), this::look, proposer::proposeHere, timer);
+        new ExpiryProposer(stateMachine.clock(), this::look, proposer::proposeHere, disk);
     // A leader with a corrupt log cannot catch followers up, so it must stop.
     this.appenders =
         new LogAppenders(
@@ -322,7 +328,8 @@ final class ReplicaParts {
         new PeerNetwork(
             config.nodeId(), local, roster, channels, membership.polls(), timers, appenders);
     Reconnector reconnector = network.reconnector(local, ticker, timer);
-    BlockedServerWarning blocked = new BlockedServerWarning(config.nodeId(), local::isBlocked);
+    BlockedServerWarning blocked =
+        new BlockedServerWarning(config.nodeId(), local::checkBlocked, local::flushedIndex);
     this.report =
         new ReplicaReport(
             config,
@@ -369,7 +376,6 @@ final class ReplicaParts {
     this.monitor =
         new ReplicaMonitor(
             directory,
-            proposals,
             local,
             stateMachine,
             membership,
@@ -454,7 +460,7 @@ final class ReplicaParts {
   }
 
   void startChecks() {
-    monitor.start(timer);
+    monitor.start(timer, disk);
     supervisor.start();
   }
 
@@ -488,6 +494,7 @@ final class ReplicaParts {
         directory,
         supervisor,
         timer,
+        disk,
         proposals,
         local,
         stateMachine,

@@ -43,6 +43,7 @@ final class ReplicaShutdown {
   private final DataDirectory directory;
   private final Supervisor supervisor;
   private final NodeTimer timer;
+  private final NodeTimer disk;
   private final ProposalThread proposals;
   private final LocalServer local;
   private final LeaseStateMachine stateMachine;
@@ -65,6 +66,7 @@ final class ReplicaShutdown {
       DataDirectory directory,
       Supervisor supervisor,
       NodeTimer timer,
+      NodeTimer disk,
       ProposalThread proposals,
       LocalServer local,
       LeaseStateMachine stateMachine,
@@ -82,6 +84,7 @@ final class ReplicaShutdown {
     this.directory = directory;
     this.supervisor = supervisor;
     this.timer = timer;
+    this.disk = disk;
     this.proposals = proposals;
     this.local = local;
     this.stateMachine = stateMachine;
@@ -243,6 +246,7 @@ final class ReplicaShutdown {
     reads.close("the node is closed");
     roster.close();
     timer.close();
+    disk.close();
     proposals.close();
     tls.ifPresent(MemberTls::close);
     directory.close();

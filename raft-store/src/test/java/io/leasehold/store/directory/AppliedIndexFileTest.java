@@ -37,15 +37,13 @@ final class AppliedIndexFileTest {
   }
 
   private void save(long index) throws IOException {
-    try (AppliedIndexFile indexFile = AppliedIndexFile.open(root, "n1")) {
-      indexFile.advanceTo(index);
-      await().until(() -> indexFile.index() >= index);
-    }
+    AppliedIndexFile indexFile = AppliedIndexFile.open(root);
+    indexFile.advanceTo(index);
+    await().until(() -> indexFile.index() >= index);
   }
 
   private long savedIndex() throws IOException {
-    try (AppliedIndexFile indexFile = AppliedIndexFile.open(root, "n1")) {
-      return indexFile.index();
-    }
+    AppliedIndexFile indexFile = AppliedIndexFile.open(root);
+    return indexFile.index();
   }
 }

@@ -72,9 +72,8 @@ final class OversizedInputTest {
     assertThatThrownBy(() -> NodeIdentity.read(root, config(root)))
         .hasMessageContaining("larger than 1048576 bytes");
     assertThatThrownBy(() -> LogTail.repair(root)).hasMessageContaining("exceeds the limit");
-    try (AppliedIndexFile applied = AppliedIndexFile.open(root, "n1")) {
-      assertThat(applied.index()).isZero();
-    }
+    AppliedIndexFile applied = AppliedIndexFile.open(root);
+    assertThat(applied.index()).isZero();
   }
 
   /** Every fourth offset looks like the start of a 2 MiB entry, each needing a checksum. */

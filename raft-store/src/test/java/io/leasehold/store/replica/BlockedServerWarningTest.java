@@ -9,7 +9,9 @@ import org.junit.jupiter.api.Test;
 final class BlockedServerWarningTest {
 
   private final AtomicBoolean blocked = new AtomicBoolean();
-  private final BlockedServerWarning check = new BlockedServerWarning("n1", blocked::get);
+  private long flushed;
+  private final BlockedServerWarning check =
+      new BlockedServerWarning("n1", blocked::get, () -> flushed);
 
   @Test
   void warnsOnlyAfterConsecutiveBlockedTicksAndUntilTheServerResumes() {
@@ -19,6 +21,16 @@ final class BlockedServerWarningTest {
     assertThat(after(1, true)).isPresent();
     assertThat(after(1, true)).isPresent();
     assertThat(after(1, false)).isEmpty();
+  }
+
+  @Test
+  void logThatAdvancesIsNotBlocked() {
+    assertThat(after(BlockedServerWarning.TICKS, true)).isPresent();
+
+    for (int i = 0; i < 2 * BlockedServerWarning.TICKS; i++) {
+      flushed++;
+      assertThat(after(1, true)).isEmpty();
+    }
   }
 
   @Test
