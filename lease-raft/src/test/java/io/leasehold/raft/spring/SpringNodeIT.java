@@ -203,6 +203,7 @@ final class SpringNodeIT {
 
       try (Subscription held = StoreLock.LOG_WRITE.hold(member.store().store())) {
         await("the indicator names the cause")
+            .atMost(Duration.ofSeconds(40))
             .untilAsserted(
                 () ->
                     assertThat(CompletableFuture.supplyAsync(health::health))

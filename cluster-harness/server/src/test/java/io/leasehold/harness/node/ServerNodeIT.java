@@ -120,6 +120,7 @@ final class ServerNodeIT {
   }
 
   @Test
+  @SuppressWarnings("try") // The lock only needs to be closed.
   void probesAndScrapesRespondWhileTheLogIsLocked() throws Exception {
     try (ServerNode member = startMember()) {
       Awaitility.await()
