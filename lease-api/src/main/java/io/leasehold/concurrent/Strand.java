@@ -47,6 +47,7 @@ public final class Strand implements Executor {
   private volatile int claimed;
 
   /** 1 if the executor is about to run the tasks that callers have left to it. */
+  @SuppressWarnings("UnusedVariable") // read by its updater
   private volatile int requested;
 
   /** A failure whose thread had no stack left to report it. Confined to the strand. */

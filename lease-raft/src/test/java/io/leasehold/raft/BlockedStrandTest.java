@@ -122,7 +122,7 @@ final class BlockedStrandTest {
     Lease early = hold("early", TTL);
     Lease late = hold("late", TTL);
     time.schedule(ofMillis(7_999), () -> early.release());
-    time.schedule(ofMillis(8_000), () -> late.release());
+    time.schedule(ofSeconds(8), () -> late.release());
 
     blockFor(LONG);
 
