@@ -43,6 +43,9 @@ public final class Strand implements Executor {
   private final @Nullable Executor overflow;
   private final BooleanSupplier onVirtualThread;
 
+  /** Linked in advance, which takes more stack than a requesting thread may have. */
+  private final Runnable requestedDrain = this::drainAsRequested;
+
   /** 1 while a thread runs tasks, or has passed the drain to the executor. */
   private volatile int claimed;
 
@@ -131,7 +134,7 @@ public final class Strand implements Executor {
     StackRoom.requireForExecutor(); // before other callers can rely on this request
     if (REQUESTED.compareAndSet(this, 0, 1)) {
       try {
-        executor.execute(this::drainAsRequested);
+        executor.execute(requestedDrain);
       } catch (Throwable rejectedOrExhausted) {
         requested = 0;
         if (!StackRoom.sufficesForTasks()) {

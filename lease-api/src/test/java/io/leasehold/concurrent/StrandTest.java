@@ -60,8 +60,10 @@ final class StrandTest {
   @Test
   void stackOverflowAtAnyDepthDoesNotLeaveTheStrandClaimed() {
     Strand silent = new Strand(failure -> {});
-    assertThatThrownBy(() -> recurse(silent, () -> descend(50)))
-        .isInstanceOf(StackOverflowError.class);
+    for (int i = 0; i < 100; i++) {
+      silent.add(() -> descend(50));
+    }
+    assertThatThrownBy(() -> recurse(silent::runOne)).isInstanceOf(StackOverflowError.class);
 
     silent.execute(() -> ran.add("next"));
 
@@ -74,7 +76,8 @@ final class StrandTest {
     List<Runnable> requests = new ArrayList<>();
     Strand limited = new Strand(failures::add, Integer.MAX_VALUE, requests::add);
 
-    assertThatThrownBy(() -> recurse(limited, () -> descend(50)))
+    Runnable task = () -> descend(50);
+    assertThatThrownBy(() -> recurse(() -> limited.execute(task)))
         .isInstanceOf(StackOverflowError.class);
 
     assertThat(failures).isEmpty();
@@ -82,11 +85,11 @@ final class StrandTest {
   }
 
   @SuppressWarnings("InfiniteRecursion") // the fault under test
-  private static void recurse(Strand strand, Runnable task) {
+  private static void recurse(Runnable call) {
     try {
-      recurse(strand, task);
+      recurse(call);
     } finally {
-      strand.execute(task);
+      call.run();
     }
   }
 
