@@ -354,6 +354,9 @@ final class AcquireOperation implements QueuedAcquire.Outcome {
     Grant grant =
         new Grant(
             holder, current, token, index, validityNanos(), settings.renewalInterval().toNanos());
+    if (client.session().isSuspendPending()) {
+      grant.invalidate();
+    }
     if (!grant.isAliveAt(client.nowNanos())) {
       client.releaser().releaseInBackground(holder.name(), token);
       fail(failures.grantedTooLate());
@@ -364,7 +367,7 @@ final class AcquireOperation implements QueuedAcquire.Outcome {
     }
     if (releases.isEmpty() && !callers.isEmpty()) {
       holder.accept(grant);
-      // Another thread may have ended all grants without waiting for this strand.
+      // Another thread may just have ended all grants without waiting for this strand.
       boolean closed = client.losses().isClosed();
       if (closed || client.session().isSuspendPending()) {
         holder.releaseIfAbandoned(grant);
