@@ -6,6 +6,8 @@ import io.leasehold.concurrent.ShutdownSafeLogger;
 import io.leasehold.concurrent.StackRoom;
 import io.leasehold.concurrent.ThreadContext;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -25,9 +27,12 @@ public final class ExecutorTimer implements Timer, AutoCloseable {
 
   private static final System.Logger LOGGER = ShutdownSafeLogger.of(ExecutorTimer.class);
   private static final long RETRY_NANOS = Duration.ofMillis(100).toNanos();
+  private static final long PLACEHOLDER_MILLIS = 100;
+  private static final Runnable NOTHING = () -> {};
 
   private final ScheduledThreadPoolExecutor executor;
   private final Consumer<Throwable> onError;
+  private volatile Future<?> placeholder = CompletableFuture.completedFuture(null);
 
   /** Creates a timer whose thread has the given name. */
   public ExecutorTimer(String threadName) {
@@ -91,6 +96,7 @@ public final class ExecutorTimer implements Timer, AutoCloseable {
   public Cancellable schedule(Duration delay, Runnable task) {
     StackRoom.requireForExecutor();
     try {
+      keepAnEarlierTask();
       ScheduledFuture<?> future =
           executor.schedule(
               () -> runLogged(task), Math.max(0, delay.toNanos()), TimeUnit.NANOSECONDS);
@@ -100,6 +106,16 @@ public final class ExecutorTimer implements Timer, AutoCloseable {
       };
     } catch (RejectedExecutionException closed) {
       return () -> {};
+    }
+  }
+
+  /**
+   * The executor wakes its thread for each task that becomes the earliest. An empty task ahead of
+   * them saves that switch for each request's timeout, which is nearly always cancelled.
+   */
+  private void keepAnEarlierTask() {
+    if (placeholder.isDone()) {
+      placeholder = executor.schedule(NOTHING, PLACEHOLDER_MILLIS, TimeUnit.MILLISECONDS);
     }
   }
 
