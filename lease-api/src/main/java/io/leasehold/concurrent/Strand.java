@@ -108,7 +108,7 @@ public final class Strand implements Executor {
     runOne();
   }
 
-  /** Adds a task; {@link #runOne()} has to be called once for it. */
+  /** Adds a task; {@link #runOne()} has to be called afterwards, once for any number of tasks. */
   public void add(Runnable task) {
     queue.add(requireNonNull(task, "task"));
   }

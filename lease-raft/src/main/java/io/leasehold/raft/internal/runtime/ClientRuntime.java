@@ -7,6 +7,7 @@ import io.leasehold.store.logging.QueuedLogger;
 import io.leasehold.time.Ticker;
 import io.leasehold.time.Timer;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -125,6 +126,14 @@ public final class ClientRuntime {
   /** Runs a task on the strand. */
   public void run(Runnable task) {
     strand.execute(task);
+  }
+
+  /** Like {@link #run} for each task, but checks the stack and claims the strand only once. */
+  public void runAll(List<Runnable> tasks) {
+    if (!tasks.isEmpty()) {
+      tasks.forEach(strand::add);
+      strand.runOne();
+    }
   }
 
   /**

@@ -17,6 +17,7 @@ import io.leasehold.store.core.Reply;
 import io.leasehold.store.core.SessionId;
 import io.leasehold.store.logging.QueuedLogger;
 import io.leasehold.time.Timer;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
@@ -566,11 +567,13 @@ public final class SessionClient implements BatchSender.Owner, Reconciliation.Se
       if (current == null) {
         return;
       }
+      List<Runnable> tasks = new ArrayList<>();
       for (Event event : events) {
         if (event.holder().session().equals(current.id())) {
-          runtime.run(() -> onEvent(event, index));
+          tasks.add(() -> onEvent(event, index));
         }
       }
+      runtime.runAll(tasks);
     }
 
     /**
