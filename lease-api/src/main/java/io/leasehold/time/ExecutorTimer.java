@@ -28,7 +28,6 @@ public final class ExecutorTimer implements Timer, AutoCloseable {
   private static final System.Logger LOGGER = ShutdownSafeLogger.of(ExecutorTimer.class);
   private static final long RETRY_NANOS = Duration.ofMillis(100).toNanos();
   private static final long PLACEHOLDER_MILLIS = 100;
-  private static final Runnable NOTHING = () -> {};
 
   private final ScheduledThreadPoolExecutor executor;
   private final Consumer<Throwable> onError;
@@ -115,7 +114,7 @@ public final class ExecutorTimer implements Timer, AutoCloseable {
    */
   private void keepAnEarlierTask() {
     if (placeholder.isDone()) {
-      placeholder = executor.schedule(NOTHING, PLACEHOLDER_MILLIS, TimeUnit.MILLISECONDS);
+      placeholder = executor.schedule(() -> {}, PLACEHOLDER_MILLIS, TimeUnit.MILLISECONDS);
     }
   }
 
