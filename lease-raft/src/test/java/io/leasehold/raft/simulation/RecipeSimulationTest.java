@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 final class RecipeSimulationTest {
 
   private static final long EMBEDDED_SEEDS = 40;
-  private static final long REMOTE_SEEDS = 8;
+  private static final long REMOTE_SEEDS = 16;
 
   @BeforeAll
   static void initializeLogging() {
