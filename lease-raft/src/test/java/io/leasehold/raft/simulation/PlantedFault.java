@@ -120,7 +120,7 @@ enum PlantedFault {
       client(
           "lease/LeaseState",
           "      forget(current);\n      lastRelease = sendRelease",
-          "      lastRelease = sendRelease"),
+          "      losePastDeadline(current);\n      lastRelease = sendRelease"),
       client("lease/Grant", "return moveTo(Phase.RELEASED);", "return moveTo(Phase.INVALID);")),
 
   LOSS_WAITS_FOR_THE_TIMER(

@@ -37,16 +37,17 @@ final class PlantedFaultsTest {
       Map.ofEntries(
           Map.entry(PlantedFault.LARGE_SESSION_LISTED_IN_ONE_RESPONSE, Plan.FIRST_LARGE_SEED),
           Map.entry(PlantedFault.LARGE_SESSION_CLOSED_IN_ONE_ENTRY, Plan.FIRST_LARGE_SEED + 25),
-          Map.entry(PlantedFault.SUSPEND_FORGETS_WHAT_IS_UNDER_WAY, 3_386L),
-          Map.entry(PlantedFault.DEADLINE_FROM_THE_RETRY, 216L),
-          Map.entry(PlantedFault.LOST_HOLD_NOT_GIVEN_BACK, 276L),
-          Map.entry(PlantedFault.LATE_RENEWAL_REVIVES, 116L),
-          Map.entry(PlantedFault.DEADLINE_FROM_THE_REPLY, 102L),
-          Map.entry(PlantedFault.MARGIN_REMOVED, 104L),
-          Map.entry(PlantedFault.GRANT_OF_AN_EARLIER_ACQUIRE_TAKEN, 113L),
-          Map.entry(PlantedFault.SUSPEND_NOT_NOTICED, 110L),
-          Map.entry(PlantedFault.HAND_OVER_TO_A_DEAD_WAITER, 92L),
-          Map.entry(PlantedFault.LATE_GRANT_BELIEVED, 42L));
+          Map.entry(PlantedFault.SUSPEND_FORGETS_WHAT_IS_UNDER_WAY, 3_924L),
+          Map.entry(PlantedFault.DEADLINE_FROM_THE_RETRY, 346L),
+          Map.entry(PlantedFault.LOST_HOLD_NOT_GIVEN_BACK, 332L),
+          Map.entry(PlantedFault.LATE_RENEWAL_REVIVES, 165L),
+          Map.entry(PlantedFault.DEADLINE_FROM_THE_REPLY, 151L),
+          Map.entry(PlantedFault.LOSS_WAITS_FOR_THE_TIMER, 1_019L),
+          Map.entry(PlantedFault.MARGIN_REMOVED, 153L),
+          Map.entry(PlantedFault.GRANT_OF_AN_EARLIER_ACQUIRE_TAKEN, 152L),
+          Map.entry(PlantedFault.SUSPEND_NOT_NOTICED, 111L),
+          Map.entry(PlantedFault.HAND_OVER_TO_A_DEAD_WAITER, 185L),
+          Map.entry(PlantedFault.LATE_GRANT_BELIEVED, 49L));
 
   private static final Path TABLE = Path.of("target", "planted-faults.txt");
 
