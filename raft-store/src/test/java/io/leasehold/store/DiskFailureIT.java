@@ -117,7 +117,6 @@ final class DiskFailureIT {
     }
   }
 
-  /** On a full disk, Ratis leaves an empty vote file. */
   @Test
   void memberThatCannotWriteItsVoteStopsAndCanRestartOnceSpaceIsFreed() throws Exception {
     try (SmallDisk disk = SmallDisk.mount(root.resolve("n1"));

@@ -286,7 +286,7 @@ final class StoreStartIT {
     StoreNode.start(alone).close(); // the failed start has left nothing open
   }
 
-  /** Ratis leaves an empty vote file if the disk is full when it writes a vote. */
+  /** Ratis' own writer, which earlier releases use, can leave an empty vote file. */
   @Test
   void emptyVoteFileIsRebuiltOnlyIfItsTermWasRecorded() throws Exception {
     StoreConfig alone = alone("c1");

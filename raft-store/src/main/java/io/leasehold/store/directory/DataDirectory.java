@@ -13,6 +13,7 @@ import io.leasehold.store.workaround.FlushedIndexFile;
 import io.leasehold.store.workaround.InstallLeftovers;
 import io.leasehold.store.workaround.LogTail;
 import io.leasehold.store.workaround.VoteFile;
+import io.leasehold.store.workaround.VoteWriter;
 import io.leasehold.time.Ticker;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -31,6 +32,7 @@ import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.server.storage.RaftStorageDirectory;
 import org.apache.ratis.thirdparty.com.google.common.base.Throwables;
 import org.apache.ratis.util.function.CheckedConsumer;
@@ -177,6 +179,11 @@ public final class DataDirectory implements AutoCloseable {
   /** The vote file exists only once the node has a group. */
   private VoteFile vote() {
     return opened(vote);
+  }
+
+  /** See {@link VoteWriter#install}. */
+  public void protectVotes(RaftStorage storage) throws IOException {
+    VoteWriter.install(storage, vote());
   }
 
   /** See {@link VoteFile#isLost}. */

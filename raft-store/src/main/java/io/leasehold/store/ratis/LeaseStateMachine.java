@@ -196,6 +196,7 @@ public final class LeaseStateMachine extends BaseStateMachine {
             () -> {
               listener.get().begins(server, group);
               // Ratis has created or loaded its state, but has not voted yet.
+              directory.protectVotes(storage);
               directory.identity().joined();
               snapshots.init(storage);
               openTable();

@@ -105,7 +105,8 @@ final class ReplicaMonitor {
   private void checkFiles() {
     try {
       if (directory.isVoteLost(local::term)) {
-        throw new IOException("the vote file is empty, possibly because the disk is full");
+        throw new IOException(
+            "the vote file is empty or unwritable, possibly because the disk is full");
       }
     } catch (IOException e) {
       stateMachine.fatalErrors().fail("this member cannot write its vote", e);

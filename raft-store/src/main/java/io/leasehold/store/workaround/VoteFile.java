@@ -8,11 +8,14 @@ import io.leasehold.store.workaround.TermFile.Noted;
 import java.io.IOException;
 import java.io.StringReader;
 import java.io.StringWriter;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
-import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Properties;
@@ -23,10 +26,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Protects {@code raft-meta}, in which Ratis stores the term and vote. Thread-safe.
  *
- * <p>Ratis syncs a temporary file and renames it, but does not sync the rename, so a power failure
- * can leave both files. If the write fails, as on a full disk, it renames the empty file anyway. If
- * creation fails, the old vote stays while entries of the new term are appended. A vote is sent
- * only after it is saved, but these faults can lose earlier votes.
+ * <p>A save syncs a temporary file and renames it, but does not sync the rename, so a power failure
+ * can leave both files. Releases without {@link VoteWriter} can leave an empty file. If a save
+ * fails, the old vote stays while entries of the new term are appended. A vote is sent only after
+ * it is saved, but these faults can lose earlier votes.
  *
  * <p>Startup therefore uses the latest of the file, the temporary file, {@link TermFile} and the
  * term of the last log entry, which already has a leader. An empty file with no recorded term is
@@ -46,6 +49,9 @@ public final class VoteFile {
   private final TermFile note;
   private boolean missed;
   private boolean noted;
+
+  /** Whether the disk rejected the last write of a vote. */
+  private volatile boolean rejected;
 
   /** The file's attributes at the last check. */
   private @Nullable BasicFileAttributes checked;
@@ -110,7 +116,7 @@ public final class VoteFile {
       return;
     }
     Noted found = note.read();
-    Optional<Vote> beside = read(file.resolveSibling(file.getFileName() + ".tmp"));
+    Optional<Vote> beside = read(temporary());
     if (!exists() && beside.isEmpty()) {
       return; // The caller reports the lost Raft state.
     }
@@ -153,16 +159,17 @@ public final class VoteFile {
    * Checks the file while the server runs, and records a term that it lacks in case the process
    * dies. A concurrent vote in a later term is sent only after it is saved.
    *
-   * @return whether the file was empty in two consecutive checks; once may be transient
+   * @return whether the file was empty or unwritable in two consecutive checks; once may be
+   *     transient
    */
   public synchronized boolean isLost(LongSupplier term) throws IOException {
-    boolean unchanged = isUnchanged();
+    boolean unchanged = isUnchanged() && !rejected;
     if (unchanged && verifiedTerm == term.getAsLong()) {
       return false;
     }
     verifiedTerm = -1;
     boolean before = missed;
-    missed = isEmpty();
+    missed = rejected || isEmpty();
     long current = term.getAsLong();
     keep(current);
     // Skip future reads only once two checks have seen the same file attributes, because writes in
@@ -222,12 +229,46 @@ public final class VoteFile {
         : Optional.empty();
   }
 
+  /**
+   * Saves a vote with the same steps as Ratis, but renames only a complete file. Calls must not
+   * overlap.
+   */
+  void save(long term, String votedFor) throws IOException {
+    ByteBuffer bytes = ByteBuffer.wrap(encode(new Vote(term, votedFor)));
+    try (FileChannel out =
+        FileChannel.open(
+            temporary(),
+            StandardOpenOption.CREATE,
+            StandardOpenOption.TRUNCATE_EXISTING,
+            StandardOpenOption.WRITE)) {
+      try {
+        while (bytes.hasRemaining()) {
+          out.write(bytes);
+        }
+      } catch (IOException e) {
+        rejected = out.isOpen(); // An interrupt closes the channel, and is not a disk failure.
+        throw e;
+      }
+      out.force(true);
+    }
+    Files.move(temporary(), file, StandardCopyOption.ATOMIC_MOVE);
+    rejected = false;
+  }
+
+  private Path temporary() {
+    return file.resolveSibling(file.getFileName() + ".tmp");
+  }
+
   private void write(Vote vote) throws IOException {
+    DurableFiles.replace(file, encode(vote));
+  }
+
+  private static byte[] encode(Vote vote) throws IOException {
     Properties properties = new Properties();
     properties.setProperty(TERM, Long.toString(vote.term));
     properties.setProperty(VOTED_FOR, vote.votedFor);
     StringWriter text = new StringWriter();
     properties.store(text, null);
-    DurableFiles.replace(file, List.of(text.toString()));
+    return text.toString().getBytes(StandardCharsets.UTF_8);
   }
 }
