@@ -164,6 +164,7 @@ public final class LogAppenders {
     private final AwaitForSignal signal = new LatchedSignal(this);
     private final AppendPacing.Follower pace = pacing.add();
     private final FollowerMembership membership = new FollowerMembership(this);
+    private final ConflictSearch conflicts = new ConflictSearch();
     private final AppenderStart starting = new AppenderStart();
     private final SnapshotSender snapshots =
         new SnapshotSender(this, super::shouldInstallSnapshot, System::nanoTime);
@@ -235,7 +236,18 @@ public final class LogAppenders {
     }
 
     private boolean canSendEntries() {
-      return !snapshots.isActive() && RatisInternals.canSendEntries(this);
+      boolean probing =
+          conflicts.isActive(getFollower().getMatchIndex()) && super.hasPendingDataRequests();
+      return !probing && !snapshots.isActive() && RatisInternals.canSendEntries(this);
+    }
+
+    @Override
+    protected long getNextIndexForInconsistency(long requestFirstIndex, long replyNextIndex) {
+      return conflicts.nextIndex(
+          requestFirstIndex,
+          super.getNextIndexForInconsistency(requestFirstIndex, replyNextIndex),
+          getFollower().getMatchIndex(),
+          getRaftLog().getStartIndex());
     }
 
     /** While this holds, heartbeats name no previous entry, which the follower may still lack. */

@@ -1,0 +1,107 @@
+package io.leasehold.store;
+
+import static io.leasehold.store.LostAcknowledgementIT.RECEIVED;
+import static io.leasehold.store.StoreCluster.LIMIT;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.leasehold.store.StoreCluster.Client;
+import io.leasehold.store.core.Command;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.util.CodeInjectionForTesting;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
+
+/** A deposed leader returns with many entries that no other member has. */
+@ResourceLock(RECEIVED)
+final class DivergedLogIT {
+
+  private static final String PREFIX = "diverged";
+  private static final int ENTRIES = 400;
+
+  private long sessions;
+
+  @AfterEach
+  void removeHook() {
+    CodeInjectionForTesting.remove(RECEIVED);
+  }
+
+  @Test
+  void theLeaderFindsTheDivergenceInFewSteps(@TempDir Path root) {
+    List<Member> members = Stream.of(1, 2, 3).map(i -> FreeMembers.named(PREFIX + i)).toList();
+    try (StoreCluster cluster = StoreCluster.start(root, members, DivergedLogIT::patient)) {
+      long shared = new Client(++sessions).open(cluster.leader(), LIMIT).index();
+      String deposed = stopLeaderWithUncommittedEntries(cluster, shared);
+      while (new Client(++sessions).open(cluster.leader(), LIMIT).index() < shared + 2 * ENTRIES) {
+        proposeMany(cluster.leader());
+      }
+      // A new leader starts its search at the end of its own log.
+      StoreNode successor = cluster.follower();
+      await()
+          .atMost(LIMIT)
+          .ignoreExceptions()
+          .until(() -> StoreCluster.get(successor.transferLeadership(successor.node()), LIMIT));
+
+      NavigableSet<Long> tried = new ConcurrentSkipListSet<>();
+      onEntries(deposed, entries -> tried.add(entries.get(0).getIndex()));
+      cluster.awaitSameIndex(cluster.start(deposed), successor);
+
+      assertThat(tried.headSet(shared + ENTRIES)).hasSizeBetween(2, ENTRIES / 2);
+    }
+  }
+
+  private String stopLeaderWithUncommittedEntries(StoreCluster cluster, long shared) {
+    StoreNode leader = cluster.leader();
+    long term = leader.status().term();
+    AtomicLong appended = new AtomicLong();
+    onEntries(
+        PREFIX,
+        entries -> {
+          LogEntryProto last = entries.get(entries.size() - 1);
+          if (last.getTerm() == term) {
+            appended.accumulateAndGet(last.getIndex(), Math::max);
+            throw new IllegalStateException("the test drops these entries");
+          }
+        });
+    proposeMany(leader);
+    await().atMost(LIMIT).until(() -> appended.get() >= shared + ENTRIES);
+    cluster.stop(leader.node());
+    return leader.node();
+  }
+
+  private void proposeMany(StoreNode node) {
+    for (int i = 0; i < ENTRIES; i++) {
+      Command open = new Command.OpenSession("c", Duration.ofHours(1).toNanos());
+      var unused = node.propose(new Client(++sessions).batch(open), 0);
+    }
+  }
+
+  private static void onEntries(String receivers, Consumer<List<LogEntryProto>> action) {
+    CodeInjectionForTesting.put(
+        RECEIVED,
+        (local, remote, args) -> {
+          List<LogEntryProto> entries = ((AppendEntriesRequestProto) args[1]).getEntriesList();
+          if (local.toString().startsWith(receivers) && !entries.isEmpty()) {
+            action.accept(entries);
+          }
+          return true;
+        });
+  }
+
+  private static StoreConfig patient(StoreConfig config) {
+    return config
+        .withElectionTimeout(Duration.ofSeconds(3), Duration.ofSeconds(5))
+        .withCloseTimeout(Duration.ZERO);
+  }
+}
