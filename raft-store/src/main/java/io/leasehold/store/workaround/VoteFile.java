@@ -246,7 +246,9 @@ public final class VoteFile {
           out.write(bytes);
         }
       } catch (IOException e) {
-        rejected = out.isOpen(); // An interrupt closes the channel, and is not a disk failure.
+        if (out.isOpen()) { // An interrupt closes the channel, and is not a disk failure.
+          rejected = true;
+        }
         throw e;
       }
       out.force(true);
