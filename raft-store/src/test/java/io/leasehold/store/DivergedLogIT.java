@@ -30,7 +30,7 @@ final class DivergedLogIT {
   private static final String PREFIX = "diverged";
   private static final int ENTRIES = 400;
 
-  private long sessions;
+  private final AtomicLong sessions = new AtomicLong();
 
   @AfterEach
   void removeHook() {
@@ -41,9 +41,9 @@ final class DivergedLogIT {
   void theLeaderFindsTheDivergenceInFewSteps(@TempDir Path root) {
     List<Member> members = Stream.of(1, 2, 3).map(i -> FreeMembers.named(PREFIX + i)).toList();
     try (StoreCluster cluster = StoreCluster.start(root, members, DivergedLogIT::patient)) {
-      long shared = new Client(++sessions).open(cluster.leader(), LIMIT).index();
+      long shared = newClient().open(cluster.leader(), LIMIT).index();
       String deposed = stopLeaderWithUncommittedEntries(cluster, shared);
-      while (new Client(++sessions).open(cluster.leader(), LIMIT).index() < shared + 2 * ENTRIES) {
+      while (newClient().open(cluster.leader(), LIMIT).index() < shared + 2 * ENTRIES) {
         proposeMany(cluster.leader());
       }
       // A new leader starts its search at the end of its own log.
@@ -54,7 +54,13 @@ final class DivergedLogIT {
           .until(() -> StoreCluster.get(successor.transferLeadership(successor.node()), LIMIT));
 
       NavigableSet<Long> tried = new ConcurrentSkipListSet<>();
-      onEntries(deposed, entries -> tried.add(entries.get(0).getIndex()));
+      onEntries(
+          deposed,
+          entries -> {
+            if (tried.add(entries.get(0).getIndex()) && tried.first() > shared + 1) {
+              proposeOne(successor); // gives the leader an entry to pipeline
+            }
+          });
       cluster.awaitSameIndex(cluster.start(deposed), successor);
 
       assertThat(tried.headSet(shared + ENTRIES)).hasSizeBetween(2, ENTRIES / 2);
@@ -82,9 +88,17 @@ final class DivergedLogIT {
 
   private void proposeMany(StoreNode node) {
     for (int i = 0; i < ENTRIES; i++) {
-      Command open = new Command.OpenSession("c", Duration.ofHours(1).toNanos());
-      var unused = node.propose(new Client(++sessions).batch(open), 0);
+      proposeOne(node);
     }
+  }
+
+  private void proposeOne(StoreNode node) {
+    Command open = new Command.OpenSession("c", Duration.ofHours(1).toNanos());
+    var unused = node.propose(newClient().batch(open), 0);
+  }
+
+  private Client newClient() {
+    return new Client(sessions.incrementAndGet());
   }
 
   private static void onEntries(String receivers, Consumer<List<LogEntryProto>> action) {

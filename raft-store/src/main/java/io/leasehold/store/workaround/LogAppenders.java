@@ -164,7 +164,7 @@ public final class LogAppenders {
     private final AwaitForSignal signal = new LatchedSignal(this);
     private final AppendPacing.Follower pace = pacing.add();
     private final FollowerMembership membership = new FollowerMembership(this);
-    private final ConflictSearch conflicts = new ConflictSearch();
+    private final ConflictSearch conflicts = new ConflictSearch(System::nanoTime);
     private final AppenderStart starting = new AppenderStart();
     private final SnapshotSender snapshots =
         new SnapshotSender(this, super::shouldInstallSnapshot, System::nanoTime);
@@ -237,7 +237,9 @@ public final class LogAppenders {
 
     private boolean canSendEntries() {
       boolean probing =
-          conflicts.isActive(getFollower().getMatchIndex()) && super.hasPendingDataRequests();
+          conflicts.isActive(getFollower().getMatchIndex())
+              && (super.hasPendingDataRequests()
+                  || conflicts.awaitsResponse(getFollower().getNextIndex()));
       return !probing && !snapshots.isActive() && RatisInternals.canSendEntries(this);
     }
 

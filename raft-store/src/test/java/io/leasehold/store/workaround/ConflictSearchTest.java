@@ -2,13 +2,24 @@ package io.leasehold.store.workaround;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leasehold.time.VirtualTime;
 import org.junit.jupiter.api.Test;
 
 final class ConflictSearchTest {
 
   private static final long NONE = -1;
 
-  private final ConflictSearch search = new ConflictSearch();
+  private final VirtualTime time = new VirtualTime();
+  private final ConflictSearch search = new ConflictSearch(time);
+
+  @Test
+  void aLaterAppendWaitsForTheResponseOrItsTimeout() {
+    search.nextIndex(500, 499, NONE, 0);
+    assertThat(search.awaitsResponse(499)).isFalse();
+    assertThat(search.awaitsResponse(900)).isTrue();
+    time.advance(ConflictSearch.RESPONSE_WAIT);
+    assertThat(search.awaitsResponse(900)).isFalse();
+  }
 
   @Test
   void aFollowerThatIsOnlyBehindStartsNoSearch() {
