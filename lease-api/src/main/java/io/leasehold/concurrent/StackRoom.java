@@ -10,6 +10,9 @@ import io.leasehold.Internal;
  * timer or a thread pool permanently. The sizes are minimums; interpreted code needs about twice as
  * much to pass.
  *
+ * <p>The tests cost a saturated client about a tenth of its rate. Still, every entry into an idle
+ * strand needs the larger one: a task makes the smaller one itself, and its failure is fatal there.
+ *
  * @hidden
  */
 @Internal
