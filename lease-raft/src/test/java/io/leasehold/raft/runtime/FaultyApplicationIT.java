@@ -75,6 +75,9 @@ final class FaultyApplicationIT {
           CompletableFuture<LeaseLost> loss = hold(provider, "bystander", HOUR);
           Lease lease = provider.lease(LeaseSettings.of("recursive", "me", HOUR));
           for (int round = 0; round < 20; round++) { // passes through the compiler's tiers
+            if (round % 10 == 0) {
+              assertThatThrownBy(() -> descend(lease)).isInstanceOf(StackOverflowError.class);
+            }
             assertThat(get(lease.acquire())).isTrue();
             assertThatThrownBy(() -> recurse(lease)).isInstanceOf(StackOverflowError.class);
             get(lease.release());
@@ -90,6 +93,13 @@ final class FaultyApplicationIT {
         Nodes.await("the client serves").until(() -> get(client.health()).serves());
         Nodes.awaitServing(member);
       }
+    }
+
+    /** Calls with ever less room, before any overflow. */
+    @SuppressWarnings("InfiniteRecursion") // the fault under test
+    private static void descend(Lease lease) {
+      var unused = lease.release();
+      descend(lease);
     }
 
     @SuppressWarnings("InfiniteRecursion") // the fault under test
