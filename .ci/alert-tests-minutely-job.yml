@@ -225,3 +225,23 @@ tests:
         eval_time: 5m
         exp_alerts: *firing
       - {alertname: LeaseholdJobNotSucceeding, eval_time: 15m, exp_alerts: *firing}
+
+  - name: the count continues after the evaluator's label has changed
+    interval: 1m
+    input_series:
+      - series: 'leasehold:job_next_tick:seconds{singleton="report", namespace="old"}'
+        values: 60 120 stale
+      - series: 'leasehold:job_first_tick_since_success:seconds{singleton="report", namespace="old"}'
+        values: 60 60 stale
+      - series: 'leasehold:job_second_tick_since_success:seconds{singleton="report", namespace="old"}'
+        values: 0 120 stale
+      - series: 'leasehold:job_third_tick_since_success:seconds{singleton="report", namespace="old"}'
+        values: 0 0 stale
+      - series: 'leasehold_singleton_next_tick_seconds{singleton="report", instance="a"}'
+        values: _x2 180+60x18
+      - series: 'leasehold_singleton_last_success_seconds{singleton="report", instance="a"}'
+        values: 0x12 725+60x7
+    alert_rule_test:
+      - {alertname: LeaseholdJobNotSucceeding, eval_time: 4m, exp_alerts: []}
+      - {alertname: LeaseholdJobNotSucceeding, eval_time: 5m, exp_alerts: *firing}
+      - {alertname: LeaseholdJobNotSucceeding, eval_time: 13m, exp_alerts: []}

@@ -226,6 +226,7 @@ groups:
   # after the latest success, in epoch seconds. Each follows the next tick until that is due, allowing for 30 s
   # of clock error, and then keeps its own previous value. They record 0 for none, because last_over_time would
   # revive an ended series. Keep them in one group and in this order.
+  # Every read of a recorded series is aggregated, because the evaluator may add labels to it, or change them.
   - name: leasehold-jobs
     rules:
       # 0 while the job is stopped everywhere, or started on a release that does not report its successes.
@@ -238,33 +239,37 @@ groups:
 
       - record: leasehold:job_first_tick_since_success:seconds
         expr: |
-          (last_over_time(leasehold:job_first_tick_since_success:seconds[1d]) <= time() + 30)
+          (max by (cluster, singleton) (last_over_time(leasehold:job_first_tick_since_success:seconds[1d])) <= time() + 30)
             > max by (cluster, singleton) (max_over_time(leasehold_singleton_last_success_seconds[1d]))
-          or last_over_time(leasehold:job_next_tick:seconds[1d])
+          or max by (cluster, singleton) (last_over_time(leasehold:job_next_tick:seconds[1d]))
 
       - record: leasehold:job_second_tick_since_success:seconds
         expr: |
-          (last_over_time(leasehold:job_second_tick_since_success:seconds[1d]) <= time() + 30)
-            > (leasehold:job_first_tick_since_success:seconds > 0)
-          or last_over_time(leasehold:job_next_tick:seconds[1d]) > leasehold:job_first_tick_since_success:seconds
-          or 0 * leasehold:job_first_tick_since_success:seconds
+          (max by (cluster, singleton) (last_over_time(leasehold:job_second_tick_since_success:seconds[1d])) <= time() + 30)
+            > max by (cluster, singleton) (leasehold:job_first_tick_since_success:seconds > 0)
+          or max by (cluster, singleton) (last_over_time(leasehold:job_next_tick:seconds[1d]))
+            > max by (cluster, singleton) (leasehold:job_first_tick_since_success:seconds)
+          or 0 * max by (cluster, singleton) (leasehold:job_first_tick_since_success:seconds)
 
       - record: leasehold:job_third_tick_since_success:seconds
         expr: |
-          (last_over_time(leasehold:job_third_tick_since_success:seconds[1d]) <= time() + 30)
-            > (leasehold:job_second_tick_since_success:seconds > 0)
-          or last_over_time(leasehold:job_next_tick:seconds[1d]) > (leasehold:job_second_tick_since_success:seconds > 0)
-          or 0 * leasehold:job_second_tick_since_success:seconds
+          (max by (cluster, singleton) (last_over_time(leasehold:job_third_tick_since_success:seconds[1d])) <= time() + 30)
+            > max by (cluster, singleton) (leasehold:job_second_tick_since_success:seconds > 0)
+          or max by (cluster, singleton) (last_over_time(leasehold:job_next_tick:seconds[1d]))
+            > max by (cluster, singleton) (leasehold:job_second_tick_since_success:seconds > 0)
+          or 0 * max by (cluster, singleton) (leasehold:job_second_tick_since_success:seconds)
 
       # The second tick may start late by half of the gap to the third, at most an hour, and run until the third.
       - alert: LeaseholdJobNotSucceeding
         expr: |
-          time() - leasehold:job_second_tick_since_success:seconds > clamp_max(
-            ((leasehold:job_third_tick_since_success:seconds > 0) - leasehold:job_second_tick_since_success:seconds) / 2, 3600)
-          and last_over_time(leasehold:job_next_tick:seconds[1d]) > 0
+          time() - max by (cluster, singleton) (leasehold:job_second_tick_since_success:seconds) > clamp_max(
+            (max by (cluster, singleton) (leasehold:job_third_tick_since_success:seconds > 0)
+              - max by (cluster, singleton) (leasehold:job_second_tick_since_success:seconds)) / 2, 3600)
+          and max by (cluster, singleton) (last_over_time(leasehold:job_next_tick:seconds[1d])) > 0
           unless (
-            max by (cluster, singleton) (leasehold_singleton_running_tick_seconds) >= leasehold:job_second_tick_since_success:seconds
-            and leasehold:job_third_tick_since_success:seconds > time())
+            max by (cluster, singleton) (leasehold_singleton_running_tick_seconds)
+              >= max by (cluster, singleton) (leasehold:job_second_tick_since_success:seconds)
+            and max by (cluster, singleton) (leasehold:job_third_tick_since_success:seconds) > time())
         for: 2m
         labels:
           severity: critical
