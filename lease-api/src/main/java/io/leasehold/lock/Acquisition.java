@@ -48,6 +48,7 @@ final class Acquisition<T extends HeldLease> {
   private static final Duration DELIVERY_MAX = Duration.ofMillis(100);
 
   private final Contender contender;
+  private final Timer timer;
   private final LeaseSettings settings;
   private final String subject;
   private final Function<LocalHolds, Optional<String>> localConflict;
@@ -75,6 +76,7 @@ final class Acquisition<T extends HeldLease> {
       Function<LocalHolds, Optional<String>> localConflict,
       Duration maxWait) {
     this.contender = contender;
+    this.timer = contender.timerOfCall();
     this.settings = contender.newCaller();
     this.subject = subject;
     this.localConflict = localConflict;
@@ -126,7 +128,7 @@ final class Acquisition<T extends HeldLease> {
   private CompletableFuture<T> run(Function<Acquisition<T>, CompletionStage<T>> recipe) {
     // A call with a zero wait needs no deadline: the provider's request timeout limits it.
     if (waits() && maxWait.compareTo(ENDLESS) < 0) {
-      deadline = contender.timer().schedule(maxWait, () -> fail(timeout()));
+      deadline = timer.schedule(maxWait, () -> fail(timeout()));
     }
     var unusedWithdrawal =
         result.whenComplete((held, failure) -> fail(new CancellationException()));
@@ -331,7 +333,7 @@ final class Acquisition<T extends HeldLease> {
     LeaseProvider provider = contender.provider();
     CompletableFuture<Void> due = new CompletableFuture<>();
     var unusedCompletion = due.thenRun(completion);
-    Timer.Cancellable fallback = contender.timer().schedule(DELIVERY_MAX, () -> due.complete(null));
+    Timer.Cancellable fallback = timer.schedule(DELIVERY_MAX, () -> due.complete(null));
     Subscription watch = provider.inspector().watch(settings.name(), event -> due.complete(null));
     var unusedCleanUp = due.thenRun(fallback::cancel).thenRun(watch::close);
   }

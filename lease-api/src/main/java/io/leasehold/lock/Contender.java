@@ -24,6 +24,10 @@ record Contender(
   /** The length of {@link #newId()}. */
   static final int ID_LENGTH = 16;
 
+  /** Real time. It keeps no context, because a request may build a recipe that outlives it. */
+  static final Timer SYSTEM_TIMER =
+      (delay, task) -> scheduleInRealTime(ThreadContext.capture(), delay, task);
+
   static final RandomGenerator SYSTEM_RANDOM = new SecureRandom();
 
   Contender {
@@ -82,8 +86,13 @@ record Contender(
     }
   }
 
-  /** Returns a real-time timer whose tasks run in the context of this method's caller. */
-  static Timer systemTimer() {
+  /**
+   * Returns one acquire's timer. By default, its tasks have the context of this method's caller.
+   */
+  Timer timerOfCall() {
+    if (!SYSTEM_TIMER.equals(timer)) {
+      return timer;
+    }
     ThreadContext context = ThreadContext.capture();
     return (delay, task) -> scheduleInRealTime(context, delay, task);
   }

@@ -167,7 +167,7 @@ public final class LeaseScope extends HeldLease {
   public static CompletionStage<LeaseScope> acquireAllAsync(
       LeaseProvider leases, Collection<String> names, Duration ttl, Duration maxWait) {
     return acquireAllAsync(
-        leases, names, ttl, maxWait, Contender.systemTimer(), Contender.SYSTEM_RANDOM);
+        leases, names, ttl, maxWait, Contender.SYSTEM_TIMER, Contender.SYSTEM_RANDOM);
   }
 
   /**

@@ -110,7 +110,7 @@ public final class LeaseSemaphore {
    * @throws UnsupportedOperationException if the provider has no inspector
    */
   public static LeaseSemaphore of(LeaseProvider provider, LeaseSettings settings, int permits) {
-    return of(provider, settings, permits, Contender.systemTimer(), Contender.SYSTEM_RANDOM);
+    return of(provider, settings, permits, Contender.SYSTEM_TIMER, Contender.SYSTEM_RANDOM);
   }
 
   /**

@@ -106,7 +106,7 @@ public final class ReadWriteLease {
    * @throws UnsupportedOperationException if the provider has no inspector
    */
   public static ReadWriteLease of(LeaseProvider provider, LeaseSettings settings) {
-    return of(provider, settings, Contender.systemTimer(), Contender.SYSTEM_RANDOM);
+    return of(provider, settings, Contender.SYSTEM_TIMER, Contender.SYSTEM_RANDOM);
   }
 
   /**

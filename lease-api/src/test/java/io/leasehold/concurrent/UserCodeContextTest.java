@@ -8,13 +8,17 @@ import io.leasehold.Lease;
 import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
 import io.leasehold.lock.LeaseSemaphore;
+import io.leasehold.lock.ReadWriteLease;
 import io.leasehold.memory.InMemoryLeases;
 import io.leasehold.partition.Partitions;
 import io.leasehold.singleton.Singleton;
 import io.leasehold.testing.CallbackContexts;
 import io.leasehold.testing.CallerContext;
 import io.leasehold.time.ExecutorTimer;
+import java.lang.ref.WeakReference;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -146,7 +150,7 @@ final class UserCodeContextTest {
   }
 
   @Test
-  void timeoutOfALockHasTheBuildersContext() throws Exception {
+  void timeoutOfALockHasItsCallersContext() throws Exception {
     LeaseSemaphore semaphore = recipe.call(() -> LeaseSemaphore.of(leases, SETTINGS, 1));
     var unusedPermit = semaphore.acquire(Duration.ofMinutes(1));
 
@@ -168,7 +172,32 @@ final class UserCodeContextTest {
                           .join();
                     }));
 
-    assertNextRunsHave(1, recipe);
+    assertNextRunsHave(1, request);
+  }
+
+  @Test
+  void cachedLocksDoNotRetainARequestsContext() throws Exception {
+    // The JDK's one scheduler thread keeps the context of its first user.
+    var unused = new CompletableFuture<Boolean>().completeOnTimeout(true, 0, MINUTES);
+    List<Object> cache = new ArrayList<>();
+    WeakReference<ClassLoader> loader =
+        CallerContext.of("user")
+            .call(
+                () -> {
+                  LeaseSemaphore semaphore = LeaseSemaphore.of(leases, SETTINGS, 1);
+                  semaphore.acquire(Duration.ofMinutes(1)).close();
+                  cache.add(semaphore);
+                  cache.add(ReadWriteLease.of(leases, SETTINGS));
+                  return new WeakReference<>(Thread.currentThread().getContextClassLoader());
+                });
+
+    await()
+        .until(
+            () -> {
+              System.gc();
+              return loader.refersTo(null);
+            });
+    assertThat(cache).hasSize(2);
   }
 
   @Test
