@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * releases in call order. The {@link SharedHold} methods are thread-safe; the others require the
  * client's lock.
  */
-final class LeaseState implements SharedHold {
+final class LeaseState extends Lockable implements SharedHold {
 
   private final LeaseClient client;
   private final String name;
@@ -57,6 +57,7 @@ final class LeaseState implements SharedHold {
 
   @Override
   public OptionalLong token() {
+    identify();
     Grant seen = grant;
     return seen != null && seen.isValid() ? OptionalLong.of(seen.token()) : OptionalLong.empty();
   }

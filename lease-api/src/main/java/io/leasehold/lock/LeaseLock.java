@@ -5,7 +5,11 @@ import static java.util.Objects.requireNonNull;
 import io.leasehold.Lease;
 import io.leasehold.LeaseException;
 import io.leasehold.LeaseSettings;
+import io.leasehold.holder.LockGate;
+import io.leasehold.holder.LockGate.Hold;
+import io.leasehold.holder.Lockable;
 import java.time.Duration;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -13,7 +17,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
 import org.jspecify.annotations.Nullable;
@@ -23,11 +27,14 @@ import org.jspecify.annotations.Nullable;
  * processes holds the lock. Thread-safe.
  *
  * <p>Threads of this process queue locally in FIFO order, and the first one acquires the lease.
- * Create one lock per lease and share it: two locks with the same name and owner share one grant
- * and do not exclude each other. For the same reason, do not acquire or release the lease directly.
+ * Share one instance, or create one per request: locks with the same provider, name and owner
+ * exclude each other. That includes a decorated lease, if it forwards {@link Lease#fencingToken()}
+ * on the calling thread. With a third-party provider, share one instance. Do not acquire or release
+ * the lease directly, because its handles share the lock's grant.
  *
  * <p>The lock has no owning thread, so any thread may unlock it. It is <b>not reentrant</b>: a
- * thread that locks it twice deadlocks. A waiting virtual thread does not pin its carrier.
+ * thread that locks one instance twice deadlocks. A waiting virtual thread does not pin its
+ * carrier.
  *
  * <p>If the store is unavailable, the locking methods throw the lease's {@link LeaseException} and
  * the lock is not acquired. The caller decides how long to retry, since a lost quorum or a closed
@@ -39,46 +46,54 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A held lock can be lost, for example in a pause longer than the TTL. Call {@link
  * #checkAlive()} before each step, and use {@link #fencingToken()} to reject late writes. {@link
- * #unlock()} also reports a loss.
+ * #unlock()} also reports a loss. After a loss, other instances do not wait for the unlock.
  */
 public final class LeaseLock implements Lock {
 
   private static final Duration LONG_WAIT = Duration.ofDays(365);
-  private static final long NOT_LOCKED = 0;
 
   private final Lease lease;
 
-  /** Taken while a thread of this process acquires or holds the lock. */
+  /** Taken while a thread acquires or holds this instance, even after a loss. */
   private final Semaphore localPermit = new Semaphore(1, true);
 
-  /** The fencing token of the current grant. */
-  private final AtomicLong token = new AtomicLong(NOT_LOCKED);
+  /** Excludes the other instances. Entered after {@link #localPermit}. */
+  private final LockGate gate;
+
+  private final AtomicReference<@Nullable Hold> held = new AtomicReference<>();
 
   /**
    * Creates a lock.
    *
-   * @param lease must be used only through this lock from now on
+   * @param lease must be used only through locks from now on
    */
   public LeaseLock(Lease lease) {
     this.lease = requireNonNull(lease, "lease");
     lease.expireOnClose();
+    this.gate = Lockable.gateOf(lease);
   }
 
   /**
    * Waits indefinitely for the lock. An interrupt is preserved and does not end the wait.
    *
    * @throws LeaseException if the store is unavailable; the lock is not acquired
+   * @throws IllegalStateException if this thread has waited one TTL for a lock that it acquired
+   *     itself through another instance
    */
   @Override
   public void lock() {
     localPermit.acquireUninterruptibly();
+    boolean entered = false;
     boolean locked = false;
     try {
-      while (!locked) {
+      entered = enterUninterruptibly();
+      while (entered && !locked) {
         locked = recordGrant(join(lease.acquire(LONG_WAIT)));
       }
     } finally {
-      leaveUnless(locked);
+      if (!locked) {
+        leave(entered);
+      }
     }
   }
 
@@ -87,17 +102,23 @@ public final class LeaseLock implements Lock {
    *
    * @throws InterruptedException if interrupted; the request is withdrawn
    * @throws LeaseException if the store is unavailable; the lock is not acquired
+   * @throws IllegalStateException if this thread has waited one TTL for a lock that it acquired
+   *     itself through another instance
    */
   @Override
   public void lockInterruptibly() throws InterruptedException {
     localPermit.acquire();
+    boolean entered = false;
     boolean locked = false;
     try {
-      while (!locked) {
+      entered = gate.enter(lease.settings(), LockGate.FOREVER);
+      while (entered && !locked) {
         locked = recordGrant(await(lease.acquire(LONG_WAIT), Long.MAX_VALUE));
       }
     } finally {
-      leaveUnless(locked);
+      if (!locked) {
+        leave(entered);
+      }
     }
   }
 
@@ -114,12 +135,16 @@ public final class LeaseLock implements Lock {
     if (!localPermit.tryAcquire()) {
       return false;
     }
+    boolean entered = false;
     boolean locked = false;
     try {
-      locked = recordGrant(join(lease.acquire()));
+      entered = gate.tryEnter();
+      locked = entered && recordGrant(join(lease.acquire()));
       return locked;
     } finally {
-      leaveUnless(locked);
+      if (!locked) {
+        leave(entered);
+      }
     }
   }
 
@@ -143,15 +168,20 @@ public final class LeaseLock implements Lock {
     if (!localPermit.tryAcquire(time, unit)) {
       return false;
     }
+    boolean entered = false;
     boolean locked = false;
     try {
+      entered = gate.enter(lease.settings(), unit.toNanos(time) - (System.nanoTime() - startNanos));
       long leftNanos = unit.toNanos(time) - (System.nanoTime() - startNanos);
       locked =
-          leftNanos > 0
+          entered
+              && leftNanos > 0
               && recordGrant(await(lease.acquire(Duration.ofNanos(leftNanos)), leftNanos));
       return locked;
     } finally {
-      leaveUnless(locked);
+      if (!locked) {
+        leave(entered);
+      }
     }
   }
 
@@ -168,17 +198,18 @@ public final class LeaseLock implements Lock {
    */
   @Override
   public void unlock() {
-    long ended = token.getAndSet(NOT_LOCKED);
-    if (ended == NOT_LOCKED) {
+    Hold ended = held.getAndSet(null);
+    if (ended == null) {
       throw notLocked();
     }
+    boolean pinned = gate.pin(ended);
     try {
-      if (!isAlive(ended)) {
-        throw new LockLostException(name(), ended);
+      if (!pinned || !ended.isAlive()) {
+        throw new LockLostException(name(), ended.token());
       }
       join(lease.release());
     } finally {
-      localPermit.release();
+      leave(pinned);
     }
   }
 
@@ -197,8 +228,8 @@ public final class LeaseLock implements Lock {
    * Local and non-blocking.
    */
   public boolean checkAlive() {
-    long current = token.get();
-    return current != NOT_LOCKED && isAlive(current);
+    Hold current = held.get();
+    return current != null && current.isAlive();
   }
 
   /**
@@ -208,28 +239,47 @@ public final class LeaseLock implements Lock {
    * @throws IllegalMonitorStateException if the lock is not locked
    */
   public long fencingToken() {
-    long current = token.get();
-    if (current == NOT_LOCKED) {
+    Hold current = held.get();
+    if (current == null) {
       throw notLocked();
     }
-    return current;
+    return current.token();
   }
 
   /** Records the token. Returns false if the lease was not granted or is already lost. */
   private boolean recordGrant(boolean answer) {
-    long granted = answer ? lease.fencingToken().orElse(NOT_LOCKED) : NOT_LOCKED;
-    token.set(granted);
-    return granted != NOT_LOCKED;
-  }
-
-  private boolean isAlive(long granted) {
-    return lease.fencingToken().orElse(NOT_LOCKED) == granted;
-  }
-
-  private void leaveUnless(boolean locked) {
-    if (!locked) {
-      localPermit.release();
+    OptionalLong token = answer ? lease.fencingToken() : OptionalLong.empty();
+    if (token.isEmpty()) {
+      return false;
     }
+    Hold hold = new Hold(lease, token.getAsLong(), Thread.currentThread());
+    gate.hold(hold);
+    held.set(hold);
+    return true;
+  }
+
+  private boolean enterUninterruptibly() {
+    boolean interrupted = false;
+    try {
+      while (true) {
+        try {
+          return gate.enter(lease.settings(), LockGate.FOREVER);
+        } catch (InterruptedException e) {
+          interrupted = true;
+        }
+      }
+    } finally {
+      if (interrupted) {
+        Thread.currentThread().interrupt();
+      }
+    }
+  }
+
+  private void leave(boolean entered) {
+    if (entered) {
+      gate.leave();
+    }
+    localPermit.release();
   }
 
   /** Waits for an acquire, and withdraws it on timeout or interrupt. */

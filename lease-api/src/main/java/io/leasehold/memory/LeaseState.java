@@ -5,6 +5,7 @@ import io.leasehold.LeaseLost;
 import io.leasehold.LeaseSettings;
 import io.leasehold.LeaseUnavailableException;
 import io.leasehold.Subscription;
+import io.leasehold.holder.Lockable;
 import io.leasehold.holder.Registration;
 import io.leasehold.holder.SharedHold;
 import io.leasehold.time.Timer;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * The client's state for one lease name and owner. The {@link SharedHold} methods are thread-safe;
  * the others require the store's lock unless marked otherwise.
  */
-final class LeaseState implements SharedHold {
+final class LeaseState extends Lockable implements SharedHold {
 
   private final LeaseClient client;
   private final String name;
@@ -67,6 +68,7 @@ final class LeaseState implements SharedHold {
 
   @Override
   public OptionalLong token() {
+    identify();
     Grant alive = aliveGrant();
     return alive == null ? OptionalLong.empty() : OptionalLong.of(alive.token());
   }

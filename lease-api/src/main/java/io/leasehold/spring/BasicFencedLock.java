@@ -1,5 +1,7 @@
 package io.leasehold.spring;
 
+import static io.leasehold.holder.LockGate.FOREVER;
+
 import io.leasehold.LeaseSettings;
 import java.time.Duration;
 import java.util.OptionalLong;
@@ -14,8 +16,6 @@ import java.util.concurrent.locks.Lock;
  * @since release 2
  */
 public final class BasicFencedLock implements Lock {
-
-  private static final long FOREVER = Long.MAX_VALUE;
 
   private final LockTable table;
   private final LeaseSettings settings;

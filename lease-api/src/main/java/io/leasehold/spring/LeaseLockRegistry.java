@@ -14,8 +14,8 @@ import org.springframework.integration.support.locks.RenewableLockRegistry;
  *
  * <p>Requires Spring Integration 7. On version 6, use {@link BasicLeaseLockRegistry}.
  *
- * <p>Two registries with the same provider, name and owner count as one holder and do not exclude
- * each other. Share one registry, or use different owners.
+ * <p>Two registries with the same provider, name and owner exclude each other as two {@link
+ * io.leasehold.lock.LeaseLock}s do. A lock is reentrant only within its registry.
  */
 public final class LeaseLockRegistry
     implements RenewableLockRegistry<DistributedLock>, ExpirableLockRegistry<DistributedLock> {

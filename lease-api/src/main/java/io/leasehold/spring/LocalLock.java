@@ -5,6 +5,9 @@ import static java.util.concurrent.TimeUnit.NANOSECONDS;
 import io.leasehold.Lease;
 import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
+import io.leasehold.holder.LockGate;
+import io.leasehold.holder.LockGate.Hold;
+import io.leasehold.holder.Lockable;
 import java.time.Duration;
 import java.util.ConcurrentModificationException;
 import java.util.OptionalLong;
@@ -44,7 +47,7 @@ final class LocalLock {
   OptionalLong fencingToken() {
     Grant current = grant;
     return current != null && current.isAlive()
-        ? OptionalLong.of(current.token())
+        ? OptionalLong.of(current.hold().token())
         : OptionalLong.empty();
   }
 
@@ -64,8 +67,7 @@ final class LocalLock {
       if (mutex.getHoldCount() > 1) {
         taken = takeAgain();
       } else {
-        long leftNanos = waitNanos - (System.nanoTime() - sinceNanos);
-        taken = acquire(leases.lease(settings), Duration.ofNanos(Math.max(0, leftNanos)));
+        taken = enterAndAcquire(leases.lease(settings), waitNanos, sinceNanos);
       }
       return taken;
     } finally {
@@ -85,7 +87,32 @@ final class LocalLock {
     return true;
   }
 
-  private boolean acquire(Lease lease, Duration maxWait) throws InterruptedException {
+  /** The gate excludes the locks of other registries with the same provider, name and owner. */
+  private boolean enterAndAcquire(Lease lease, long waitNanos, long sinceNanos)
+      throws InterruptedException {
+    LockGate gate = Lockable.gateOf(lease);
+    if (!gate.enter(lease.settings(), leftNanos(waitNanos, sinceNanos))) {
+      return false;
+    }
+    boolean taken = false;
+    try {
+      taken = acquire(lease, gate, Duration.ofNanos(leftNanos(waitNanos, sinceNanos)));
+      return taken;
+    } finally {
+      if (!taken) {
+        gate.leave();
+      }
+    }
+  }
+
+  private static long leftNanos(long waitNanos, long sinceNanos) {
+    return waitNanos == LockGate.FOREVER
+        ? waitNanos
+        : waitNanos - Math.min(waitNanos, System.nanoTime() - sinceNanos);
+  }
+
+  private boolean acquire(Lease lease, LockGate gate, Duration maxWait)
+      throws InterruptedException {
     // Do not release the lease when the provider closes: this thread may still be using the lock.
     lease.expireOnClose();
     CompletableFuture<Boolean> asked = lease.acquire(maxWait).toCompletableFuture();
@@ -106,7 +133,9 @@ final class LocalLock {
                 () ->
                     new CannotAcquireLockException(
                         "Lock '" + name + "' was lost immediately after it was granted"));
-    grant = new Grant(lease, token);
+    Hold hold = new Hold(lease, token, Thread.currentThread());
+    grant = new Grant(gate, hold);
+    gate.hold(hold);
     return true;
   }
 
@@ -120,9 +149,15 @@ final class LocalLock {
   /** Asks the store whether the lease is still held. */
   void confirm() {
     Grant held = current();
-    if (held.isAlive() && await(held.lease().acquire(), "be confirmed") && !held.isAlive()) {
-      // The lease was lost, and the confirmation obtained a new, unwanted grant.
-      var unusedReleased = held.lease().release();
+    if (held.gate().pin(held.hold())) {
+      try {
+        if (held.isAlive() && await(held.lease().acquire(), "be confirmed") && !held.isAlive()) {
+          // The lease was lost, and the confirmation obtained a new, unwanted grant.
+          var unusedReleased = held.lease().release();
+        }
+      } finally {
+        held.gate().hold(held.hold());
+      }
     }
     if (!held.isAlive()) {
       throw new IllegalStateException("Lock '" + name + "' was lost");
@@ -150,11 +185,18 @@ final class LocalLock {
 
   private void release(Grant held) {
     grant = null;
-    if (!held.isAlive()) {
-      throw new ConcurrentModificationException(
-          "Lock '" + name + "' was lost before it was unlocked; another holder may have had it");
+    boolean pinned = held.gate().pin(held.hold());
+    try {
+      if (!pinned || !held.isAlive()) {
+        throw new ConcurrentModificationException(
+            "Lock '" + name + "' was lost before it was unlocked; another holder may have had it");
+      }
+      await(held.lease().release(), "be released");
+    } finally {
+      if (pinned) {
+        held.gate().leave();
+      }
     }
-    await(held.lease().release(), "be released");
   }
 
   private Grant current() {
@@ -172,10 +214,14 @@ final class LocalLock {
   }
 
   /** One grant of the lease. */
-  private record Grant(Lease lease, long token) {
+  private record Grant(LockGate gate, Hold hold) {
+
+    Lease lease() {
+      return hold.lease();
+    }
 
     boolean isAlive() {
-      return lease.fencingToken().equals(OptionalLong.of(token));
+      return hold.isAlive();
     }
   }
 }

@@ -10,12 +10,14 @@ import io.leasehold.contract.ContractCluster;
 import io.leasehold.contract.ContractCluster.Capability;
 import io.leasehold.contract.LeaseContract;
 import io.leasehold.holder.LinkedClusters;
+import io.leasehold.testing.LocksPerRequest;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -78,5 +80,10 @@ final class EtcdLeasesIT extends LeaseContract {
     if (etcd != null) {
       etcd.close();
     }
+  }
+
+  @Test
+  void locksOfOneOwnerExcludeEachOther() {
+    LocksPerRequest.assertExclusive(scene());
   }
 }

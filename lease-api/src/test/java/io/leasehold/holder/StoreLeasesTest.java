@@ -12,6 +12,7 @@ import io.leasehold.contract.LossRules;
 import io.leasehold.contract.QueueRules;
 import io.leasehold.contract.ReleaseRules;
 import io.leasehold.contract.Scene;
+import io.leasehold.testing.LocksPerRequest;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -47,5 +48,10 @@ final class StoreLeasesTest
     assertThatThrownBy(() -> cluster.node("n1").lease(scene.settings("a").withValue("host:1")))
         .isInstanceOf(InvalidLeaseArgumentException.class)
         .hasMessageContaining("this store does not keep values");
+  }
+
+  @Test
+  void locksOfOneOwnerExcludeEachOther() {
+    LocksPerRequest.assertExclusive(scene());
   }
 }

@@ -7,6 +7,7 @@ import io.leasehold.LeaseProvider;
 import io.leasehold.contract.ContractCluster;
 import io.leasehold.contract.LeaseContract;
 import io.leasehold.holder.LinkedClusters;
+import io.leasehold.testing.LocksPerRequest;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -14,6 +15,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -83,5 +85,10 @@ final class KubernetesLeasesIT extends LeaseContract {
     if (kubernetes != null) {
       kubernetes.close();
     }
+  }
+
+  @Test
+  void locksOfOneOwnerExcludeEachOther() {
+    LocksPerRequest.assertExclusive(scene());
   }
 }

@@ -111,6 +111,38 @@ final class LeaseLockRegistryTest {
   }
 
   @Test
+  void registriesOfOneProviderAndOwnerExcludeEachOther() throws Exception {
+    FencedLock twin = registry("n1").obtain("printer");
+    lock.lock();
+    registry.renewLock("printer");
+
+    assertThat(twin.tryLock()).isFalse();
+    AnotherThread<Boolean> waiter = onAnotherThread(() -> twin.tryLock(60, SECONDS));
+    waiter.awaitState(Thread.State.TIMED_WAITING);
+    lock.unlock();
+
+    assertThat(waiter.get()).isTrue();
+    assertThat(lock.tryLock()).isFalse();
+  }
+
+  @Test
+  void lostLockNeitherBlocksNorFreesAnotherRegistrysLock() {
+    FencedLock twin = registry("n1").obtain("printer");
+    lock.lock();
+    registry.renewLock("printer");
+    cluster.disconnect("n1");
+    time.advance(TTL);
+    cluster.reconnect("n1");
+
+    assertThat(twin.tryLock()).isTrue();
+    assertThatIllegalStateException().isThrownBy(() -> registry.renewLock("printer"));
+    assertThatExceptionOfType(ConcurrentModificationException.class).isThrownBy(lock::unlock);
+
+    assertThat(lock.tryLock()).isFalse();
+    twin.unlock();
+  }
+
+  @Test
   void excludesOtherProcesses() {
     lock.lock();
 

@@ -2,6 +2,7 @@ package io.leasehold.raft;
 
 import io.leasehold.contract.ContractCluster;
 import io.leasehold.contract.LeaseContract;
+import io.leasehold.testing.LocksPerRequest;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -9,6 +10,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -52,5 +54,10 @@ final class RaftLeasesIT extends LeaseContract {
     STARTED.forEach(EmbeddedCluster::shutDown);
     STARTED.clear();
     IDLE.clear();
+  }
+
+  @Test
+  void locksOfOneOwnerExcludeEachOther() {
+    LocksPerRequest.assertExclusive(scene());
   }
 }

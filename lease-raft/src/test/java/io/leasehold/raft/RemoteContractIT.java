@@ -7,6 +7,7 @@ import io.leasehold.contract.ContractCluster;
 import io.leasehold.contract.LeaseContract;
 import io.leasehold.holder.CuttableLink;
 import io.leasehold.raft.internal.runtime.ClientRuntime;
+import io.leasehold.testing.LocksPerRequest;
 import io.leasehold.time.Ticker;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -21,6 +22,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -171,5 +173,10 @@ final class RemoteContractIT extends LeaseContract {
         client.links().forEach(CuttableLink::close);
       }
     }
+  }
+
+  @Test
+  void locksOfOneOwnerExcludeEachOther() {
+    LocksPerRequest.assertExclusive(scene());
   }
 }

@@ -5,6 +5,7 @@ import io.leasehold.LeaseLost;
 import io.leasehold.LeaseSettings;
 import io.leasehold.LeaseUnavailableException;
 import io.leasehold.Subscription;
+import io.leasehold.holder.Lockable;
 import io.leasehold.raft.internal.runtime.Completion;
 import io.leasehold.raft.internal.session.CommandResult;
 import io.leasehold.time.DurationText;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * The state shared by all handles with one lease name and owner: at most one grant and one acquire
  * operation. Confined to the strand, except where noted.
  */
-final class LeaseState implements AcquireOperation.Owner {
+final class LeaseState extends Lockable implements AcquireOperation.Owner {
 
   private static final CompletableFuture<Void> RELEASED = CompletableFuture.completedFuture(null);
 

@@ -146,6 +146,7 @@ final class RaftLease implements Lease, WaitMeters {
 
   @Override
   public OptionalLong fencingToken() {
+    state.identify();
     Grant grant = state.grant();
     return grant != null && grant.isAliveAt(client.nowNanos())
         ? OptionalLong.of(grant.token())
