@@ -6,12 +6,16 @@ import java.time.ZoneId;
 import java.time.ZonedDateTime;
 import java.time.temporal.ChronoUnit;
 import java.util.function.UnaryOperator;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /** The application's function from a time to the next scheduled one, in whole seconds. */
 record CalendarRule(ZoneId zone, UnaryOperator<ZonedDateTime> next) {
 
   private static final int LAST_NANO = 999_999_999;
+
+  /** About 68 years. */
+  private static final long LOOK_BACK_SECONDS_MAX = 1L << 31;
 
   /** The function has returned a time that is not after its argument. */
   private static final class NotAdvancingException extends IllegalArgumentException {
@@ -59,7 +63,7 @@ record CalendarRule(ZoneId zone, UnaryOperator<ZonedDateTime> next) {
     return result.toInstant().truncatedTo(ChronoUnit.SECONDS);
   }
 
-  /** Rejects a function that has no next time, or does not advance in its first two steps. */
+  /** Rejects a function that never had a time, or does not advance in its first two steps. */
   void check(Instant now) {
     try {
       Instant first = after(now);
@@ -67,13 +71,22 @@ record CalendarRule(ZoneId zone, UnaryOperator<ZonedDateTime> next) {
         var unused = after(first);
         return;
       }
+      if (hadTimeBefore(now)) {
+        return; // The job reports that its calendar has ended.
+      }
     } catch (NotAdvancingException e) {
       throw e;
     } catch (Exception possiblyTemporary) {
       return; // The job reports it, and tries again.
     }
     throw new IllegalArgumentException(
-        "calendar: has no next time after %s; check that its date exists and is in the future"
+        "calendar: has no next time after %s, and no earlier one; check that its date exists"
             .formatted(now.atZone(zone)));
+  }
+
+  /** Looks back in doubling steps, because a function may search only a limited time ahead. */
+  private boolean hadTimeBefore(Instant now) {
+    return LongStream.iterate(1, back -> back <= LOOK_BACK_SECONDS_MAX, back -> back * 2)
+        .anyMatch(back -> !after(now.minusSeconds(back)).equals(Tick.NEVER));
   }
 }

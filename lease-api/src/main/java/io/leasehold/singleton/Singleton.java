@@ -494,7 +494,8 @@ public final class Singleton implements AutoCloseable {
      * such a bean after the application's other beans.
      *
      * @throws IllegalStateException if there is a timeout or a grace, but no schedule
-     * @throws IllegalArgumentException if the calendar has no next time, or does not advance
+     * @throws IllegalArgumentException if the calendar never had a time, such as 30 February, or
+     *     does not advance. A calendar that has ended only causes a warning
      * @since release 4
      */
     public Singleton build(SingletonTask task) {

@@ -229,4 +229,33 @@ final class CalendarTest extends JobTestBase {
     assertThat(record(everyMinute("a").every(ofHours(1))).statistics().nextTick())
         .hasValue(Instant.ofEpochSecond(3_600));
   }
+
+  @ParameterizedTest
+  @ValueSource(longs = {0, 1, 3_599, 3_600, 86_400, 1_000_000_000})
+  void restartAfterTheLastTimeWarnsAndRepeatsNoTick(long secondsLater) {
+    ttl = ofHours(1);
+    origin = Instant.parse("2027-01-01T00:00:00Z");
+    ZonedDateTime last = origin.plusSeconds(1).atZone(ZoneOffset.UTC);
+    UnaryOperator<ZonedDateTime> once = from -> from.isBefore(last) ? last : null;
+    Singleton first = record(calendar(once));
+    time.advance(ofSeconds(1));
+    first.close();
+    origin = origin.plusSeconds(secondsLater);
+
+    Singleton restarted = record(calendar(once));
+    time.advance(ofHours(2));
+
+    assertThat(ticks).hasSize(1);
+    assertThat(log.messages()).hasSize(2).allMatch(line -> line.contains("calendar has ended"));
+    assertThat(restarted.statistics().nextTick()).isEmpty();
+    assertThat(restarted.statistics().failing()).isFalse();
+  }
+
+  @Test
+  void endedCalendarThatKnowsOnlyOneYearStarts() {
+    origin = Instant.parse("2027-02-01T00:00:00Z");
+    record(calendar(from -> from.getYear() == 2026 ? MINUTELY.apply(from) : null));
+
+    assertThat(log.messages()).singleElement().asString().contains("calendar has ended");
+  }
 }
