@@ -109,7 +109,7 @@ final class WorkerLog {
     if (cause == null) {
       LOGGER.log(limited(Level.INFO, "returned"), text);
     } else {
-      LOGGER.log(limited(Level.WARNING, cause.getClass().getName()), text, cause);
+      LOGGER.log(limited(Level.ERROR, cause.getClass().getName()), text, cause);
     }
   }
 

@@ -92,7 +92,7 @@ final class SingletonLog implements SingletonListener {
           name);
     } else {
       LOGGER.log(
-          System.Logger.Level.WARNING,
+          System.Logger.Level.ERROR,
           "The task of singleton " + name + " failed; releasing the lease",
           cause);
     }

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
+import java.util.logging.Level;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -159,6 +160,7 @@ final class CalendarTest extends JobTestBase {
     time.advance(ofMinutes(3));
     assertThat(singleton.statistics().failing()).isTrue();
     assertThat(log.messages()).singleElement().asString().contains("its calendar fails");
+    assertThat(log.levels()).containsExactly(Level.SEVERE);
 
     broken.set(false);
     time.advance(ofSeconds(1));

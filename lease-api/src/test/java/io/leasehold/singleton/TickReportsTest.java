@@ -6,7 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.LeaseSettings;
 import java.io.IOException;
+import java.util.logging.Level;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The warnings and statistics of a job's ticks. */
 final class TickReportsTest extends JobTestBase {
@@ -23,7 +26,7 @@ final class TickReportsTest extends JobTestBase {
 
     time.advance(ofSeconds(9));
     job.last().ended.completeExceptionally(new InterruptedException());
-    assertThat(log.messages()).hasSize(1);
+    assertThat(log.levels()).containsExactly(Level.WARNING);
   }
 
   @Test
@@ -104,5 +107,14 @@ final class TickReportsTest extends JobTestBase {
         .asString()
         .contains("00:01:00Z and all others before 1970-01-01T00:04:00Z");
     assertThat(statistics.failing()).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void exceptionOfATaskIsAnError(boolean scheduled) {
+    start(scheduled ? everyMinute("a") : builder("a"));
+    job.last().ended.completeExceptionally(new IOException("no database"));
+
+    assertThat(log.levels()).containsExactly(Level.SEVERE);
   }
 }

@@ -1,0 +1,56 @@
+package io.leasehold.singleton;
+
+import io.leasehold.Subscription;
+import io.leasehold.concurrent.LogQueue;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.logging.Handler;
+import java.util.logging.Level;
+import java.util.logging.LogRecord;
+import java.util.logging.Logger;
+
+/**
+ * Records Leasehold's warnings and errors that mention a subject, until it is closed. Thread-safe.
+ */
+public final class LoggedProblems extends Handler implements AutoCloseable {
+
+  private final Subscription bypass = LogQueue.SHARED.bypass();
+  private final Logger logger = Logger.getLogger("io.leasehold");
+  private final List<LogRecord> records = new CopyOnWriteArrayList<>();
+  private final String subject;
+
+  private LoggedProblems(String subject) {
+    this.subject = subject;
+  }
+
+  public static LoggedProblems about(String subject) {
+    LoggedProblems problems = new LoggedProblems(subject);
+    problems.logger.addHandler(problems);
+    return problems;
+  }
+
+  public List<String> messages() {
+    return records.stream().map(LogRecord::getMessage).toList();
+  }
+
+  public List<Level> levels() {
+    return records.stream().map(LogRecord::getLevel).toList();
+  }
+
+  @Override
+  public void publish(LogRecord record) {
+    if (record.getLevel().intValue() >= Level.WARNING.intValue()
+        && record.getMessage().contains(subject)) {
+      records.add(record);
+    }
+  }
+
+  @Override
+  public void flush() {}
+
+  @Override
+  public void close() {
+    bypass.close();
+    logger.removeHandler(this);
+  }
+}
