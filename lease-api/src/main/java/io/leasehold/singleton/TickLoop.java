@@ -62,6 +62,7 @@ final class TickLoop {
 
   private Instant retryAt = Instant.MIN;
   private Instant latestTime = Instant.MIN;
+  private boolean setBackLogged;
 
   private record Claim(Tick tick, TimedLease lease, CompletableFuture<Boolean> granted) {}
 
@@ -164,11 +165,22 @@ final class TickLoop {
     skipUntil(tick.time());
     if (tick.time().equals(unsettled)) {
       awaited = tick;
-    } else if (tick.following().isBefore(latestTime.minus(Ticks.GRACE)) && !counts.tickFailed) {
-      counts.tickFailed = true;
-      job.log().clockSetBack(requireNonNull(unsettled));
     }
+    checkClock(tick);
     return tick;
+  }
+
+  private void checkClock(Tick current) {
+    boolean behind =
+        !current.time().equals(unsettled)
+            && current.following().isBefore(latestTime.minus(Ticks.GRACE));
+    if (behind) {
+      counts.tickFailed = true;
+      if (!setBackLogged) {
+        job.log().clockSetBack(requireNonNull(unsettled));
+      }
+    }
+    setBackLogged = behind;
   }
 
   private void skipUntil(Instant next) {

@@ -116,15 +116,20 @@ final class TickRun {
     }
   }
 
-  /** Warns immediately, because the process may exit before the task has stopped. Idempotent. */
+  /**
+   * Warns first, because a cancellation action may block, and the process may exit before the task
+   * has stopped. Idempotent.
+   */
   void cancel(String reason) {
-    boolean first = !cancelled;
-    context.cancel();
-    cancelled = true;
-    if (first) {
-      alarm.cancel();
-      alarmFired = false;
-      job.log().cancelled(time(), reason);
+    try {
+      if (!cancelled) {
+        cancelled = true;
+        alarm.cancel();
+        alarmFired = false;
+        job.log().cancelled(time(), reason);
+      }
+    } finally {
+      context.cancel();
     }
   }
 
@@ -146,9 +151,12 @@ final class TickRun {
     }
     counts.runNanos.addAndGet(ticker.nanos() - startNanos);
     counts.finishedRuns.incrementAndGet();
-    context.cancel();
-    if (failure != null && !(cancelled && Interrupts.explain(failure))) {
-      job.log().failed(time(), failure);
+    try {
+      if (failure != null && !(cancelled && Interrupts.explain(failure))) {
+        job.log().failed(time(), failure);
+      }
+    } finally {
+      context.cancel();
     }
   }
 

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.LeaseSettings;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.logging.Level;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -116,5 +118,34 @@ final class TickReportsTest extends JobTestBase {
     job.last().ended.completeExceptionally(new IOException("no database"));
 
     assertThat(log.levels()).containsExactly(Level.SEVERE);
+  }
+
+  @Test
+  void eachBackwardStepOfTheClockIsLoggedOnceAfterAFailedTick() {
+    start(everyMinute("a"));
+    job.last().ended.completeExceptionally(new IOException("no database"));
+    for (int step = 1; step <= 2; step++) {
+      origin = origin.minusSeconds(600);
+      time.advance(ttl);
+      origin = origin.plusSeconds(600);
+      time.advance(ttl);
+
+      assertThat(log.messages()).filteredOn(line -> line.contains("set back")).hasSize(step);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"timeout", "shutting down", "failed"})
+  void reasonIsLoggedBeforeACancellationActionCanBlock(String reason) {
+    Singleton singleton = start(everyMinute("a").timeout(ttl));
+    List<String> logged = new ArrayList<>();
+    job.last().context.onCancel(() -> logged.addAll(log.messages()));
+    switch (reason) {
+      case "timeout" -> time.advance(ttl);
+      case "failed" -> job.last().ended.completeExceptionally(new IOException("no database"));
+      default -> assertThat(singleton.stop()).isNotDone();
+    }
+
+    assertThat(logged).singleElement().asString().contains(reason);
   }
 }
