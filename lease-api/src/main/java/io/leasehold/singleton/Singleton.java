@@ -419,6 +419,9 @@ public final class Singleton implements AutoCloseable {
      * the grace, at its {@link #timeout}, or as soon as the lease is lost. An idle job stops
      * immediately.
      *
+     * <p>A grace needs a quorum to renew the lease. If all members stop together, the run is
+     * cancelled within a TTL.
+     *
      * <p>From the singleton's start on, the provider's {@linkplain LeaseProvider#beforeClose limit
      * for stopping work} is at least the TTL plus the grace.
      *

@@ -238,7 +238,7 @@ final class SingletonStateMachine {
     } else if (state == State.STOPPING) {
       current.cancel();
     } else if (!current.isHeld()) {
-      cancel(current, "the lease is no longer held");
+      cancel(current, current.explainUnreportedLoss());
     }
   }
 
@@ -331,7 +331,7 @@ final class SingletonStateMachine {
 
   private static void cancelDirectly(@Nullable TaskRun run, @Nullable LeaseLost lost) {
     if (run != null && lost != null && run.fencingToken() == lost.fencingToken()) {
-      run.lose(lost.message());
+      run.lose(run.explain(lost));
     }
   }
 
@@ -339,7 +339,7 @@ final class SingletonStateMachine {
     lostToken = Math.max(lostToken, lost.fencingToken());
     TaskRun current = taskRun;
     if (current != null && current.fencingToken() == lost.fencingToken()) {
-      cancel(current, lost.message());
+      cancel(current, current.explain(lost));
     }
   }
 

@@ -1,6 +1,7 @@
 package io.leasehold.singleton;
 
 import io.leasehold.Lease;
+import io.leasehold.LeaseLost;
 import io.leasehold.concurrent.Futures;
 import io.leasehold.concurrent.ShutdownSafeLogger;
 import java.time.Duration;
@@ -13,6 +14,9 @@ import org.jspecify.annotations.Nullable;
 final class TaskRun implements SingletonContext {
 
   private static final System.Logger LOGGER = ShutdownSafeLogger.of(Singleton.class);
+  private static final String NOT_HELD = "the lease is no longer held";
+  private static final String QUORUM_ADVICE =
+      "; a grace needs a quorum, so stop the members one at a time, or raise the TTL";
 
   private final Object lock = new Object();
   private final Lease lease;
@@ -152,6 +156,21 @@ final class TaskRun implements SingletonContext {
     } finally {
       losing = false;
     }
+  }
+
+  /**
+   * Explains a loss of this grant. During a grace, the usual cause is that all members are
+   * stopping.
+   */
+  String explain(LeaseLost lost) {
+    return finishing && lost.reason() == LeaseLost.Reason.UNREACHABLE
+        ? "the lease was not renewed in time" + QUORUM_ADVICE
+        : lost.message();
+  }
+
+  /** Like {@link #explain}, for a loss that the provider has not reported yet. */
+  String explainUnreportedLoss() {
+    return finishing ? NOT_HELD + QUORUM_ADVICE : NOT_HELD;
   }
 
   /** Returns null unless the lease was reported lost while the task ran. */

@@ -125,7 +125,7 @@ final class TickLoop {
       }
       if (run.poll()) {
         running = null;
-        run.finish();
+        run.finish(grant);
       }
     }
     if (isEnding()) {

@@ -134,14 +134,14 @@ final class TickRun {
   }
 
   /** Records the result of the task, which has stopped. */
-  void finish() {
+  void finish(TaskRun grant) {
     counts.running = null;
     alarm.cancel();
     noticeLoss();
     Throwable failure = context.failure();
     if (failure == null && !context.isHeld()) {
       // The task can notice the loss, and return early, before the loss is reported.
-      cancel("its lease is no longer held");
+      cancel(grant.explainUnreportedLoss());
     }
     if (!cancelled && failure == null) {
       counts.tickFailed = false;

@@ -8,6 +8,7 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.leasehold.LeaseSettings;
 import io.leasehold.time.Timer;
 import java.time.Duration;
 import java.time.Instant;
@@ -183,5 +184,46 @@ final class TickLimitsTest extends JobTestBase {
         .hasMessageContaining("timeout needs a schedule");
     assertThatThrownBy(() -> start(builder("a").shutdownGrace(ttl)))
         .hasMessageContaining("shutdownGrace needs a schedule");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void missedRenewalNamesTheQuorumOnlyDuringAGrace(boolean whileStopping) {
+    Singleton singleton = withGrace("a");
+    if (whileStopping) {
+      var unused = singleton.stop();
+    }
+    cluster.disconnect("a");
+    time.advance(ttl);
+
+    assertThat(log.messages())
+        .filteredOn(line -> line.contains("a grace needs a quorum"))
+        .hasSize(whileStopping ? 1 : 0);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void unreportedLossDuringAGraceNamesTheQuorum(boolean runNoticesFirst) {
+    var unusedStop = withGrace("a").stop();
+    var unusedRelease = cluster.node("a").lease(LeaseSettings.of(name, "a", ttl)).release();
+    time.advance(runNoticesFirst ? Duration.ZERO : ofSeconds(5));
+    job.last().end();
+
+    assertThat(log.messages()).singleElement().asString().contains("a grace needs a quorum");
+  }
+
+  @Test
+  void revocationDuringAGraceKeepsItsReason() {
+    var unusedStop = withGrace("a").stop();
+    long token = job.last().context.fencingToken();
+    var unusedRevoke = cluster.node("b").inspector().revoke(name, token, "maintenance");
+    time.advance(ofSeconds(5));
+
+    assertThat(log.messages())
+        .filteredOn(line -> line.contains("cancelled its tick"))
+        .singleElement()
+        .asString()
+        .contains("maintenance")
+        .doesNotContain("quorum");
   }
 }
