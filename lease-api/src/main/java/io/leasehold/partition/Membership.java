@@ -120,6 +120,11 @@ final class Membership {
     }
 
     @Override
+    public void sharesGrant() {
+      log.duplicateId(settings.owner());
+    }
+
+    @Override
     public void started(SingletonContext context) {
       isFirstAttempt = false;
       events.execute(onChange);

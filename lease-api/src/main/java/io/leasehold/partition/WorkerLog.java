@@ -72,6 +72,14 @@ final class WorkerLog {
         Level.INFO, prefix + "leaving the group; " + plan.own().length + " to be handed over");
   }
 
+  void duplicateId(String id) {
+    LOGGER.log(
+        Level.WARNING,
+        prefix
+            + "two workers of one provider have the id %s, so both run the same partitions; give each its own seed in random()"
+                .formatted(Quoted.text(id)));
+  }
+
   void unregistered() {
     LOGGER.log(
         Level.WARNING,

@@ -64,8 +64,9 @@ import org.jspecify.annotations.Nullable;
  * the two by their {@link SingletonContext#fencingToken() fencing tokens}.
  *
  * <p>Do not use the same lease name and owner elsewhere, since such handles share the singleton's
- * grant. The design follows Curator's {@code LeaderSelector} and the leader election of Kubernetes'
- * client-go.
+ * grant. Two started singletons of one provider object, name and owner can therefore overlap, and
+ * cause a warning. The design follows Curator's {@code LeaderSelector} and the leader election of
+ * Kubernetes' client-go.
  */
 public final class Singleton implements AutoCloseable {
 

@@ -18,6 +18,9 @@ public interface SingletonListener {
     return builder.listener(listener);
   }
 
+  /** Reports that another started singleton has the same provider, name and owner. */
+  default void sharesGrant() {}
+
   /** Reports a failed acquire, which is retried after the retry interval. */
   void acquireFailed(Throwable cause);
 

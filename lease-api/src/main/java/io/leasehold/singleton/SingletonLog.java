@@ -53,6 +53,14 @@ final class SingletonLog implements SingletonListener {
   }
 
   @Override
+  public void sharesGrant() {
+    LOGGER.log(
+        System.Logger.Level.WARNING,
+        "Two singletons named {0} have the same provider and owner, so they share one grant and their tasks can overlap; give them separate names, and use a LeaseScope inside tasks that must exclude each other",
+        name);
+  }
+
+  @Override
   public void started(SingletonContext context) {
     isFirstAttempt = false;
     logged.clear();

@@ -69,6 +69,9 @@ final class SingletonStateMachine {
 
   private volatile @Nullable LeaseLost latestLoss;
 
+  /** Runs outside the queue, so that a replacement can start as soon as a stop is requested. */
+  private volatile Runnable unregister = () -> {};
+
   private Subscription losses = () -> {};
   private Timer.Cancellable alarm = () -> {};
   private Duration rest = Duration.ZERO;
@@ -144,8 +147,13 @@ final class SingletonStateMachine {
   }
 
   void begin(LeaseProvider provider) {
+    var registration = StartedSingletons.register(provider, lease.settings());
+    unregister = registration::close;
     events.execute(
         () -> {
+          if (registration.isFirstDuplicate) {
+            listener.sharesGrant();
+          }
           checks.start();
           subscribeToLosses();
           subscriptions.add(provider.beforeClose(this::stopWork));
@@ -171,6 +179,7 @@ final class SingletonStateMachine {
   }
 
   CompletionStage<Void> shutdown() {
+    unregister.run();
     events.execute(this::close);
     return closed.minimalCompletionStage();
   }
@@ -179,6 +188,7 @@ final class SingletonStateMachine {
    * Shuts down, completing as soon as the task has stopped. The provider then releases the lease.
    */
   private CompletionStage<Void> stopWork() {
+    unregister.run();
     events.execute(this::close);
     return workEnded.minimalCompletionStage();
   }

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.singleton.LoggedProblems;
 import java.io.IOException;
+import java.util.SplittableRandom;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.logging.Level;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -26,5 +28,35 @@ final class WorkerReportsTest {
     group.last(0).ended().completeExceptionally(new IOException("no database"));
 
     assertThat(log.levels()).containsExactly(Level.SEVERE);
+  }
+
+  @Test
+  void workersOfOneProviderAndOwnerDivideThePartitionsWithoutAWarning() {
+    Partitions first = group.join("a", builder());
+    Partitions second = group.join("a", builder());
+    var unused = first.stop();
+    first.start();
+    group.advance(30);
+
+    assertThat(first.owned()).hasSize(2).doesNotContainAnyElementsOf(second.owned());
+    assertThat(log.messages()).isEmpty();
+  }
+
+  @Test
+  void workersThatAlsoHaveOneSeedGetOneWarning() {
+    for (int i = 0; i < 2; i++) {
+      builder()
+          .timer(group.time)
+          .random(new SplittableRandom(1))
+          .startAsync(
+              context -> {
+                CompletableFuture<Void> ended = new CompletableFuture<>();
+                context.onCancel(() -> ended.complete(null));
+                return ended;
+              });
+    }
+    group.advance(30);
+
+    assertThat(log.messages()).singleElement().asString().contains("its own seed");
   }
 }
