@@ -12,16 +12,19 @@ import org.jspecify.annotations.Nullable;
 final class LiveStatistics implements SingletonStatistics {
 
   private final TaskCounts counts;
+  private final JobStatus status;
   private final @Nullable JobPlan job;
   private final BooleanSupplier isStarted;
   private final Supplier<Optional<SingletonStateMachine>> latestRun;
 
   LiveStatistics(
       TaskCounts counts,
+      JobStatus status,
       @Nullable JobPlan job,
       BooleanSupplier isStarted,
       Supplier<Optional<SingletonStateMachine>> latestRun) {
     this.counts = counts;
+    this.status = status;
     this.job = job;
     this.isStarted = isStarted;
     this.latestRun = latestRun;
@@ -39,15 +42,14 @@ final class LiveStatistics implements SingletonStatistics {
 
   @Override
   public boolean failing() {
-    return counts.tickFailed
+    return status.isFailing()
         || startedJob().filter(it -> it.schedule().isFailing()).isPresent()
         || latestRunIs(SingletonStateMachine::isFailing);
   }
 
   @Override
   public boolean stuck() {
-    TickRun running = counts.running;
-    return (running != null && running.isStuck()) || latestRunIs(SingletonStateMachine::isStuck);
+    return status.isStuck() || latestRunIs(SingletonStateMachine::isStuck);
   }
 
   @Override
@@ -64,7 +66,7 @@ final class LiveStatistics implements SingletonStatistics {
 
   @Override
   public Optional<Instant> lastSuccess() {
-    return Optional.ofNullable(counts.lastSuccess);
+    return status.lastSuccess();
   }
 
   @Override
@@ -74,7 +76,7 @@ final class LiveStatistics implements SingletonStatistics {
 
   @Override
   public Optional<Instant> runningTick() {
-    return Optional.ofNullable(counts.running).map(TickRun::time);
+    return status.runningTick();
   }
 
   @Override

@@ -77,6 +77,7 @@ public final class Singleton implements AutoCloseable {
   private final BooleanSupplier onTaskThread;
   private final Restartable runs;
   private final TaskCounts counts = new TaskCounts();
+  private final JobStatus status = new JobStatus();
 
   /** Null without a schedule. */
   final @Nullable JobPlan job;
@@ -93,7 +94,7 @@ public final class Singleton implements AutoCloseable {
     this.provider = assembly.provider();
     this.job = assembly.job();
     this.onTaskThread = onTaskThread;
-    this.runs = new Restartable(settings.name(), () -> begin(assembly.create(counts)));
+    this.runs = new Restartable(settings.name(), () -> begin(assembly.create(counts, status)));
   }
 
   private Run begin(SingletonStateMachine stateMachine) {
@@ -166,7 +167,7 @@ public final class Singleton implements AutoCloseable {
    * @since release 6
    */
   public SingletonStatistics statistics() {
-    return new LiveStatistics(counts, job, this::isStarted, latestRun);
+    return new LiveStatistics(counts, status, job, this::isStarted, latestRun);
   }
 
   /** Returns the local state without blocking. */
@@ -267,9 +268,7 @@ public final class Singleton implements AutoCloseable {
     if (current == null || onTaskThread.getAsBoolean()) {
       return;
     }
-    TickRun tick = counts.running;
-    boolean mayFinish =
-        current.stateMachine.state() == State.RUNNING && (tick == null || !tick.isStuck());
+    boolean mayFinish = current.stateMachine.state() == State.RUNNING && !status.isStuck();
     Duration limit = settings.ttl().plus(mayFinish ? ShutdownGrace.of(this) : Duration.ZERO);
     boolean interrupted = Thread.interrupted();
     try {

@@ -26,7 +26,7 @@ record SingletonAssembly(
     boolean ownsTimer,
     RetryDelay retryDelay) {
 
-  SingletonStateMachine create(TaskCounts counts) {
+  SingletonStateMachine create(TaskCounts counts, JobStatus status) {
     Lease lease = provider.lease(settings);
     Timer timer = timers.get();
     Runnable closeTimer = ownsTimer ? ((ExecutorTimer) timer)::close : () -> {};
@@ -44,7 +44,7 @@ record SingletonAssembly(
         plan.schedule().follow(timer, plan.clock(), settings.renewalInterval());
     return new SingletonStateMachine(
         lease,
-        grant -> new TickLoop(plan, task, lease, grant, timer, counts).start(),
+        grant -> new TickLoop(plan, task, lease, grant, timer, counts, status).start(),
         plan.shutdownGrace(),
         listener,
         timer,

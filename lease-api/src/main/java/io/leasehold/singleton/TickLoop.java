@@ -36,6 +36,7 @@ final class TickLoop {
   private final TaskRun grant;
   private final Timer timer;
   private final TaskCounts counts;
+  private final JobStatus status;
   private final Periodic checks;
   private final EventQueue events = new EventQueue();
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
@@ -72,7 +73,8 @@ final class TickLoop {
       Lease lease,
       TaskRun grant,
       Timer timer,
-      TaskCounts counts) {
+      TaskCounts counts,
+      JobStatus status) {
     this.job = job;
     this.schedule = job.schedule();
     this.task = task;
@@ -80,6 +82,7 @@ final class TickLoop {
     this.grant = grant;
     this.timer = timer;
     this.counts = counts;
+    this.status = status;
     this.checks = new Periodic(timer, lease.settings().renewalInterval(), this::wake);
   }
 
@@ -175,7 +178,7 @@ final class TickLoop {
         !current.time().equals(unsettled)
             && current.following().isBefore(latestTime.minus(Ticks.GRACE));
     if (behind) {
-      counts.tickFailed = true;
+      status.tickPrevented();
       if (!setBackLogged) {
         job.log().clockSetBack(requireNonNull(unsettled));
       }
@@ -199,10 +202,10 @@ final class TickLoop {
           "it was too late; check for pauses, a slow store, steps of the clock and a failing calendar";
       if (running != null) {
         cause = "the tick of " + running.time() + " was still running";
-        counts.tickFailed = true;
+        status.tickPrevented();
       } else if (claimFailure != null) {
         cause = "its claim failed: " + claimFailure.getMessage();
-        counts.tickFailed = true;
+        status.tickPrevented();
       }
       settleUntil(next);
       job.log().skipped(which, cause);
@@ -257,7 +260,8 @@ final class TickLoop {
     } else if (permitsStart(tick)) {
       settleUntil(tick.following());
       TaskRun context = grant.newTick(tick.time());
-      running = new TickRun(job, context, lease.settings().ttl(), timer, counts, this::wake);
+      running =
+          new TickRun(job, context, lease.settings().ttl(), timer, counts, status, this::wake);
       running.start(task);
     }
   }
@@ -271,7 +275,7 @@ final class TickLoop {
     } else if (!ended.isDone() && ((pending == null && release.isDone()) || !grant.isHeld())) {
       alarm.cancel();
       checks.cancel();
-      counts.tickFailed = false;
+      status.grantEnded();
       events.defer(() -> ended.complete(null));
     }
   }

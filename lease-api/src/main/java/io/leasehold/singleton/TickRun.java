@@ -22,6 +22,7 @@ final class TickRun {
   private final Timer timer;
   private final Ticker ticker;
   private final TaskCounts counts;
+  private final JobStatus status;
   private final Runnable wake;
   private final long startNanos;
 
@@ -41,13 +42,20 @@ final class TickRun {
    * @param wake makes the loop call {@link #poll}
    */
   TickRun(
-      JobPlan job, TaskRun context, Duration ttl, Timer timer, TaskCounts counts, Runnable wake) {
+      JobPlan job,
+      TaskRun context,
+      Duration ttl,
+      Timer timer,
+      TaskCounts counts,
+      JobStatus status,
+      Runnable wake) {
     this.job = job;
     this.context = context;
     this.ttl = ttl;
     this.timer = timer;
     this.ticker = timer instanceof Ticker virtual ? virtual : System::nanoTime;
     this.counts = counts;
+    this.status = status;
     this.wake = wake;
     this.startNanos = ticker.nanos();
   }
@@ -62,7 +70,7 @@ final class TickRun {
 
   void start(AsyncSingletonTask task) {
     context.onStop(wake);
-    counts.running = this;
+    status.tickStarted(this);
     counts.starts.incrementAndGet();
     try {
       if (job.timeout() != null) {
@@ -135,7 +143,7 @@ final class TickRun {
 
   /** Records the result of the task, which has stopped. */
   void finish(TaskRun grant) {
-    counts.running = null;
+    status.tickStopped();
     alarm.cancel();
     noticeLoss();
     Throwable failure = context.failure();
@@ -144,8 +152,7 @@ final class TickRun {
       cancel(grant.explainUnreportedLoss());
     }
     if (!cancelled && failure == null) {
-      counts.tickFailed = false;
-      counts.lastSuccess = job.clock().instant();
+      status.tickSucceeded(job.clock().instant());
     } else if (!cancelled) {
       countFailure();
     }
@@ -161,7 +168,7 @@ final class TickRun {
   }
 
   private void countFailure() {
-    counts.tickFailed = true;
+    status.tickFailed();
     counts.failures.incrementAndGet();
   }
 }
