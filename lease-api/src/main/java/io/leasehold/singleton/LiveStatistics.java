@@ -8,26 +8,26 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Derives a singleton's statistics from its totals and the state machine of its latest run. */
+/** Derives a singleton's statistics from its totals and the state machine of its latest start. */
 final class LiveStatistics implements SingletonStatistics {
 
   private final TaskCounts counts;
   private final JobStatus status;
   private final @Nullable JobPlan job;
   private final BooleanSupplier isStarted;
-  private final Supplier<Optional<SingletonStateMachine>> latestRun;
+  private final Supplier<Optional<SingletonStateMachine>> latestStart;
 
   LiveStatistics(
       TaskCounts counts,
       JobStatus status,
       @Nullable JobPlan job,
       BooleanSupplier isStarted,
-      Supplier<Optional<SingletonStateMachine>> latestRun) {
+      Supplier<Optional<SingletonStateMachine>> latestStart) {
     this.counts = counts;
     this.status = status;
     this.job = job;
     this.isStarted = isStarted;
-    this.latestRun = latestRun;
+    this.latestStart = latestStart;
   }
 
   @Override
@@ -44,19 +44,19 @@ final class LiveStatistics implements SingletonStatistics {
   public boolean failing() {
     return status.isFailing()
         || startedJob().filter(it -> it.schedule().isFailing()).isPresent()
-        || latestRunIs(SingletonStateMachine::isFailing);
+        || latestStartIs(SingletonStateMachine::isFailing);
   }
 
   @Override
   public boolean stuck() {
-    return status.isStuck() || latestRunIs(SingletonStateMachine::isStuck);
+    return status.isStuck() || latestStartIs(SingletonStateMachine::isStuck);
   }
 
   @Override
   public boolean waiting() {
-    // A started singleton's run is closed only if its provider is.
+    // A started singleton's state machine is closed only if its provider is.
     return isStarted.getAsBoolean()
-        && latestRunIs(it -> it.isWaiting() || it.state() == Singleton.State.CLOSED);
+        && latestStartIs(it -> it.isWaiting() || it.state() == Singleton.State.CLOSED);
   }
 
   @Override
@@ -112,7 +112,7 @@ final class LiveStatistics implements SingletonStatistics {
     return Optional.ofNullable(job).filter(any -> isStarted.getAsBoolean());
   }
 
-  private boolean latestRunIs(Predicate<SingletonStateMachine> condition) {
-    return latestRun.get().filter(condition).isPresent();
+  private boolean latestStartIs(Predicate<SingletonStateMachine> condition) {
+    return latestStart.get().filter(condition).isPresent();
   }
 }

@@ -22,6 +22,6 @@ public final class ShutdownGrace {
 
   /** Cancels a tick that is running in its grace. The reason appears in the warning. */
   public static void end(Singleton singleton, String reason) {
-    singleton.latestRun.get().ifPresent(run -> run.endGrace(reason));
+    singleton.latestStart.get().ifPresent(machine -> machine.endGrace(reason));
   }
 }

@@ -75,42 +75,42 @@ public final class Singleton implements AutoCloseable {
   private final LeaseSettings settings;
   private final LeaseProvider provider;
   private final BooleanSupplier onTaskThread;
-  private final Restartable runs;
+  private final Restartable starts;
   private final TaskCounts counts = new TaskCounts();
   private final JobStatus status = new JobStatus();
 
   /** Null without a schedule. */
   final @Nullable JobPlan job;
 
-  /** The latest run; null before the first start. */
-  private volatile @Nullable Run run;
+  /** Null before the first start. */
+  private volatile @Nullable Start latest;
 
   /** Not a method, so that it also works on a test's spy, which is a copy of this object. */
-  final Supplier<Optional<SingletonStateMachine>> latestRun =
-      () -> Optional.ofNullable(run).map(it -> it.stateMachine);
+  final Supplier<Optional<SingletonStateMachine>> latestStart =
+      () -> Optional.ofNullable(latest).map(it -> it.stateMachine);
 
   private Singleton(SingletonAssembly assembly, BooleanSupplier onTaskThread) {
     this.settings = assembly.settings();
     this.provider = assembly.provider();
     this.job = assembly.job();
     this.onTaskThread = onTaskThread;
-    this.runs = new Restartable(settings.name(), () -> begin(assembly.create(counts, status)));
+    this.starts = new Restartable(settings.name(), () -> begin(assembly.create(counts, status)));
   }
 
-  private Run begin(SingletonStateMachine stateMachine) {
-    Run next = new Run(stateMachine);
-    run = next;
+  private Start begin(SingletonStateMachine stateMachine) {
+    Start next = new Start(stateMachine);
+    latest = next;
     stateMachine.begin(provider);
     return next;
   }
 
-  private static final class Run implements Restartable.Run {
+  private static final class Start implements Restartable.Run {
     private final SingletonStateMachine stateMachine;
 
-    /** Whether {@link #shutdown} ended this run; false if closing the provider ended it first. */
+    /** Whether {@link #shutdown} ended this start; false if closing the provider ended it first. */
     private volatile boolean stopped;
 
-    Run(SingletonStateMachine stateMachine) {
+    Start(SingletonStateMachine stateMachine) {
       this.stateMachine = stateMachine;
     }
 
@@ -167,20 +167,20 @@ public final class Singleton implements AutoCloseable {
    * @since release 6
    */
   public SingletonStatistics statistics() {
-    return new LiveStatistics(counts, status, job, this::isStarted, latestRun);
+    return new LiveStatistics(counts, status, job, this::isStarted, latestStart);
   }
 
   /** Returns the local state without blocking. */
   public State state() {
-    Run current = run;
+    Start current = latest;
     State state = current == null ? State.CLOSED : current.stateMachine.state();
-    boolean canStart = (current == null || current.stopped) && !runs.isClosed();
+    boolean canStart = (current == null || current.stopped) && !starts.isClosed();
     return state == State.CLOSED && canStart ? State.RESTING : state;
   }
 
   /** Returns the token of the task running on this node, or empty if there is none. */
   public OptionalLong fencingToken() {
-    Run current = run;
+    Start current = latest;
     TaskRun taskRun = current == null ? null : current.stateMachine.taskRun();
     return taskRun != null && taskRun.checkAlive()
         ? OptionalLong.of(taskRun.fencingToken())
@@ -208,7 +208,7 @@ public final class Singleton implements AutoCloseable {
     if (cooldown == null || cooldown.isNegative()) {
       throw new IllegalArgumentException("cooldown: must not be null or negative: " + cooldown);
     }
-    Run current = run;
+    Start current = latest;
     return current == null
         ? CompletableFuture.completedStage(null)
         : current.stateMachine.stepDown(cooldown);
@@ -222,7 +222,7 @@ public final class Singleton implements AutoCloseable {
    * @since release 4
    */
   public void start() {
-    runs.start();
+    starts.start();
   }
 
   /**
@@ -233,7 +233,7 @@ public final class Singleton implements AutoCloseable {
    * @since release 4
    */
   public CompletionStage<Void> stop() {
-    return runs.stop();
+    return starts.stop();
   }
 
   /**
@@ -243,7 +243,7 @@ public final class Singleton implements AutoCloseable {
    * @since release 4
    */
   public boolean isStarted() {
-    return runs.isStarted();
+    return starts.isStarted();
   }
 
   /**
@@ -252,7 +252,7 @@ public final class Singleton implements AutoCloseable {
    * @return completes when both are done
    */
   public CompletionStage<Void> shutdown() {
-    return runs.close();
+    return starts.close();
   }
 
   /**
@@ -264,7 +264,7 @@ public final class Singleton implements AutoCloseable {
   @Override
   public void close() {
     CompletionStage<Void> closed = shutdown();
-    Run current = run;
+    Start current = latest;
     if (current == null || onTaskThread.getAsBoolean()) {
       return;
     }

@@ -20,28 +20,28 @@ final class TaskThreads implements AsyncSingletonTask {
 
   @Override
   public CompletionStage<?> start(SingletonContext context) {
-    Run run = new Run(context);
-    Thread thread = threads.newThread(run);
+    ThreadBody body = new ThreadBody(context);
+    Thread thread = threads.newThread(body);
     if (thread == null) {
       throw new IllegalStateException("The thread factory returned null");
     }
     context.onCancel(thread::interrupt);
     // Start last: if this method throws, the lease is released, so the task must not be running.
     thread.start();
-    return run.ended;
+    return body.ended;
   }
 
   boolean isOnTaskThread() {
     return running == Thread.currentThread();
   }
 
-  private final class Run implements Runnable {
+  private final class ThreadBody implements Runnable {
     final CompletableFuture<Void> ended = new CompletableFuture<>();
     private final SingletonContext context;
     private final Runnable report = FullHeap.retrying(this::complete);
     private @Nullable Throwable failure;
 
-    Run(SingletonContext context) {
+    ThreadBody(SingletonContext context) {
       this.context = context;
     }
 

@@ -11,6 +11,33 @@
  *               }
  *             });
  * }</pre>
+ *
+ * <h2>Design</h2>
+ *
+ * <p>Each layer contains one instance of the next at a time:
+ *
+ * <ol>
+ *   <li>A <em>start</em> lasts from {@code start()} until the stop has completed. Its {@code
+ *       SingletonStateMachine} competes for the lease.
+ *   <li>A <em>grant</em> is one holding of the lease, with one fencing token. Its {@code TaskRun}
+ *       is the context of the task, or of a job's {@code TickLoop}.
+ *   <li>A <em>tick</em>, which only a job has, is one scheduled time. Its {@code TickRun} enforces
+ *       the timeout, and gives the task a separate context.
+ *   <li>A <em>thread</em> from {@code TaskThreads} calls a blocking task once. An asynchronous task
+ *       has none.
+ * </ol>
+ *
+ * <p>A stop waits for three things, in this order:
+ *
+ * <ol>
+ *   <li>A running tick, for up to the {@code shutdownGrace}. The state stays {@code RUNNING}.
+ *   <li>The cancelled task, without a limit, in {@code STOPPING}. After a TTL, the task is reported
+ *       as stuck.
+ *   <li>The release, for about two TTLs at most, in {@code RELEASING}.
+ * </ol>
+ *
+ * <p>{@code close()}, a closing provider and Spring each limit their own wait for this sequence.
+ * None of them releases the lease of a task that is still running.
  */
 @NullMarked
 package io.leasehold.singleton;

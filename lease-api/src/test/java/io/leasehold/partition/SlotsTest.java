@@ -57,7 +57,7 @@ final class SlotsTest {
     group.settle();
     CompletableFuture<?> closed =
         assertThat(started)
-            .extracting("run.stateMachine.closed", type(CompletableFuture.class))
+            .extracting("latest.stateMachine.closed", type(CompletableFuture.class))
             .actual();
     int before = closed.getNumberOfDependents();
 
