@@ -127,7 +127,10 @@ public final class Singleton implements AutoCloseable {
   public enum State {
     /** Waiting for the lease. */
     COMPETING,
-    /** Holding the lease, and running the task or waiting for its next tick. */
+    /**
+     * Holding the lease, and running the task or waiting for its next tick. Includes the
+     * {@linkplain Builder#shutdownGrace grace} of a tick after a stop was requested.
+     */
     RUNNING,
     /** The task was cancelled and has not stopped yet. */
     STOPPING,
@@ -248,6 +251,9 @@ public final class Singleton implements AutoCloseable {
 
   /**
    * Shuts down asynchronously: cancels the task, and releases the lease once the task has stopped.
+   * A running tick first gets its {@linkplain Builder#shutdownGrace grace}. Meanwhile {@link
+   * #isStarted()} is false, but the state stays {@link State#RUNNING}, and {@link #fencingToken()}
+   * is present.
    *
    * @return completes when both are done
    */

@@ -27,7 +27,11 @@ public interface SingletonListener {
   /** Reports that the lease is held, just before the task starts. */
   void started(SingletonContext context);
 
-  /** Reports that the task is about to be cancelled, or that a loss has just cancelled it. */
+  /**
+   * Reports that the task is about to be cancelled, or that a loss has just cancelled it. With a
+   * grace, this is reported only when the grace begins, and {@link #ended} reports a cancellation
+   * even if the tick finishes in time.
+   */
   void cancelled(String why);
 
   /** Reports that the task is still running one TTL after its cancellation. */
