@@ -38,16 +38,21 @@ final class JobOptions {
     if (calendar != null) {
       throw twoSchedules();
     }
+    ticks = checkedTicks(period, offset);
+  }
+
+  /** Rejects a provider, name or owner that cannot claim these ticks. */
+  private Ticks checkedTicks(Duration period, Duration offset) {
     Ticks chosen = new Ticks(settings.name(), period, offset);
     var unusedAfterItsChecks = claims.named(chosen.claimName(0));
-    ticks = chosen;
+    return chosen;
   }
 
   void calendar(CalendarRule rule) {
     if (ticks != null) {
       throw twoSchedules();
     }
-    every(Duration.ofSeconds(1), Duration.ZERO);
+    ticks = checkedTicks(Duration.ofSeconds(1), Duration.ZERO);
     calendar = rule;
   }
 

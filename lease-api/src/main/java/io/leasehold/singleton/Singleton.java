@@ -10,8 +10,8 @@ import io.leasehold.concurrent.LogQueue;
 import io.leasehold.concurrent.Restartable;
 import io.leasehold.concurrent.ShutdownSafeLogger;
 import io.leasehold.concurrent.ThreadContext;
+import io.leasehold.singleton.SingletonAssembly.TimerUse;
 import io.leasehold.time.DurationText;
-import io.leasehold.time.ExecutorTimer;
 import io.leasehold.time.Timer;
 import io.leasehold.time.VirtualTime;
 import java.time.Duration;
@@ -527,20 +527,13 @@ public final class Singleton implements AutoCloseable {
 
     private Singleton build(AsyncSingletonTask task, BooleanSupplier onTaskThread) {
       Timer shared = timer;
-      Supplier<? extends Timer> timers =
-          shared == null ? ExecutorTimer.supplier("singleton-" + settings.name()) : () -> shared;
+      Supplier<TimerUse> timers =
+          shared == null ? TimerUse.owned("singleton-" + settings.name()) : TimerUse.shared(shared);
       SingletonListener events = listener == null ? new SingletonLog(settings.name()) : listener;
       RetryDelay retryDelay = new RetryDelay(retryInterval, random);
       return new Singleton(
           new SingletonAssembly(
-              provider,
-              settings,
-              task,
-              job.plan(shared),
-              events,
-              timers,
-              shared == null,
-              retryDelay),
+              provider, settings, task, job.plan(shared), events, timers, retryDelay),
           onTaskThread);
     }
   }

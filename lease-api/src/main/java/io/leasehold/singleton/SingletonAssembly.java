@@ -14,7 +14,6 @@ import org.jspecify.annotations.Nullable;
  * because the builder may change before a start.
  *
  * @param job null without a schedule
- * @param ownsTimer whether {@code timers} creates an {@link ExecutorTimer} for each start
  */
 record SingletonAssembly(
     LeaseProvider provider,
@@ -22,14 +21,30 @@ record SingletonAssembly(
     AsyncSingletonTask task,
     @Nullable JobPlan job,
     SingletonListener listener,
-    Supplier<? extends Timer> timers,
-    boolean ownsTimer,
+    Supplier<TimerUse> timers,
     RetryDelay retryDelay) {
+
+  /** The timer of one start, and the action that ends its use. */
+  record TimerUse(Timer timer, Runnable close) {
+
+    static Supplier<TimerUse> shared(Timer timer) {
+      return () -> new TimerUse(timer, () -> {});
+    }
+
+    static Supplier<TimerUse> owned(String threadName) {
+      Supplier<ExecutorTimer> timers = ExecutorTimer.supplier(threadName);
+      return () -> {
+        ExecutorTimer timer = timers.get();
+        return new TimerUse(timer, timer::close);
+      };
+    }
+  }
 
   SingletonStateMachine create(TaskCounts counts, JobStatus status) {
     Lease lease = provider.lease(settings);
-    Timer timer = timers.get();
-    Runnable closeTimer = ownsTimer ? ((ExecutorTimer) timer)::close : () -> {};
+    TimerUse use = timers.get();
+    Timer timer = use.timer();
+    Runnable closeTimer = use.close();
     JobPlan plan = job;
     if (plan == null) {
       return new SingletonStateMachine(
