@@ -34,7 +34,7 @@ record Tick(Instant time, Instant following) {
 
   /** Returns the time from which even a granted claim no longer permits the start. */
   Instant startDeadline() {
-    return closes().plus(Ticks.GRACE);
+    return closes().plus(Ticks.CLAIM_ALLOWANCE);
   }
 
   /** Returns the time of this tick or the following one, whichever is next. */

@@ -176,7 +176,7 @@ final class TickLoop {
   private void checkClock(Tick current) {
     boolean behind =
         !current.time().equals(unsettled)
-            && current.following().isBefore(latestTime.minus(Ticks.GRACE));
+            && current.following().isBefore(latestTime.minus(Ticks.CLAIM_ALLOWANCE));
     if (behind) {
       status.tickPrevented();
       if (!setBackLogged) {

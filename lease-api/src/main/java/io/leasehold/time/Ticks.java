@@ -17,8 +17,8 @@ import java.util.regex.Pattern;
  * share.
  *
  * <p>An instance starts a tick only if it has acquired the claim, and its clock is
- * <em>afterwards</em> still within {@link #GRACE} of the period's end. A claim outlasts that time
- * on every clock, so a second grant of it comes too late to start the tick.
+ * <em>afterwards</em> still within {@link #CLAIM_ALLOWANCE} of the period's end. A claim outlasts
+ * that time on every clock, so a second grant of it comes too late to start the tick.
  *
  * <p>A calendar picks among the ticks of a one-second period, so their numbers are seconds since
  * 1970. Its ticks have later deadlines, which their claims outlast in the same way.
@@ -29,7 +29,7 @@ import java.util.regex.Pattern;
 public final class Ticks {
 
   /** The time that a claim may take, if it is requested at the last moment. */
-  public static final Duration GRACE = Duration.ofSeconds(30);
+  public static final Duration CLAIM_ALLOWANCE = Duration.ofSeconds(30);
 
   /** Allows each wall clock an error of 30 s in either direction. */
   private static final Duration CLOCK_ALLOWANCE = Duration.ofMinutes(1);
@@ -114,7 +114,7 @@ public final class Ticks {
 
   /** Returns the time from which no instance may start the tick. */
   public Instant deadline(long tick) {
-    return timeOf(tick + 1).plus(GRACE);
+    return timeOf(tick + 1).plus(CLAIM_ALLOWANCE);
   }
 
   /**

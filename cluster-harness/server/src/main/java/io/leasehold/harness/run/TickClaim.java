@@ -120,14 +120,14 @@ final class TickClaim {
   }
 
   private boolean isTooLate(Instant now) {
-    return !now.isBefore(waitEnd.plus(Ticks.GRACE));
+    return !now.isBefore(waitEnd.plus(Ticks.CLAIM_ALLOWANCE));
   }
 
   private static CompletionStage<Boolean> tooLate() {
     return CompletableFuture.failedStage(
         new LeaseUnavailableException(
             "its period ended over %s ago; raise --once-per to leave more time for the start"
-                .formatted(DurationText.of(Ticks.GRACE))));
+                .formatted(DurationText.of(Ticks.CLAIM_ALLOWANCE))));
   }
 
   /**
