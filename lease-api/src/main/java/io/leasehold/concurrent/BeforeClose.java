@@ -3,6 +3,7 @@ package io.leasehold.concurrent;
 import static java.util.Objects.requireNonNull;
 
 import io.leasehold.Subscription;
+import io.leasehold.time.DurationText;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -85,7 +86,7 @@ public final class BeforeClose {
       LOGGER.log(
           System.Logger.Level.WARNING,
           "Work under a lease has not stopped within "
-              + limit()
+              + DurationText.of(limit())
               + "; the provider is closed, and its leases are left to expire");
     }
   }

@@ -3,6 +3,7 @@ package io.leasehold.concurrent;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.Subscription;
+import io.leasehold.servers.Warnings;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -107,7 +108,10 @@ final class BeforeCloseTest {
     beforeClose.allow(Duration.ofMillis(10));
     Subscription unusedEndless = beforeClose.add(CompletableFuture::new);
 
-    beforeClose.run(); // must not hang
+    try (Warnings warnings = Warnings.about("has not stopped within 20 ms;")) {
+      beforeClose.run(); // must not hang
+      assertThat(warnings.messages()).isNotEmpty();
+    }
 
     assertThat(beforeClose.limit()).isEqualTo(Duration.ofMillis(20));
   }
