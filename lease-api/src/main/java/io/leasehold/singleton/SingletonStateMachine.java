@@ -489,7 +489,7 @@ final class SingletonStateMachine {
         completeStepDowns();
       }
       default -> {
-        leave("stepping down for " + cooldown);
+        leave("stepping down for " + DurationText.of(cooldown));
         rest = longer;
       }
     }

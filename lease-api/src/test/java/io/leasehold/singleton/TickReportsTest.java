@@ -35,7 +35,10 @@ final class TickReportsTest extends JobTestBase {
   void stepDownNamesTheCancelledTick() {
     var unused = start(everyMinute("a")).stepDown(ofMinutes(1));
 
-    assertThat(log.messages()).singleElement().asString().contains(CANCELLED, "stepping down");
+    assertThat(log.messages())
+        .singleElement()
+        .asString()
+        .contains(CANCELLED, "stepping down for 1 min");
   }
 
   @Test
