@@ -3,7 +3,9 @@ package io.leasehold.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.leasehold.LeaseUnavailableException;
 import io.leasehold.lock.LeaseScope;
+import io.leasehold.store.BackupReport;
 import io.leasehold.store.FreeMembers;
 import io.micrometer.core.instrument.Measurement;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -52,6 +54,24 @@ final class SingleNodeIT {
     try (RaftLeases leases = RaftLeases.start(config)) {
       assertThat(leases.inspector().find("printer").toCompletableFuture().join())
           .hasValueSatisfying(status -> assertThat(status.fencingToken()).isEqualTo(token));
+    }
+  }
+
+  @Test
+  void backupWithReportDescribesItsFileAndOverwritesNone() throws Exception {
+    Path file = root.resolve("backup.zip");
+    try (RaftLeases leases = RaftLeases.startSingleNode(root.resolve("data"));
+        LeaseScope lease = LeaseScope.acquire(leases, "printer", MINUTE, MINUTE)) {
+      BackupReport report = leases.backupWithReport(file).toCompletableFuture().join();
+
+      assertThat(report.index()).isPositive();
+      assertThat(report).isEqualTo(new BackupReport(report.index(), 1, true, MINUTE));
+      assertThat(leases.backupWithReport(file))
+          .failsWithin(MINUTE)
+          .withThrowableThat()
+          .withCauseInstanceOf(LeaseUnavailableException.class);
+      assertThat(BackupReport.read(file)).hasValue(report);
+      assertThat(lease.checkAlive()).isTrue();
     }
   }
 
