@@ -85,8 +85,11 @@ final class ReadmeTest {
               .toList();
 
       // The server's PrometheusExampleTest has the first library. No module has shedlock-spring.
+      // The example application compiles and runs ReportService.
       Predicate<String> selected =
-          code -> !code.contains("PrometheusMeterRegistry") && !code.contains("@SchedulerLock");
+          code ->
+              Stream.of("PrometheusMeterRegistry", "@SchedulerLock", "ReportService")
+                  .noneMatch(code::contains);
 
       assertThat(DocumentedJava.assertCompiles(pages, selected, CONTEXT, directory))
           .isGreaterThan(20);

@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** A real PostgreSQL on loopback that does not sync its writes. */
-final class Postgres implements AutoCloseable {
+public final class Postgres implements AutoCloseable {
 
   /** PostgreSQL refuses to run as root. */
   private static final boolean AS_NOBODY = "root".equals(System.getProperty("user.name"));
@@ -38,7 +38,7 @@ final class Postgres implements AutoCloseable {
   }
 
   /** Starts a server in an empty directory. Skips the test if PostgreSQL is not installed. */
-  static Postgres start(Path directory) throws IOException {
+  public static Postgres start(Path directory) throws IOException {
     Postgres server = new Postgres(findInitdb(), directory, FreePorts.next());
     if (AS_NOBODY) {
       Files.setAttribute(directory, "unix:uid", NOBODY);
@@ -60,11 +60,11 @@ final class Postgres implements AutoCloseable {
         .toRealPath();
   }
 
-  String url() {
+  public String url() {
     return "jdbc:postgresql://127.0.0.1:" + port + "/postgres?user=postgres";
   }
 
-  void execute(String sql) throws SQLException {
+  public void execute(String sql) throws SQLException {
     try (Connection connection = DriverManager.getConnection(url());
         Statement statement = connection.createStatement()) {
       statement.execute(sql);
@@ -72,7 +72,7 @@ final class Postgres implements AutoCloseable {
   }
 
   /** Returns the first column of a query's rows. */
-  List<Long> numbers(String query) throws SQLException {
+  public List<Long> numbers(String query) throws SQLException {
     try (Connection connection = DriverManager.getConnection(url());
         Statement statement = connection.createStatement();
         ResultSet rows = statement.executeQuery(query)) {

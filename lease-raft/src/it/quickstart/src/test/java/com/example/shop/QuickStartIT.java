@@ -52,6 +52,20 @@ final class QuickStartIT {
   }
 
   @Test
+  void jobsPagePrintsTheTestedExample() throws IOException {
+    assertThat(Files.readString(DOCS.resolve("jobs.md")))
+        .contains(
+            reportsBlock("ReportJob", "import"),
+            reportsBlock("ReportService", "import"),
+            reportsBlock("ReportServiceTest", "@SpringBootTest"));
+  }
+
+  private static String reportsBlock(String type, String from) throws IOException {
+    String source = Files.readString(Path.of("src/test/java/com/example/reports", type + ".java"));
+    return "```java\n" + source.substring(source.indexOf(from)) + "```";
+  }
+
+  @Test
   void threeMembersAndARemoteClientShareTheWork() throws Exception {
     int clientPort = FreePorts.next();
     startServices(clientPort);

@@ -14,12 +14,16 @@ import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.context.ApplicationContext;
 
 /** Checks the quick start's configuration for tests, which component scanning finds. */
-@SpringBootTest
+@SpringBootTest(TestContextsIT.NO_DATABASE)
 final class TestContextsIT {
+
+  /** The JDBC starter is on the class path only for the example of jobs.md. */
+  static final String NO_DATABASE =
+      "spring.autoconfigure.exclude=org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration";
 
   @Test
   void secondContextStartsWhileTheFirstIsOpen(ApplicationContext first) {
-    try (var second = SpringApplication.run(ShopApplication.class)) {
+    try (var second = SpringApplication.run(ShopApplication.class, "--" + NO_DATABASE)) {
       assertRunsInMemory(first);
       assertRunsInMemory(second);
     }
