@@ -3,7 +3,7 @@ package io.leasehold.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.LeaseSettings;
-import io.leasehold.singleton.LoggedProblems;
+import io.leasehold.servers.Warnings;
 import io.leasehold.testing.DroppedCallbacks;
 import java.time.Duration;
 import java.util.List;
@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class AbsentWorkersTest {
 
   @AutoClose private final Group group = new Group();
-  @AutoClose private final LoggedProblems warnings = LoggedProblems.about("orders");
+  @AutoClose private final Warnings warnings = Warnings.about("orders");
   private boolean dropping;
 
   private Partitions join(String node, String owner) {

@@ -2,7 +2,7 @@ package io.leasehold.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leasehold.singleton.LoggedProblems;
+import io.leasehold.servers.Warnings;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
@@ -18,7 +18,7 @@ final class FailingTasksTest {
   private static final Duration SOON = Duration.ofSeconds(3);
 
   @AutoClose private final Group group = new Group();
-  @AutoClose private final LoggedProblems warnings = LoggedProblems.about("orders");
+  @AutoClose private final Warnings warnings = Warnings.about("orders");
   private final Partitions a = group.join("a", 12);
   private final Partitions b = group.join("b", 12);
   private final Partitions c = group.join("c", 12);

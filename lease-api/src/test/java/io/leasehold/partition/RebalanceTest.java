@@ -4,7 +4,7 @@ import static io.leasehold.partition.Group.TTL;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.LeaseStatus;
-import io.leasehold.singleton.LoggedProblems;
+import io.leasehold.servers.Warnings;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 final class RebalanceTest {
 
   private final Group group = new Group();
-  private final LoggedProblems warnings = LoggedProblems.about("orders");
+  private final Warnings warnings = Warnings.about("orders");
 
   @AfterEach
   void close() {

@@ -2,7 +2,7 @@ package io.leasehold.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leasehold.singleton.LoggedProblems;
+import io.leasehold.servers.Warnings;
 import java.io.IOException;
 import java.util.SplittableRandom;
 import java.util.UUID;
@@ -16,7 +16,7 @@ final class WorkerReportsTest {
 
   private final String name = UUID.randomUUID().toString();
   @AutoClose private final Group group = new Group();
-  @AutoClose private final LoggedProblems log = LoggedProblems.about(name);
+  @AutoClose private final Warnings log = Warnings.about(name);
 
   private Partitions.Builder builder() {
     return Partitions.builder(group.cluster.node("a"), Group.settings("a").withName(name), 4);

@@ -9,12 +9,14 @@ import java.util.logging.Level;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 
-/** Records Leasehold's warnings that mention a subject, until it is closed. Thread-safe. */
+/**
+ * Records Leasehold's warnings and errors that mention a subject, until it is closed. Thread-safe.
+ */
 public final class Warnings extends Handler implements AutoCloseable {
 
   private final Subscription bypass = LogQueue.SHARED.bypass();
   private final Logger logger = Logger.getLogger("io.leasehold");
-  private final List<String> messages = new CopyOnWriteArrayList<>();
+  private final List<LogRecord> records = new CopyOnWriteArrayList<>();
   private final String subject;
 
   private Warnings(String subject) {
@@ -28,13 +30,18 @@ public final class Warnings extends Handler implements AutoCloseable {
   }
 
   public List<String> messages() {
-    return List.copyOf(messages);
+    return records.stream().map(LogRecord::getMessage).toList();
+  }
+
+  public List<Level> levels() {
+    return records.stream().map(LogRecord::getLevel).toList();
   }
 
   @Override
   public void publish(LogRecord record) {
-    if (record.getLevel().equals(Level.WARNING) && record.getMessage().contains(subject)) {
-      messages.add(record.getMessage());
+    if (record.getLevel().intValue() >= Level.WARNING.intValue()
+        && record.getMessage().contains(subject)) {
+      records.add(record);
     }
   }
 

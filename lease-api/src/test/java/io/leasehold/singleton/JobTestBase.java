@@ -5,6 +5,7 @@ import static java.time.Duration.ofSeconds;
 
 import io.leasehold.LeaseSettings;
 import io.leasehold.memory.InMemoryCluster;
+import io.leasehold.servers.Warnings;
 import io.leasehold.time.VirtualTime;
 import java.time.Duration;
 import java.time.Instant;
@@ -18,7 +19,7 @@ abstract class JobTestBase {
   final VirtualTime time = new VirtualTime();
   final InMemoryCluster cluster = InMemoryCluster.onVirtualTime(time);
   final Job job = new Job();
-  @AutoClose final LoggedProblems log = LoggedProblems.about(name);
+  @AutoClose final Warnings log = Warnings.about(name);
 
   Duration ttl = ofSeconds(10);
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.leasehold.Lease;
 import io.leasehold.LeaseSettings;
 import io.leasehold.memory.InMemoryCluster;
+import io.leasehold.servers.Warnings;
 import io.leasehold.testing.DroppedCallbacks;
 import io.leasehold.testing.WithdrawnRights;
 import io.leasehold.time.Timer;
@@ -29,7 +30,7 @@ final class SingletonFaultsTest {
 
   private final VirtualTime time = new VirtualTime();
   @AutoClose private final InMemoryCluster cluster = InMemoryCluster.onVirtualTime(time);
-  @AutoClose private final LoggedProblems warnings = LoggedProblems.about("poller");
+  @AutoClose private final Warnings warnings = Warnings.about("poller");
   private final Job job = new Job();
   private String dropped = "";
   private int timerFailures;
