@@ -48,7 +48,15 @@ record SingletonAssembly(
     JobPlan plan = job;
     if (plan == null) {
       return new SingletonStateMachine(
-          lease, task::start, Duration.ZERO, listener, timer, retryDelay, counts, closeTimer);
+          provider,
+          lease,
+          task::start,
+          Duration.ZERO,
+          listener,
+          timer,
+          retryDelay,
+          counts,
+          closeTimer);
     }
     if (!plan.shutdownGrace().isZero()) {
       // A closing provider waits for the longest TTL of its handles. Unlike a new method, this
@@ -58,6 +66,7 @@ record SingletonAssembly(
     Timer.Cancellable following =
         plan.schedule().follow(timer, plan.clock(), settings.renewalInterval());
     return new SingletonStateMachine(
+        provider,
         lease,
         grant -> new TickLoop(plan, task, lease, grant, timer, counts, status).start(),
         plan.shutdownGrace(),

@@ -42,7 +42,9 @@ final class SingletonStateMachine {
   /** The singleton stops waiting for a release after this many TTLs; the provider retries it. */
   private static final int RELEASE_TTLS = 2;
 
+  private final LeaseProvider provider;
   private final Lease lease;
+  private final StartedSingletons.Registration registration;
   private final Periodic checks;
   private final SingletonListener listener;
   private final Work task;
@@ -68,9 +70,6 @@ final class SingletonStateMachine {
   private volatile boolean waiting = true;
 
   private volatile @Nullable LeaseLost latestLoss;
-
-  /** Runs outside the queue, so that a replacement can start as soon as a stop is requested. */
-  private volatile Runnable unregister = () -> {};
 
   private Subscription losses = () -> {};
   private Timer.Cancellable alarm = () -> {};
@@ -98,6 +97,7 @@ final class SingletonStateMachine {
    * @param atEnd runs once, on close
    */
   SingletonStateMachine(
+      LeaseProvider provider,
       Lease lease,
       Work task,
       Duration grace,
@@ -106,6 +106,7 @@ final class SingletonStateMachine {
       RetryDelay retryDelay,
       TaskCounts counts,
       Runnable atEnd) {
+    this.provider = provider;
     this.lease = lease;
     this.listener = listener;
     this.task = task;
@@ -118,6 +119,7 @@ final class SingletonStateMachine {
     this.checks =
         new Periodic(
             timer, lease.settings().renewalInterval(), () -> events.execute(this::reconcile));
+    this.registration = StartedSingletons.register(provider, lease.settings());
   }
 
   State state() {
@@ -146,9 +148,7 @@ final class SingletonStateMachine {
     return cancelled != null && !cancelled.hasStopped();
   }
 
-  void begin(LeaseProvider provider) {
-    var registration = StartedSingletons.register(provider, lease.settings());
-    unregister = registration::close;
+  void begin() {
     events.execute(
         () -> {
           if (registration.isFirstDuplicate) {
@@ -179,7 +179,8 @@ final class SingletonStateMachine {
   }
 
   CompletionStage<Void> shutdown() {
-    unregister.run();
+    // Outside the queue, so that a replacement can start as soon as a stop is requested.
+    registration.stopRequested();
     events.execute(this::close);
     return closed.minimalCompletionStage();
   }
@@ -188,7 +189,7 @@ final class SingletonStateMachine {
    * Shuts down, completing as soon as the task has stopped. The provider then releases the lease.
    */
   private CompletionStage<Void> stopWork() {
-    unregister.run();
+    registration.stopRequested();
     events.execute(this::close);
     return workEnded.minimalCompletionStage();
   }
@@ -229,7 +230,7 @@ final class SingletonStateMachine {
       // Repeat the acquire. If the earlier one is still pending, it keeps its place in the queue.
       compete();
     } else if (state == State.RELEASING && elapsed.compareTo(ttl.multipliedBy(RELEASE_TTLS)) > 0) {
-      CompletionStage<Void> unusedRelease = lease.release();
+      CompletionStage<Void> unusedRelease = registration.release(lease);
       afterRelease();
     } else if (state == State.RESTING && elapsed.compareTo(rest) > 0) {
       compete();
@@ -302,6 +303,16 @@ final class SingletonStateMachine {
       return;
     }
     TaskRun begun = new TaskRun(lease, token, null);
+    long attempt = attempts;
+    if (!registration.retain(
+        begun, () -> events.execute(() -> onAcquireResult(attempt, true, null)))) {
+      return;
+    }
+    if (!begun.isHeld()) {
+      // Another singleton may have released the grant just before it was retained.
+      compete();
+      return;
+    }
     begun.onStop(() -> events.execute(() -> ended(begun)));
     taskRun = begun;
     enter(State.RUNNING);
@@ -420,8 +431,8 @@ final class SingletonStateMachine {
     enter(State.RELEASING);
     long attempt = ++attempts;
     signalWorkEnded();
-    lease
-        .release()
+    registration
+        .release(lease)
         .whenComplete((done, failure) -> events.execute(() -> onReleaseResult(attempt, failure)));
   }
 
@@ -505,7 +516,7 @@ final class SingletonStateMachine {
       }
       case COMPETING -> {
         // No lease is held, so withdraw the acquire without waiting for the store.
-        CompletionStage<Void> unusedRelease = lease.release();
+        CompletionStage<Void> unusedRelease = registration.release(lease);
         afterRelease();
       }
       case RELEASING -> signalWorkEnded();

@@ -1,24 +1,33 @@
 package io.leasehold.singleton;
 
+import io.leasehold.Lease;
 import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
 import java.lang.ref.WeakReference;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.WeakHashMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** Detects started singletons of one provider, name and owner, which share a grant. Thread-safe. */
+/**
+ * Tracks singletons of one provider, name and owner, which share a grant. A release reports no
+ * loss, so only the last one with a task on the grant may release it. Thread-safe.
+ */
 final class StartedSingletons {
 
   /**
-   * Has at most one entry per started singleton. Weak, so that a provider that is never closed can
-   * be collected.
+   * Has at most one entry per reachable singleton. Weak, so that a provider that is never closed
+   * can be collected.
    */
   private static final Map<Group, WeakReference<Group>> GROUPS = new WeakHashMap<>();
 
   private StartedSingletons() {}
 
-  /** Counts a singleton until the result is closed or unreachable. */
+  /** Counts a singleton as started until {@link Registration#stopRequested}. */
   static Registration register(LeaseProvider provider, LeaseSettings settings) {
     Group created = new Group(provider, settings);
     synchronized (GROUPS) {
@@ -37,29 +46,74 @@ final class StartedSingletons {
 
   static final class Registration {
     final boolean isFirstDuplicate;
-    private @Nullable Group group;
+    private final Group group;
+    private boolean stopping;
 
     private Registration(Group group, boolean isFirstDuplicate) {
       this.group = group;
       this.isFirstDuplicate = isFirstDuplicate;
     }
 
-    /** Idempotent. */
-    void close() {
+    /** Makes the next singleton a replacement instead of a duplicate. Idempotent. */
+    void stopRequested() {
       synchronized (GROUPS) {
-        if (group != null && --group.started == 0) {
-          GROUPS.remove(group);
+        if (!stopping && --group.started == 0) {
+          group.reported = false;
         }
-        group = null;
+        stopping = true;
+      }
+    }
+
+    /**
+     * Keeps the other singletons from releasing the run's grant, until this one calls {@link
+     * #release}.
+     *
+     * @return false if one of them is in that method, and will run {@code retry} afterwards
+     */
+    boolean retain(TaskRun run, Runnable retry) {
+      synchronized (GROUPS) {
+        if (group.releasing > 0) {
+          group.retries.put(this, retry);
+          return false;
+        }
+        group.runs.put(this, run);
+        return true;
+      }
+    }
+
+    /** Releases the lease, or leaves that to another singleton that retains the current grant. */
+    CompletionStage<Void> release(Lease lease) {
+      List<TaskRun> others;
+      synchronized (GROUPS) {
+        group.runs.remove(this);
+        others = List.copyOf(group.runs.values());
+        group.releasing++;
+      }
+      // Outside the lock, because a provider may block or run callbacks.
+      try {
+        return others.stream().anyMatch(TaskRun::isHeld)
+            ? CompletableFuture.completedStage(null)
+            : lease.release();
+      } finally {
+        List<Runnable> due;
+        synchronized (GROUPS) {
+          group.releasing--;
+          due = List.copyOf(group.retries.values());
+          group.retries.clear();
+        }
+        due.forEach(Runnable::run);
       }
     }
   }
 
-  /** The singletons that share a grant. */
+  /** The singletons that share a grant. Each has at most one run and one retry. */
   private static final class Group {
     private final LeaseProvider provider;
     private final String name;
     private final String owner;
+    private final Map<Registration, TaskRun> runs = new HashMap<>();
+    private final Map<Registration, Runnable> retries = new LinkedHashMap<>();
+    private int releasing;
     private int started;
     private boolean reported;
 

@@ -1,0 +1,142 @@
+package io.leasehold.singleton;
+
+import static java.time.Duration.ofMinutes;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.leasehold.Lease;
+import io.leasehold.LeaseProvider;
+import io.leasehold.LeaseSettings;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+/** Singletons of one provider, name and owner never release the grant under each other's tasks. */
+final class SharedGrantTest extends JobTestBase {
+
+  private final Job otherNode = new Job();
+
+  /** Actions that run once, before the next call of the lease method with that name. */
+  private final Map<String, Runnable> before = new HashMap<>();
+
+  private boolean acquireHangs;
+
+  @Test
+  void replacementKeepsTheGrantWhenTheOldTickEndsInItsGrace() {
+    Singleton old = start(everyMinute("a").shutdownGrace(ofSeconds(30)));
+    Job.Run first = job.last();
+    queueOtherNode();
+    var closed = old.shutdown();
+    start(builder("a"));
+    end(first);
+
+    assertThat(closed.toCompletableFuture()).isCompleted();
+    assertHeldUntilTheEndOf(job.last());
+    assertThat(log.messages()).isEmpty();
+  }
+
+  @Test
+  void replacementStartedByAStuckTaskKeepsTheGrant() {
+    Singleton old = start(builder("a"));
+    Job.Run first = job.last();
+    first.context.onCancel(builder("a").buildAsync(job)::start);
+    queueOtherNode();
+    var unused = old.shutdown();
+    time.advance(ofMinutes(1));
+    assertThat(job.started()).isEqualTo(2);
+    end(first);
+
+    assertHeldUntilTheEndOf(job.last());
+  }
+
+  @Test
+  void duplicateKeepsTheGrantWhenTheOtherEnds() {
+    start(builder("a"));
+    Job.Run first = job.last();
+    start(builder("a"));
+    queueOtherNode();
+    end(job.last());
+
+    assertHeldUntilTheEndOf(first);
+  }
+
+  @Test
+  void replacementClosedWhileCompetingLeavesTheGrantToTheOldTask() {
+    LeaseProvider provider = intercepted();
+    var unused = start(builderOn(provider)).shutdown();
+    queueOtherNode();
+    acquireHangs = true;
+    var closed = start(builderOn(provider)).shutdown();
+    time.runDue();
+
+    assertThat(job.started()).isEqualTo(1);
+    assertThat(closed.toCompletableFuture()).isCompleted();
+    assertHeldUntilTheEndOf(job.last());
+  }
+
+  @Test
+  void taskStuckOnAnEarlierGrantDoesNotDelayTheRelease() {
+    var unused = start(builder("a")).shutdown();
+    var unusedRelease = cluster.node("a").lease(LeaseSettings.of(name, "a", ttl)).release();
+    start(builder("a"));
+    queueOtherNode();
+
+    assertHeldUntilTheEndOf(job.last());
+  }
+
+  @Test
+  void replacementGrantedDuringTheReleaseStartsOnTheNextGrant() {
+    LeaseProvider provider = intercepted();
+    var unused = start(builderOn(provider)).shutdown();
+    before.put("release", () -> start(builderOn(provider)));
+    end(job.last());
+    queueOtherNode();
+
+    assertThat(job.started()).isEqualTo(2);
+    assertHeldUntilTheEndOf(job.last());
+  }
+
+  private void queueOtherNode() {
+    builder("b").startAsync(otherNode);
+    time.runDue();
+  }
+
+  private void end(Job.Run run) {
+    run.end();
+    time.runDue();
+  }
+
+  private void assertHeldUntilTheEndOf(Job.Run run) {
+    assertThat(otherNode.started()).as("starts on the other node").isZero();
+    assertThat(run.context.isHeld()).isTrue();
+    end(run);
+    assertThat(otherNode.started()).isEqualTo(1);
+  }
+
+  private Singleton.Builder builderOn(LeaseProvider provider) {
+    return Singleton.builder(provider, LeaseSettings.of(name, "a", ttl)).timer(time);
+  }
+
+  private LeaseProvider intercepted() {
+    return intercept(LeaseProvider.class, cluster.node("a"));
+  }
+
+  private <T> T intercept(Class<T> type, T target) {
+    InvocationHandler handler =
+        (proxy, method, arguments) -> {
+          Runnable action = before.remove(method.getName());
+          if (action != null) {
+            action.run();
+          }
+          if (acquireHangs && method.getName().equals("acquire")) {
+            return new CompletableFuture<Boolean>();
+          }
+          Object result = method.invoke(target, arguments);
+          return result instanceof Lease lease ? intercept(Lease.class, lease) : result;
+        };
+    return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
+  }
+}
