@@ -12,6 +12,9 @@ import io.leasehold.raft.internal.hold.RepeatableRequest;
 import io.leasehold.raft.internal.lease.ClientDriver;
 import io.leasehold.raft.internal.runtime.ClientRuntime;
 import io.leasehold.raft.internal.session.ClientSettings;
+import io.leasehold.store.codec.CombinedCodec;
+import io.leasehold.store.codec.EntryCodec;
+import io.leasehold.store.core.Limits;
 import io.leasehold.store.core.SessionId;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -34,6 +37,7 @@ final class RoundTripsTest {
 
   private static final Duration UNIT = Duration.ofMillis(100);
   private static final Duration TTL = Duration.ofSeconds(30);
+  private static final int TIMED_LEASES = 100;
   private static final LeaseSettings JOB = LeaseSettings.of("job", "a", TTL);
 
   /** Each prepares a run, and returns the call to measure. */
@@ -161,6 +165,35 @@ final class RoundTripsTest {
     assertThat(run.group.log().size() - entries).isLessThanOrEqualTo(6 * 10);
   }
 
+  @Test
+  void timedLeasesOfAMemberShareLogEntries() {
+    Run run = Run.slowCommits().embedded();
+    long entries = run.group.log().size();
+
+    assertThat(acquireTimedLeases(run, "a")).containsOnly(true);
+
+    assertThat(run.group.log().size() - entries).isLessThan(10);
+  }
+
+  @Test
+  void timedLeasesWorkBesideAMemberWithoutCombinedEntries() {
+    Run run = new Run(Duration.ZERO, UNIT, CombinedCodec.FORMAT - 1).embedded();
+    long entries = run.group.log().size();
+
+    assertThat(acquireTimedLeases(run, "a")).containsOnly(true);
+
+    assertThat(run.group.log().size() - entries).isEqualTo(2 * TIMED_LEASES);
+    assertThat(acquireTimedLeases(run, "b")).containsOnly(false);
+  }
+
+  private static List<Boolean> acquireTimedLeases(Run run, String owner) {
+    List<CompletionStage<Boolean>> calls = new ArrayList<>();
+    for (int i = 0; i < TIMED_LEASES; i++) {
+      calls.add(run.client.node().timedLease("job" + i, owner).acquire(TTL));
+    }
+    return calls.stream().map(run::await).toList();
+  }
+
   /** One member, which leads, and a client. */
   private static final class Run {
     final World world = new World(1);
@@ -172,8 +205,12 @@ final class RoundTripsTest {
     ClientDriver client;
 
     Run(Duration roundTrip, Duration commit) {
+      this(roundTrip, commit, EntryCodec.FORMAT);
+    }
+
+    Run(Duration roundTrip, Duration commit, int sharedFormat) {
       SimulatedNetwork network = new SimulatedNetwork(world);
-      group = new SimulatedGroup(world, network, List.of("n1"));
+      group = new SimulatedGroup(world, network, List.of("n1"), Limits.DEFAULT, sharedFormat);
       network.setConditions(new SimulatedNetwork.Conditions(0, 0, 0, 0, 0, 0));
       network.setDelay("c1", "n1", roundTrip.dividedBy(2));
       group.setBehaviour(new SimulatedGroup.Behaviour(commit.toNanos(), commit.toNanos(), 0, 0, 0));

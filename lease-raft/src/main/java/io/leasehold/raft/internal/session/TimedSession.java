@@ -86,7 +86,7 @@ public final class TimedSession {
     return transport.pauseNanos() > 0 && batch.commands().stream().anyMatch(TimedSession::addsUsage)
         ? CompletableFuture.failedFuture(
             new ProposeException("the member is overloaded", true, null))
-        : transport.propose(batch, attempt);
+        : transport.proposeCombined(batch, attempt);
   }
 
   private static boolean addsUsage(Command command) {

@@ -47,6 +47,11 @@ public record LocalTransport(LeaseStore store, ClientRuntime runtime, Duration r
   }
 
   @Override
+  public CompletionStage<BatchReply> proposeCombined(Batch batch, int attempt) {
+    return store.proposeCombined(batch, attempt, Duration.ZERO);
+  }
+
+  @Override
   public Subscription watch(LeaseStore.Watcher subscriber) {
     return store.watch(new WithoutReplies(subscriber));
   }

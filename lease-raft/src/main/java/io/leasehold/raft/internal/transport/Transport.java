@@ -45,6 +45,14 @@ public interface Transport {
   }
 
   /**
+   * Like {@link #propose(Batch, int)}, for one of many small sessions, whose batches should share
+   * log entries. A remote client's member combines all batches anyway.
+   */
+  default CompletionStage<BatchReply> proposeCombined(Batch batch, int attempt) {
+    return propose(batch, attempt);
+  }
+
+  /**
    * Returns how much longer commands should wait, because the store is overloaded. Renewals, and
    * releases that a caller awaits, do not wait. Call on the strand.
    */
