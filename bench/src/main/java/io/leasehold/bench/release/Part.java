@@ -77,6 +77,7 @@ record Part(String name, String command, int maxExitCode) {
               "in-memory",
               "load.Main --in-memory --peers hazelcast --callers 64 --place leader --warm-up 30s --duration 8s --idle 0 --no-floor"),
           of("waits", "waits.Waits --rounds 3"),
+          of("due-jobs", "waits.DueJobs"),
           of("kill-regions", "faults.Faults kill --rounds 10 --subjects current,etcd"),
           of("snapshot-regions", "faults.Faults snapshot --rounds 1"),
           of(

@@ -42,6 +42,9 @@ public final class RollingUpgrade implements Callable<Integer> {
    */
   private static final Duration TTL = Duration.ofSeconds(20);
 
+  /** The timed leases that each process uses at a time. */
+  private static final int TIMED_LEASES = 4;
+
   @Parameters(paramLabel = "JAR", description = "cluster-harness.jar of the earlier release.")
   Path oldJar = Path.of("");
 
@@ -168,7 +171,7 @@ public final class RollingUpgrade implements Callable<Integer> {
         Stream.concat(nodes.stream(), clients.stream())
             .filter(node -> !node.equals(closing))
             .toList();
-    others.forEach(node -> node.startLoad(TTL));
+    others.forEach(node -> node.startLoad(TTL, TIMED_LEASES));
     return others;
   }
 

@@ -3,6 +3,7 @@ package io.leasehold.bench.scale;
 import io.leasehold.Lease;
 import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
+import io.leasehold.TimedLease;
 import io.leasehold.bench.process.Commands;
 import io.leasehold.harness.node.NodeLog;
 import io.leasehold.raft.RaftLeases;
@@ -107,7 +108,7 @@ final class ScaleNode {
               member()
                   .addMember(Member.parseAll(words[1]).get(0))
                   .handle((done, failure) -> failure == null ? "true" : failure.toString()));
-      case "load" -> startLoad(Duration.parse(words[1]));
+      case "load" -> startLoad(Duration.parse(words[1]), Integer.parseInt(words[2]));
       case "stop" -> stopLoad();
       case "applied" -> member().status().appliedIndex();
       case "digest" -> digest(Long.parseLong(words[1]));
@@ -135,14 +136,15 @@ final class ScaleNode {
     return held.stream().filter(Lease::checkAlive).count();
   }
 
-  /** Holds one lease per provider, and acquires and releases another in a loop. */
-  private boolean startLoad(Duration ttl) {
+  /** Holds one lease per provider, and acquires and releases others in a loop. */
+  private boolean startLoad(Duration ttl, int timedLeasesWanted) {
     List<Lease> kept = new ArrayList<>();
     for (LeaseProvider provider : providers) {
       kept.add(provider.lease(LeaseSettings.of("kept-" + id + "-" + kept.size(), id, ttl)));
     }
     Lease cycled = leases.lease(LeaseSettings.of("cycled-" + id, id, ttl));
     boolean acquired = kept.stream().allMatch(lease -> join(lease.acquire(ttl.multipliedBy(2))));
+    int timedLeases = hasTimedLeases() ? timedLeasesWanted : 0;
     loading = true;
     load =
         CompletableFuture.runAsync(
@@ -150,12 +152,31 @@ final class ScaleNode {
               while (loading) {
                 measure(cycled::acquire);
                 measure(cycled::release);
+                cycleTimedLeases(timedLeases);
                 LockSupport.parkNanos(CYCLE_PAUSE_NANOS);
               }
               losses.set(kept.stream().filter(lease -> !lease.checkAlive()).count());
               kept.forEach(lease -> measure(lease::release));
             });
     return acquired;
+  }
+
+  /** Release 1 has none. */
+  private static boolean hasTimedLeases() {
+    return LeaseProvider.class.getResource("TimedLease.class") != null;
+  }
+
+  /** Acquires and releases the leases concurrently, so that they can share log entries. */
+  private void cycleTimedLeases(int count) {
+    List<CompletionStage<Boolean>> cycles = new ArrayList<>();
+    for (int i = 0; i < count; i++) {
+      TimedLease lease = leases.timedLease("timed-" + id + "-" + i, id).orElseThrow();
+      cycles.add(
+          lease
+              .acquire(REQUEST_TIMEOUT)
+              .thenCompose(acquired -> lease.release().thenApply(released -> acquired)));
+    }
+    cycles.forEach(cycle -> measure(() -> cycle));
   }
 
   private void measure(Supplier<CompletionStage<?>> request) {

@@ -114,7 +114,11 @@ final class ScaleProcess implements AutoCloseable {
   }
 
   void startLoad(Duration ttl) {
-    expect("load " + ttl, "true");
+    startLoad(ttl, 0);
+  }
+
+  void startLoad(Duration ttl, int timedLeases) {
+    expect("load " + ttl + " " + timedLeases, "true");
   }
 
   LoadResult stopLoad() {

@@ -37,6 +37,7 @@ public final class Waits implements Callable<Integer> {
 
   enum Row {
     READS,
+    TIMED,
     IDLE,
     CLOSE,
     FAILOVER,
@@ -59,7 +60,7 @@ public final class Waits implements Callable<Integer> {
   @Nullable Path otherJar;
 
   @Option(names = "--rows", split = ",", description = "The rows to measure.")
-  Set<Row> rows = EnumSet.complementOf(EnumSet.of(Row.LOG_HEAP));
+  Set<Row> rows = EnumSet.complementOf(EnumSet.of(Row.TIMED, Row.LOG_HEAP));
 
   @Option(names = "--rounds", description = "Rounds per row.")
   int rounds = 3;
@@ -100,7 +101,7 @@ public final class Waits implements Callable<Integer> {
   }
 
   private void compareBuilds(Nodes own, @Nullable Nodes other) {
-    if (rows.contains(Row.READS) || rows.contains(Row.IDLE)) {
+    if (rows.contains(Row.READS) || rows.contains(Row.TIMED) || rows.contains(Row.IDLE)) {
       for (Nodes nodes : other == null ? List.of(own) : List.of(own, other)) {
         nodes.start();
         nodes.ask(nodes.followers().get(0), "warm " + WARM_UP_CYCLES);
@@ -117,6 +118,9 @@ public final class Waits implements Callable<Integer> {
             Pairs.interleaved(
                 rounds, () -> idleCall(own, call, 11), () -> idleCall(own, "acquire", 11)));
       }
+    }
+    if (rows.contains(Row.TIMED)) {
+      compare("timed acquire on an idle follower, ms", own, other, n -> idleCall(n, "timed", 11));
     }
     if (rows.contains(Row.IDLE)) {
       compareIdleCpu(own, other);

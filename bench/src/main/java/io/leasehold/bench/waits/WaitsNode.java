@@ -3,6 +3,7 @@ package io.leasehold.bench.waits;
 import io.leasehold.Lease;
 import io.leasehold.LeaseEvent;
 import io.leasehold.LeaseSettings;
+import io.leasehold.TimedLease;
 import io.leasehold.bench.process.Commands;
 import io.leasehold.harness.node.NodeLog;
 import io.leasehold.raft.NodeHealth;
@@ -56,6 +57,7 @@ final class WaitsNode {
     return switch (words[0]) {
       case "leads" -> leases.status().leader().equals(Optional.of(id)) ? 1 : 0;
       case "acquire" -> acquire();
+      case "timed" -> timedAcquire();
       case "find" -> nanos(() -> require(find("free").thenApply(found -> !found)));
       case "health" -> nanos(() -> require(leases.health().thenApply(NodeHealth::serves)));
       case "watch" -> watch();
@@ -84,6 +86,13 @@ final class WaitsNode {
   private long acquire() {
     Lease lease = lease(newName());
     long nanos = nanos(() -> require(lease.acquire()));
+    join(lease.release());
+    return nanos;
+  }
+
+  private long timedAcquire() {
+    TimedLease lease = leases.timedLease(newName(), id).orElseThrow();
+    long nanos = nanos(() -> require(lease.acquire(TTL)));
     join(lease.release());
     return nanos;
   }
