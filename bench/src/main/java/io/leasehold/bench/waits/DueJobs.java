@@ -16,6 +16,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -31,7 +33,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /**
- * Starts the same jobs on three new members, and stops one member between their first two ticks.
+ * Starts the same jobs on three new members, and stops the busiest between their first two ticks.
  */
 @Command(
     name = "DueJobs",
@@ -124,14 +126,13 @@ public final class DueJobs implements Callable<Integer> {
         .toList()
         .forEach(CompletableFuture::join);
 
+    // The successors then claim the first tick again, and are refused.
+    Patience.rest(Duration.between(Instant.now(), first.plus(LATEST_START.dividedBy(2))));
+    Collections.max(nodes, Comparator.comparingInt(node -> node.ask("starts").length()))
+        .ask("close");
+    Patience.rest(Duration.between(Instant.now(), first.plus(JobsNode.PERIOD).plus(LATEST_START)));
     Result result = new Result();
-    Instant stop = first.plus(LATEST_START);
-    Patience.rest(Duration.between(Instant.now(), stop));
-    result.add(nodes.get(0));
-    var stopped = CompletableFuture.runAsync(nodes.get(0)::shutDown);
-    Patience.rest(Duration.between(Instant.now(), stop.plus(JobsNode.PERIOD)));
-    nodes.subList(1, nodes.size()).forEach(result::add);
-    stopped.join();
+    nodes.forEach(result::add);
     return result;
   }
 

@@ -34,6 +34,7 @@ final class JobsNode {
   private final List<Object> retained = new ArrayList<>();
   private final Queue<String> starts = new ConcurrentLinkedQueue<>();
   private final AtomicLong losses = new AtomicLong();
+  private volatile boolean closing;
 
   private JobsNode(RaftLeases leases, String id) {
     this.leases = leases;
@@ -57,9 +58,16 @@ final class JobsNode {
       case "jobs" -> startJobs(Integer.parseInt(words[1]), Instant.parse(words[2]));
       case "locks" -> startLocks(Integer.parseInt(words[1]), Instant.parse(words[2]));
       case "starts" -> String.join(" ", starts);
+      case "close" -> close();
       case "losses" -> losses.get();
       default -> throw new IllegalArgumentException("Unknown command: " + words[0]);
     };
+  }
+
+  private boolean close() {
+    closing = true;
+    leases.close();
+    return true;
   }
 
   private int startJobs(int count, Instant firstTick) {
@@ -82,7 +90,7 @@ final class JobsNode {
       CompletableFuture.delayedExecutor(delay, TimeUnit.MILLISECONDS)
           .execute(
               () -> {
-                for (int i = 0; i < count; i++) {
+                for (int i = 0; i < count && !closing; i++) {
                   lock("job-" + i, tick);
                 }
               });
@@ -107,7 +115,7 @@ final class JobsNode {
 
   private LeaseSettings countingLosses(String name) {
     LeaseSettings settings = LeaseSettings.of(name, id, TTL);
-    retained.add(leases.lease(settings).onLost(lost -> losses.incrementAndGet()));
+    retained.add(leases.lease(settings).onLost(lost -> losses.addAndGet(closing ? 0 : 1)));
     return settings;
   }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.Lease;
 import io.leasehold.LeaseSettings;
+import io.leasehold.TimedLease;
 import io.leasehold.lock.LeaseSemaphore;
 import io.leasehold.lock.ReadWriteLease;
 import io.leasehold.raft.internal.hold.Hold;
@@ -184,6 +185,24 @@ final class RoundTripsTest {
 
     assertThat(run.group.log().size() - entries).isEqualTo(2 * TIMED_LEASES);
     assertThat(acquireTimedLeases(run, "b")).containsOnly(false);
+  }
+
+  /** Each close takes an entry, which delays the renewals behind it. */
+  @Test
+  void refusedTimedLeasesCloseTheirSessionsAFewAtATime() {
+    Run run = Run.slowCommits().embedded();
+    assertThat(acquireTimedLeases(run, "a")).containsOnly(true);
+    long entries = run.group.log().size();
+
+    assertThat(acquireTimedLeases(run, "b")).containsOnly(false);
+
+    run.world.advance(UNIT.multipliedBy(3).dividedBy(2));
+    assertThat(run.group.log().size() - entries).isLessThan(20);
+    TimedLease other = run.client.node().timedLease("other", "b");
+    assertThat(run.count(() -> other.acquire(TTL))).as("an acquire meanwhile").isEqualTo(2);
+    assertThat(run.count(other::release)).as("a release meanwhile").isOne();
+    run.world.advance(UNIT.multipliedBy(30));
+    assertThat(run.group.log().size() - entries).isGreaterThan(TIMED_LEASES);
   }
 
   private static List<Boolean> acquireTimedLeases(Run run, String owner) {

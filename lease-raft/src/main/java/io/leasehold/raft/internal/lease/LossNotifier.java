@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 final class LossNotifier {
 
   static final String PAST_DEADLINE =
-      "The local deadline passed without a renewal acknowledged by the store; check the network, the disks and whether this process was paused";
+      "The local deadline passed without a renewal acknowledged by the store; check the quorum, the network, the disks and whether this process was paused";
   static final String UNCONFIRMED_CLOSE =
       "The provider was closed without a confirmed release; the lease expires after its TTL, unless a restarted member completes its release first";
 

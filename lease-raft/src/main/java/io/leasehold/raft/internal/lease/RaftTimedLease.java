@@ -118,7 +118,7 @@ final class RaftTimedLease implements TimedLease {
         .thenCompose(
             opened -> {
               if (!call.isAwaited()) {
-                return discard(session);
+                return discardEmpty(session);
               }
               call.mayTakeEffect();
               return operation.apply(session);
@@ -140,9 +140,12 @@ final class RaftTimedLease implements TimedLease {
                 grant = new TimedGrant(session, granted.token(), ttl);
                 return completedFuture(true);
               }
+              if (reply instanceof Reply.HeldByOther) {
+                return discardEmpty(session);
+              }
               if (reply instanceof Reply.Refused refused) {
                 call.reject(refused.reason());
-              } else if (!(reply instanceof Reply.HeldByOther)) {
+              } else {
                 call.fail(
                     "the response arrived too late for a duration of " + DurationText.of(ttl));
               }
@@ -182,7 +185,7 @@ final class RaftTimedLease implements TimedLease {
     return client
         .admin()
         .read("a read of the lease")
-        .thenComposeAsync(view -> view.find(name), runtime::offload)
+        .thenCompose(view -> view.find(name))
         .handleAsync(
             (found, failure) -> {
               if (failure != null) {
@@ -211,7 +214,7 @@ final class RaftTimedLease implements TimedLease {
                   replies.get(0) instanceof Reply.HeldByOther before
                       && before.token() == held.token();
               if (wasHeld && replies.get(1) instanceof Reply.Granted granted) {
-                var unused = dropGrant();
+                calls.closeEmpty(held.session());
                 grant = new TimedGrant(session, granted.token(), ttl);
                 return confirmed(ttl, sentNanos, call);
               }
@@ -254,6 +257,11 @@ final class RaftTimedLease implements TimedLease {
 
   private static CompletionStage<Boolean> discard(TimedSession session) {
     var unused = session.close();
+    return completedFuture(false);
+  }
+
+  private CompletionStage<Boolean> discardEmpty(TimedSession session) {
+    calls.closeEmpty(session);
     return completedFuture(false);
   }
 

@@ -3,6 +3,7 @@ package io.leasehold.raft.internal.lease;
 import io.leasehold.LeaseIndeterminateException;
 import io.leasehold.raft.internal.runtime.ClientRuntime;
 import io.leasehold.raft.internal.session.ClientSettings;
+import io.leasehold.raft.internal.session.EmptySessions;
 import io.leasehold.raft.internal.session.TimedSession;
 import io.leasehold.raft.internal.transport.Transport;
 import io.leasehold.store.core.SessionId;
@@ -28,6 +29,7 @@ public final class TimedCalls {
   private final ClientSettings config;
   private final Transport transport;
   private final Supplier<SessionId> newIds;
+  private final EmptySessions emptySessions;
 
   /** Confined to the strand. */
   private final Set<PendingCall> pending = new HashSet<>();
@@ -41,6 +43,7 @@ public final class TimedCalls {
     this.config = config;
     this.transport = transport;
     this.newIds = newIds;
+    this.emptySessions = new EmptySessions(runtime, transport.spareSessions());
   }
 
   /**
@@ -51,6 +54,11 @@ public final class TimedCalls {
     Duration timeout = config.requestTimeout();
     return new TimedSession(
         runtime, transport, newIds.get(), duration.compareTo(timeout) > 0 ? duration : timeout);
+  }
+
+  /** Closes a session that certainly holds no lease, possibly later. Call on the strand. */
+  void closeEmpty(TimedSession session) {
+    emptySessions.close(session);
   }
 
   /**

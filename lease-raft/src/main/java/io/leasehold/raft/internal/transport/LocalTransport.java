@@ -36,6 +36,8 @@ public record LocalTransport(LeaseStore store, ClientRuntime runtime, Duration r
   /** The additional time for a read of all leases, whose duration grows with the table. */
   private static final Duration SCAN_TIME = Duration.ofMinutes(1);
 
+  private static final int SPARE_SESSIONS = 1_000;
+
   @Override
   public String node() {
     return store.node();
@@ -49,6 +51,11 @@ public record LocalTransport(LeaseStore store, ClientRuntime runtime, Duration r
   @Override
   public CompletionStage<BatchReply> proposeCombined(Batch batch, int attempt) {
     return store.proposeCombined(batch, attempt, Duration.ZERO);
+  }
+
+  @Override
+  public int spareSessions() {
+    return SPARE_SESSIONS;
   }
 
   @Override

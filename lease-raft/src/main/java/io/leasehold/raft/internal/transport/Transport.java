@@ -53,6 +53,14 @@ public interface Transport {
   }
 
   /**
+   * Returns how many unused sessions may wait for their close. A remote client has a small quota,
+   * and its member throttles the closes instead.
+   */
+  default int spareSessions() {
+    return 0;
+  }
+
+  /**
    * Returns how much longer commands should wait, because the store is overloaded. Renewals, and
    * releases that a caller awaits, do not wait. Call on the strand.
    */
