@@ -50,6 +50,7 @@ public final class ManualStore implements LeaseStore {
   private final List<Proposal> seen = new ArrayList<>();
   private boolean automatic = true;
   private boolean delivering = true;
+  private boolean dropsCombined;
   private Optional<String> stopped = Optional.empty();
   private CompletableFuture<Void> membersChange =
       CompletableFuture.failedFuture(
@@ -76,6 +77,16 @@ public final class ManualStore implements LeaseStore {
     List<Proposal> waiting = List.copyOf(arrived);
     arrived.clear();
     waiting.forEach(Proposal::applyAndRespond);
+  }
+
+  /** Neither applies nor answers later proposals that may share an entry. */
+  void dropCombinedProposals() {
+    dropsCombined = true;
+  }
+
+  @Override
+  public CompletionStage<BatchReply> proposeCombined(Batch batch, int attempt, Duration maxDelay) {
+    return dropsCombined ? new CompletableFuture<>() : propose(batch, attempt);
   }
 
   /** Buffers events until {@link #deliverEvents}. */

@@ -50,6 +50,54 @@ final class RaftTimedLeaseTest {
   }
 
   @Test
+  void burstIsRetriedLaterThanASingleCall() {
+    fixture.store.holdProposals();
+    for (int i = 0; i < 100; i++) {
+      var unused = leases.timedLease("job" + i, "a").acquire(HOUR);
+    }
+
+    fixture.advance(ofSeconds(1));
+    assertThat(fixture.store.arrived()).hasSizeBetween(101, 120);
+
+    fixture.advance(ofSeconds(1));
+    assertThat(fixture.store.arrived()).hasSizeGreaterThanOrEqualTo(200);
+  }
+
+  @Test
+  void fewCallsSucceedWhileSharedEntriesGoToAFormerLeader() {
+    fixture.store.dropCombinedProposals();
+    CompletionStage<Boolean> first = lease.acquire(HOUR);
+    CompletionStage<Boolean> second = leases.timedLease("other", "a").acquire(HOUR);
+
+    fixture.advance(ofSeconds(2));
+
+    assertThat(first).isCompletedWithValue(true);
+    assertThat(second).isCompletedWithValue(true);
+  }
+
+  @Test
+  void atMostAThousandEmptySessionsWaitForTheirClose() {
+    acquire(HOUR);
+    fixture.store.holdProposals();
+    int closes = 0;
+    for (int i = 0; i < 1_010; i++) {
+      var unused = leases.timedLease(PRINTER, "b").acquire(HOUR);
+      for (fixture.advance(Duration.ZERO);
+          !fixture.store.arrived().isEmpty();
+          fixture.advance(Duration.ZERO)) {
+        ManualStore.Proposal next = fixture.store.next();
+        if (next.commands().contains(new Command.CloseSession())) {
+          closes++; // and never answered
+        } else {
+          next.applyAndRespond();
+        }
+      }
+    }
+
+    assertThat(closes).isEqualTo(10);
+  }
+
+  @Test
   void sessionEndsWithItsUnreleasedLease() {
     acquire(ofSeconds(10));
 

@@ -25,6 +25,8 @@ public final class TimedCalls {
   /** Limit on unfinished calls, including those that are still being retried after a timeout. */
   public static final int PENDING_MAX = 1_000;
 
+  private static final int BURST_MIN = 16;
+
   private final ClientRuntime runtime;
   private final ClientSettings config;
   private final Transport transport;
@@ -53,7 +55,11 @@ public final class TimedCalls {
   TimedSession newSession(Duration duration) {
     Duration timeout = config.requestTimeout();
     return new TimedSession(
-        runtime, transport, newIds.get(), duration.compareTo(timeout) > 0 ? duration : timeout);
+        runtime,
+        transport,
+        newIds.get(),
+        duration.compareTo(timeout) > 0 ? duration : timeout,
+        () -> pending.size() >= BURST_MIN);
   }
 
   /** Closes a session that certainly holds no lease, possibly later. Call on the strand. */

@@ -10,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,19 +20,24 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RetriedBatch<T> {
 
-  private static final Duration ATTEMPT_TIMEOUT = Duration.ofMillis(500);
+  static final Duration ATTEMPT_TIMEOUT = Duration.ofMillis(500);
   private static final long BACKOFF_MILLIS = 10;
   private static final int BACKOFF_DOUBLINGS = 5;
 
   private final ClientRuntime runtime;
   private final IntFunction<CompletionStage<T>> propose;
   private final BooleanSupplier wanted;
+  private final Supplier<Duration> attemptTimeout;
   private final CompletableFuture<Optional<T>> response = new CompletableFuture<>();
   private Timer.Cancellable retry = () -> {};
   private int attempts;
 
   private RetriedBatch(
-      ClientRuntime runtime, IntFunction<CompletionStage<T>> propose, BooleanSupplier wanted) {
+      ClientRuntime runtime,
+      IntFunction<CompletionStage<T>> propose,
+      BooleanSupplier wanted,
+      Supplier<Duration> attemptTimeout) {
+    this.attemptTimeout = attemptTimeout;
     this.runtime = runtime;
     this.propose = propose;
     this.wanted = wanted;
@@ -46,7 +52,15 @@ public final class RetriedBatch<T> {
    */
   public static <T> CompletableFuture<Optional<T>> send(
       ClientRuntime runtime, IntFunction<CompletionStage<T>> propose, BooleanSupplier wanted) {
-    RetriedBatch<T> batch = new RetriedBatch<>(runtime, propose, wanted);
+    return send(runtime, propose, wanted, () -> ATTEMPT_TIMEOUT);
+  }
+
+  static <T> CompletableFuture<Optional<T>> send(
+      ClientRuntime runtime,
+      IntFunction<CompletionStage<T>> propose,
+      BooleanSupplier wanted,
+      Supplier<Duration> attemptTimeout) {
+    RetriedBatch<T> batch = new RetriedBatch<>(runtime, propose, wanted, attemptTimeout);
     batch.attempt();
     return batch.response;
   }
@@ -57,7 +71,7 @@ public final class RetriedBatch<T> {
       return;
     }
     int attempt = attempts++;
-    retry = runtime.after(ATTEMPT_TIMEOUT, this::attempt);
+    retry = runtime.after(attemptTimeout.get(), this::attempt);
     var unused =
         completedFuture(attempt)
             .thenCompose(propose::apply)

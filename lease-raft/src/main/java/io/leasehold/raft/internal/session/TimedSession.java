@@ -30,19 +30,30 @@ public final class TimedSession {
    */
   private static final Duration TTL_MAX = Duration.ofMinutes(1);
 
+  /** A burst slows the store down, and early retries would double its work. */
+  private static final Duration BURST_ATTEMPT_TIMEOUT = Duration.ofMillis(1_500);
+
   private final ClientRuntime runtime;
   private final Transport transport;
   private final SessionId id;
   private final Duration ttl;
+  private final BooleanSupplier inBurst;
   private long sequence;
 
   /**
    * @param needed how long the session must outlive its last batch
+   * @param inBurst whether many calls of the client's timed leases are pending
    */
-  public TimedSession(ClientRuntime runtime, Transport transport, SessionId id, Duration needed) {
+  public TimedSession(
+      ClientRuntime runtime,
+      Transport transport,
+      SessionId id,
+      Duration needed,
+      BooleanSupplier inBurst) {
     this.runtime = runtime;
     this.transport = transport;
     this.id = id;
+    this.inBurst = inBurst;
     this.ttl = needed.compareTo(TTL_MAX) < 0 ? needed : TTL_MAX;
   }
 
@@ -78,15 +89,21 @@ public final class TimedSession {
     return RetriedBatch.send(
             runtime,
             attempt -> propose(batch, attempt),
-            () -> !runtime.isClosing() && wanted.getAsBoolean())
+            () -> !runtime.isClosing() && wanted.getAsBoolean(),
+            () -> inBurst.getAsBoolean() ? BURST_ATTEMPT_TIMEOUT : RetriedBatch.ATTEMPT_TIMEOUT)
         .thenApply(reply -> reply.orElseThrow(TimedSession::unconfirmed));
   }
 
   private CompletionStage<BatchReply> propose(Batch batch, int attempt) {
-    return transport.pauseNanos() > 0 && batch.commands().stream().anyMatch(TimedSession::addsUsage)
-        ? CompletableFuture.failedFuture(
-            new ProposeException("the member is overloaded", true, null))
-        : transport.proposeCombined(batch, attempt);
+    if (transport.pauseNanos() > 0 && batch.commands().stream().anyMatch(TimedSession::addsUsage)) {
+      return CompletableFuture.failedFuture(
+          new ProposeException("the member is overloaded", true, null));
+    }
+    // A shared entry goes only to the known leader, which is outdated on a blocked member. A retry
+    // in its own entry also tries the other members, but those of a burst would flood the log.
+    return attempt == 0 || inBurst.getAsBoolean()
+        ? transport.proposeCombined(batch, attempt)
+        : transport.propose(batch, attempt);
   }
 
   private static boolean addsUsage(Command command) {
