@@ -204,8 +204,8 @@ public final class Singleton implements AutoCloseable {
    * can lead.
    *
    * @param cooldown how long to stop competing; does not shorten a longer cooldown in progress
-   * @return completes when the task has stopped and the lease is no longer held locally. An
-   *     unconfirmed release is retried in the background
+   * @return completes when the task has stopped and the lease is no longer held locally, unless
+   *     another singleton shares its grant. An unconfirmed release is retried in the background
    * @throws IllegalArgumentException if the cooldown is null or negative
    */
   public CompletionStage<Void> stepDown(Duration cooldown) {
@@ -233,7 +233,8 @@ public final class Singleton implements AutoCloseable {
    * Like {@link #shutdown()}, but {@link #start()} can follow. A cooldown does not carry over to
    * the next start.
    *
-   * @return completes when the task has stopped and the lease is released
+   * @return completes when the task has stopped and the lease is released, or left to another
+   *     singleton that shares its grant
    * @since release 4
    */
   public CompletionStage<Void> stop() {

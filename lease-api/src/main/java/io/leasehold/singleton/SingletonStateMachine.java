@@ -257,6 +257,7 @@ final class SingletonStateMachine {
     rest = Duration.ZERO;
     enter(State.COMPETING);
     long attempt = ++attempts;
+    registration.acquiring();
     lease
         .acquire(QUEUE_WAIT)
         .whenComplete(
@@ -305,12 +306,7 @@ final class SingletonStateMachine {
     TaskRun begun = new TaskRun(lease, token, null);
     long attempt = attempts;
     if (!registration.retain(
-        begun, () -> events.execute(() -> onAcquireResult(attempt, true, null)))) {
-      return;
-    }
-    if (!begun.isHeld()) {
-      // Another singleton may have released the grant just before it was retained.
-      compete();
+        begun, () -> events.execute(() -> onAcquireResult(attempt, false, null)))) {
       return;
     }
     begun.onStop(() -> events.execute(() -> ended(begun)));

@@ -48,6 +48,7 @@ final class StartedSingletons {
     final boolean isFirstDuplicate;
     private final Group group;
     private boolean stopping;
+    private long releasesBeforeAcquire;
 
     private Registration(Group group, boolean isFirstDuplicate) {
       this.group = group;
@@ -64,21 +65,34 @@ final class StartedSingletons {
       }
     }
 
+    /** Call before each acquire. */
+    void acquiring() {
+      synchronized (GROUPS) {
+        releasesBeforeAcquire = group.releases;
+      }
+    }
+
     /**
      * Keeps the other singletons from releasing the run's grant, until this one calls {@link
      * #release}.
      *
-     * @return false if one of them is in that method, and will run {@code retry} afterwards
+     * @param acquireAgain runs once a new acquire would be ordered behind their releases
+     * @return false if one of them has called that method since the acquire. The provider may still
+     *     have that release queued, and it would end this grant
      */
-    boolean retain(TaskRun run, Runnable retry) {
+    boolean retain(TaskRun run, Runnable acquireAgain) {
       synchronized (GROUPS) {
         if (group.releasing > 0) {
-          group.retries.put(this, retry);
+          group.retries.put(this, acquireAgain);
           return false;
         }
-        group.runs.put(this, run);
-        return true;
+        if (group.releases == releasesBeforeAcquire) {
+          group.runs.put(this, run);
+          return true;
+        }
       }
+      acquireAgain.run();
+      return false;
     }
 
     /** Releases the lease, or leaves that to another singleton that retains the current grant. */
@@ -98,6 +112,7 @@ final class StartedSingletons {
         List<Runnable> due;
         synchronized (GROUPS) {
           group.releasing--;
+          group.releases++;
           due = List.copyOf(group.retries.values());
           group.retries.clear();
         }
@@ -114,6 +129,7 @@ final class StartedSingletons {
     private final Map<Registration, TaskRun> runs = new HashMap<>();
     private final Map<Registration, Runnable> retries = new LinkedHashMap<>();
     private int releasing;
+    private long releases;
     private int started;
     private boolean reported;
 

@@ -9,9 +9,15 @@ import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** Singletons of one provider, name and owner never release the grant under each other's tasks. */
@@ -23,6 +29,9 @@ final class SharedGrantTest extends JobTestBase {
   private final Map<String, Runnable> before = new HashMap<>();
 
   private boolean acquireHangs;
+
+  /** While set, acquires and releases wait here, as on a busy strand. */
+  private @Nullable List<Callable<?>> queuedCalls;
 
   @Test
   void replacementKeepsTheGrantWhenTheOldTickEndsInItsGrace() {
@@ -99,6 +108,25 @@ final class SharedGrantTest extends JobTestBase {
     assertHeldUntilTheEndOf(job.last());
   }
 
+  @Test
+  void taskDoesNotStartOnAGrantThatAQueuedReleaseWillEnd() throws Exception {
+    LeaseProvider provider = intercepted();
+    List<Callable<?>> calls = new ArrayList<>();
+    queuedCalls = calls;
+    start(builderOn(provider));
+    var unused = start(builderOn(provider)).shutdown();
+
+    while (!calls.isEmpty()) {
+      var unusedStage = calls.remove(0).call();
+      time.runDue();
+    }
+    queuedCalls = null;
+    queueOtherNode();
+
+    assertThat(job.started()).isEqualTo(1);
+    assertHeldUntilTheEndOf(job.last());
+  }
+
   private void queueOtherNode() {
     builder("b").startAsync(otherNode);
     time.runDue();
@@ -133,6 +161,14 @@ final class SharedGrantTest extends JobTestBase {
           }
           if (acquireHangs && method.getName().equals("acquire")) {
             return new CompletableFuture<Boolean>();
+          }
+          if (queuedCalls != null && Set.of("acquire", "release").contains(method.getName())) {
+            CompletableFuture<Object> queued = new CompletableFuture<>();
+            queuedCalls.add(
+                () ->
+                    ((CompletionStage<?>) method.invoke(target, arguments))
+                        .thenAccept(queued::complete));
+            return queued;
           }
           Object result = method.invoke(target, arguments);
           return result instanceof Lease lease ? intercept(Lease.class, lease) : result;
