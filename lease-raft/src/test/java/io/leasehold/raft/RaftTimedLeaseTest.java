@@ -64,6 +64,18 @@ final class RaftTimedLeaseTest {
   }
 
   @Test
+  void burstOfShortLeasesIsRetriedInTime() {
+    fixture.store.holdProposals();
+    for (int i = 0; i < 100; i++) {
+      var unused = leases.timedLease("job" + i, "a").acquire(ofSeconds(1));
+    }
+
+    fixture.advance(Duration.ofMillis(600));
+
+    assertThat(fixture.store.arrived()).hasSizeGreaterThanOrEqualTo(200);
+  }
+
+  @Test
   void fewCallsSucceedWhileSharedEntriesGoToAFormerLeader() {
     fixture.store.dropCombinedProposals();
     CompletionStage<Boolean> first = lease.acquire(HOUR);

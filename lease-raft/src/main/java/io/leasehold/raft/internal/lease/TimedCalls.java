@@ -10,6 +10,7 @@ import io.leasehold.store.core.SessionId;
 import io.leasehold.time.DurationText;
 import io.leasehold.time.Timer;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -53,13 +54,9 @@ public final class TimedCalls {
    * longer. Sessions count against limits, so they must not last longer than needed.
    */
   TimedSession newSession(Duration duration) {
-    Duration timeout = config.requestTimeout();
-    return new TimedSession(
-        runtime,
-        transport,
-        newIds.get(),
-        duration.compareTo(timeout) > 0 ? duration : timeout,
-        () -> pending.size() >= BURST_MIN);
+    List<Duration> limits = List.of(duration, config.requestTimeout());
+    var load = new TimedSession.Load(() -> pending.size() >= BURST_MIN, Collections.min(limits));
+    return new TimedSession(runtime, transport, newIds.get(), Collections.max(limits), load);
   }
 
   /** Closes a session that certainly holds no lease, possibly later. Call on the strand. */

@@ -30,30 +30,40 @@ public final class TimedSession {
    */
   private static final Duration TTL_MAX = Duration.ofMinutes(1);
 
-  /** A burst slows the store down, and early retries would double its work. */
-  private static final Duration BURST_ATTEMPT_TIMEOUT = Duration.ofMillis(1_500);
-
   private final ClientRuntime runtime;
   private final Transport transport;
   private final SessionId id;
   private final Duration ttl;
-  private final BooleanSupplier inBurst;
+  private final Load load;
   private long sequence;
 
   /**
-   * @param needed how long the session must outlive its last batch
+   * Decides how soon a batch is retried.
+   *
    * @param inBurst whether many calls of the client's timed leases are pending
+   * @param budget the time after which a response is too late for its caller
+   */
+  public record Load(BooleanSupplier inBurst, Duration budget) {
+
+    /** A burst slows the store down, and early retries would double its work. */
+    private static final Duration BURST_TIMEOUT = Duration.ofMillis(1_500);
+
+    Duration attemptTimeout() {
+      return inBurst.getAsBoolean() && budget.compareTo(BURST_TIMEOUT.multipliedBy(3)) >= 0
+          ? BURST_TIMEOUT
+          : RetriedBatch.ATTEMPT_TIMEOUT;
+    }
+  }
+
+  /**
+   * @param needed how long the session must outlive its last batch
    */
   public TimedSession(
-      ClientRuntime runtime,
-      Transport transport,
-      SessionId id,
-      Duration needed,
-      BooleanSupplier inBurst) {
+      ClientRuntime runtime, Transport transport, SessionId id, Duration needed, Load load) {
     this.runtime = runtime;
     this.transport = transport;
     this.id = id;
-    this.inBurst = inBurst;
+    this.load = load;
     this.ttl = needed.compareTo(TTL_MAX) < 0 ? needed : TTL_MAX;
   }
 
@@ -90,7 +100,7 @@ public final class TimedSession {
             runtime,
             attempt -> propose(batch, attempt),
             () -> !runtime.isClosing() && wanted.getAsBoolean(),
-            () -> inBurst.getAsBoolean() ? BURST_ATTEMPT_TIMEOUT : RetriedBatch.ATTEMPT_TIMEOUT)
+            load::attemptTimeout)
         .thenApply(reply -> reply.orElseThrow(TimedSession::unconfirmed));
   }
 
@@ -101,7 +111,7 @@ public final class TimedSession {
     }
     // A shared entry goes only to the known leader, which is outdated on a blocked member. A retry
     // in its own entry also tries the other members, but those of a burst would flood the log.
-    return attempt == 0 || inBurst.getAsBoolean()
+    return attempt == 0 || load.inBurst().getAsBoolean()
         ? transport.proposeCombined(batch, attempt)
         : transport.propose(batch, attempt);
   }
