@@ -3,6 +3,7 @@ package io.leasehold.harness.cli;
 import static java.util.Objects.requireNonNull;
 
 import io.leasehold.harness.client.NodeCallException;
+import io.leasehold.harness.node.Journal;
 import io.leasehold.store.logging.QueuedLogger;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -131,9 +132,7 @@ public final class LeaseholdCommand implements Callable<Integer> {
   private static int usageError(CommandLine.ParameterException e, String[] args) {
     CommandLine commandLine = e.getCommandLine();
     String name = commandLine.getCommandSpec().qualifiedName();
-    PrintWriter err = commandLine.getErr();
-    err.println(name + ": " + oneLine(reason(e)) + " (see " + name + " --help)");
-    err.flush();
+    printError(commandLine, name + ": " + oneLine(reason(e)) + " (see " + name + " --help)");
     return CommandLine.ExitCode.USAGE;
   }
 
@@ -162,9 +161,14 @@ public final class LeaseholdCommand implements Callable<Integer> {
     String message = e.getMessage() == null ? e.toString() : e.getMessage();
     // Replace the Java parameter name at the start of the library's message with "the ID".
     message = message.replaceFirst("^\\w+ (must be one of the members)", "the ID $1");
-    commandLine.getErr().println(name + ": " + oneLine(message));
-    commandLine.getErr().flush();
+    printError(commandLine, name + ": " + oneLine(message));
     return CommandLine.ExitCode.SOFTWARE;
+  }
+
+  private static void printError(CommandLine commandLine, String line) {
+    PrintWriter err = commandLine.getErr();
+    err.println(Journal.ofStderr().error(line));
+    err.flush();
   }
 
   private static String oneLine(String text) {

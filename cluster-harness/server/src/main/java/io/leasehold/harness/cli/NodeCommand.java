@@ -2,6 +2,7 @@ package io.leasehold.harness.cli;
 
 import io.leasehold.harness.HostPort;
 import io.leasehold.harness.node.HttpProtection;
+import io.leasehold.harness.node.Journal;
 import io.leasehold.harness.node.NodeMain;
 import io.leasehold.harness.node.NodeSettings;
 import io.leasehold.harness.node.ProcessSettings;
@@ -170,7 +171,7 @@ final class NodeCommand implements Callable<Integer> {
   }
 
   private void warn(String message) {
-    spec.commandLine().getErr().println("warning: " + message);
+    spec.commandLine().getErr().println(Journal.ofStderr().warning("warning: " + message));
     spec.commandLine().getErr().flush();
   }
 

@@ -5,6 +5,7 @@ import io.leasehold.harness.http.HttpAccess;
 import io.leasehold.harness.http.NodeHttp;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 
 /** The running member or remote client behind a node's HTTP API. Thread-safe. */
 interface Backend extends AutoCloseable {
@@ -19,6 +20,9 @@ interface Backend extends AutoCloseable {
 
   /** Returns the leader's id, if this node is a serving member that knows one. */
   Optional<String> leaderIfServing();
+
+  /** Completes with whether the readiness probe passes. */
+  CompletionStage<Boolean> serves();
 
   /** Returns why only a restart helps, if so. A client never needs one. */
   default Optional<String> restartReason() {

@@ -66,6 +66,11 @@ final class LocalMember implements Backend, MemberControl {
   }
 
   @Override
+  public CompletionStage<Boolean> serves() {
+    return leases.health().thenApply(NodeHealth::serves);
+  }
+
+  @Override
   public void close() {
     leases.close();
   }

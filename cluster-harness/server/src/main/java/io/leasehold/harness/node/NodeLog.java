@@ -2,9 +2,12 @@ package io.leasehold.harness.node;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.LoggerContext;
-import ch.qos.logback.classic.encoder.PatternLayoutEncoder;
+import ch.qos.logback.classic.PatternLayout;
 import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.classic.util.LevelToSyslogSeverity;
 import ch.qos.logback.core.ConsoleAppender;
+import ch.qos.logback.core.encoder.Encoder;
+import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
 import ch.qos.logback.core.rolling.FixedWindowRollingPolicy;
 import ch.qos.logback.core.rolling.RollingFileAppender;
 import ch.qos.logback.core.rolling.SizeBasedTriggeringPolicy;
@@ -76,7 +79,7 @@ public final class NodeLog {
     RollingFileAppender<ILoggingEvent> rolling = new RollingFileAppender<>();
     rolling.setContext(context);
     rolling.setFile(file.toString());
-    rolling.setEncoder(encoder(context));
+    rolling.setEncoder(encoder(context, new PatternLayout()));
 
     FixedWindowRollingPolicy window = new FixedWindowRollingPolicy();
     window.setContext(context);
@@ -108,7 +111,7 @@ public final class NodeLog {
     ConsoleAppender<ILoggingEvent> console = new ConsoleAppender<>();
     console.setContext(context);
     console.setTarget("System.err");
-    console.setEncoder(encoder(context));
+    console.setEncoder(consoleEncoder(context, Journal.ofStderr()));
     console.start();
     context.getLogger(Logger.ROOT_LOGGER_NAME).addAppender(QueuedAppender.before(console));
   }
@@ -139,10 +142,25 @@ public final class NodeLog {
     SLF4JBridgeHandler.install();
   }
 
-  private static PatternLayoutEncoder encoder(LoggerContext context) {
-    PatternLayoutEncoder encoder = new PatternLayoutEncoder();
+  static Encoder<ILoggingEvent> consoleEncoder(LoggerContext context, Journal journal) {
+    return encoder(
+        context,
+        new PatternLayout() {
+          @Override
+          public String doLayout(ILoggingEvent event) {
+            return journal.withPriority(
+                LevelToSyslogSeverity.convert(event), super.doLayout(event));
+          }
+        });
+  }
+
+  private static Encoder<ILoggingEvent> encoder(LoggerContext context, PatternLayout layout) {
+    layout.setContext(context);
+    layout.setPattern(PATTERN);
+    layout.start();
+    LayoutWrappingEncoder<ILoggingEvent> encoder = new LayoutWrappingEncoder<>();
     encoder.setContext(context);
-    encoder.setPattern(PATTERN);
+    encoder.setLayout(layout);
     encoder.setCharset(StandardCharsets.UTF_8);
     encoder.start();
     return encoder;

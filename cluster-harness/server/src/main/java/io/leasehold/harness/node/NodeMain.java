@@ -68,10 +68,10 @@ public final class NodeMain {
       PrintWriter err) {
     String id = process.id();
     if (!startLogging(process)) {
-      err.printf(
-          "Node %s cannot start: %s is in use by another process; stop that process,"
-              + " or choose another --dir%n",
-          id, process.directory());
+      String message =
+          "Node %s cannot start: %s is in use by another process; stop that process, or choose another --dir"
+              .formatted(id, process.directory());
+      err.println(Journal.ofStderr().error(message));
       err.flush();
       return 1;
     }
@@ -93,7 +93,7 @@ public final class NodeMain {
       }
       started.completeExceptionally(e);
       LogQueue.SHARED.flush();
-      err.println(startFailure(id, e));
+      err.println(Journal.ofStderr().error(startFailure(id, e)));
       err.flush();
       return e instanceof IllegalArgumentException ? 2 : 1;
     }
@@ -103,6 +103,7 @@ public final class NodeMain {
     waitsFor.ifPresent(reason -> out.println(id + " waits: " + reason));
     out.flush();
     LOG.info("node {} is ready at {}", id, node.http());
+    ReadyFile.createIfRequested(node.backend());
     try {
       if (waitsFor.isPresent()) {
         String leader = awaitServing(node, exitOnFailure);

@@ -3,11 +3,13 @@ package io.leasehold.harness.node;
 import io.leasehold.harness.HostPort;
 import io.leasehold.harness.http.HttpAccess;
 import io.leasehold.harness.http.NodeHttp;
+import io.leasehold.raft.ClientHealth;
 import io.leasehold.raft.RemoteLeases;
 import io.leasehold.raft.RemoteLeasesConfig;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 
 /** A node without a replica. It connects in the background, as its readiness probe shows. */
 final class RemoteClient implements Backend {
@@ -38,6 +40,11 @@ final class RemoteClient implements Backend {
   @Override
   public Optional<String> leaderIfServing() {
     return Optional.empty();
+  }
+
+  @Override
+  public CompletionStage<Boolean> serves() {
+    return leases.health().thenApply(ClientHealth::serves);
   }
 
   @Override
