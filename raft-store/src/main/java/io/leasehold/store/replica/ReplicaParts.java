@@ -384,6 +384,7 @@ final class ReplicaParts {
             List.of(
                 () -> pauses.tick(leasesInUse()),
                 () -> tls.ifPresent(MemberTls::tick),
+                LoopbackWarning.of(config, ticker)::tick,
                 proposals::tick,
                 expiry::tick),
             List.of(
