@@ -129,7 +129,8 @@ public final class RemoteLeases implements LeaseProvider {
   /**
    * Returns a problem that needs attention even if this client serves: its certificate, an
    * intermediate or the CA is invalid, or has at most a quarter of its lifetime and at most seven
-   * days left; or the members deny one of its watches. Does no I/O.
+   * days left; its changed TLS files keep failing to load; or the members deny one of its watches.
+   * Does no I/O.
    *
    * @since release 3
    */
@@ -255,7 +256,7 @@ public final class RemoteLeases implements LeaseProvider {
           () -> transport.status().responsive(),
           transport::connections,
           () -> tls.map(ClientTls::timeToExpiry),
-          () -> tls.flatMap(ClientTls::warning).isPresent(),
+          () -> tls.flatMap(ClientTls::expiryWarning).isPresent(),
           metersByLease);
     }
   }

@@ -7,6 +7,7 @@ import io.leasehold.store.tls.DailyWarning;
 import io.leasehold.store.tls.FileWatch;
 import io.leasehold.store.tls.MemberTls;
 import io.leasehold.store.tls.PemFiles;
+import io.leasehold.store.tls.ReloadFailure;
 import io.leasehold.store.tls.Validity;
 import io.leasehold.text.Quoted;
 import io.leasehold.time.Ticker;
@@ -43,6 +44,7 @@ public final class HttpsCertificate implements AutoCloseable {
   private final FileWatch watch;
   private final DailyWarning expiryLog = new DailyWarning();
   private final DailyWarning reloadLog = new DailyWarning();
+  private final ReloadFailure reloadFailure = new ReloadFailure("HTTPS");
   private volatile Loaded loaded;
   private volatile OptionalLong reloadFailedNanos = OptionalLong.empty();
 
@@ -84,13 +86,13 @@ public final class HttpsCertificate implements AutoCloseable {
     return loaded.context();
   }
 
-  /** Returns a warning about stalled reloading or an expiring certificate. Does no I/O. */
+  /** Returns a warning about reloading or an expiring certificate. Does no I/O. */
   public Optional<String> warning() {
     return watch.isStalled()
         ? Optional.of(
             "reading the HTTPS files (%s, %s) is stalled, so renewed files are not loaded: check their file system"
                 .formatted(files.key(), files.certificates()))
-        : loaded.validity().warning(wallClock.instant());
+        : reloadFailure.warningWith(loaded.validity().warning(wallClock.instant()));
   }
 
   private void reload() {
@@ -104,6 +106,7 @@ public final class HttpsCertificate implements AutoCloseable {
       failure = Optional.of(Quoted.line(String.valueOf(e.getMessage())));
       reloadFailedNanos = OptionalLong.of(ticker.nanos());
     }
+    reloadFailure.record(failure, wallClock.instant());
     reloadLog
         .due(failure, wallClock.instant())
         .ifPresent(

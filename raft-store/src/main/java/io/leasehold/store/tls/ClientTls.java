@@ -37,6 +37,7 @@ public final class ClientTls {
   private final InstantSource wallClock;
   private final DailyWarning expiryLog = new DailyWarning();
   private final DailyWarning reloadLog = new DailyWarning();
+  private final ReloadFailure reloadFailure = new ReloadFailure("TLS");
   private volatile Loaded loaded;
 
   private record Loaded(
@@ -78,6 +79,7 @@ public final class ClientTls {
         FileWatch.stamps(MemberTls.watched(files)).equals(loaded.stamps())
             ? Optional.empty()
             : reload();
+    reloadFailure.record(failure.map(Quoted::line), wallClock.instant());
     reloadLog
         .due(failure, wallClock.instant())
         .ifPresent(
@@ -86,7 +88,7 @@ public final class ClientTls {
                     "Client {} cannot reload its TLS files and keeps the previous ones: {}",
                     name,
                     Quoted.line(text)));
-    Optional<String> warning = warning();
+    Optional<String> warning = expiryWarning();
     expiryLog
         .due(warning, wallClock.instant())
         .ifPresent(text -> LOG.warn("Client {}: {}", name, text));
@@ -127,8 +129,13 @@ public final class ClientTls {
     return loaded.validity().problem(wallClock.instant());
   }
 
-  /** Returns a warning about an expiring or invalid certificate or CA. Does no I/O. */
+  /** Returns a warning about reloads that keep failing, or about expiry. Does no I/O. */
   public Optional<String> warning() {
+    return reloadFailure.warningWith(expiryWarning());
+  }
+
+  /** Returns a warning about an expiring or invalid certificate or CA. Does no I/O. */
+  public Optional<String> expiryWarning() {
     return loaded.validity().warning(wallClock.instant());
   }
 

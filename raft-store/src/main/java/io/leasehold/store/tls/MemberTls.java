@@ -50,6 +50,7 @@ public final class MemberTls implements AutoCloseable {
   private final FileWatch watch;
   private final DailyWarning expiryLog = new DailyWarning();
   private final DailyWarning reloadLog = new DailyWarning();
+  private final ReloadFailure reloadFailure = new ReloadFailure("TLS");
   private final ExpiringClients clients;
   private volatile X509TrustManager authorities;
   private volatile Validity validity;
@@ -134,6 +135,7 @@ public final class MemberTls implements AutoCloseable {
       failure = Optional.of(Quoted.line(String.valueOf(e.getMessage())));
       reloadFailedNanos = OptionalLong.of(ticker.nanos());
     }
+    reloadFailure.record(failure, wallClock.instant());
     reloadLog
         .due(failure, wallClock.instant())
         .ifPresent(
@@ -144,8 +146,12 @@ public final class MemberTls implements AutoCloseable {
                     text));
   }
 
-  /** Returns a warning about stalled reloading or an expiring certificate or CA. Does no I/O. */
+  /** Returns a warning about reloading, or an expiring certificate or CA. Does no I/O. */
   public Optional<String> warning() {
+    return reloadFailure.warningWith(stallOrExpiry());
+  }
+
+  private Optional<String> stallOrExpiry() {
     if (watch.isStalled()) {
       return Optional.of(
           "reading the TLS files (%s, %s, %s) is stalled, so renewed files are not loaded: check their file system"
@@ -167,7 +173,9 @@ public final class MemberTls implements AutoCloseable {
   /** Logs the warnings that are due, and has a failed reload retried. Reads no file. */
   public void tick() {
     Instant now = wallClock.instant();
-    expiryLog.due(warning(), now).ifPresent(text -> LOG.warn("node {}: {}", config.nodeId(), text));
+    expiryLog
+        .due(stallOrExpiry(), now)
+        .ifPresent(text -> LOG.warn("node {}: {}", config.nodeId(), text));
     clients.tick(now);
     OptionalLong failed = reloadFailedNanos;
     if (failed.isPresent() && ticker.nanos() - failed.getAsLong() >= RELOAD_RETRY_NANOS) {

@@ -10,6 +10,7 @@ import io.leasehold.store.Member;
 import io.leasehold.store.StoreConfig;
 import io.leasehold.store.TestCertificates;
 import io.leasehold.store.TlsFiles;
+import io.leasehold.store.guard.HttpsCertificate;
 import io.leasehold.store.guard.RefusalLog;
 import io.leasehold.testing.RecordedLog;
 import io.leasehold.time.VirtualTime;
@@ -175,6 +176,65 @@ final class CertificateExpiryTest {
       install(renewed);
       await().until(() -> member.warning().isEmpty());
       assertThat(member.timeToExpiry()).isGreaterThan(Duration.ofDays(90));
+    }
+  }
+
+  @Test
+  void clientWarnsOnlyWhileReloadsKeepFailing() throws IOException {
+    TlsFiles files = install(renewed);
+    ClientTls client = new ClientTls("expiry-test", "test", files, wallClock);
+
+    for (int renewal = 0; renewal < 2; renewal++) {
+      Files.delete(files.key());
+      assertThat(warningAfter(Duration.ofMinutes(1), client)).isEmpty();
+      assertThat(warningAfter(Duration.ofSeconds(29), client)).isEmpty();
+      assertThat(warningAfter(Duration.ofSeconds(1), client).orElseThrow())
+          .contains("cannot be reloaded", "there is no file " + files.key());
+      assertThat(client.expiryWarning()).isEmpty();
+
+      install(renewed);
+      assertThat(warningAfter(Duration.ofSeconds(5), client)).isEmpty();
+    }
+  }
+
+  @Test
+  void failingReloadsDoNotHideAnExpiry() throws IOException {
+    TlsFiles files = install(tenDays);
+    ClientTls client = new ClientTls("expiry-test", "test", files, wallClock);
+    Files.delete(files.key());
+
+    assertThat(warningAfter(DAY, client)).isEmpty();
+    assertThat(warningAfter(WEEK, client).orElseThrow())
+        .contains("cannot be reloaded", "is valid until");
+  }
+
+  private Optional<String> warningAfter(Duration wait, ClientTls client) {
+    now = now.plus(wait);
+    var unused = client.refresh();
+    return client.warning();
+  }
+
+  @Test
+  void memberAndHttpsPortWarnOnlyWhileReloadsKeepFailing() throws IOException {
+    TlsFiles files = install(renewed);
+    try (RecordedLog httpsLog = RecordedLog.of(HttpsCertificate.class.getName());
+        MemberTls member = member(files);
+        HttpsCertificate https = new HttpsCertificate(files, time, wallClock)) {
+      Files.delete(files.key());
+      member.start();
+      https.start();
+      await().until(() -> !warnings().isEmpty() && !httpsLog.warningsWith("reload").isEmpty());
+      assertThat(List.of(member.warning(), https.warning())).allMatch(Optional::isEmpty);
+
+      now = now.plusSeconds(30);
+      time.advance(Duration.ofSeconds(5));
+      member.tick();
+      await().until(() -> member.warning().isPresent() && https.warning().isPresent());
+      assertThat(member.warning().orElseThrow()).contains("TLS files cannot be reloaded");
+      assertThat(https.warning().orElseThrow()).contains("HTTPS files cannot be reloaded");
+
+      install(renewed);
+      await().until(() -> member.warning().isEmpty() && https.warning().isEmpty());
     }
   }
 
