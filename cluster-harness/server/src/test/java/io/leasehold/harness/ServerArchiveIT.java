@@ -78,6 +78,7 @@ final class ServerArchiveIT {
               List.of(
                   "env",
                   "JAVA_HOME=" + System.getProperty("java.home"),
+                  "READY_FILE_LEASEHOLD=" + home.resolve(id + ".ready"),
                   "JAVA_OPTS_LEASEHOLD=-XX:TieredStopAtLevel=1"));
       for (String word : command.replace("--http 8080", "--http " + http).split(" ", -1)) {
         words.add(
@@ -95,6 +96,8 @@ final class ServerArchiveIT {
 
     for (int i = 0; i < started.size(); i++) {
       started.get(i).awaitReady(NodeClient.of(addresses.get(i))::isHealthy);
+      Path ready = home.resolve("n" + (i + 1) + ".ready");
+      started.get(i).awaitReady(() -> Files.exists(ready));
     }
     assertThat(Files.getAttribute(home.resolve("n1/store"), "unix:uid")).isNotEqualTo(0);
   }
