@@ -6,6 +6,7 @@ import io.leasehold.harness.wire.HealthView;
 import io.leasehold.raft.ClientHealth;
 import io.leasehold.raft.MemberHolds;
 import io.leasehold.raft.NodeHealth;
+import io.leasehold.raft.RemoteLeases;
 import io.leasehold.store.admin.AuditLog;
 import io.leasehold.store.admission.Accounts;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
@@ -14,6 +15,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** A node's HTTP API. Thread-safe. */
 public final class NodeHttp implements AutoCloseable {
@@ -81,7 +83,10 @@ public final class NodeHttp implements AutoCloseable {
       MemberControl member,
       PrometheusMeterRegistry registry) {
     Supplier<CompletionStage<HealthView>> check =
-        () -> member.health().thenApply(result -> withWarnings(HealthView.of(result), access));
+        () ->
+            member
+                .health()
+                .thenApply(result -> withWarnings(HealthView.of(result), access.fileWarnings()));
     return new NodeHttp(node, leases, Optional.of(member), check, registry).listen(at, access);
   }
 
@@ -97,8 +102,23 @@ public final class NodeHttp implements AutoCloseable {
       LeaseProvider leases,
       Supplier<CompletionStage<ClientHealth>> health,
       PrometheusMeterRegistry registry) {
+    Supplier<Optional<String>> warning =
+        leases instanceof RemoteLeases client ? client::warning : Optional::empty;
+    return startClient(at, access, node, leases, health, warning, registry);
+  }
+
+  static NodeHttp startClient(
+      HostPort at,
+      HttpAccess access,
+      String node,
+      LeaseProvider leases,
+      Supplier<CompletionStage<ClientHealth>> health,
+      Supplier<Optional<String>> warning,
+      PrometheusMeterRegistry registry) {
+    Supplier<Stream<String>> warnings =
+        () -> Stream.concat(warning.get().stream(), access.fileWarnings());
     Supplier<CompletionStage<HealthView>> check =
-        () -> health.get().thenApply(result -> withWarnings(view(node, result), access));
+        () -> health.get().thenApply(result -> withWarnings(view(node, result), warnings.get()));
     return new NodeHttp(node, leases, Optional.empty(), check, registry).listen(at, access);
   }
 
@@ -121,11 +141,11 @@ public final class NodeHttp implements AutoCloseable {
   }
 
   /**
-   * Adds the warnings about the certificate and the tokens to the health. Probes do not verify
+   * Adds warnings, such as those about certificates and tokens, to the health. Probes do not verify
    * certificates, so they would not otherwise reveal an expiry.
    */
-  private static HealthView withWarnings(HealthView health, HttpAccess access) {
-    Optional<String> warning = access.fileWarnings().reduce((first, next) -> first + "; " + next);
+  private static HealthView withWarnings(HealthView health, Stream<String> warnings) {
+    Optional<String> warning = warnings.reduce((first, next) -> first + "; " + next);
     if (warning.isEmpty() || !health.healthy()) {
       return health;
     }
