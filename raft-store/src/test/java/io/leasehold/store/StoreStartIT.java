@@ -180,7 +180,8 @@ final class StoreStartIT {
 
     assertThatThrownBy(() -> StoreNode.start(at("c", "n1", root.resolve("file/under"))))
         .isInstanceOf(StoreStartException.class)
-        .hasMessageContaining("cannot be written");
+        .hasMessageContaining("cannot be written")
+        .hasMessageContaining("ReadWritePaths=");
   }
 
   @Test

@@ -62,6 +62,9 @@ public final class DataDirectory implements AutoCloseable {
 
   private static final String SNAPSHOTS = RaftStorageDirectory.STATE_MACHINE_DIR_NAME;
 
+  private static final String MAKE_WRITABLE =
+      "configure a writable directory for this node; under systemd, create it and add it to the unit's ReadWritePaths=";
+
   /** Entries that operating systems create on a new volume. */
   private static final Set<String> SYSTEM_ENTRIES =
       Set.of("lost+found", "System Volume Information", "$RECYCLE.BIN", "desktop.ini", "Thumbs.db");
@@ -100,8 +103,8 @@ public final class DataDirectory implements AutoCloseable {
       directory.lock();
     } catch (IOException e) {
       throw directory.cannotOpen(
-          "data directory %s cannot be written (%s): configure a writable directory for this node"
-              .formatted(root, reason(e)),
+          "data directory %s cannot be written (%s): %s"
+              .formatted(root, reason(e), WrongOwner.remedy(e).orElse(MAKE_WRITABLE)),
           e);
     }
     try {
@@ -110,8 +113,9 @@ public final class DataDirectory implements AutoCloseable {
     } catch (IOException e) {
       directory.close();
       throw directory.cannotOpen(
-          "data directory %s cannot be read or written (%s): check its disk and permissions"
-              .formatted(root, reason(e)),
+          "data directory %s cannot be read or written (%s): %s"
+              .formatted(
+                  root, reason(e), WrongOwner.remedy(e).orElse("check its disk and permissions")),
           e);
     } catch (RuntimeException e) {
       directory.close();

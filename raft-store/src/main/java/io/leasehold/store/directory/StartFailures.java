@@ -101,7 +101,8 @@ public final class StartFailures {
               "cannot read its Raft state in %s (%s): %s"
                   .formatted(root, cause.getMessage(), Remedies.LOST_STATE);
           case OTHER_IO, UNKNOWN ->
-              "cannot start with data directory %s: %s".formatted(root, cause);
+              "cannot start with data directory %s: %s".formatted(root, cause)
+                  + WrongOwner.remedy(cause).map(remedy -> ": " + remedy).orElse("");
         };
     return new StoreStartException("node " + config.nodeId() + " " + problem, failure);
   }

@@ -59,9 +59,7 @@ final class SnapshotStatusCommand implements Callable<Integer> {
 
   private Summary verify() {
     try (ScratchDirectory scratch = new ScratchDirectory()) {
-      BackupFile.Verified backup =
-          new BackupFile(file)
-              .verify(scratch.createIn(Path.of(System.getProperty("java.io.tmpdir"))));
+      BackupFile.Verified backup = new BackupFile(file).verify(createTemporary(scratch));
       return new Summary(
           backup.contents().cluster(),
           backup.contents().savedAt().toString(),
@@ -73,6 +71,16 @@ final class SnapshotStatusCommand implements Callable<Integer> {
     } catch (IOException e) {
       throw new CommandFailedException(
           "%s cannot be verified (%s); fix the cause, or use another backup"
+              .formatted(file, Quoted.line(String.valueOf(e.getMessage()))));
+    }
+  }
+
+  private Path createTemporary(ScratchDirectory scratch) {
+    try {
+      return scratch.createIn(Path.of(System.getProperty("java.io.tmpdir")));
+    } catch (IOException e) {
+      throw new CommandFailedException(
+          "%s cannot be verified (%s); name a writable directory with JAVA_OPTS_LEASEHOLD=-Djava.io.tmpdir=DIR"
               .formatted(file, Quoted.line(String.valueOf(e.getMessage()))));
     }
   }

@@ -68,6 +68,16 @@ final class CommandProcessIT {
   }
 
   @Test
+  void unwritableTemporaryDirectoryIsNotBlamedOnTheBackup() throws Exception {
+    String script =
+        "java=$1; shift; \"$java\" -Djava.io.tmpdir=script \"$@\" snapshot status a.zip";
+
+    assertThat(finish(startScript("C", script)).err())
+        .contains("-Djava.io.tmpdir=DIR")
+        .doesNotContain("another backup");
+  }
+
+  @Test
   void sigtermDuringASaveOverHttpLeavesNoFile() throws Exception {
     try (FakeServer stalled =
         new FakeServer(
