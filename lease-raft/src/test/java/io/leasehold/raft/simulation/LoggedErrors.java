@@ -17,6 +17,9 @@ import org.slf4j.LoggerFactory;
  */
 final class LoggedErrors extends AppenderBase<ILoggingEvent> implements AutoCloseable {
 
+  /** The message of the exception that a simulated application's task throws on purpose. */
+  static final String INJECTED = "injected failure";
+
   private final Subscription bypass = LogQueue.SHARED.bypass();
   private final Thread thread = Thread.currentThread();
   private final List<String> errors = new ArrayList<>();
@@ -42,7 +45,7 @@ final class LoggedErrors extends AppenderBase<ILoggingEvent> implements AutoClos
 
   @Override
   protected void append(ILoggingEvent event) {
-    if (Thread.currentThread() == thread) {
+    if (Thread.currentThread() == thread && !reportsInjectedFailure(event)) {
       String cause =
           event.getThrowableProxy() == null
               ? ""
@@ -52,6 +55,12 @@ final class LoggedErrors extends AppenderBase<ILoggingEvent> implements AutoClos
                   + event.getThrowableProxy().getMessage();
       errors.add(event.getFormattedMessage() + cause);
     }
+  }
+
+  private static boolean reportsInjectedFailure(ILoggingEvent event) {
+    return event.getThrowableProxy() != null
+        && INJECTED.equals(event.getThrowableProxy().getMessage())
+        && event.getFormattedMessage().matches(".*task of (singleton|partition) .*");
   }
 
   /** Throws if an error was logged. */

@@ -99,7 +99,7 @@ final class SimulatedTask {
     if (succeeds) {
       ended.complete(null);
     } else {
-      ended.completeExceptionally(new IllegalStateException("the task failed"));
+      ended.completeExceptionally(new IllegalStateException(LoggedErrors.INJECTED));
     }
   }
 
