@@ -28,6 +28,12 @@ public abstract class Lockable {
 
   /** Returns the gate of the state behind a handle, or a new one for a third-party provider. */
   public static LockGate gateOf(Lease lease) {
+    Lockable state = behind(lease);
+    return state == null ? new LockGate(lease) : state.gate();
+  }
+
+  /** Returns the state behind a handle, or null for a third-party provider. */
+  public static @Nullable Lockable behind(Lease lease) {
     AtomicReference<@Nullable Lockable> found = new AtomicReference<>();
     LOOKUP.set(found);
     try {
@@ -35,8 +41,7 @@ public abstract class Lockable {
     } finally {
       LOOKUP.remove();
     }
-    Lockable state = found.get();
-    return state == null ? new LockGate(lease) : state.gate();
+    return found.get();
   }
 
   /** Must be called by the provider's {@link Lease#fencingToken()}. */

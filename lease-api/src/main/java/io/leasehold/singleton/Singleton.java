@@ -64,10 +64,10 @@ import org.jspecify.annotations.Nullable;
  * the two by their {@link SingletonContext#fencingToken() fencing tokens}.
  *
  * <p>Do not use the same lease name and owner elsewhere, since such handles share the singleton's
- * grant. Two started singletons of one provider object, name and owner can therefore overlap, and
- * cause a warning. A replacement can likewise overlap with a singleton that is still stopping,
- * without a warning. In both cases, the lease is released only when the last task has stopped. The
- * design follows Curator's {@code LeaderSelector} and the leader election of Kubernetes' client-go.
+ * grant. Two started singletons of one provider, name and owner can therefore overlap, and cause a
+ * warning. A replacement can likewise overlap with a singleton that is still stopping, without a
+ * warning. In both cases, the lease is released only when the last task has stopped. The design
+ * follows Curator's {@code LeaderSelector} and the leader election of Kubernetes' client-go.
  */
 public final class Singleton implements AutoCloseable {
 

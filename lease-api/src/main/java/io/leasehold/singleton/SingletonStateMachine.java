@@ -119,7 +119,7 @@ final class SingletonStateMachine {
     this.checks =
         new Periodic(
             timer, lease.settings().renewalInterval(), () -> events.execute(this::reconcile));
-    this.registration = StartedSingletons.register(provider, lease.settings());
+    this.registration = StartedSingletons.register(provider, lease);
   }
 
   State state() {
@@ -219,7 +219,9 @@ final class SingletonStateMachine {
       if (current.isFinishing() && elapsed.compareTo(grace) > 0) {
         graceElapsed(current);
       }
-    } else if (state == State.COMPETING && lease.checkAlive()) {
+    } else if (state == State.COMPETING
+        && lease.checkAlive()
+        && !registration.awaitsOtherRelease()) {
       if (grantSeen) {
         granted();
       } else {

@@ -3,6 +3,7 @@ package io.leasehold.singleton;
 import io.leasehold.Lease;
 import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
+import io.leasehold.holder.Lockable;
 import java.lang.ref.WeakReference;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -28,8 +29,9 @@ final class StartedSingletons {
   private StartedSingletons() {}
 
   /** Counts a singleton as started until {@link Registration#stopRequested}. */
-  static Registration register(LeaseProvider provider, LeaseSettings settings) {
-    Group created = new Group(provider, settings);
+  static Registration register(LeaseProvider provider, Lease lease) {
+    Lockable state = Lockable.behind(lease); // the same behind all decorators
+    Group created = new Group(state == null ? provider : state, lease.settings());
     synchronized (GROUPS) {
       WeakReference<Group> known = GROUPS.get(created);
       Group group = known == null ? null : known.get();
@@ -95,6 +97,12 @@ final class StartedSingletons {
       return false;
     }
 
+    /** Whether another singleton's release may still end a grant that no acquire has reported. */
+    boolean awaitsOtherRelease() {
+      Release last = group.lastRelease;
+      return last != null && last.by() != this && !last.result().isDone();
+    }
+
     /** Releases the lease, or leaves that to another singleton that retains the current grant. */
     CompletionStage<Void> release(Lease lease) {
       List<TaskRun> others;
@@ -105,9 +113,12 @@ final class StartedSingletons {
       }
       // Outside the lock, because a provider may block or run callbacks.
       try {
-        return others.stream().anyMatch(TaskRun::isHeld)
-            ? CompletableFuture.completedStage(null)
-            : lease.release();
+        if (others.stream().anyMatch(TaskRun::isHeld)) {
+          return CompletableFuture.completedStage(null);
+        }
+        CompletionStage<Void> released = lease.release();
+        group.lastRelease = new Release(this, released.toCompletableFuture());
+        return released;
       } finally {
         List<Runnable> due;
         synchronized (GROUPS) {
@@ -121,20 +132,23 @@ final class StartedSingletons {
     }
   }
 
+  private record Release(Registration by, CompletableFuture<Void> result) {}
+
   /** The singletons that share a grant. Each has at most one run and one retry. */
   private static final class Group {
-    private final LeaseProvider provider;
+    private final Object source;
     private final String name;
     private final String owner;
     private final Map<Registration, TaskRun> runs = new HashMap<>();
     private final Map<Registration, Runnable> retries = new LinkedHashMap<>();
+    private volatile @Nullable Release lastRelease;
     private int releasing;
     private long releases;
     private int started;
     private boolean reported;
 
-    Group(LeaseProvider provider, LeaseSettings settings) {
-      this.provider = provider;
+    Group(Object source, LeaseSettings settings) {
+      this.source = source;
       this.name = settings.name();
       this.owner = settings.owner();
     }
@@ -143,14 +157,14 @@ final class StartedSingletons {
     public boolean equals(@Nullable Object other) {
       // By identity, because a proxy that forwards equals is not equal to itself.
       return other instanceof Group that
-          && provider == that.provider
+          && source == that.source
           && name.equals(that.name)
           && owner.equals(that.owner);
     }
 
     @Override
     public int hashCode() {
-      return 31 * (31 * System.identityHashCode(provider) + name.hashCode()) + owner.hashCode();
+      return 31 * (31 * System.identityHashCode(source) + name.hashCode()) + owner.hashCode();
     }
   }
 }

@@ -62,6 +62,18 @@ final class SharedGrantTest extends JobTestBase {
   }
 
   @Test
+  void replacementBehindAnotherDecoratorKeepsTheGrant() {
+    var unused = start(builderOn(intercepted())).shutdown();
+    Job.Run first = job.last();
+    queueOtherNode();
+    start(builderOn(intercepted()));
+
+    end(first);
+
+    assertHeldUntilTheEndOf(job.last());
+  }
+
+  @Test
   void duplicateKeepsTheGrantWhenTheOtherEnds() {
     start(builder("a"));
     Job.Run first = job.last();
@@ -118,7 +130,7 @@ final class SharedGrantTest extends JobTestBase {
 
     while (!calls.isEmpty()) {
       var unusedStage = calls.remove(0).call();
-      time.runDue();
+      time.advance(ttl); // long enough for the periodic check to see the grant
     }
     queuedCalls = null;
     queueOtherNode();
