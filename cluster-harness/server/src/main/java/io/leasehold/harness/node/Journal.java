@@ -7,7 +7,11 @@ import java.nio.file.Path;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Adds the priority prefixes of sd-daemon(3) to text for systemd's journal. Immutable. */
+/**
+ * Adds the priority prefixes of sd-daemon(3) to text for systemd's journal. Immutable.
+ *
+ * @hidden
+ */
 @Internal
 public final class Journal {
 
