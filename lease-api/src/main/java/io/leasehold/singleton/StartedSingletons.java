@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -100,7 +101,7 @@ final class StartedSingletons {
     /** Whether another singleton's release may still end a grant that no acquire has reported. */
     boolean awaitsOtherRelease() {
       Release last = group.lastRelease;
-      return last != null && last.by() != this && !last.result().isDone();
+      return last != null && last.by() != this && !last.ended().get();
     }
 
     /** Releases the lease, or leaves that to another singleton that retains the current grant. */
@@ -117,7 +118,9 @@ final class StartedSingletons {
           return CompletableFuture.completedStage(null);
         }
         CompletionStage<Void> released = lease.release();
-        group.lastRelease = new Release(this, released.toCompletableFuture());
+        Release release = new Release(this, new AtomicBoolean());
+        group.lastRelease = release;
+        released.whenComplete((result, failure) -> release.ended().set(true));
         return released;
       } finally {
         List<Runnable> due;
@@ -132,7 +135,7 @@ final class StartedSingletons {
     }
   }
 
-  private record Release(Registration by, CompletableFuture<Void> result) {}
+  private record Release(Registration by, AtomicBoolean ended) {}
 
   /** The singletons that share a grant. Each has at most one run and one retry. */
   private static final class Group {
