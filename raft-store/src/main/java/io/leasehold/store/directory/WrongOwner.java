@@ -38,7 +38,7 @@ final class WrongOwner {
       return owner.equals(user)
           ? Optional.empty()
           : Optional.of(
-              "%s belongs to %s, and this process runs as %s; make sure that the data directory exists and belongs to the process's user (chown -R)"
+              "%s belongs to %s, and this process runs as %s; make sure that the data directory exists and belongs to the process's user (chown -R, on the data directory only)"
                   .formatted(path, owner, user.equals(UNNAMED) ? "an unnamed user" : user));
     } catch (IOException | UnsupportedOperationException e) {
       return Optional.empty();
