@@ -13,29 +13,30 @@ concurrency:
   cancel-in-progress: true
 
 jobs:
-  verify:
+  gate:
     runs-on: ubuntu-24.04
-    timeout-minutes: 135
+    timeout-minutes: 75
     strategy:
       fail-fast: false
       matrix:
         # 17 has every check; 25 is the newest supported JDK.
         java: [17, 25]
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-java@v4
+      - uses: actions/checkout@v7
+        with:
+          persist-credentials: false
+      - uses: actions/setup-java@v6
         with:
           distribution: temurin
           java-version: ${{ matrix.java }}
-      - uses: mamba-org/setup-micromamba@v2
-        with:
-          environment-name: servers
-          create-args: -c conda-forge etcd kubernetes-server
-      - run: sudo apt-get update -qq && sudo apt-get install -qq -y gcc iproute2 iptables libfaketime mariadb-server-core redis-server spin
-      # As root, because some tests mount file systems and create namespaces.
-      - run: sudo -E env "PATH=$PATH:$MAMBA_ROOT_PREFIX/envs/servers/bin" .ci/run --no-skips
-        timeout-minutes: 120 # A step that times out fails, but a job is cancelled.
-      - uses: actions/upload-artifact@v4
+          cache: maven
+      - run: sudo apt-get update -qq && sudo apt-get install -qq -y gcc iproute2 iptables spin
+      # As root, for the partitions of chaos. Root's own Maven repository would not be cached.
+      - run: sudo -E env "PATH=$PATH" "MAVEN_OPTS=-Dmaven.repo.local=$HOME/.m2/repository" .ci/run
+        timeout-minutes: 60 # A step that times out fails, but a job is cancelled.
+      - name: Keep this build out of the cache
+        run: sudo chown -R "$USER" ~/.m2 && rm -rf ~/.m2/repository/io/leasehold
+      - uses: actions/upload-artifact@v7
         if: failure() || cancelled()
         with:
           name: reports-java-${{ matrix.java }}
