@@ -56,6 +56,8 @@ final class ReadmeTest {
       class Context {
         interface Work { boolean remains(); void doNext(long token); }
         interface Report { io.vertx.core.Future<Void> write(long token); }
+        String[] args;
+        String id;
         RaftLeases leases;
         MemberConfig config;
         List<Member> members;
@@ -100,7 +102,8 @@ final class ReadmeTest {
   void readmeAndExamplesUseTheDefaultVersion() throws IOException {
     String version = between(read("pom.xml"), "<revision>", "</revision>");
 
-    assertThat(between(read("README.md"), "<version>", "</version>")).isEqualTo(version);
+    assertThat(between(read("README.md"), "<dependency>", "</dependency>"))
+        .contains("<version>" + version + "</version>");
     assertThat(read("lease-raft/src/it/pom.xml")).contains("<leasehold.version>" + version + "<");
   }
 
