@@ -260,6 +260,13 @@ groups:
           or 0 * max by (cluster, singleton) (leasehold:job_second_tick_since_success:seconds)
 
       # The second tick may start late by half of the gap to the third, at most an hour, and run until the third.
+      # - A job that is new, or has never succeeded, counts from the first tick after the first scrape.
+      # - When a stopped job resumes, its earlier failures count again. Ticks during the stop do not count, except
+      #   possibly one in about its first minute.
+      # - A changed schedule applies once all instances have it.
+      # - A run that lasts so long that the next tick is skipped counts as a hang until it succeeds.
+      # - If the next tick is due before Prometheus has seen a success, the count starts at a later tick. A minutely
+      #   job that is scraped and evaluated once a minute alerts about 4 min after its second failed tick.
       - alert: LeaseholdJobNotSucceeding
         expr: |
           time() - max by (cluster, singleton) (leasehold:job_second_tick_since_success:seconds) > clamp_max(
