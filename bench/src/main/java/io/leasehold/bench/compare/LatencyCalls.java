@@ -112,7 +112,8 @@ final class LatencyCalls {
           }
         };
       }
-      case HTTP_RENEWAL -> throw new IllegalArgumentException("HTTP needs standalone members");
+      case REMOTE_64, HTTP_RENEWAL ->
+          throw new IllegalArgumentException(plan.row() + " has its own callers");
     };
   }
 

@@ -15,6 +15,8 @@ enum LatencyRow {
   FOLLOWER_40,
   /** A new client's connection and first acquire, in a running JVM. */
   CONNECT,
+  /** The mean cycle of 64 callers that never pause. Their eight clients choose their members. */
+  REMOTE_64,
   /** 50 renewals a second over HTTP. */
   HTTP_RENEWAL;
 

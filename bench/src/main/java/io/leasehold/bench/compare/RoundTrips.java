@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -36,13 +37,16 @@ import picocli.CommandLine.Spec;
  *
  * <p>Each store runs alone, with three members and a fourth JVM for its clients. After 30 s of
  * warm-up, each row has a round to warm up and three of 1.5 s. A cell is the median of the rounds'
- * medians, with their range. The JVMs are not fully warm.
+ * medians, with their range. The JVMs are not fully warm, unless {@code --hot} first runs the rows'
+ * calls without pauses or delays. The warm-up then lets the members notice the delays.
  *
  * <p>All delays apply between any two processes. One client of the leader makes one uncontended
- * call at a time, except in two rows. In {@code follower-40}, 40 clients of one follower acquire,
+ * call at a time, except in three rows. In {@code follower-40}, 40 clients of one follower acquire,
  * release and pause for up to 0.5 s. In {@code http-renewal}, the leader gets 50 renewals a second,
- * at random times. {@code connect} creates a client in a running JVM, without TLS. ZooKeeper's read
- * asks no quorum, and is not linearizable. Its locks are Curator's.
+ * at random times. {@code remote-64} is the mean time of a cycle in {@link Compare}'s row of that
+ * name; it runs only on request, because it warms the JVMs. {@code connect} creates a client in a
+ * running JVM, without TLS. ZooKeeper's read asks no quorum, and is not linearizable. Its locks are
+ * Curator's.
  */
 @Command(
     name = "RoundTrips",
@@ -53,6 +57,7 @@ import picocli.CommandLine.Spec;
 public final class RoundTrips implements Callable<Integer> {
 
   private static final int HTTP_RENEWALS_PER_SECOND = 50;
+  private static final int BUSY_CLIENTS = 8;
 
   /**
    * The delays, and the milliseconds that count as one unit. A cluster passes through them in this
@@ -93,7 +98,8 @@ public final class RoundTrips implements Callable<Integer> {
   private List<Setting> settings = new ArrayList<>(List.of(Setting.values()));
 
   @Option(names = "--rows", split = ",", paramLabel = "ROW", description = "Operations to measure.")
-  private List<LatencyRow> rows = new ArrayList<>(List.of(LatencyRow.values()));
+  private List<LatencyRow> rows =
+      new ArrayList<>(EnumSet.complementOf(EnumSet.of(LatencyRow.REMOTE_64)));
 
   @Option(names = "--rounds", description = "Rounds per row, after one to warm up.")
   private int rounds = 3;
@@ -103,6 +109,13 @@ public final class RoundTrips implements Callable<Integer> {
 
   @Option(names = "--warm-up", description = "Warm-up per cluster.", defaultValue = "30s")
   private Duration warmUp = Duration.ZERO;
+
+  @Option(
+      names = "--hot",
+      paramLabel = "DURATION",
+      description = "Closed-loop calls without delays per cluster, before the warm-up.",
+      defaultValue = "0s")
+  private Duration hot = Duration.ZERO;
 
   @Spec private @Nullable CommandSpec spec;
 
@@ -190,21 +203,63 @@ public final class RoundTrips implements Callable<Integer> {
       return;
     }
     settings.get(0).applyTo(delays);
-    try (Cluster cluster = new Cluster(candidate, new Cluster.Load(duration, 1, true, 0))) {
+    try (Cluster cluster =
+        new Cluster(candidate, new Cluster.Load(duration, BUSY_CLIENTS, false, 0))) {
       cluster.start(folder, List.of(Scenario.REMOTE_64));
       var unusedFirst = cluster.runLatency(LatencyRow.READ, 0);
+      heat(delays, () -> callWithoutPauses(cluster, supported));
       var unused = cluster.runLatency(LatencyRow.FOLLOWER_40, (int) warmUp.dividedBy(duration));
       for (Setting setting : settings) {
         setting.applyTo(delays);
         for (LatencyRow row : supported) {
-          record(new Cell(setting, row, candidate.name()), cluster.runLatency(row, rounds));
+          record(
+              new Cell(setting, row, candidate.name()),
+              row == LatencyRow.REMOTE_64 ? cycleMillis(cluster) : cluster.runLatency(row, rounds));
         }
       }
     }
   }
 
+  private interface Pass {
+    void run() throws IOException, InterruptedException;
+  }
+
+  private void heat(LoopbackDelays delays, Pass pass) throws IOException, InterruptedException {
+    if (hot.isZero()) {
+      return;
+    }
+    delays.set(false, false);
+    for (long end = System.nanoTime() + hot.toNanos(); System.nanoTime() < end; ) {
+      pass.run();
+    }
+    settings.get(0).applyTo(delays);
+  }
+
+  private static void callWithoutPauses(Cluster cluster, List<LatencyRow> rows)
+      throws IOException, InterruptedException {
+    var unusedSample = cluster.measure(Scenario.REMOTE_64);
+    for (LatencyRow row : rows) {
+      if (row != LatencyRow.REMOTE_64 && row != LatencyRow.FOLLOWER_40) {
+        var unused = cluster.runLatency(row, 1);
+      }
+    }
+  }
+
+  private double[] cycleMillis(Cluster cluster) throws IOException, InterruptedException {
+    var unused = cluster.measure(Scenario.REMOTE_64);
+    double[] millis = new double[rounds];
+    for (int i = 0; i < rounds; i++) {
+      Sample sample = cluster.measure(Scenario.REMOTE_64);
+      if (sample.leaderChanged() || sample.failures() > 0) {
+        throw new IOException(sample.leaderChanged() ? "the leader changed" : sample.error());
+      }
+      millis[i] = 1e3 * Scenario.REMOTE_64.callers / sample.perSecond();
+    }
+    return millis;
+  }
+
   private void measureHttp(Candidate candidate, Path folder, LoopbackDelays delays)
-      throws IOException {
+      throws IOException, InterruptedException {
     settings.get(0).applyTo(delays);
     Vertx vertx = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(1));
     try (HttpCluster cluster =
@@ -214,6 +269,7 @@ public final class RoundTrips implements Callable<Integer> {
       }
       HttpHolders holders = new HttpHolders(vertx, cluster, 2 * HTTP_RENEWALS_PER_SECOND);
       holders.prepare();
+      heat(delays, () -> holders.saturate(duration));
       SplittableRandom random = new SplittableRandom(1);
       Function<Duration, Double> median =
           length -> Median.of(holders.renewOnLeader(HTTP_RENEWALS_PER_SECOND, length, random));
@@ -247,7 +303,9 @@ public final class RoundTrips implements Callable<Integer> {
     Stream<String> names = candidates.stream().map(Candidate::name);
     StringBuilder text =
         new StringBuilder(
-            Tables.header(Stream.concat(Stream.of(setting.title), names).toArray(String[]::new)));
+            Tables.header(
+                Stream.concat(Stream.of(setting.title + (hot.isZero() ? "" : ", hot")), names)
+                    .toArray(String[]::new)));
     for (LatencyRow row : rows) {
       List<String> cells = new ArrayList<>(List.of("`" + row + "`"));
       for (Candidate candidate : candidates) {

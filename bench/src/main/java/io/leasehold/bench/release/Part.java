@@ -70,6 +70,9 @@ record Part(String name, String command, int maxExitCode) {
           of("round-trips", "compare.RoundTrips"),
           of("zones", "compare.RoundTrips --settings zones"),
           of(
+              "zones-hot",
+              "compare.RoundTrips --settings zones --hot 90s --rounds 9 --rows acquire,follower-40,remote-64 --stores leasehold,zookeeper"),
+          of(
               "read-write",
               "compare.Compare --recipes uncontended-read,uncontended-write,read-write-light --warm-up 1m"),
           of("recipes", "compare.Compare --recipes --warm-up 2m"),
