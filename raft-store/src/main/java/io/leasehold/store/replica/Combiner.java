@@ -13,6 +13,7 @@ import io.leasehold.store.core.SessionId;
 import io.leasehold.time.Ticker;
 import io.leasehold.time.Timer;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,11 +29,21 @@ import org.jspecify.annotations.Nullable;
  * Collects the batches of many sessions into shared log entries. Thread-safe; performs no I/O.
  *
  * <p>The next entry is sent once a batch's delay has elapsed and the previous entry has completed,
- * as in group commit. While a commit takes no longer than distance and disks explain, further
- * entries follow at an interval of {@link #STALL}. If commits are slower, as for lack of CPU time,
- * two entries are in flight at a time, and their size grows with the commit latency. A full entry
- * is sent immediately, so the queue never exceeds one entry. Failed attempts are left to the
- * clients to retry.
+ * as in group commit. It also lingers for the next batches of the clients just served. Further
+ * rules depend on how long commits take:
+ *
+ * <ul>
+ *   <li>While they are {@linkplain CommitLatency#isFast fast}, only {@linkplain BusySessions busy
+ *       sessions} wait for each other. Any other batch follows the previous entry after a fraction
+ *       of a commit.
+ *   <li>While they take no longer than distance and disks explain, entries follow at an interval of
+ *       at most {@link #STALL}.
+ *   <li>If they are slower, as for lack of CPU time, two entries are in flight at a time, and their
+ *       size grows with the commit latency.
+ * </ul>
+ *
+ * <p>A full entry is sent immediately, so the queue never exceeds one entry. Failed attempts are
+ * left to the clients to retry.
  */
 public final class Combiner implements LeaseStore.Watcher {
 
@@ -43,6 +54,12 @@ public final class Combiner implements LeaseStore.Watcher {
 
   /** The longest time that a backlog of unanswered entries, which may be lost, delays the next. */
   static final Duration BACKLOG_STALL = Duration.ofMillis(250);
+
+  /** The entries per fast commit. More would only queue for the next sync. */
+  private static final int OVERLAP = 4;
+
+  /** The least interval between overlapping entries, each of which costs every member CPU time. */
+  private static final Duration SPACING_MIN = Duration.ofMillis(1);
 
   /** This many unanswered entries are a backlog, even if they are on time. */
   static final int ON_TIME_MAX = 32;
@@ -89,6 +106,13 @@ public final class Combiner implements LeaseStore.Watcher {
   @GuardedBy("lock")
   private final long[] sendTimes = new long[ON_TIME_MAX];
 
+  @GuardedBy("lock")
+  private CommitLatency latency = new CommitLatency();
+
+  @GuardedBy("lock")
+  private final BusySessions busySessions = new BusySessions();
+
+  /** The number of active batches for which the queued entry lingers. */
   @GuardedBy("lock")
   private int expected;
 
@@ -144,12 +168,14 @@ public final class Combiner implements LeaseStore.Watcher {
     long number;
     int commands;
 
-    /** The number of batches that have commands, as opposed to plain renewals. */
-    int active;
+    /** The streak of each session whose batch has commands, as opposed to a plain renewal. */
+    final Map<SessionId, Integer> active = new HashMap<>();
 
+    int busy;
     int bytes;
     int attempt;
     long dueNanos;
+    long sentNanos;
 
     boolean hasRoomFor(Request request) {
       return requests.size() < CombinedCodec.BATCHES_MAX
@@ -158,14 +184,17 @@ public final class Combiner implements LeaseStore.Watcher {
           && !requests.containsKey(request.session());
     }
 
-    void add(Request request, long latestNanos) {
+    void add(Request request, long latestNanos, int streak) {
       if (requests.isEmpty() || latestNanos - dueNanos < 0) {
         dueNanos = latestNanos;
       }
       if (requests.put(request.session(), request) == null) {
         commands += request.batch().commands().size();
-        active += request.batch().commands().isEmpty() ? 0 : 1;
         bytes += request.bytes().size();
+        if (!request.batch().commands().isEmpty()) {
+          active.put(request.session(), streak);
+          busy += streak == BusySessions.STREAK ? 1 : 0;
+        }
       }
       attempt = Math.max(attempt, request.attempt());
     }
@@ -200,7 +229,9 @@ public final class Combiner implements LeaseStore.Watcher {
       } else if (!queued.hasRoomFor(request)) {
         full = take();
       }
-      queued.add(request, ticker.nanos() + (delay.isNegative() ? 0 : delay.toNanos()));
+      long now = ticker.nanos();
+      long latest = now + (delay.isNegative() ? 0 : delay.toNanos());
+      queued.add(request, latest, busySessions.streak(request.session(), now));
       due = takeIfDue();
     }
     send(full);
@@ -212,6 +243,7 @@ public final class Combiner implements LeaseStore.Watcher {
   @Override
   public void leaderChanged(Optional<String> leader) {
     synchronized (lock) {
+      latency = new CommitLatency();
       if (leader.isPresent() && settled < sent) {
         settled = sent;
         // Send from the timer, because the caller may hold one of Ratis' locks.
@@ -235,10 +267,9 @@ public final class Combiner implements LeaseStore.Watcher {
     long now = ticker.nanos();
     long wait = queued.dueNanos - now;
     if (sent > settled) {
-      Duration stall = hasBacklog(now) ? BACKLOG_STALL : STALL;
-      wait = Math.max(wait, sentNanos(sent) + stall.toNanos() - now);
+      wait = Math.max(wait, sentNanos(sent) + spacingNanos(now) - now);
     }
-    if (expected >= LINGER_CLIENTS_MIN && queued.active < expected) {
+    if (expected >= LINGER_CLIENTS_MIN && queued.active.size() < expected) {
       wait = Math.max(wait, lingerEndNanos - now);
     }
     if (wait <= 0) {
@@ -246,6 +277,20 @@ public final class Combiner implements LeaseStore.Watcher {
     }
     wakeWithin(wait, now);
     return null;
+  }
+
+  /** Returns the least time between the last entry, which is unanswered, and the queued one. */
+  @GuardedBy("lock")
+  private long spacingNanos(long now) {
+    if (hasBacklog(now)) {
+      return BACKLOG_STALL.toNanos();
+    }
+    if (queued.active.size() > queued.busy
+        && latency.isFast(now - sentNanos(settled + 1), commitTime.get())) {
+      long spacing = Math.max(SPACING_MIN.toNanos(), latency.fastestNanos() / OVERLAP);
+      return Math.min(spacing, STALL.toNanos());
+    }
+    return STALL.toNanos();
   }
 
   @GuardedBy("lock")
@@ -277,8 +322,10 @@ public final class Combiner implements LeaseStore.Watcher {
   private Group take() {
     Group taken = queued;
     queued = new Group();
+    expected = 0;
     taken.number = ++sent;
-    sendTimes[(int) (sent % ON_TIME_MAX)] = ticker.nanos();
+    taken.sentNanos = ticker.nanos();
+    sendTimes[(int) (sent % ON_TIME_MAX)] = taken.sentNanos;
     return taken;
   }
 
@@ -301,7 +348,7 @@ public final class Combiner implements LeaseStore.Watcher {
     attempt(() -> proposeEntry(requests, group.attempt))
         .whenComplete(
             (replies, failure) -> {
-              send(completed(group));
+              send(completed(group, failure == null && !replies.isEmpty()));
               if (failure == null) {
                 deliver(requests, replies);
               } else {
@@ -321,14 +368,21 @@ public final class Combiner implements LeaseStore.Watcher {
         attempt);
   }
 
-  private @Nullable Group completed(Group group) {
+  private @Nullable Group completed(Group group, boolean committed) {
     synchronized (lock) {
+      long now = ticker.nanos();
       settled = Math.max(settled, group.number);
+      if (committed) {
+        latency.record(now - group.sentNanos);
+        for (Map.Entry<SessionId, Integer> each : group.active.entrySet()) {
+          busySessions.responded(each.getKey(), each.getValue(), now);
+        }
+      }
       if (group.number == sent) {
-        // Wait briefly for the next batches of the clients just served. Busy clients would
-        // otherwise split into two groups that use alternate entries.
-        long now = ticker.nanos();
-        expected = group.active + queued.active;
+        // Busy clients would split into two groups that use alternate entries. A slow log lingers
+        // for all clients, because it needs larger entries whoever fills them.
+        int returning = latency.isFast(0, commitTime.get()) ? group.busy : group.active.size();
+        expected = returning + queued.active.size();
         lingerEndNanos = now + Math.min(LINGER_MAX.toNanos(), now - sentNanos(sent));
       }
       return takeIfDue();

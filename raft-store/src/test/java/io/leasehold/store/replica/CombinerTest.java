@@ -126,6 +126,143 @@ final class CombinerTest {
     assertThat(sizes()).hasSize(inFlight + 1).endsWith(10);
   }
 
+  @ParameterizedTest
+  @CsvSource({"2, 1", "8, 2", "160, 20"})
+  void fastLogGetsTheNextEntryAfterAFractionOfACommit(int commitMillis, int spacingMillis) {
+    commitTime = Duration.ofMillis(commitMillis);
+    commit(50, commitMillis);
+
+    assertThat(millisUntilSecondEntry()).isEqualTo(spacingMillis);
+  }
+
+  @Test
+  void fastLogThatStopsRespondingGetsSixEntries() {
+    becomeFast();
+    for (int session = 1; session <= 25; session++) {
+      propose(session, Duration.ZERO, RELEASE);
+      time.advance(Duration.ofMillis(1));
+    }
+
+    assertThat(sent).hasSize(6);
+  }
+
+  @Test
+  void entriesDoNotOverlapWhileCommitsAreSlowerThanTheFastest() {
+    becomeFast();
+    commit(8, 16);
+    assertThat(millisUntilSecondEntry()).isEqualTo(Combiner.STALL.toMillis());
+
+    commit(8, 8);
+    assertThat(millisUntilSecondEntry()).isEqualTo(2);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"16, 4", "8, 20"})
+  void lastingSlowdownCountsAsFastOnlyIfDistanceAndDisksExplainIt(int explained, int spacing) {
+    becomeFast();
+    commitTime = Duration.ofMillis(explained);
+    commit(1_000, 16);
+
+    assertThat(millisUntilSecondEntry()).isEqualTo(spacing);
+  }
+
+  @Test
+  void newLeaderCountsAsSlowAtFirst() {
+    becomeFast();
+    combiner.leaderChanged(Optional.of("n2"));
+    commit(10, 8);
+
+    assertThat(millisUntilSecondEntry()).isEqualTo(Combiner.STALL.toMillis());
+  }
+
+  @Test
+  void immediateRejectionIsNotTheFastestCommit() {
+    becomeFast();
+    propose(1, Duration.ZERO, RELEASE);
+    reject(0);
+    sent.clear();
+
+    assertThat(millisUntilSecondEntry()).isEqualTo(2);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"3, 0, true", "2, 0, false", "3, 21, false"})
+  void fastLogLingersOnlyForBusySessions(int calls, int pauseMillis, boolean lingers) {
+    becomeFast();
+    callTogether(calls, Duration.ofMillis(pauseMillis));
+
+    propose(1, Duration.ZERO, RELEASE);
+
+    assertThat(sent).hasSize(lingers ? 0 : 1);
+  }
+
+  @Test
+  void lingerEndsWithTheEntryThatItFilled() {
+    becomeFast();
+    callTogether(3, Duration.ZERO);
+    for (int session = 1; session <= 5; session++) {
+      propose(session, Duration.ZERO, RELEASE);
+    }
+    time.advance(Duration.ofMillis(2));
+
+    assertThat(sizes()).containsExactly(4, 1);
+  }
+
+  @Test
+  void busySessionsWaitForTheLastEntryUntilAnotherClientCalls() {
+    becomeFast();
+    callTogether(2, Duration.ZERO);
+    propose(1, Duration.ZERO, RELEASE);
+    propose(2, Duration.ZERO, RELEASE);
+    propose(8, DELAY);
+    time.advance(Duration.ofMillis(4));
+    assertThat(sizes()).containsExactly(1);
+
+    propose(9, Duration.ZERO, RELEASE);
+
+    assertThat(sizes()).containsExactly(1, 3);
+  }
+
+  /** Commits take 8 ms, and the estimate is far too high, as in a new JVM. */
+  private void becomeFast() {
+    commitTime = Duration.ofMillis(40);
+    commit(50, 8);
+  }
+
+  private void commit(int entries, int millis) {
+    for (int i = 0; i < entries; i++) {
+      propose(0, Duration.ZERO);
+      time.advance(Duration.ofMillis(millis));
+      respond(0, 0);
+      sent.clear();
+    }
+  }
+
+  /** Four sessions share each entry. */
+  private void callTogether(int calls, Duration pause) {
+    for (int i = 0; i < calls; i++) {
+      time.advance(pause);
+      for (int session = 1; session <= 4; session++) {
+        propose(session, session < 4 ? DELAY : Duration.ZERO, RELEASE);
+      }
+      time.advance(Duration.ofMillis(8));
+      respond(0, 1, 2, 3, 4);
+      sent.clear();
+    }
+  }
+
+  private long millisUntilSecondEntry() {
+    propose(1, Duration.ZERO, RELEASE);
+    propose(2, Duration.ZERO, RELEASE);
+    long millis = 0;
+    for (; sent.size() < 2 && millis < 1_000; millis++) {
+      time.advance(Duration.ofMillis(1));
+    }
+    reject(1);
+    sent.clear();
+    return millis;
+  }
+
   @Test
   void unansweredEntriesStopDelayingNewOnesOnceALaterEntryCompletes() {
     queueBehindTwoEntries();
