@@ -37,8 +37,9 @@ import picocli.CommandLine.Spec;
  *
  * <p>Each store runs alone, with three members and a fourth JVM for its clients. After 30 s of
  * warm-up, each row has a round to warm up and three of 1.5 s. A cell is the median of the rounds'
- * medians, with their range. The JVMs are not fully warm, unless {@code --hot} first runs the rows'
- * calls without pauses or delays. The warm-up then lets the members notice the delays.
+ * medians, with their range. The JVMs are not fully warm, unless {@code --hot} first alternates
+ * {@code remote-64} with the selected rows of one client, without delays. The warm-up then lets the
+ * members notice the delays.
  *
  * <p>All delays apply between any two processes. One client of the leader makes one uncontended
  * call at a time, except in three rows. In {@code follower-40}, 40 clients of one follower acquire,

@@ -33,9 +33,9 @@ import org.jspecify.annotations.Nullable;
  * rules depend on how long commits take:
  *
  * <ul>
- *   <li>While they are {@linkplain CommitLatency#isFast fast}, only {@linkplain BusySessions busy
- *       sessions} wait for each other. Any other batch follows the previous entry after a fraction
- *       of a commit.
+ *   <li>While they are {@linkplain CommitLatency#isFast fast}, an entry lingers only for
+ *       {@linkplain BusySessions busy sessions}. If it has a command of another session, it follows
+ *       the previous entry after a fraction of a commit.
  *   <li>While they take no longer than distance and disks explain, entries follow at an interval of
  *       at most {@link #STALL}.
  *   <li>If they are slower, as for lack of CPU time, two entries are in flight at a time, and their
@@ -295,9 +295,11 @@ public final class Combiner implements LeaseStore.Watcher {
 
   @GuardedBy("lock")
   private boolean hasBacklog(long now) {
-    long unanswered = sent - settled;
-    return unanswered >= ON_TIME_MAX
-        || (unanswered > 1 && now - sentNanos(settled + 1) >= commitTime.get().toNanos());
+    long oldest = sentNanos(settled + 1);
+    // Entries in quick succession may have been lost together, so they count as one.
+    return sent - settled >= ON_TIME_MAX
+        || (sentNanos(sent) - oldest >= STALL.toNanos()
+            && now - oldest >= commitTime.get().toNanos());
   }
 
   @GuardedBy("lock")

@@ -7,11 +7,12 @@ import java.time.Duration;
  * CPU time. Not thread-safe.
  *
  * <p>The estimate from round trips and syncs cannot show that alone: in a new or busy JVM, it is
- * several times the fastest commit.
+ * several times the fastest commit. A shortage that delays all commits equally and within that
+ * estimate is not detected.
  */
 final class CommitLatency {
 
-  /** Starts high, so that a new leader counts as slow for its first few dozen commits. */
+  /** Starts high, so that a new leader in the same region counts as slow for about 30 commits. */
   private long meanNanos = Duration.ofMillis(250).toNanos();
 
   /** Rises by a thousandth with each slower commit, to follow a lasting change. */

@@ -135,15 +135,17 @@ final class CombinerTest {
     assertThat(millisUntilSecondEntry()).isEqualTo(spacingMillis);
   }
 
-  @Test
-  void fastLogThatStopsRespondingGetsSixEntries() {
+  @ParameterizedTest
+  @CsvSource({"29, 6", "30, 7", "250, 7"})
+  void fastLogThatStopsRespondingGetsAFewEntriesAndThenOneMore(int millis, int entries) {
     becomeFast();
-    for (int session = 1; session <= 25; session++) {
+    commitTime = Duration.ofMillis(8);
+    for (int session = 1; session <= millis; session++) {
       propose(session, Duration.ZERO, RELEASE);
       time.advance(Duration.ofMillis(1));
     }
 
-    assertThat(sent).hasSize(6);
+    assertThat(sent).hasSize(entries);
   }
 
   @Test
@@ -180,6 +182,9 @@ final class CombinerTest {
     becomeFast();
     propose(1, Duration.ZERO, RELEASE);
     reject(0);
+    propose(2, DELAY);
+    propose(3, Duration.ZERO);
+    respond(1);
     sent.clear();
 
     assertThat(millisUntilSecondEntry()).isEqualTo(2);
