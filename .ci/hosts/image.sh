@@ -23,7 +23,10 @@ image_copy_tmp_dir = "$work"
 network_backend = "netavark"
 network_config_dir = "$work/networks"
 END
-  mount --bind -o ro "$debian/etc/resolv.conf" /etc/resolv.conf
+  local resolver
+  resolver=$(realpath -m /etc/resolv.conf) # On Ubuntu it links into /run, which is empty here.
+  [[ $resolver != /run/* ]] || install -D /dev/null "$resolver"
+  mount --bind -o ro "$debian/etc/resolv.conf" /etc/resolv.conf || return
   tar -C "$debian" -c . | podman import --quiet --change 'ENV PATH=/usr/local/bin:/usr/bin' - \
     "$(sed -n 's/^FROM //p' "$checkout/docs/deploy/Dockerfile")" || return
   (cd "$checkout" && eval "$(manual deployment.md 'docker build' | grep -v '^mvn ')")

@@ -12,7 +12,7 @@ skip() {
 install_programs() {
   type debootstrap ip pgrep openssl podman runc &> /dev/null && return
   timeout 120 apt-get update -qq &&
-    DEBIAN_FRONTEND=noninteractive timeout 240 apt-get install -qq -y --no-install-recommends --no-upgrade \
+    DEBIAN_FRONTEND=noninteractive timeout 240 apt-get install -qq -y --no-install-recommends --no-upgrade --no-remove \
       debootstrap debian-archive-keyring iproute2 procps openssl podman runc netavark
 }
 
