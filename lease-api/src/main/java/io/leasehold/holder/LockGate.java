@@ -71,8 +71,9 @@ public final class LockGate {
    * @throws IllegalStateException if the wait is {@link #FOREVER}, and a lock that this thread
    *     acquired is still held after one TTL. Until then, another thread may be about to unlock it
    */
-  public boolean enter(LeaseSettings settings, long waitNanos) throws InterruptedException {
+  public boolean enter(Lease lease, long waitNanos) throws InterruptedException {
     if (waitNanos == FOREVER && isHeldByThisThread()) {
+      LeaseSettings settings = lease.settings();
       if (await(settings.ttl().toNanos())) {
         return true;
       }

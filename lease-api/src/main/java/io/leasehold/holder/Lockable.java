@@ -2,6 +2,7 @@ package io.leasehold.holder;
 
 import io.leasehold.Internal;
 import io.leasehold.Lease;
+import io.leasehold.concurrent.ShutdownSafeLogger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
@@ -32,12 +33,25 @@ public abstract class Lockable {
     return state == null ? new LockGate(lease) : state.gate();
   }
 
-  /** Returns the state behind a handle, or null for a third-party provider. */
+  /** Returns the state behind a handle, or null for a third-party provider or a mock. */
   public static @Nullable Lockable behind(Lease lease) {
+    if (lease.getClass().getName().contains("$MockitoMock$")) {
+      return null; // The call would consume one of the results that a user's test has stubbed.
+    }
     AtomicReference<@Nullable Lockable> found = new AtomicReference<>();
     LOOKUP.set(found);
     try {
       var unused = lease.fencingToken();
+    } catch (RuntimeException | AssertionError e) {
+      // A fake or a decorator may reject this call before an acquire.
+      if (found.get() == null) {
+        ShutdownSafeLogger.of(Lease.class)
+            .log(
+                System.Logger.Level.WARNING,
+                "fencingToken() of %s threw before an acquire, so locks of the same name and owner may not exclude each other; forward that call, or share one lock"
+                    .formatted(lease.getClass().getName()),
+                e);
+      }
     } finally {
       LOOKUP.remove();
     }

@@ -29,8 +29,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Threads of this process queue locally in FIFO order, and the first one acquires the lease.
  * Share one instance, or create one per request: locks with the same provider, name and owner
  * exclude each other. That includes a decorated lease, if it forwards {@link Lease#fencingToken()}
- * on the calling thread. With a third-party provider, share one instance. Do not acquire or release
- * the lease directly, because its handles share the lock's grant.
+ * on the calling thread, even before an acquire. With a third-party provider or a mock, share one
+ * instance. Do not acquire or release the lease directly, because its handles share the lock's
+ * grant.
  *
  * <p>The lock has no owning thread, so any thread may unlock it. It is <b>not reentrant</b>: a
  * thread that locks one instance twice deadlocks. A waiting virtual thread does not pin its
@@ -111,7 +112,7 @@ public final class LeaseLock implements Lock {
     boolean entered = false;
     boolean locked = false;
     try {
-      entered = gate.enter(lease.settings(), LockGate.FOREVER);
+      entered = gate.enter(lease, LockGate.FOREVER);
       while (entered && !locked) {
         locked = recordGrant(await(lease.acquire(LONG_WAIT), Long.MAX_VALUE));
       }
@@ -171,7 +172,7 @@ public final class LeaseLock implements Lock {
     boolean entered = false;
     boolean locked = false;
     try {
-      entered = gate.enter(lease.settings(), unit.toNanos(time) - (System.nanoTime() - startNanos));
+      entered = gate.enter(lease, unit.toNanos(time) - (System.nanoTime() - startNanos));
       long leftNanos = unit.toNanos(time) - (System.nanoTime() - startNanos);
       locked =
           entered
@@ -263,7 +264,7 @@ public final class LeaseLock implements Lock {
     try {
       while (true) {
         try {
-          return gate.enter(lease.settings(), LockGate.FOREVER);
+          return gate.enter(lease, LockGate.FOREVER);
         } catch (InterruptedException e) {
           interrupted = true;
         }

@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -161,13 +162,13 @@ final class StartedSingletons {
       // By identity, because a proxy that forwards equals is not equal to itself.
       return other instanceof Group that
           && source == that.source
-          && name.equals(that.name)
-          && owner.equals(that.owner);
+          && Objects.equals(name, that.name)
+          && Objects.equals(owner, that.owner);
     }
 
     @Override
     public int hashCode() {
-      return 31 * (31 * System.identityHashCode(source) + name.hashCode()) + owner.hashCode();
+      return Objects.hash(System.identityHashCode(source), name, owner); // null in a mock
     }
   }
 }

@@ -91,7 +91,7 @@ final class LocalLock {
   private boolean enterAndAcquire(Lease lease, long waitNanos, long sinceNanos)
       throws InterruptedException {
     LockGate gate = Lockable.gateOf(lease);
-    if (!gate.enter(lease.settings(), leftNanos(waitNanos, sinceNanos))) {
+    if (!gate.enter(lease, leftNanos(waitNanos, sinceNanos))) {
       return false;
     }
     boolean taken = false;
