@@ -382,7 +382,7 @@ public final class Combiner implements LeaseStore.Watcher {
       }
       if (group.number == sent) {
         // Busy clients would split into two groups that use alternate entries. A slow log lingers
-        // for all clients, because it needs larger entries whoever fills them.
+        // for all clients, because it needs larger entries.
         int returning = latency.isFast(0, commitTime.get()) ? group.busy : group.active.size();
         expected = returning + queued.active.size();
         lingerEndNanos = now + Math.min(LINGER_MAX.toNanos(), now - sentNanos(sent));
