@@ -9,9 +9,11 @@ import io.leasehold.store.StoreCluster.Client;
 import io.leasehold.testing.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.ServerSocket;
+import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -83,8 +85,10 @@ final class NewIpAddressIT {
         }
 
         cluster.stop("n3");
-        try (ServerSocket silent =
-            new ServerSocket(cluster.member("n3").port(), 1_000, InetAddress.getByName(OLD))) {
+        try (ServerSocketChannel silent = ServerSocketChannel.open()) {
+          silent.bind(
+              new InetSocketAddress(InetAddress.getByName(OLD), cluster.member("n3").port()),
+              1_000);
           ips.put("n3", args[0]);
           Files.move(
               Files.write(Path.of("hosts.new"), hosts(args[1])),
@@ -112,11 +116,11 @@ final class NewIpAddressIT {
   /** Counts the connections to n3's old address. */
   private static final class OldAddress {
 
-    private final ServerSocket socket;
+    private final ServerSocketChannel socket;
     private final boolean hasName;
     private int probes;
 
-    OldAddress(ServerSocket socket, boolean hasName) {
+    OldAddress(ServerSocketChannel socket, boolean hasName) {
       this.socket = socket;
       this.hasName = hasName;
     }
@@ -126,19 +130,21 @@ final class NewIpAddressIT {
      * that sends nothing and then one channel. Those pairs do not count.
      */
     int acceptAll() throws IOException {
-      socket.setSoTimeout(1);
+      // On a descheduled thread, a timed accept can time out although connections are waiting.
+      socket.configureBlocking(false);
       int count = 0;
       while (true) {
-        try (Socket connection = socket.accept()) {
-          if (hasName && closesWithoutData(connection)) {
+        try (SocketChannel connection = socket.accept()) {
+          if (connection == null) {
+            return count;
+          }
+          if (hasName && closesWithoutData(connection.socket())) {
             probes++;
           } else if (probes > 0) {
             probes--;
           } else {
             count++;
           }
-        } catch (SocketTimeoutException e) {
-          return count;
         }
       }
     }
