@@ -14,6 +14,7 @@ import java.io.StringWriter;
 import java.io.Writer;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
@@ -69,6 +70,9 @@ final class ChaosNodeIT {
             directory);
     network = LoopbackNetwork.open(List.of("n1"), List.of(), false, "a test");
     log = new RunLog(directory.resolve("history"), System::nanoTime, new PrintWriter(output));
+    List<String> command = new ArrayList<>(Program.command(List.of(), HangingMain.class));
+    // The default is the harness' jar, which has no test classes.
+    command.set(command.indexOf("-cp") + 1, System.getProperty("java.class.path"));
     RunEnvironment env =
         new RunEnvironment(
             settings,
@@ -78,7 +82,7 @@ final class ChaosNodeIT {
             Shims.compile(directory),
             TimeNamespaces.probe(),
             log,
-            new ProgramCommand(Program.command(List.of(), HangingMain.class)),
+            new ProgramCommand(command),
             directory);
     node = new ChaosNode(new NodeLaunch("n1", 0, 1, NodeDisk.folder(directory), env));
     node.start();
