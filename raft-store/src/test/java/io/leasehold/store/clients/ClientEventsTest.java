@@ -56,6 +56,32 @@ final class ClientEventsTest {
   }
 
   @Test
+  void aWatchThatStartsDuringAnEntryReceivesItsEvent() {
+    member.apply(client.batch(acquire("a")), () -> observer.send(watch("a", false)));
+    member.time.runDue();
+
+    assertThat(observer.events()).singleElement().isInstanceOf(Event.Granted.class);
+  }
+
+  @Test
+  void theOnlyClientReceivesTheEventOfAnEntryDuringWhichItStarts() {
+    client.stream.onCancel();
+    observer.stream.onCancel();
+    assertThat(member.hub.size()).isZero();
+    FakeClient late = new FakeClient(member, Optional.empty(), "late");
+
+    member.apply(
+        client.batch(acquire("a")),
+        () -> {
+          late.send(Requests.hello("test", "late"));
+          late.send(watch("a", false));
+        });
+    member.time.runDue();
+
+    assertThat(late.events()).singleElement().isInstanceOf(Event.Granted.class);
+  }
+
+  @Test
   void aHandOverIsPushed() {
     long token = observer.open().hold("a");
     client.call(new Command.Acquire("a", "waiter", TTL_NANOS, 1, true, false));

@@ -98,11 +98,17 @@ final class FakeMember implements Backend, LeaseStore.Reading {
   }
 
   BatchReply apply(Batch batch) {
+    return apply(batch, () -> {});
+  }
+
+  /** Runs {@code meanwhile} when the table has the entry, but the hub has not heard of it. */
+  BatchReply apply(Batch batch, Runnable meanwhile) {
     long index = table.appliedIndex() + 1;
     Outcome outcome =
         new LeaseMachine(Limits.DEFAULT).apply(table, batch, new Entry(index, 1, index, 1, 0));
     table.write(outcome.changes(), 1, index);
     accounts.applied(outcome.events());
+    meanwhile.run();
     hub.applied(index, outcome.events());
     return outcome.reply();
   }
