@@ -110,7 +110,8 @@ final class StartRemediesIT {
     Files.write(stale, firstPass);
 
     assertThatStartError(data.root())
-        .contains("stale or missing log segments", "log_inprogress_0", "rsync -a --delete");
+        .contains(
+            "stale or missing log segments", "log_inprogress_0", "rsync -a --delete --checksum");
   }
 
   @Test

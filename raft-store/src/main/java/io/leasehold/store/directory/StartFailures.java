@@ -131,7 +131,7 @@ public final class StartFailures {
       }
       return found.map(
           segments ->
-              "has stale or missing log segments in %s (%s): if this is a new copy on which every start has failed, copy the stopped original again with rsync -a --delete; otherwise %s"
+              "has stale or missing log segments in %s (%s): if this is a new copy on which every start has failed, copy the stopped original again with rsync -a --delete --checksum; otherwise %s"
                   .formatted(root, segments, Remedies.lostState(root)));
     } catch (IOException | UncheckedIOException | StoreStartException e) {
       return Optional.empty();
