@@ -79,6 +79,15 @@ final class ProcedureSequencesIT {
                     .get()
                     .asString()
                     .contains("n2 calls this node as a member of another cluster"));
+
+    Files.delete(root.resolve("n1/table/CURRENT")); // Neither warning may hide the other.
+
+    await()
+        .atMost(LIMIT)
+        .untilAsserted(
+            () ->
+                assertThat(second.status().warning().orElse(""))
+                    .contains("a member of another cluster", "needs for a restart"));
   }
 
   @ParameterizedTest

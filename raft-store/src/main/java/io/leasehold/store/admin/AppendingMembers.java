@@ -88,14 +88,17 @@ final class AppendingMembers {
         .filter(report -> report.hasLeader() && report.getLeader().equals(report.getNode()));
   }
 
+  /** Returns the members whose open log segments are deleted. */
+  List<String> stoppingInNewTerm() {
+    return reports()
+        .filter(report -> report.getWarning().contains(QuorumGuard.STOPS_IN_NEW_TERM))
+        .map(MemberReport::getNode)
+        .toList();
+  }
+
   /** Returns why a new term would leave these voters without a quorum, if so. */
   Optional<String> lossInNewTerm(List<String> voters) {
-    List<String> stopping =
-        reports()
-            .filter(report -> report.getWarning().contains(QuorumGuard.STOPS_IN_NEW_TERM))
-            .map(MemberReport::getNode)
-            .filter(voters::contains)
-            .toList();
+    List<String> stopping = stoppingInNewTerm().stream().filter(voters::contains).toList();
     List<String> surviving =
         voters.stream()
             .filter(voter -> !stopping.contains(voter) && (contains(voter) || isMerelySlow(voter)))

@@ -83,7 +83,10 @@ public final class QuorumGuard implements MembershipChange.Guard {
    */
   public CompletableFuture<Void> requireAbleToLead(String member) {
     Predicate<AppendingMembers> allowed = members -> members.contains(member) || members.isEmpty();
-    return checkUntil(allowed, ticker.nanos(), RETRY_LIMIT)
+    // If the quorum would depend on slow voters, their stalls must have time to show.
+    Predicate<AppendingMembers> conclusive =
+        members -> members.isServing() || members.stoppingInNewTerm().isEmpty();
+    return checkUntil(allowed.and(conclusive), ticker.nanos(), RETRY_LIMIT)
         .thenAccept(
             members -> {
               if (!allowed.test(members) && !members.isMerelySlow(member)) {

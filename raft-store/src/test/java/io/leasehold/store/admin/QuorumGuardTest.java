@@ -165,6 +165,17 @@ final class QuorumGuardTest {
   }
 
   @Test
+  void transferThatStopsAMemberWaitsForAStallToShow() {
+    start("abc", "abc");
+    report("a").setWarning(QuorumGuard.STOPS_IN_NEW_TERM);
+    CompletableFuture<Void> check = guard.requireAbleToLead("b");
+    time.advance(Duration.ofSeconds(2));
+    findsHealthy("c", "ab");
+
+    assertThat(rejection(check)).contains("would stop [a]");
+  }
+
+  @Test
   void changeWaitsForAnElection() {
     start("abc", "");
     names("abc").forEach(id -> report(id).clearLeader());
