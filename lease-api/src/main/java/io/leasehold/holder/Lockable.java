@@ -101,12 +101,12 @@ public abstract class Lockable {
   private static void warn(Lease lease, int states, @Nullable Throwable failure) {
     String problem =
         states == 0
-            ? "did not reach a built-in provider before an acquire, so locks of the same name and owner may not exclude each other; always forward that call on the calling thread"
-            : "reads several leases, so unrelated locks may block each other, and locks of the same name and owner may not exclude each other; forward that call only to the wrapped lease";
+            ? "did not reach a built-in provider before an acquire, so locks of the same name and owner may not exclude each other"
+            : "reads several leases, so unrelated locks may block each other, and locks of the same name and owner may not exclude each other";
     ShutdownSafeLogger.of(Lease.class)
         .log(
             System.Logger.Level.WARNING,
-            "fencingToken() of %s %s. Otherwise share one lock or lock registry, or give each its own owner"
+            "fencingToken() of %s %s. Give each lock, and each key of each lock registry, its own owner, on every lease that it acquires. If the class acquires only one lease, you can instead share one lock or registry, or always forward that call to that lease alone, on the calling thread"
                 .formatted(lease.getClass().getName(), problem),
             failure);
   }

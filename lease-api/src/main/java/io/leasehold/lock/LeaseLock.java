@@ -31,9 +31,10 @@ import org.jspecify.annotations.Nullable;
  * Share one instance, or create one per request: locks with the same provider, name and owner
  * exclude each other. That includes a decorated lease, if it forwards {@link Lease#fencingToken()}
  * on the calling thread, even before an acquire, and to no other lease. Otherwise, as with a
- * third-party provider or a mock, share one instance or give each its own owner; a warning says so
- * once per class of lease. Do not acquire or release the lease directly, because its handles share
- * the lock's grant.
+ * third-party provider or a mock, share one instance or give each its own owner; a warning usually
+ * says so once per class of lease. If a decorator acquires several leases, give each lock its own
+ * owner on all of them. Do not acquire or release the lease directly, because its handles share the
+ * lock's grant.
  *
  * <p>The lock has no owning thread, so any thread may unlock it. It is <b>not reentrant</b>: a
  * thread that locks one instance twice deadlocks. A waiting virtual thread does not pin its

@@ -1,6 +1,7 @@
 package io.leasehold.lock;
 
 import static io.leasehold.lock.SharedPrinter.TTL;
+import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.Lease;
@@ -9,6 +10,7 @@ import io.leasehold.LeaseSettings;
 import io.leasehold.memory.InMemoryCluster;
 import io.leasehold.servers.Warnings;
 import io.leasehold.singleton.Singleton;
+import io.leasehold.spring.LeaseLockRegistry;
 import io.leasehold.time.VirtualTime;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
@@ -136,6 +138,70 @@ final class DecoratedLockTest {
 
     assertThat(tryLock(decorate(lease("x/order"), this::leaderFirst, shown))).isTrue();
     assertThat(tryLock(decorate(lease("x/order"), this::leaderFirst, shown))).isFalse();
+  }
+
+  @Test
+  void decoratorThatReadsAnotherTokenAndForwardsOnlyWhileHeldWarnsAtTheSecondLock() {
+    Function<Lease, OptionalLong> token =
+        lease -> {
+          var unused = leader.fencingToken();
+          return lease.checkAlive() ? lease.fencingToken() : OptionalLong.empty();
+        };
+    assertThat(tryLock(decorate(lease("order"), token))).isTrue();
+
+    var unusedSecond = new LeaseLock(decorate(lease("order"), token));
+
+    assertThat(log.messages()).singleElement().asString().contains("its own owner");
+  }
+
+  @Test
+  void locksThatAcquireACommonLeaseExcludeEachOtherWithTheOwnersThatTheWarningAdvises() {
+    assertThat(tryLock(withAccount("order-1", "first"))).isTrue();
+
+    assertThat(tryLock(withAccount("order-2", "second"))).isFalse();
+    assertThat(log.messages())
+        .singleElement()
+        .asString()
+        .contains("its own owner, on every lease that it acquires");
+  }
+
+  @Test
+  void keysOfARegistryThatAcquireACommonLeaseExcludeEachOtherWithAnOwnerPerKey() {
+    LeaseProvider provider =
+        proxy(
+            LeaseProvider.class,
+            (proxy, method, arguments) ->
+                arguments != null && arguments[0] instanceof LeaseSettings settings
+                    ? withAccount(settings.name(), settings.owner() + "/" + settings.name())
+                    : method.invoke(leases, arguments));
+    var registry = new LeaseLockRegistry(provider, lease("order-").settings());
+
+    assertThat(registry.obtain("1").tryLock()).isTrue();
+    assertThat(registry.obtain("2").tryLock()).isFalse();
+    assertThat(log.messages())
+        .singleElement()
+        .asString()
+        .contains("each key of each lock registry");
+  }
+
+  /** Returns a handle that acquires the lease "account" before its own. */
+  private Lease withAccount(String name, String owner) {
+    Lease account = leases.lease(lease("account").settings().withOwner(owner));
+    Lease own = leases.lease(lease(name).settings().withOwner(owner));
+    return proxy(
+        Lease.class,
+        (proxy, method, arguments) ->
+            switch (method.getName()) {
+              case "acquire" ->
+                  account
+                      .acquire()
+                      .thenCompose(held -> held ? own.acquire() : completedFuture(false));
+              case "fencingToken" -> {
+                var unused = account.fencingToken();
+                yield own.fencingToken();
+              }
+              default -> method.invoke(own, arguments);
+            });
   }
 
   private OptionalLong leaderFirst(Lease lease) {
