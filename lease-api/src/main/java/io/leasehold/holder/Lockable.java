@@ -9,6 +9,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.WeakHashMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,7 +44,7 @@ public abstract class Lockable {
    * class unless the handle leads to exactly one state.
    */
   public static LockGate gateOf(Lease lease) {
-    return gateOf(lease, find(lease, true));
+    return gateOf(lease, last(find(lease, true)));
   }
 
   private static LockGate gateOf(Lease lease, @Nullable Lockable state) {
@@ -57,12 +58,24 @@ public abstract class Lockable {
 
   /** Returns the state behind a handle, or null for a third-party provider or a mock. */
   public static @Nullable Lockable behind(Lease lease) {
+    return last(candidatesBehind(lease));
+  }
+
+  /**
+   * Returns the first state that a handle reads, if any, and then the one that its settings name,
+   * if that is another. A decorator may read its own only while the lease is held.
+   */
+  public static List<Lockable> candidatesBehind(Lease lease) {
     return find(lease, false);
   }
 
-  private static @Nullable Lockable find(Lease lease, boolean warns) {
+  private static @Nullable Lockable last(List<Lockable> states) {
+    return states.isEmpty() ? null : states.get(states.size() - 1);
+  }
+
+  private static List<Lockable> find(Lease lease, boolean warns) {
     if (lease.getClass().getName().contains("$MockitoMock$")) {
-      return null; // The call would consume one of the results that a user's test has stubbed.
+      return List.of(); // The call would consume a result that a user's test has stubbed.
     }
     List<Lockable> states = new ArrayList<>(1);
     Throwable failure = null;
@@ -75,12 +88,14 @@ public abstract class Lockable {
       LOOKUP.remove();
     }
     if (states.size() == 1) {
-      return states.get(0);
+      return states;
     }
     if (warns && WARNED.add(lease.getClass())) {
       warn(lease, states.size(), failure);
     }
-    return states.isEmpty() ? null : choose(lease, states);
+    return states.isEmpty()
+        ? states
+        : Stream.of(states.get(0), choose(lease, states)).distinct().toList();
   }
 
   /**

@@ -5,6 +5,7 @@ import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
 import io.leasehold.holder.Lockable;
 import java.lang.ref.WeakReference;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -14,6 +15,7 @@ import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,29 +25,46 @@ import org.jspecify.annotations.Nullable;
 final class StartedSingletons {
 
   /**
-   * Has at most one entry per reachable singleton. Weak, so that a provider that is never closed
-   * can be collected.
+   * Has one entry per source of each group that has a reachable singleton. Weak, so that a provider
+   * that is never closed can be collected.
    */
-  private static final Map<Group, WeakReference<Group>> GROUPS = new WeakHashMap<>();
+  private static final Map<Key, WeakReference<Group>> GROUPS = new WeakHashMap<>();
 
   private StartedSingletons() {}
 
   /** Counts a singleton as started until {@link Registration#stopRequested}. */
   static Registration register(LeaseProvider provider, Lease lease) {
-    Lockable state = Lockable.behind(lease); // the same behind all decorators
-    Group created = new Group(state == null ? provider : state, lease.settings());
+    List<Lockable> states = Lockable.candidatesBehind(lease);
+    LeaseSettings settings = lease.settings();
+    Key ofProvider = new Key(provider, settings);
+    List<Key> keys =
+        states.isEmpty()
+            ? List.of(ofProvider)
+            : states.stream().map(state -> new Key(state, settings)).toList();
     synchronized (GROUPS) {
-      WeakReference<Group> known = GROUPS.get(created);
-      Group group = known == null ? null : known.get();
-      if (group == null) {
-        group = created;
-        GROUPS.put(group, new WeakReference<>(group));
+      // A decorator may have hidden its state from an earlier singleton, before the acquire.
+      Group group =
+          Stream.concat(keys.stream(), Stream.of(ofProvider))
+              .flatMap(key -> Stream.ofNullable(groupOf(key)))
+              .findFirst()
+              .orElseGet(Group::new);
+      for (Key key : keys) {
+        if (groupOf(key) == null) {
+          GROUPS.remove(key); // put() would keep an equal key that is about to be collected
+          GROUPS.put(key, new WeakReference<>(group));
+          group.keys.add(key);
+        }
       }
       Registration registration = new Registration(group, group.started > 0 && !group.reported);
       group.reported |= registration.isFirstDuplicate;
       group.started++;
       return registration;
     }
+  }
+
+  private static @Nullable Group groupOf(Key key) {
+    WeakReference<Group> known = GROUPS.get(key);
+    return known == null ? null : known.get();
   }
 
   static final class Registration {
@@ -145,9 +164,9 @@ final class StartedSingletons {
 
   /** The singletons that share a grant. Each has at most one run and one retry. */
   private static final class Group {
-    private final Object source;
-    private final String name;
-    private final String owner;
+    /** Keeps this group's entries in {@link #GROUPS}. */
+    final List<Key> keys = new ArrayList<>();
+
     private final Map<Registration, TaskRun> runs = new HashMap<>();
     private final Map<Registration, Runnable> retries = new LinkedHashMap<>();
     private volatile @Nullable Release lastRelease;
@@ -155,17 +174,19 @@ final class StartedSingletons {
     private long releases;
     private int started;
     private boolean reported;
+  }
 
-    Group(Object source, LeaseSettings settings) {
-      this.source = source;
-      this.name = settings.name();
-      this.owner = settings.owner();
+  /** Identifies a grant by a state behind its handle, or else by its provider. */
+  private record Key(Object source, String name, String owner) {
+
+    Key(Object source, LeaseSettings settings) {
+      this(source, settings.name(), settings.owner());
     }
 
     @Override
     public boolean equals(@Nullable Object other) {
       // By identity, because a proxy that forwards equals is not equal to itself.
-      return other instanceof Group that
+      return other instanceof Key that
           && source == that.source
           && Objects.equals(name, that.name)
           && Objects.equals(owner, that.owner);

@@ -1,0 +1,105 @@
+package io.leasehold.singleton;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.leasehold.Lease;
+import io.leasehold.LeaseProvider;
+import io.leasehold.LeaseSettings;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
+import java.util.OptionalLong;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Singletons on decorators that do more than forward {@link Lease#fencingToken()}. */
+final class DecoratedGrantTest extends JobTestBase {
+
+  enum Decorator {
+    FORWARDS_WHILE_HELD,
+    READS_LEADER_FIRST,
+    BOTH
+  }
+
+  private final Job otherNode = new Job();
+
+  @ParameterizedTest
+  @EnumSource
+  void replacementKeepsTheGrant(Decorator kind) {
+    LeaseProvider provider = decorated(kind);
+
+    assertGrantIsKept(startOn(provider, name), provider);
+  }
+
+  @Test
+  void undecoratedReplacementKeepsTheGrant() {
+    assertGrantIsKept(startOn(decorated(Decorator.READS_LEADER_FIRST), name), cluster.node("a"));
+  }
+
+  @Test
+  void decoratedReplacementKeepsTheGrant() {
+    assertGrantIsKept(startOn(cluster.node("a"), name), decorated(Decorator.READS_LEADER_FIRST));
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void singletonOfAnotherNameDoesNotDelayTheRelease(Decorator kind) {
+    LeaseProvider provider = decorated(kind);
+    var unused = startOn(provider, name + "-other");
+    var unusedClose = startOn(provider, name).shutdown();
+    builder("b").startAsync(otherNode);
+
+    assertThat(startsOnTheOtherNodeAfter(job.last())).isEqualTo(1);
+  }
+
+  private void assertGrantIsKept(Singleton old, LeaseProvider ofReplacement) {
+    Job.Run first = job.last();
+    var unusedClose = old.shutdown();
+    builder("b").startAsync(otherNode);
+    var unused = startOn(ofReplacement, name);
+    assertThat(job.started()).isEqualTo(2);
+
+    assertThat(startsOnTheOtherNodeAfter(first)).isZero();
+    assertThat(startsOnTheOtherNodeAfter(job.last())).isEqualTo(1);
+  }
+
+  private int startsOnTheOtherNodeAfter(Job.Run run) {
+    time.runDue();
+    run.end();
+    time.runDue();
+    return otherNode.started();
+  }
+
+  private Singleton startOn(LeaseProvider provider, String leaseName) {
+    return start(Singleton.builder(provider, LeaseSettings.of(leaseName, "a", ttl)).timer(time));
+  }
+
+  private LeaseProvider decorated(Decorator kind) {
+    return proxy(
+        LeaseProvider.class,
+        (proxy, method, arguments) -> {
+          Object result = method.invoke(cluster.node("a"), arguments);
+          return result instanceof Lease lease ? decorate(lease, kind) : result;
+        });
+  }
+
+  private Lease decorate(Lease lease, Decorator kind) {
+    Lease leader = cluster.node("a").lease(LeaseSettings.of("leader", "a", ttl));
+    return proxy(
+        Lease.class,
+        (proxy, method, arguments) -> {
+          if (!method.getName().equals("fencingToken")) {
+            return method.invoke(lease, arguments);
+          }
+          if (kind != Decorator.FORWARDS_WHILE_HELD) {
+            var unused = leader.fencingToken();
+          }
+          boolean forwards = kind == Decorator.READS_LEADER_FIRST || lease.checkAlive();
+          return forwards ? lease.fencingToken() : OptionalLong.empty();
+        });
+  }
+
+  private static <T> T proxy(Class<T> type, InvocationHandler handler) {
+    return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
+  }
+}
