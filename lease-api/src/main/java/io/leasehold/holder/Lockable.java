@@ -9,7 +9,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.WeakHashMap;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,7 +43,7 @@ public abstract class Lockable {
    * class unless the handle leads to exactly one state.
    */
   public static LockGate gateOf(Lease lease) {
-    return gateOf(lease, last(find(lease, true)));
+    return gateOf(lease, choose(lease, find(lease, true)));
   }
 
   private static LockGate gateOf(Lease lease, @Nullable Lockable state) {
@@ -58,19 +57,15 @@ public abstract class Lockable {
 
   /** Returns the state behind a handle, or null for a third-party provider or a mock. */
   public static @Nullable Lockable behind(Lease lease) {
-    return last(candidatesBehind(lease));
+    return choose(lease, allBehind(lease));
   }
 
   /**
-   * Returns the first state that a handle reads, if any, and then the one that its settings name,
-   * if that is another. A decorator may read its own only while the lease is held.
+   * Returns the states that a handle reads, in order. A decorator may read its own only while the
+   * lease is held.
    */
-  public static List<Lockable> candidatesBehind(Lease lease) {
+  public static List<Lockable> allBehind(Lease lease) {
     return find(lease, false);
-  }
-
-  private static @Nullable Lockable last(List<Lockable> states) {
-    return states.isEmpty() ? null : states.get(states.size() - 1);
   }
 
   private static List<Lockable> find(Lease lease, boolean warns) {
@@ -87,15 +82,10 @@ public abstract class Lockable {
     } finally {
       LOOKUP.remove();
     }
-    if (states.size() == 1) {
-      return states;
-    }
-    if (warns && WARNED.add(lease.getClass())) {
+    if (warns && states.size() != 1 && WARNED.add(lease.getClass())) {
       warn(lease, states.size(), failure);
     }
-    return states.isEmpty()
-        ? states
-        : Stream.of(states.get(0), choose(lease, states)).distinct().toList();
+    return states;
   }
 
   /**
@@ -103,7 +93,10 @@ public abstract class Lockable {
    * when it also changes the name, the first state is safer than none: a wrong gate makes unrelated
    * locks wait, but private gates would let two locks share a grant.
    */
-  private static Lockable choose(Lease lease, List<Lockable> states) {
+  public static @Nullable Lockable choose(Lease lease, List<Lockable> states) {
+    if (states.size() <= 1) {
+      return states.isEmpty() ? null : states.get(0);
+    }
     Lockable first = states.get(0);
     try {
       LeaseSettings settings = lease.settings();

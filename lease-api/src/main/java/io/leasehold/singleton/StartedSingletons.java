@@ -34,21 +34,21 @@ final class StartedSingletons {
 
   /** Counts a singleton as started until {@link Registration#stopRequested}. */
   static Registration register(LeaseProvider provider, Lease lease) {
-    List<Lockable> states = Lockable.candidatesBehind(lease);
+    List<Lockable> states = Lockable.allBehind(lease);
+    Lockable own = Lockable.choose(lease, states);
     LeaseSettings settings = lease.settings();
-    Key ofProvider = new Key(provider, settings);
-    List<Key> keys =
-        states.isEmpty()
-            ? List.of(ofProvider)
-            : states.stream().map(state -> new Key(state, settings)).toList();
+    List<Object> sources = own == null ? List.of(provider) : List.of(states.get(0), own);
     synchronized (GROUPS) {
-      // A decorator may have hidden its state from an earlier singleton, before the acquire.
+      // A decorator may have hidden its own state from an earlier singleton, before the acquire.
       Group group =
-          Stream.concat(keys.stream(), Stream.of(ofProvider))
+          Stream.of(sources, states, List.of(provider))
+              .flatMap(List::stream)
+              .map(source -> new Key(source, settings))
               .flatMap(key -> Stream.ofNullable(groupOf(key)))
               .findFirst()
               .orElseGet(Group::new);
-      for (Key key : keys) {
+      for (Object source : sources) {
+        Key key = new Key(source, settings);
         if (groupOf(key) == null) {
           GROUPS.remove(key); // put() would keep an equal key that is about to be collected
           GROUPS.put(key, new WeakReference<>(group));

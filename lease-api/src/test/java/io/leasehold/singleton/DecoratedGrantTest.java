@@ -18,7 +18,8 @@ final class DecoratedGrantTest extends JobTestBase {
   enum Decorator {
     FORWARDS_WHILE_HELD,
     READS_LEADER_FIRST,
-    BOTH
+    BOTH,
+    FORWARDS_WHILE_HELD_AND_READS_LEADER_LAST
   }
 
   private final Job otherNode = new Job();
@@ -91,11 +92,15 @@ final class DecoratedGrantTest extends JobTestBase {
           if (!method.getName().equals("fencingToken")) {
             return method.invoke(lease, arguments);
           }
-          if (kind != Decorator.FORWARDS_WHILE_HELD) {
+          if (kind == Decorator.READS_LEADER_FIRST || kind == Decorator.BOTH) {
             var unused = leader.fencingToken();
           }
           boolean forwards = kind == Decorator.READS_LEADER_FIRST || lease.checkAlive();
-          return forwards ? lease.fencingToken() : OptionalLong.empty();
+          OptionalLong token = forwards ? lease.fencingToken() : OptionalLong.empty();
+          if (kind == Decorator.FORWARDS_WHILE_HELD_AND_READS_LEADER_LAST) {
+            var unused = leader.fencingToken();
+          }
+          return token;
         });
   }
 
