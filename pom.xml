@@ -562,7 +562,7 @@
               <configuration>
                 <oldVersion>
                   <file>
-                    <path>${project.basedir}/src/test/api/a471c20.jar</path>
+                    <path>${project.basedir}/src/test/api/c735547.jar</path>
                   </file>
                 </oldVersion>
               </configuration>

@@ -19,9 +19,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** An instance of release 7, 8 or 9, on the node "old", shares a job with a current one. */
+/** An instance of release 7 to 10, on the node "old", shares a job with a current one. */
 @ParameterizedClass
-@ValueSource(strings = {"669351e", "618e7c3", "a471c20"})
+@ValueSource(strings = {"669351e", "618e7c3", "a471c20", "c735547"})
 final class MixedTicksTest {
 
   private record Run(String node, long tickSecond) {}

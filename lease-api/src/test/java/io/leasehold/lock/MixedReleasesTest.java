@@ -22,13 +22,15 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Callers of releases 3 (f9b15d6), 4 (60ee112), 5 (453f611), 6 (9e58e06), 7 (669351e), 8 (618e7c3)
- * and 9 (a471c20) beside current ones, as during a deployment.
+ * Callers of releases 3 (f9b15d6), 4 (60ee112), 5 (453f611), 6 (9e58e06), 7 (669351e), 8 (618e7c3),
+ * 9 (a471c20) and 10 (c735547) beside current ones, as during a deployment.
  */
 final class MixedReleasesTest {
 
   private static final List<LockCalls> RELEASED =
-      Stream.of("f9b15d6", "60ee112", "453f611", "9e58e06", "669351e", "618e7c3", "a471c20")
+      Stream.of(
+              "f9b15d6", "60ee112", "453f611", "9e58e06", "669351e", "618e7c3", "a471c20",
+              "c735547")
           .map(commit -> ReleasedRecipes.load(commit, LockCalls.class, LockDriver.class))
           .toList();
 
@@ -45,7 +47,7 @@ final class MixedReleasesTest {
     return LongStream.rangeClosed(1, 15)
         .boxed()
         .flatMap(
-            seed -> Stream.of(3, 4, 5, 6, 7, 8, 9).map(release -> Arguments.of(release, seed)));
+            seed -> Stream.of(3, 4, 5, 6, 7, 8, 9, 10).map(release -> Arguments.of(release, seed)));
   }
 
   @ParameterizedTest

@@ -116,7 +116,7 @@ final class ReadmeTest {
     String version = "0." + Release.NUMBER + ".0";
     String changelog = read(".github/CHANGELOG.md");
 
-    assertThat(read("README.md")).contains("[" + release + "]", "`" + version + "`");
+    assertThat(read("README.md")).contains("[" + release + "]", "embedding.md#pinning-a-version");
     assertThat(between(changelog, "\n## ", "\n")).isEqualToIgnoringCase(release);
     assertThat(changelog).contains("Version `" + version + "`").doesNotContain("Unreleased");
     assertThat(read("docs/embedding.md")).contains("To pin " + release, "-Drevision=" + version);
