@@ -39,7 +39,7 @@ kind: PodDisruptionBudget
 metadata:
   name: leasehold
 spec:
-  maxUnavailable: 1
+  maxUnavailable: 1 # a drain removes one member at most
   selector:
     matchLabels: {member-of: leasehold}
 ---
@@ -50,7 +50,7 @@ metadata:
 spec:
   serviceName: leasehold
   replicas: 3
-  podManagementPolicy: Parallel # the first pod cannot become ready alone
+  podManagementPolicy: Parallel # the default would wait forever: the first pod cannot become ready alone
   minReadySeconds: 10
   selector:
     matchLabels: {app: leasehold}
@@ -63,9 +63,9 @@ spec:
         runAsUser: 10001
         fsGroup: 10001
         seccompProfile: {type: RuntimeDefault}
-      terminationGracePeriodSeconds: 70
+      terminationGracePeriodSeconds: 70 # a closing member moves its clients first
       affinity:
-        podAntiAffinity:
+        podAntiAffinity: # a failed host removes one member at most
           requiredDuringSchedulingIgnoredDuringExecution:
             - topologyKey: kubernetes.io/hostname
               labelSelector:
@@ -74,7 +74,7 @@ spec:
         - name: node
           image: leasehold:local
           securityContext:
-            readOnlyRootFilesystem: true
+            readOnlyRootFilesystem: true # RocksDB's native library is then unpacked into the volume
             allowPrivilegeEscalation: false
             capabilities: {drop: [ALL]}
           env:
@@ -95,7 +95,7 @@ spec:
             - --bind-host=0.0.0.0
             - --client-port=7201
             - --client-admins=admin
-            - --client-advertised-address=$(POD).leasehold.$(NAMESPACE).svc:7201
+            - --client-advertised-address=$(POD).leasehold.$(NAMESPACE).svc:7201 # resolves in other namespaces too
             - --http=0.0.0.0:8080
             - --http-token-file=/etc/leasehold/http-token
             - --http-protect-reads
@@ -111,7 +111,7 @@ spec:
             timeoutSeconds: 5
             periodSeconds: 5
             failureThreshold: 60
-          livenessProbe:
+          livenessProbe: # not /health: a lost quorum must not restart members
             httpGet: {path: /live, port: http}
             timeoutSeconds: 5
           readinessProbe:

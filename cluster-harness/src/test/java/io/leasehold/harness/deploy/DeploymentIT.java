@@ -15,6 +15,8 @@ import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.dsl.FieldValidateable.Validation;
+import io.fabric8.kubernetes.client.dsl.base.PatchContext;
+import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 import io.leasehold.kubernetes.ApiServer;
 import io.leasehold.servers.Programs;
@@ -39,6 +41,9 @@ import org.junit.jupiter.api.io.TempDir;
 @EnabledOnOs(OS.LINUX)
 final class DeploymentIT {
 
+  /** The only YAML file that is not a complete manifest. */
+  private static final String PATCH = "maintenance-patch.yaml";
+
   @TempDir Path directory;
 
   @Test
@@ -60,6 +65,7 @@ final class DeploymentIT {
           .map(budget -> podsUnder(budget, client))
           .containsExactly(3L, 3L, 3L);
       assertPodsMeetTheRestrictedStandard(client);
+      assertMaintenancePatchIsRestrictedAndReversible(client);
 
       assumeTrue(Programs.areInstalled("kube-scheduler"), "kube-scheduler is not on the path");
       try (Scheduler scheduler = new Scheduler(directory, client)) {
@@ -86,12 +92,7 @@ final class DeploymentIT {
         .create();
     List<PodSpec> pods = new ArrayList<>();
     for (StatefulSet set : client.apps().statefulSets().list().getItems()) {
-      PodSpecBuilder pod = new PodSpecBuilder(set.getSpec().getTemplate().getSpec());
-      for (var claim : set.getSpec().getVolumeClaimTemplates()) {
-        String name = claim.getMetadata().getName();
-        pod.addNewVolume().withName(name).withNewPersistentVolumeClaim(name, false).endVolume();
-      }
-      pods.add(pod.build());
+      pods.add(podOf(set));
     }
     for (var deployment : client.apps().deployments().list().getItems()) {
       pods.add(deployment.getSpec().getTemplate().getSpec());
@@ -104,6 +105,37 @@ final class DeploymentIT {
     pods.get(0).getSecurityContext().setSeccompProfile(null);
     assertThatThrownBy(() -> submitRestricted(client, pods.get(0)))
         .hasMessageContainingAll("violates PodSecurity", "seccompProfile");
+  }
+
+  private static void assertMaintenancePatchIsRestrictedAndReversible(KubernetesClient client)
+      throws IOException {
+    PatchContext strict =
+        new PatchContext.Builder()
+            .withPatchType(PatchType.STRATEGIC_MERGE)
+            .withFieldValidation("Strict")
+            .build();
+    String patch = Files.readString(LocalPods.FILES.resolve(PATCH));
+    String undo = inManual("kubectl patch statefulset \\$sets -p '(.*?)'");
+    for (StatefulSet original : client.apps().statefulSets().list().getItems()) {
+      var set = client.apps().statefulSets().withName(original.getMetadata().getName());
+      assertThatThrownBy(() -> set.patch(strict, patch.replace("readOnly", "readonly")))
+          .hasMessageContainingAll("unknown field", "readonly");
+
+      PodSpec held = podOf(set.patch(strict, patch));
+
+      assertThat(held.getInitContainers()).map(Container::getName).containsExactly("maintenance");
+      submitRestricted(client, held);
+      assertThat(set.patch(strict, undo).getSpec()).isEqualTo(original.getSpec());
+    }
+  }
+
+  private static PodSpec podOf(StatefulSet set) {
+    PodSpecBuilder pod = new PodSpecBuilder(set.getSpec().getTemplate().getSpec());
+    for (var claim : set.getSpec().getVolumeClaimTemplates()) {
+      String name = claim.getMetadata().getName();
+      pod.addNewVolume().withName(name).withNewPersistentVolumeClaim(name, false).endVolume();
+    }
+    return pod.build();
   }
 
   private static void submitRestricted(KubernetesClient client, PodSpec pod) {
@@ -196,12 +228,18 @@ final class DeploymentIT {
 
   /** Runs the manual's commands with a kubectl that only prints its arguments. */
   private static String rollOut(LocalPods pods) throws Exception {
-    Matcher commands =
-        Pattern.compile("(?s)### Rollouts\n.*?```sh\n(.*?)```")
-            .matcher(Files.readString(LocalPods.FILES.resolveSibling("deployment.md")));
-    assertThat(commands.find()).isTrue();
+    String commands = inManual("(?s)### Rollouts\n.*?```sh\n(.*?)```");
     return pods.administer(
-        "leasehold-1", "kubectl() { echo kubectl \"$@\"; }\n" + commands.group(1) + "echo exit $?");
+        "leasehold-1", "kubectl() { echo kubectl \"$@\"; }\n" + commands + "echo exit $?");
+  }
+
+  /** Returns the first group of the pattern's first match in deployment.md. */
+  static String inManual(String pattern) throws IOException {
+    Matcher match =
+        Pattern.compile(pattern)
+            .matcher(Files.readString(LocalPods.FILES.resolveSibling("deployment.md")));
+    assertThat(match.find()).as("deployment.md has %s", pattern).isTrue();
+    return match.group(1);
   }
 
   private static void assertFailover(LocalPods pods, String one, String other) throws Exception {
@@ -260,10 +298,22 @@ final class DeploymentIT {
   }
 
   static List<HasMetadata> readAll() throws IOException {
-    return read(LocalPods.FILES.toFile().list((parent, name) -> name.endsWith(".yaml")));
+    return read(
+        LocalPods.FILES
+            .toFile()
+            .list((parent, name) -> name.endsWith(".yaml") && !name.equals(PATCH)));
   }
 
-  private static List<HasMetadata> read(String... files) throws IOException {
+  static PodSpec readPatch() throws IOException {
+    String header = "apiVersion: apps/v1\nkind: StatefulSet\n";
+    return new KubernetesSerialization()
+        .unmarshal(header + Files.readString(LocalPods.FILES.resolve(PATCH)), StatefulSet.class)
+        .getSpec()
+        .getTemplate()
+        .getSpec();
+  }
+
+  static List<HasMetadata> read(String... files) throws IOException {
     KubernetesSerialization yaml = new KubernetesSerialization();
     List<HasMetadata> resources = new ArrayList<>();
     for (String file : files) {

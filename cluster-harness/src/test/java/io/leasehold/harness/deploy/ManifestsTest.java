@@ -1,27 +1,31 @@
 package io.leasehold.harness.deploy;
 
+import static io.leasehold.harness.deploy.DeploymentIT.inManual;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Every StatefulSet in docs/deploy takes the same precautions. */
+/** Every StatefulSet in docs/deploy takes the same precautions, and fits the manual's steps. */
 final class ManifestsTest {
 
   static Stream<Named<PodSpec>> memberPods() throws IOException {
-    return DeploymentIT.readAll().stream()
-        .filter(StatefulSet.class::isInstance)
-        .map(StatefulSet.class::cast)
+    return statefulSets(DeploymentIT.readAll())
         .map(set -> Named.of(set.getMetadata().getName(), set.getSpec().getTemplate().getSpec()));
   }
 
@@ -67,11 +71,65 @@ final class ManifestsTest {
   @ParameterizedTest
   @MethodSource("memberPods")
   void memberIsUnprivilegedAndReservesResources(PodSpec pod) {
-    Container member = pod.getContainers().get(0);
-
     assertThat(pod.getSecurityContext().getRunAsNonRoot()).isTrue();
-    assertThat(member.getSecurityContext().getAllowPrivilegeEscalation()).isFalse();
-    assertThat(member.getSecurityContext().getReadOnlyRootFilesystem()).isTrue();
-    assertThat(member.getResources().getRequests()).containsKeys("cpu", "memory");
+    assertUnprivilegedWithReservedResources(pod.getContainers().get(0));
+  }
+
+  @ParameterizedTest
+  @MethodSource("memberPods")
+  void maintenanceContainerIsUnprivilegedAndSeesTheDataAtTheMembersPath(PodSpec pod)
+      throws IOException {
+    Container maintenance = DeploymentIT.readPatch().getInitContainers().get(0);
+
+    assertUnprivilegedWithReservedResources(maintenance);
+    assertThat(maintenance.getVolumeMounts())
+        .filteredOn(mount -> mount.getName().equals("data"))
+        .singleElement()
+        .isIn(pod.getContainers().get(0).getVolumeMounts());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"members.yaml", "autoscaled.yaml", "witness.yaml"})
+  void restoreStepsStopEveryStatefulSetAndFillEveryMembersVolume(String file) throws IOException {
+    String line = "file=" + file;
+    List<StatefulSet> sets = statefulSets(DeploymentIT.read(file)).toList();
+    String members =
+        Pattern.compile("\\w+-0=\\S+")
+            .matcher(Files.readString(LocalPods.FILES.resolve(file)))
+            .results()
+            .findFirst()
+            .orElseThrow()
+            .group();
+
+    assertThat(inManual(line + " sets=\"?(.*?)\"? label=").split(" ", -1))
+        .containsExactlyElementsOf(sets.stream().map(set -> set.getMetadata().getName()).toList());
+    assertThat(sets)
+        .map(set -> set.getSpec().getTemplate().getMetadata().getLabels())
+        .allSatisfy(
+            labels ->
+                assertThat(labels)
+                    .containsEntry(
+                        inManual(line + " .* label=(.*?)="),
+                        inManual(line + " .* label=.*?=(\\S+)")));
+    assertThat(inManual(line + " .* pods=\"(.*)\""))
+        .isEqualTo(members.replaceAll("=[^,]*", "").replace(',', ' '));
+  }
+
+  @Test
+  void restoreStepsUseTheServersMembersAndDataDirectory() throws IOException {
+    StatefulSet servers = statefulSets(DeploymentIT.read("members.yaml")).findFirst().orElseThrow();
+
+    assertThat(servers.getSpec().getTemplate().getSpec().getContainers().get(0).getArgs())
+        .contains("--members=" + inManual(" members=(\\S+)"), "--dir=" + inManual(" old=(\\S+)"));
+  }
+
+  private static void assertUnprivilegedWithReservedResources(Container container) {
+    assertThat(container.getSecurityContext().getAllowPrivilegeEscalation()).isFalse();
+    assertThat(container.getSecurityContext().getReadOnlyRootFilesystem()).isTrue();
+    assertThat(container.getResources().getRequests()).containsKeys("cpu", "memory");
+  }
+
+  private static Stream<StatefulSet> statefulSets(List<HasMetadata> resources) {
+    return resources.stream().filter(StatefulSet.class::isInstance).map(StatefulSet.class::cast);
   }
 }
