@@ -34,7 +34,10 @@ final class TidinessTest {
               new String[] {"org.apache.pekko..", "com.typesafe.config..", "scala.."},
           "io.leasehold.spring",
               new String[] {
-                "org.springframework.dao", "org.springframework.integration.support.locks"
+                "org.springframework.dao",
+                "org.springframework.integration.support.locks",
+                "org.springframework.jdbc..",
+                "org.springframework.transaction.."
               },
           "io.leasehold.shedlock", new String[] {"net.javacrumbs.shedlock.."},
           "io.leasehold.vertx", new String[] {"io.vertx.."});

@@ -17,6 +17,9 @@
  * unreachable or an operator revokes it. Call {@link io.leasehold.spring.FencedLock#checkAlive()}
  * before each step that needs exclusive access, and {@linkplain io.leasehold.fencing fence} reads
  * and writes with {@link io.leasehold.spring.FencedLock#fencingToken()}.
+ *
+ * <p>{@link io.leasehold.spring.FencedTransactions} fences Spring's transactions with any lease's
+ * token. It requires only spring-jdbc.
  */
 @NullMarked
 package io.leasehold.spring;

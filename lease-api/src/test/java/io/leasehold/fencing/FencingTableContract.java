@@ -7,6 +7,7 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.leasehold.spring.FencedTransactionsContract;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -226,6 +227,14 @@ abstract class FencingTableContract {
       }
     }
     return failures;
+  }
+
+  @Nested
+  final class InSpring extends FencedTransactionsContract {
+    @Override
+    protected String url() {
+      return server.url();
+    }
   }
 
   @Nested

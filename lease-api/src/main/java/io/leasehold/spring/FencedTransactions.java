@@ -1,0 +1,196 @@
+package io.leasehold.spring;
+
+import static java.util.Objects.requireNonNull;
+
+import io.leasehold.fencing.FencingTable;
+import io.leasehold.fencing.StaleTokenException;
+import io.leasehold.text.Quoted;
+import java.sql.Connection;
+import java.util.List;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+import org.springframework.dao.DataAccessException;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DataSourceUtils;
+import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.TransactionException;
+import org.springframework.transaction.TransactionStatus;
+import org.springframework.transaction.support.ResourceHolderSupport;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+
+/**
+ * Runs work in a Spring transaction that a {@link FencingTable} fences. Repositories, {@code
+ * JdbcTemplate} and {@code @Transactional} methods join that transaction:
+ *
+ * <pre>{@code
+ * var fenced = new FencedTransactions(new FencingTable("fencing"), manager, dataSource);
+ *
+ * fenced.inTransaction("invoices", token, () -> invoices.save(nextInvoice()));
+ * }</pre>
+ *
+ * <p>Whatever leaves the transaction is not fenced: other threads, other data sources, {@code
+ * REQUIRES_NEW}, {@code NOT_SUPPORTED} and listeners that run after the commit. Entities and cached
+ * values from before the transaction can be stale, including those in a second-level cache.
+ *
+ * <p>Requires spring-jdbc 6.2 or later, but neither JPA nor Spring Integration. JTA is not
+ * supported. Thread-safe.
+ *
+ * @since release 11
+ */
+public final class FencedTransactions {
+
+  private final FencingTable fencing;
+  private final PlatformTransactionManager manager;
+  private final DataSource dataSource;
+  private final JdbcTemplate jdbc;
+
+  /**
+   * Uses no connection until the first transaction.
+   *
+   * @param manager the manager that the work's repositories and methods use
+   * @param dataSource the manager's data source, whose database has the table
+   */
+  public FencedTransactions(
+      FencingTable fencing, PlatformTransactionManager manager, DataSource dataSource) {
+    this.fencing = requireNonNull(fencing, "fencing");
+    this.manager = requireNonNull(manager, "manager");
+    // Spring's managers bind their connection to this proxy's target.
+    this.dataSource =
+        requireNonNull(
+            dataSource instanceof TransactionAwareDataSourceProxy proxy
+                ? proxy.getTargetDataSource()
+                : dataSource,
+            "dataSource");
+    this.jdbc = new JdbcTemplate(this.dataSource);
+  }
+
+  /**
+   * The reads and writes of one fenced transaction.
+   *
+   * @param <T> the result, which may be null
+   * @param <X> a checked exception, if the work throws one
+   */
+  @FunctionalInterface
+  public interface Work<T extends @Nullable Object, X extends Exception> {
+
+    /** Runs on the caller's thread. Let database errors propagate. */
+    T run() throws X;
+  }
+
+  /**
+   * Begins a transaction, {@linkplain FencingTable#admit admits} the token, runs the work once, and
+   * commits. The work sees everything that former holders have committed. Any exception or {@link
+   * Error} rolls the transaction back, and is rethrown.
+   *
+   * <p>On PostgreSQL, MariaDB and MySQL, the call also fails if the work swallows an error that
+   * ended the transaction.
+   *
+   * @param lease the name of the lease that issued the token
+   * @return the work's result, once it is committed
+   * @throws StaleTokenException if a greater token is stored; the work is not run
+   * @throws IllegalArgumentException if the token is not positive
+   * @throws IllegalStateException if a transaction or a persistence context is already open on this
+   *     thread, or the manager's transaction does not use the data source or has no
+   *     synchronization; the work is not run
+   * @throws DataAccessException if the database fails. <b>The work may have been committed</b> if
+   *     the connection failed during the commit, or a callback threw after it. Then retry only work
+   *     that can detect this, by a checkpoint or a unique operation id in the same transaction
+   * @throws TransactionException if the manager cannot begin or commit, with the same doubt, or the
+   *     transaction was marked as rollback-only
+   * @throws X if the work throws it
+   */
+  public <T extends @Nullable Object, X extends Exception> T inTransaction(
+      String lease, long token, Work<T, X> work) throws X {
+    requireNonNull(lease, "lease");
+    requireNonNull(work, "work");
+    if (TransactionSynchronizationManager.isActualTransactionActive()) {
+      throw transactionIsOpen(lease);
+    }
+    List<ResourceHolderSupport> earlierResources = resourcesOutsideTransactions();
+    TransactionStatus transaction = manager.getTransaction(TransactionDefinition.withDefaults());
+    T result;
+    try {
+      requireFenceable(lease, transaction, earlierResources);
+      Connection connection = DataSourceUtils.getConnection(dataSource); // The manager releases it.
+      TransactionSynchronizationManager.registerSynchronization(new RollbackGuard(connection));
+      admit(lease, token);
+      CommitCheck check = CommitCheck.begin(fencing, connection, lease, token);
+      result = work.run();
+      // After the work, so that the check also follows the callbacks that the work added.
+      TransactionSynchronizationManager.registerSynchronization(check);
+    } catch (Throwable failure) {
+      rollBack(transaction, failure);
+      throw failure;
+    }
+    manager.commit(transaction);
+    return result;
+  }
+
+  /** The template applies the transaction's timeout, and translates errors. */
+  private void admit(String lease, long token) {
+    jdbc.execute(
+        (Connection connection) -> {
+          fencing.admit(connection, lease, token);
+          return token;
+        });
+  }
+
+  private static List<ResourceHolderSupport> resourcesOutsideTransactions() {
+    return TransactionSynchronizationManager.getResourceMap().values().stream()
+        .filter(ResourceHolderSupport.class::isInstance)
+        .map(ResourceHolderSupport.class::cast)
+        .filter(resource -> !resource.isSynchronizedWithTransaction())
+        .toList();
+  }
+
+  private void requireFenceable(
+      String lease, TransactionStatus transaction, List<ResourceHolderSupport> earlierResources) {
+    if (!transaction.isNewTransaction()) { // Its manager has no synchronization.
+      throw transactionIsOpen(lease);
+    }
+    // A manager marks the persistence context that it reuses, also behind a decorator.
+    if (earlierResources.stream().anyMatch(ResourceHolderSupport::isSynchronizedWithTransaction)) {
+      throw cannotFence(
+          lease,
+          "a persistence context is already open on this thread, so its entities can be stale; set"
+              + " spring.jpa.open-in-view=false, or close the context before inTransaction");
+    }
+    if (!TransactionSynchronizationManager.hasResource(dataSource)) {
+      throw cannotFence(
+          lease,
+          "the transaction of %s does not use the given %s; pass the manager and the DataSource of"
+                  .formatted(manager.getClass().getName(), dataSource.getClass().getName())
+              + " the database that has the fencing table");
+    }
+    if (!TransactionSynchronizationManager.isSynchronizationActive()) {
+      throw cannotFence(
+          lease,
+          "the manager has SYNCHRONIZATION_NEVER, so the commit cannot be checked; use its default");
+    }
+  }
+
+  private static IllegalStateException transactionIsOpen(String lease) {
+    return cannotFence(
+        lease,
+        "a transaction is already open, so its earlier reads were not fenced; remove @Transactional"
+            + " from the callers of inTransaction, including tests, and read inside the work");
+  }
+
+  private static IllegalStateException cannotFence(String lease, String causeAndRemedy) {
+    return new IllegalStateException(
+        "Cannot fence lease " + Quoted.text(lease) + ": " + causeAndRemedy);
+  }
+
+  @SuppressWarnings("ReferenceEquality") // addSuppressed rejects the same instance
+  private void rollBack(TransactionStatus transaction, Throwable failure) {
+    try {
+      manager.rollback(transaction);
+    } catch (Throwable rollbackFailure) {
+      if (rollbackFailure != failure) {
+        failure.addSuppressed(rollbackFailure);
+      }
+    }
+  }
+}

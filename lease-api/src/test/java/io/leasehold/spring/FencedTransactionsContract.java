@@ -1,0 +1,125 @@
+package io.leasehold.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.awaitility.Awaitility.await;
+
+import java.io.IOException;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.dao.DataAccessException;
+import org.springframework.dao.DuplicateKeyException;
+import org.springframework.dao.PessimisticLockingFailureException;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+
+/** The behaviour of {@link FencedTransactions} that depends on the database server. */
+public abstract class FencedTransactionsContract extends FencedTransactionsFixture {
+
+  @Test
+  void commitsTheWork() {
+    assertThat(fenced.inTransaction(LEASE, 7, () -> write(1))).isOne();
+    assertThat(pages()).containsExactly(1);
+  }
+
+  /** PostgreSQL aborts the whole transaction, and InnoDB undoes only the statement. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void normalReturnMeansACommitEvenIfAnErrorWasSwallowed(boolean inCallback) {
+    TransactionSynchronization swallow =
+        new TransactionSynchronization() {
+          @Override
+          public void beforeCommit(boolean readOnly) {
+            assertThatThrownBy(() -> write(1)).isInstanceOf(DuplicateKeyException.class);
+          }
+        };
+    FencedTransactions.Work<Integer, RuntimeException> work =
+        () -> {
+          int written = write(1);
+          if (inCallback) {
+            TransactionSynchronizationManager.registerSynchronization(swallow);
+          } else {
+            swallow.beforeCommit(false);
+          }
+          return written;
+        };
+
+    Throwable failure = catchThrowable(() -> fenced.inTransaction(LEASE, 7, work));
+
+    if (url().startsWith("jdbc:postgresql:")) {
+      assertThat(failure).hasMessageContaining("ended before its commit");
+      assertThat(pages()).isEmpty();
+    } else {
+      assertThat(failure).isNull();
+      assertThat(pages()).containsExactly(1);
+    }
+  }
+
+  /** InnoDB would commit the statements that follow the deadlock, and only those. */
+  @Test
+  void swallowedDeadlockCommitsNothing() throws SQLException {
+    try (Connection rival = DriverManager.getConnection(url())) {
+      rival.setAutoCommit(false);
+      // InnoDB ends the transaction that wrote less, and PostgreSQL the one that checks first.
+      for (int page = 100; page < 150; page++) {
+        execute(rival, "insert into pages values (" + page + ")");
+      }
+      if (url().startsWith("jdbc:postgresql:")) {
+        execute(rival, "set deadlock_timeout = '1h'");
+      }
+      FencedTransactions.Work<Throwable, RuntimeException> work =
+          () -> {
+            write(1);
+            var rivalWrite =
+                CompletableFuture.runAsync(() -> execute(rival, "insert into pages values (1)"));
+            awaitWaiter();
+            assertThatThrownBy(() -> write(100))
+                .isInstanceOf(PessimisticLockingFailureException.class);
+            assertThat(rivalWrite).succeedsWithin(Duration.ofMinutes(1));
+            return catchThrowable(() -> write(2));
+          };
+
+      assertThatThrownBy(() -> fenced.inTransaction(LEASE, 7, work))
+          .isInstanceOf(DataAccessException.class)
+          .hasMessageContaining("ended before its commit");
+      rival.rollback();
+    }
+    assertThat(pages()).isEmpty();
+  }
+
+  /** PostgreSQL checks for a deadlock only once per wait, so the rival must already be waiting. */
+  private void awaitWaiter() {
+    if (url().startsWith("jdbc:postgresql:")) {
+      await()
+          .atMost(Duration.ofMinutes(1))
+          .until(() -> !jdbc.queryForList("select pid from pg_locks where not granted").isEmpty());
+    }
+  }
+
+  @Test
+  void failedRollbackEndsTheSessionAndKeepsTheFirstFailure() {
+    IOException failure = new IOException("work");
+    database.fail("rollback", new SQLException("rollback"));
+
+    assertThatThrownBy(() -> writeAndThrow(failure)).isSameAs(failure);
+
+    assertThat(failure.getSuppressed()).isNotEmpty();
+    assertThat(fenced.inTransaction(LEASE, 1, this::pages)).isEmpty();
+  }
+
+  private static void execute(Connection connection, String sql) {
+    try (Statement statement = connection.createStatement()) {
+      statement.execute(sql);
+    } catch (SQLException failure) {
+      throw new AssertionError(failure);
+    }
+  }
+}
