@@ -69,9 +69,10 @@ public final class FencingTable {
   public interface Work<T extends @Nullable Object, X extends Exception> {
 
     /**
-     * Runs on the caller's thread. Only statements on the given connection are fenced. Do not
-     * commit, roll back, close or reconfigure it. Let an {@link SQLException} propagate, because
-     * the database may have rolled the earlier statements back.
+     * Runs on the caller's thread. Only statements on the given connection are fenced; an injected
+     * repository or template uses another one. Do not commit, roll back, close or reconfigure it.
+     * Let an {@link SQLException} propagate, because the database may have rolled the earlier
+     * statements back.
      */
     T run(Connection transaction) throws SQLException, X;
   }
@@ -86,8 +87,8 @@ public final class FencingTable {
    * the rollback fails, the connection is {@linkplain Connection#abort aborted}, so that a pool
    * cannot commit the failed work.
    *
-   * @param database must supply a connection without an open transaction. Inside a transaction that
-   *     a framework manages, use {@link #admit} instead
+   * @param database must supply a connection without an open transaction. In Spring, use {@link
+   *     io.leasehold.spring.FencedTransactions}; in another framework's transaction, {@link #admit}
    * @param lease the name of the lease that issued the token
    * @return the work's result, once it is committed
    * @throws StaleTokenException if a greater token is stored; the work is not run
@@ -118,18 +119,18 @@ public final class FencingTable {
   }
 
   /**
-   * Admits a transaction that a framework manages, unless a greater token is stored. Otherwise use
-   * {@link #inTransaction}.
+   * Admits a transaction that a framework manages, unless a greater token is stored. Prefer {@link
+   * #inTransaction} or, in Spring, {@link io.leasehold.spring.FencedTransactions}.
    *
    * <p>Call it before any other statement, including reads. Under MariaDB's repeatable read, an
    * earlier query of any table fixes a snapshot that can lack the former holder's last commit. A
-   * rollback also undoes the admission, so discard what that transaction read.
+   * rollback also undoes the admission, so discard what that transaction read. Entities and cached
+   * values that were loaded before the admission can be stale.
    *
    * @param lease the name of the lease that issued the token
    * @throws StaleTokenException if a greater token is stored; roll the transaction back
    * @throws IllegalArgumentException if the token is not positive
-   * @throws IllegalStateException if auto-commit is on, since later writes would not be atomic with
-   *     the check
+   * @throws IllegalStateException if no transaction is open, which auto-commit mode shows
    * @throws SQLException if the database fails. Retry the transaction after SQLSTATE 40001 and, on
    *     databases other than PostgreSQL and MariaDB, after a duplicate key, which two concurrent
    *     first transactions of a lease can cause
@@ -137,7 +138,11 @@ public final class FencingTable {
   public void admit(Connection transaction, String lease, long token) throws SQLException {
     Tokens.requireValid(token);
     if (transaction.getAutoCommit()) {
-      throw new IllegalStateException("fencing needs a transaction: switch auto-commit off");
+      throw new IllegalStateException(
+          "fencing needs a transaction, but none is open: the connection is in auto-commit mode."
+              + " Begin one with FencingTable.inTransaction or, in Spring, with"
+              + " FencedTransactions.inTransaction; @Transactional begins none for a call from its"
+              + " own class. Do not change the pool's auto-commit, because nothing would commit");
     }
     TokenRows.Row row = new TokenRows(transaction, table).raise(lease, token);
     if (!row.lease().equals(lease) && !warnedOfCollation.getAndSet(true)) {

@@ -144,7 +144,9 @@ final class FencingTableTest {
     try (Connection connection = database.connect()) {
       assertThatThrownBy(() -> fencing.admit(connection, "printer", 1))
           .isInstanceOf(IllegalStateException.class)
-          .hasMessageContaining("auto-commit");
+          .hasMessageContainingAll(
+              "none is open", "auto-commit", "FencingTable.inTransaction", "FencedTransactions")
+          .hasMessageNotContaining("auto-commit off");
     }
   }
 
