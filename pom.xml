@@ -67,6 +67,7 @@
     <logback.version>1.6.10</logback.version>
     <mariadb.version>3.5.11</mariadb.version>
     <micrometer.version>1.18.1</micrometer.version>
+    <mysql.version>26.10.0</mysql.version>
     <netty.version>4.2.22.Final</netty.version>
     <nullaway.version>0.14.3</nullaway.version>
     <pekko.version>1.7.1</pekko.version>
@@ -241,6 +242,11 @@
         <groupId>com.h2database</groupId>
         <artifactId>h2</artifactId>
         <version>${h2.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.mysql</groupId>
+        <artifactId>mysql-connector-j</artifactId>
+        <version>${mysql.version}</version>
       </dependency>
       <dependency>
         <!-- Version 2 is the line for Jackson 2. -->

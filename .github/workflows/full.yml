@@ -26,7 +26,7 @@ jobs:
         with:
           distribution: temurin
           java-version: ${{ matrix.java }}
-      # .ci/install-programs uses it for the pinned versions of etcd and Kubernetes.
+      # .ci/install-programs uses it for the pinned versions of etcd, Kubernetes and MySQL.
       - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none

@@ -6,15 +6,18 @@ import static java.sql.Connection.TRANSACTION_SERIALIZABLE;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import io.leasehold.spring.FencedTransactionsContract;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
+import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -164,6 +167,16 @@ abstract class FencingTableContract {
                 + Files.readString(Path.of("../docs/upgrading.md")))
         .containsIgnoringWhitespaces(sql);
     server.execute(sql);
+  }
+
+  /** Returns once the server has ended a fenced transaction of this URL for being idle. */
+  void outlastTheIdleLimit(String url) throws SQLException {
+    try (Connection paused = DriverManager.getConnection(url)) {
+      paused.setAutoCommit(false);
+      fencing.admit(paused, "paused", 1);
+      assertTimeoutPreemptively(Duration.ofMinutes(1), () -> commit("paused", 2));
+      assertThatThrownBy(paused::commit).isInstanceOf(SQLException.class);
+    }
   }
 
   void commit(String lease, long token) throws SQLException {

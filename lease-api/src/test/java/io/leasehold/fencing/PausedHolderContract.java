@@ -1,5 +1,6 @@
 package io.leasehold.fencing;
 
+import static io.leasehold.fencing.FencingPage.documented;
 import static io.leasehold.fencing.Sql.execute;
 import static io.leasehold.fencing.Sql.numbers;
 import static java.util.concurrent.TimeUnit.MINUTES;
@@ -8,8 +9,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
@@ -18,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -74,10 +74,8 @@ abstract class PausedHolderContract {
   /** Sets the documented timeout, and returns the URL of the connections that have it. */
   abstract String limitIdleTransactions() throws Exception;
 
-  static String documented(String text) throws IOException {
-    assertThat(Files.readString(Path.of("../docs/fencing.md"))).containsIgnoringWhitespaces(text);
-    return text;
-  }
+  /** Returns the SQLSTATE of a deadlock's victim. */
+  abstract String deadlockState();
 
   @BeforeEach
   void createAccount() throws SQLException {
@@ -207,6 +205,40 @@ abstract class PausedHolderContract {
     execute(operator, documented(endSession()).replace("ID", "" + awaitBlockers(1).get(0)));
 
     assertOnlyTheSuccessorCommits(former, successor);
+  }
+
+  @Test
+  void deadlockCommitsNothingOfItsVictimSoARetryIsSafe() throws Exception {
+    execute(operator, "insert into account (id, balance) values (2, 100)");
+    CyclicBarrier bothLocked = new CyclicBarrier(2);
+    List<Future<String>> outcomes = new ArrayList<>();
+    for (int id = 1; id <= 2; id++) {
+      int first = id;
+      Connection connection = connect(Isolation.READ_COMMITTED);
+      outcomes.add(threads.submit(() -> withdrawFromBoth(connection, first, bothLocked)));
+    }
+
+    assertThat(List.of(outcomes.get(0).get(1, MINUTES), outcomes.get(1).get(1, MINUTES)))
+        .containsExactlyInAnyOrder("committed", documented(deadlockState()));
+    assertThat(numbers(operator, "select balance from account")).containsExactly(90L, 90L);
+  }
+
+  private String withdrawFromBoth(Connection connection, int first, CyclicBarrier bothLocked)
+      throws Exception {
+    String withdraw = "update account set balance = balance - 10 where id = ";
+    FencingTable.Work<String, Exception> work =
+        transaction -> {
+          execute(transaction, withdraw + first);
+          bothLocked.await(1, MINUTES);
+          execute(transaction, withdraw + (3 - first));
+          return "committed";
+        };
+    try {
+      return fencing.inTransaction(
+          new OneConnectionPool(connection).dataSource(), "account-" + first, FORMER, work);
+    } catch (SQLException failure) {
+      return failure.getSQLState();
+    }
   }
 
   private void assertOnlyTheSuccessorCommits(Future<?> former, Future<?> successor)

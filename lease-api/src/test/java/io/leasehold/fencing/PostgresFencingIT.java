@@ -1,13 +1,30 @@
 package io.leasehold.fencing;
 
+import static io.leasehold.fencing.Sql.execute;
+import static io.leasehold.fencing.Sql.numbers;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import io.leasehold.servers.Programs;
+import io.leasehold.testing.FreePorts;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @EnabledIf(value = "isInstalled", disabledReason = "PostgreSQL is not installed")
 final class PostgresFencingIT extends FencingTableContract {
+
+  private static final String IDLE_LIMIT_MILLIS =
+      "select setting::bigint from pg_settings where name = 'idle_in_transaction_session_timeout'";
 
   static boolean isInstalled() {
     return Programs.areInstalled("initdb", "postgres");
@@ -21,6 +38,127 @@ final class PostgresFencingIT extends FencingTableContract {
   @Override
   String recommendedTable() {
     return PLAIN_TABLE;
+  }
+
+  @AfterEach
+  void dropTriggerAndUser() throws SQLException {
+    server.execute("drop table if exists fencing, account, batches");
+    server.execute("drop function if exists limit_idle");
+    server.execute("drop role if exists shop");
+  }
+
+  @ParameterizedTest(name = "{0} token")
+  @CsvSource({"first, new, 7", "equal, printer, 7", "greater, printer, 8", "stale, printer, 6"})
+  void limitAppliesToEveryKindOfTokenUntilTheTransactionEnds(String kind, String lease, long token)
+      throws Exception {
+    commit("printer", 7);
+    // No row can be written before the limit is set.
+    server.execute(
+        "alter table fencing add check (current_setting('idle_in_transaction_session_timeout') = '5s') not valid");
+    try (Connection transaction = DriverManager.getConnection(createTriggerAndUser())) {
+      transaction.setAutoCommit(false);
+      assertThat(numbers(transaction, IDLE_LIMIT_MILLIS)).containsExactly(0L);
+
+      TokenRows.Row row = new TokenRows(transaction, "fencing").raise(lease, token);
+
+      assertThat(row.token()).as(kind).isEqualTo(Math.max(7, token));
+      assertThat(numbers(transaction, IDLE_LIMIT_MILLIS)).containsExactly(5_000L);
+      transaction.commit();
+      assertThat(numbers(transaction, IDLE_LIMIT_MILLIS)).containsExactly(0L);
+    }
+  }
+
+  @Test
+  void otherIdleTransactionsSurviveAlsoOnAConnectionThatWasFenced() throws Exception {
+    String url = createTriggerAndUser();
+    try (Connection migration = DriverManager.getConnection(url)) {
+      migration.setAutoCommit(false);
+      fencing.admit(migration, "printer", 7);
+      migration.commit();
+      execute(migration, "create temporary table migrated as select 1");
+
+      outlastTheIdleLimit(url);
+
+      migration.commit();
+      assertThat(numbers(migration, "select * from migrated")).containsExactly(1L);
+    }
+  }
+
+  @Test
+  void triggerAlsoLimitsATransactionOnASingleRow() throws Exception {
+    server.execute(FencingPage.postgresTrigger());
+    server.execute("create table account as select 0 as fencing_token");
+    server.execute(
+        FencingPage.postgresTrigger()
+            .replaceFirst("(?s).*(?=create trigger)", "")
+            .replace("on fencing", "on account"));
+
+    try (Connection transaction = server.begin()) {
+      execute(transaction, "update account set fencing_token = 7");
+
+      assertThat(numbers(transaction, IDLE_LIMIT_MILLIS)).containsExactly(5_000L);
+    }
+  }
+
+  @Test
+  void changeOverFromTheRolesLimitNeverLeavesAFencedTransactionUnlimited() throws Exception {
+    String url = createUser();
+    server.execute("alter role shop set idle_in_transaction_session_timeout = '5s'");
+    try (Connection old = DriverManager.getConnection(url)) {
+      server.execute(FencingPage.postgresTrigger());
+      executeDocumented("alter role shop reset idle_in_transaction_session_timeout");
+
+      assertThat(numbers(old, IDLE_LIMIT_MILLIS)).containsExactly(5_000L);
+    }
+    try (Connection fresh = DriverManager.getConnection(url)) {
+      fresh.setAutoCommit(false);
+      assertThat(numbers(fresh, IDLE_LIMIT_MILLIS)).containsExactly(0L);
+      fencing.admit(fresh, "printer", 7);
+      assertThat(numbers(fresh, IDLE_LIMIT_MILLIS)).containsExactly(5_000L);
+    }
+  }
+
+  @Test
+  void failoverLosesTokensButNoBatchIfEachTransactionReadsTheCheckpoint(@TempDir Path standby)
+      throws Exception {
+    server.execute("create table batches (number bigint)");
+    writeNextBatch(server, 7);
+    server.copyPostgres(standby);
+    assertThat(writeNextBatch(server, 8)).isEqualTo(2);
+
+    try (DatabaseServer promoted = DatabaseServer.startPostgres(standby, FreePorts.next())) {
+      assertThat(writeNextBatch(promoted, 7)).as("the former holder passes again").isEqualTo(2);
+      assertThat(writeNextBatch(promoted, 8)).isEqualTo(3);
+      assertThatThrownBy(() -> writeNextBatch(promoted, 7)).isInstanceOf(StaleTokenException.class);
+      try (Connection reader = promoted.begin()) {
+        assertThat(numbers(reader, "select number from batches order by 1"))
+            .containsExactly(1L, 2L, 3L);
+      }
+    }
+  }
+
+  private long writeNextBatch(DatabaseServer database, long token) throws SQLException {
+    return fencing.inTransaction(
+        DatabaseServer.postgresDataSource(database.url()),
+        "batches",
+        token,
+        tx -> {
+          long next = numbers(tx, "select coalesce(max(number), 0) from batches").get(0) + 1;
+          execute(tx, "insert into batches values (" + next + ")");
+          return next;
+        });
+  }
+
+  private String createTriggerAndUser() throws IOException, SQLException {
+    server.execute(FencingPage.postgresTrigger());
+    return createUser();
+  }
+
+  /** Returns the URL of a user with only the documented privileges. */
+  private String createUser() throws SQLException {
+    server.execute("create role shop login");
+    server.execute("grant select, insert, update on fencing to shop");
+    return server.url().replace("user=postgres", "user=shop");
   }
 
   @Nested
@@ -44,10 +182,14 @@ final class PostgresFencingIT extends FencingTableContract {
 
     @Override
     String limitIdleTransactions() throws Exception {
-      server.execute("create role shop login");
-      server.execute("grant select, insert, update on fencing, account to shop");
-      server.execute(documented("alter role shop set idle_in_transaction_session_timeout = '5s'"));
-      return server.url().replace("user=postgres", "user=shop");
+      String url = createTriggerAndUser();
+      server.execute("grant select, update on account to shop");
+      return url;
+    }
+
+    @Override
+    String deadlockState() {
+      return "40P01";
     }
   }
 }

@@ -1,6 +1,7 @@
 package io.leasehold.raft.consumer;
 
 import io.leasehold.fencing.DatabaseServer;
+import io.leasehold.fencing.FencingPage;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -34,8 +35,8 @@ final class OrderDatabase implements AutoCloseable {
     return server.url().replace("user=postgres", "user=shop");
   }
 
-  void limitIdleTransactions() throws SQLException {
-    server.execute("alter role shop set idle_in_transaction_session_timeout = '5s'");
+  void limitIdleTransactions() throws IOException, SQLException {
+    server.execute(FencingPage.postgresTrigger());
   }
 
   /** Adds five orders to each partition, and returns the number of the last. */
