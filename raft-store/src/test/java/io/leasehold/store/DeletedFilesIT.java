@@ -166,7 +166,7 @@ final class DeletedFilesIT {
     try (StoreCluster cluster = StoreCluster.start(root)) {
       hold(cluster);
       delete(root, files);
-      cluster.nodes().forEach(node -> awaitAlarm(node, "the leader last"));
+      cluster.nodes().forEach(node -> awaitAlarm(node, "stop no other member", "Deleted files"));
       awaitTolerance(cluster, 0);
 
       StoreNode leader = cluster.leader();
@@ -192,7 +192,7 @@ final class DeletedFilesIT {
       }
       rotate(root, "log_inprogress_.*");
       client.call(cluster.leader(), acquire("held", TTL, 1));
-      cluster.nodes().forEach(node -> awaitAlarm(node, "was emptied", "stopped members first"));
+      cluster.nodes().forEach(node -> awaitAlarm(node, "was emptied", "stop no other member"));
 
       // The new term closes the emptied segments, and stops no member.
       await()

@@ -64,8 +64,9 @@ final class MissingFilesWarning {
     }
   }
 
+  /** The remedy depends on the state of all members, so it is left to the manual. */
   private String describe(List<Path> missing) {
-    return "files that this member needs for a restart are missing from %s (%s%s)%s: do not restart it; stop whatever deletes or empties them, and save a backup; if none succeeds, stop no member before reading the manual; %s (docs/operations.md, Deleted files)"
+    return "files that this member needs for a restart are missing from %s (%s%s)%s: do not restart it, %s; follow the manual (docs/operations.md, Deleted files)"
         .formatted(
             root,
             missing.stream().limit(NAMED_MAX).map(Path::toString).collect(Collectors.joining(", ")),
@@ -74,8 +75,8 @@ final class MissingFilesWarning {
                 ? QuorumGuard.STOPS_IN_NEW_TERM
                 : "",
             isOnlyVoter.getAsBoolean()
-                ? "this is the only voter, so keep its directory, and recover, or restore that backup if it has the higher index"
-                : "start any stopped member that is intact; if the cluster then serves and has at least three voters, take a snapshot on the leader and replace the affected members in turn, each while a majority runs without it: stopped members first, the leader last; otherwise keep its directory, and recover, or restore that backup if it has the higher index");
+                ? "because the only voter may hold the only copy"
+                : "and stop no other member yet");
   }
 
   /** Thread-safe. */
