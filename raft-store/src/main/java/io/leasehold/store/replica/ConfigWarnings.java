@@ -27,6 +27,18 @@ public final class ConfigWarnings {
   private static final Pattern VARIABLE =
       Pattern.compile("\\$(?:[A-Za-z_]\\w*|\\{[^}]+}|\\(\\w+\\))|%[A-Za-z_]\\w+%");
 
+  /**
+   * A comment after a value, which properties and env files keep. A {@link Path} reduces {@code //}
+   * to one slash. {@code Disk #2} is taken as a name.
+   */
+  private static final Pattern COMMENT = Pattern.compile("(?<=\\s)(?:#(?!\\d)|[!;/]).*");
+
+  /** The key of a second setting on the value's line. */
+  private static final Pattern SETTING = Pattern.compile("(?i)(?<=\\s)leasehold[._][\\w.-]+(?==)");
+
+  /** What remains of {@code C:\data} after a properties file has dropped the backslash. */
+  private static final Pattern DRIVE_WITHOUT_ROOT = Pattern.compile("[A-Za-z]:[^/\\\\]");
+
   private ConfigWarnings() {}
 
   /** Returns each suspicious setting with its cause and remedy. */
@@ -39,6 +51,11 @@ public final class ConfigWarnings {
     config
         .tls()
         .ifPresent(tls -> paths(tls).forEach((path, name) -> checkPath(name, path, warnings)));
+    checkRestOfLine("The bind host", config.bindHost(), warnings);
+    config
+        .clientPort()
+        .flatMap(port -> port.bindHost())
+        .ifPresent(host -> checkRestOfLine("The client bind host", host, warnings));
     config
         .clientPort()
         .flatMap(port -> port.advertisedAddress())
@@ -107,7 +124,29 @@ public final class ConfigWarnings {
           "%s contains ~, which only a shell expands to a home directory, so it is %s; write an absolute path"
               .formatted(setting, Quoted.line(path.toAbsolutePath().toString())));
     }
+    if (DRIVE_WITHOUT_ROOT.matcher(path.toString()).lookingAt()) {
+      warnings.add(
+          "%s has no separator after its drive, so it is the relative path %s; in a properties file, double each backslash to get the intended path"
+              .formatted(setting, Quoted.line(path.toString())));
+    }
     checkVariables(setting, path.toString(), warnings);
+    checkRestOfLine(setting, path.toString(), warnings);
+  }
+
+  /** Finds text that was meant to follow the value, but has become part of it. */
+  private static void checkRestOfLine(String setting, String value, List<String> warnings) {
+    Matcher second = SETTING.matcher(value);
+    Matcher comment = COMMENT.matcher(value);
+    if (second.find()) {
+      // The second setting's value is left out, because it may be a password.
+      warnings.add(
+          "%s contains the setting %s, which therefore has no effect; put that setting on its own line to get the intended value"
+              .formatted(setting, Quoted.line(second.group())));
+    } else if (comment.find()) {
+      warnings.add(
+          "%s contains the comment %s, and is used as written: %s; put the comment on its own line to get the intended value"
+              .formatted(setting, Quoted.line(comment.group()), Quoted.line(value)));
+    }
   }
 
   private static void checkVariables(String setting, String value, List<String> warnings) {

@@ -31,7 +31,16 @@ final class ConfigWarningsTest {
         "n1=a:1 | /srv/~shop/leases/store | contains ~",
         "n1=a:1 | $HOME/leases | unexpanded variable $HOME,",
         "n1=a:1 | /data/${POD}/leases | unexpanded variable ${POD},",
-        "n1=a:1 | %APPDATA%/leases | unexpanded variable %APPDATA%,"
+        "n1=a:1 | %APPDATA%/leases | unexpanded variable %APPDATA%,",
+        "n1=a:1 | leases # persistent disk | The data directory contains the comment # persistent disk,",
+        "n1=a:1 | /srv/leases\t#on /dev/sdb | contains the comment #on /dev/sdb,",
+        "n1=a:1 | leases # | on its own line to get the intended value, and move the existing data there",
+        "n1=a:1 | leases ! disk | contains the comment ! disk,",
+        "n1=a:1 | leases ; disk | contains the comment ; disk,",
+        "n1=a:1 | leases // disk | contains the comment",
+        "n1=a:1 | leases leasehold.bootstrap=false | contains the setting leasehold.bootstrap,",
+        "n1=a:1 | leases LEASEHOLD_TLS_PASSWORD=x | contains the setting LEASEHOLD_TLS_PASSWORD,",
+        "n1=a:1 | C:dataleases | double each backslash"
       })
   void warningNamesTheCause(String members, String dir, String cause) {
     assertThat(ConfigWarnings.of(config(members, dir))).singleElement().asString().contains(cause);
@@ -44,7 +53,13 @@ final class ConfigWarningsTest {
         "n1=A:1,n2=a:2 | leases~",
         "n1=10.0.0.1:1,n2=10.0.0.10:1,n3=100.0.0.1:1 | /Users/RUNNER~1/leases",
         "n1=[::1]:1,n2=[::2]:1,n3=[1:2]:1 | /data/5$/100%",
-        "n1=shop-01:1,n2=shop-1:1 | /var/lib/leases"
+        "n1=shop-01:1,n2=shop-1:1 | /var/lib/leases",
+        "n1=a:1 | /srv/c#/leases#1/#old",
+        "n1=a:1 | /Volumes/Disk #2/My Leases",
+        "n1=a:1 | /srv/a;b/new!/leases",
+        "n1=a:1 | /srv/my leasehold.data/leasehold.id=n1",
+        "n1=a:1 | C:/data/leases",
+        "n1=a:1 | C:\\data\\leases"
       })
   void ordinarySettingsCauseNoWarning(String members, String dir) {
     assertThat(ConfigWarnings.of(config(members, dir))).isEmpty();
@@ -61,6 +76,31 @@ final class ConfigWarningsTest {
     assertThat(ConfigWarnings.of(config("n1=a:1", "data").withTls(tls).withClientPort(port)))
         .map(warning -> warning.replaceFirst(".* (\\S+), (which|and) .*", "$1"))
         .containsExactly("~", "$A", "$B", "$C", "$D", "$E");
+  }
+
+  @Test
+  void commentsInTlsPathsAndBindHostsCauseWarnings() {
+    TlsFiles tls =
+        new TlsFiles(Path.of("key # a"), Path.of("crt # b"), Path.of("ca # c"))
+            .withPassword(TlsPassword.fromFile(Path.of("one # d")))
+            .withTrustedPassword(TlsPassword.fromFile(Path.of("two # e")));
+    StoreConfig config =
+        config("n1=a:1", "data")
+            .withTls(tls)
+            .withBindHost("0.0.0.0 # f")
+            .withClientPort(ClientPortConfig.of(2).withBindHost("0.0.0.0 // g"));
+
+    assertThat(ConfigWarnings.of(config))
+        .map(warning -> warning.replaceFirst(".* the comment (.*), and is used .*", "$1"))
+        .containsExactly("# a", "# b", "# c", "# d", "# e", "# f", "// g");
+  }
+
+  @Test
+  void warningOmitsTheValueOfASecondSetting() {
+    assertThat(ConfigWarnings.of(config("n1=a:1", "leases leasehold.tls.password=secret")))
+        .singleElement()
+        .asString()
+        .doesNotContain("secret");
   }
 
   private static StoreConfig config(String members, String dir) {
