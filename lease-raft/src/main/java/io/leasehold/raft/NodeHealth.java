@@ -12,7 +12,8 @@ import java.util.TreeMap;
  * The result of a node's health check.
  *
  * @param state the overall state
- * @param reasons each problem with its remedy; empty if the node is ready
+ * @param reasons causes with their remedies; empty if the node is ready. Of the node's own
+ *     warnings, only the most urgent is listed, so fixing one can reveal another
  * @param status the replica's status at the time of the check
  */
 public record NodeHealth(State state, List<String> reasons, StoreStatus status) {

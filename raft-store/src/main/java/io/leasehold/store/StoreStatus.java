@@ -19,7 +19,7 @@ import java.util.Optional;
  * @param members the current members, or the configured ones until this node has joined
  * @param listeners the ids of the non-voting members
  * @param waitsFor why this replica is not ready yet; empty once it is
- * @param warning a problem that does not prevent it from serving requests, if any
+ * @param warning the most urgent problem that does not prevent it from serving requests, if any
  * @param memberWarnings the problems observed with other members, by member id
  * @param failure why this replica has stopped; empty while it runs
  * @param dismissed whether it stopped because it was removed from the cluster, which a restart does

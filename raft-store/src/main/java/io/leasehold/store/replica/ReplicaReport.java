@@ -109,7 +109,10 @@ record ReplicaReport(
         stateMachine.fatalErrors().isDismissal());
   }
 
-  /** A stopped replica reports only its failure, because warnings may be stale. */
+  /**
+   * Returns only the most urgent warning, which hides the others. A stopped replica reports only
+   * its failure, because warnings may be stale.
+   */
   private Optional<String> warning() {
     if (isOver()) {
       return Optional.empty();
