@@ -93,6 +93,7 @@ final class ProductionIT {
     stop("n3");
     stop("n2");
     awaitReadiness("n1", 503);
+    assertThat(get("n1", "/health").body()).containsPattern("quorum|majority|leader");
     assertThat(get("n1", "/live").statusCode()).isEqualTo(200);
     assertThat(hosts.run(1, backup)).contains("no majority confirmed");
   }
