@@ -51,6 +51,11 @@ record Result(String command, String commit, String machine, String run, String 
     return "commit `%s`, on %s".formatted(commit, machine);
   }
 
+  /** Returns the start of the machine's description: its cores and their model. */
+  String processor() {
+    return machine.replaceAll(",.*|\\((R|TM)\\)| Processor", "");
+  }
+
   List<Table> tables() {
     return Table.parseAll(output);
   }

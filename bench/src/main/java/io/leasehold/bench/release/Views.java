@@ -1,5 +1,7 @@
 package io.leasehold.bench.release;
 
+import static java.util.stream.Collectors.joining;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -11,10 +13,10 @@ import java.util.Map;
  * Turns saved results into the manual's figures, and marks each figure with its {@link Origins}.
  *
  * <p>The view {@code conditions} names the commits and machines of a page's figures, and {@code
- * headline} is the table of cycles and ratios, which {@code medians} shows without intervals.
- * {@code PART; ROW; COLUMN} is one cell without its range. {@code PART; TABLE; ROW; COLUMN} also
- * names the table, and {@code each ROW} lists all rows that start so. {@code mark PART} is only the
- * part's letter, for a figure in a sentence.
+ * machine} only their processors. {@code headline} is the table of cycles and ratios, which {@code
+ * medians} shows without intervals. {@code PART; ROW; COLUMN} is one cell without its range. {@code
+ * PART; TABLE; ROW; COLUMN} also names the table, and {@code each ROW} lists all rows that start
+ * so. {@code mark PART} is only the part's letter, for a figure in a sentence.
  */
 record Views(Map<String, Result> results) {
 
@@ -50,7 +52,7 @@ record Views(Map<String, Result> results) {
   /** Returns the parts that a view reads. */
   List<String> parts(String view) {
     return switch (view) {
-      case "conditions" -> List.of();
+      case "conditions", "machine" -> List.of();
       case "headline", "medians" -> List.of(HEADLINE_PART);
       default -> List.of(view.replaceFirst("^" + MARK, "").replaceFirst("; .*", ""));
     };
@@ -66,10 +68,15 @@ record Views(Map<String, Result> results) {
     }
     return switch (view) {
       case "conditions" -> Origins.of(results.values()).legend();
+      case "machine" -> processors();
       case "headline" -> headline(true);
       case "medians" -> headline(false);
       default -> figure(List.of(view.split("; ", -1)));
     };
+  }
+
+  private String processors() {
+    return results.values().stream().map(Result::processor).distinct().collect(joining(" and "));
   }
 
   private String mark(String part) {

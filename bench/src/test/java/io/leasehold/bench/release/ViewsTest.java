@@ -98,6 +98,24 @@ final class ViewsTest {
   }
 
   @Test
+  void machineNamesEachProcessorOnceWithoutCommitsOrMarks() {
+    String xeon = "2 cores of Intel(R) Xeon(R) Processor @ 2.00GHz, Debian, JDK 17";
+    Map<String, Result> results = new LinkedHashMap<>();
+    results.put("one", new Result("a.Main", "c1", xeon, "today", TWO_TABLES));
+    results.put("later", new Result("a.Main", "c2", xeon + ".1", "today", TWO_TABLES));
+    assertThat(new Views(results).render("machine")).isEqualTo("2 cores of Intel Xeon @ 2.00GHz");
+
+    results.put("other", new Result("a.Main", "c1", "4 cores of EPYC, ext4", "today", TWO_TABLES));
+    assertThat(
+            new Views(results)
+                .fill(
+                    "<!-- results: machine --><!-- end --> <!-- results: one; a; Wait, ms --><!-- end -->"
+                        + " <!-- results: other; a; Wait, ms --><!-- end -->"))
+        .contains("-->2 cores of Intel Xeon @ 2.00GHz and 4 cores of EPYC<!--")
+        .doesNotContain("<sup>");
+  }
+
+  @Test
   void pageNamesOnlyTheCommitsOfItsOwnFigures() {
     Views views =
         new Views(Map.of("shown", result("c1", TWO_TABLES), "other", result("c2", TWO_TABLES)));
