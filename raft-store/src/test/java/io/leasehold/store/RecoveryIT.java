@@ -14,13 +14,17 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Recovery and backup from the only surviving member of three. */
 final class RecoveryIT {
@@ -233,6 +237,75 @@ final class RecoveryIT {
 
     Files.createDirectory(survivor.find("raft").resolve("other"));
     assertRejected(survivor.root(), config("n2"), "several Raft groups");
+  }
+
+  @Test
+  void logIsFoundDespiteADamagedEndOfTheGroupId() throws IOException {
+    Path identity = survivor.find("node.properties");
+    Files.writeString(
+        identity, Files.readString(identity).replaceAll("(?<head>group=.*-)\\w+", "${head}0"));
+
+    assertAllLeasesAreRecovered();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"group=\njoined=false", "group=garbage", "joined="})
+  void logIsFoundIfTheIdentityNamesNoGroup(String overridingLines) throws IOException {
+    Files.writeString(survivor.find("node.properties"), overridingLines, StandardOpenOption.APPEND);
+
+    assertAllLeasesAreRecovered();
+  }
+
+  private void assertAllLeasesAreRecovered() {
+    RecoveryReport report = StoreNode.recover(survivor.root(), config("n1"));
+
+    assertThat(report.leases()).isEqualTo(LEASES);
+    assertThat(report.warnings()).noneMatch(warning -> warning.contains("another Raft group"));
+  }
+
+  /** The other cluster has the same name, and a snapshot and a log that are ahead of the table. */
+  @Test
+  void logAndSnapshotOfAnotherClusterAreSkipped() throws Exception {
+    StoreConfig other = alone("test", root.resolve("other"));
+    try (StoreNode node = SingleNodes.start(other)) {
+      Client client = new Client(2);
+      client.open(node, TTL);
+      for (int i = 1; i <= 60; i++) {
+        client.call(node, acquire("foreign-" + i, TTL, i));
+        if (i == 30) {
+          get(node.snapshot(), LIMIT);
+        }
+      }
+    }
+    Path raft = survivor.root().resolve("raft");
+    StoreCluster.delete(raft);
+    new FileTree(other.folder().resolve("raft")).copyTo(raft);
+
+    RecoveryReport report = StoreNode.recover(survivor.root(), config("n1"));
+
+    assertThat(report.leases()).isEqualTo(IN_SNAPSHOT);
+    assertThat(report.warnings())
+        .first()
+        .asString()
+        .contains("names another Raft group", "may be missing", "fencing-token-floor");
+
+    Files.createDirectory(raft.resolve("third"));
+    assertThat(StoreNode.recover(survivor.root(), config("n2")).leases()).isEqualTo(IN_SNAPSHOT);
+
+    StoreCluster.delete(survivor.root().resolve("table"));
+    assertRejected(survivor.root(), config("n3"), "names another Raft group");
+  }
+
+  @Test
+  void logThatAForeignIdentityHidesIsRecoveredWithoutThatFile() throws IOException {
+    Path identity = survivor.find("node.properties");
+    Files.writeString(identity, "group=" + new UUID(1, 1), StandardOpenOption.APPEND);
+    assertThat(StoreNode.recover(survivor.root(), config("n2")).warnings())
+        .anyMatch(warning -> warning.contains("recover from a copy without node.properties"));
+
+    Files.delete(identity);
+
+    assertAllLeasesAreRecovered();
   }
 
   @Test

@@ -40,7 +40,7 @@ final class Survivor implements AutoCloseable {
   private Survivor(Path root) throws IOException {
     this.root = root;
     this.identity = readIdentity(root, losses);
-    this.group = findGroup(root, identity);
+    this.group = findGroup(root, identity, losses);
     this.lock = lock(root);
   }
 
@@ -77,20 +77,43 @@ final class Survivor implements AutoCloseable {
         .formatted(NodeIdentity.FILE, how);
   }
 
-  /** Returns the directory of the log and the snapshots, even if the identity does not name it. */
-  private static Optional<Path> findGroup(Path root, NodeIdentity.Summary identity)
-      throws IOException {
+  /**
+   * Returns the directory of the log and the snapshots, even if the identity has lost its id, but
+   * not if the identity names another group.
+   */
+  private static Optional<Path> findGroup(
+      Path root, NodeIdentity.Summary identity, List<String> losses) throws IOException {
     if (identity.group().filter(Files::exists).isPresent() || Files.notExists(Layout.raft(root))) {
       return identity.group();
     }
     List<Path> groups =
         DirectoryEntries.list(Layout.raft(root)).stream().filter(Files::isDirectory).toList();
+    Optional<Path> named = identity.group();
+    if (named.isPresent()
+        && !groups.isEmpty()
+        && groups.stream().noneMatch(found -> sharesHalfOfId(named.get(), found))) {
+      losses.add(
+          "skipped the log and snapshots in %s, because %s names another Raft group, %s, so leases that are still held may be missing; put this member's own raft directory back, or prefer another survivor; only if you know that the skipped files are this cluster's, recover from a copy without %s"
+              .formatted(groups, NodeIdentity.FILE, named.get().getFileName(), NodeIdentity.FILE));
+      return Optional.empty();
+    }
     if (groups.size() > 1) {
       throw new IOException(
           "the source has several Raft groups %s, and its identity names none; use another survivor, or move those of other clusters aside"
               .formatted(groups));
     }
     return groups.stream().findFirst();
+  }
+
+  /**
+   * Tells a damaged group id from another cluster's, because the identity has no checksum. Ids are
+   * hashes, so those of two clusters share neither half.
+   */
+  private static boolean sharesHalfOfId(Path named, Path found) {
+    String id = String.valueOf(named.getFileName());
+    String name = String.valueOf(found.getFileName());
+    int half = id.length() / 2;
+    return name.startsWith(id.substring(0, half)) || name.endsWith(id.substring(half));
   }
 
   private static Closeable lock(Path root) throws IOException {
