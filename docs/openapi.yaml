@@ -522,7 +522,7 @@ components:
     tolerance:
       name: tolerance
       in: query
-      description: Also checks all members, which takes up to 3 s, or 6 s behind two other checks, and adds `failureTolerance`.
+      description: Also checks all members, which takes up to 4 s, or 8 s behind two other checks, and adds `failureTolerance`.
       schema: {type: boolean, default: false}
     at:
       name: at

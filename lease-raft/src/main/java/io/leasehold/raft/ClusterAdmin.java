@@ -45,8 +45,8 @@ public interface ClusterAdmin {
   }
 
   /**
-   * Returns the status of every member. Needs no quorum: a member that does not respond within
-   * three seconds is reported as unreachable.
+   * Returns the status of every member. Needs no quorum: a member that does not respond within four
+   * seconds is reported as unreachable.
    */
   CompletionStage<ClusterStatus> status();
 

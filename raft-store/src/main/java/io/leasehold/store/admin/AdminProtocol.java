@@ -3,6 +3,7 @@ package io.leasehold.store.admin;
 import io.leasehold.store.codec.proto.AdminProtos.AdminRequest;
 import io.leasehold.store.codec.proto.AdminProtos.AdminResponse;
 import io.leasehold.store.guard.CallerGuard;
+import io.leasehold.store.workaround.PeerTimers;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -18,8 +19,13 @@ import org.apache.ratis.thirdparty.io.grpc.protobuf.lite.ProtoLiteUtils;
 /** The gRPC method and the fixed limits of {@code admin.proto}. */
 public final class AdminProtocol {
 
-  /** How long a member waits for another member to report its status. */
-  public static final Duration REPORT_TIMEOUT = Duration.ofSeconds(3);
+  /**
+   * How long a member waits for another member to report its status. The request needs a new
+   * connection. Before it responds, that member connects to each voter, which may have vanished,
+   * and then confirms its open connections.
+   */
+  public static final Duration REPORT_TIMEOUT =
+      PeerTimers.CONNECT_LIMIT.multipliedBy(2).plus(PeerTimers.CONFIRM_LIMIT);
 
   /** How long a member waits for another member's snapshot or digest. */
   public static final Duration FORWARD_TIMEOUT = Duration.ofMinutes(2);

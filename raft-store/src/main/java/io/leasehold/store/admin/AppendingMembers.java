@@ -124,15 +124,19 @@ final class AppendingMembers {
     } else if (reports().noneMatch(MemberReport::hasLeader)) {
       return Optional.of(MembershipChange.NO_LEADER);
     }
+    List<String> failing = voters.stream().filter(voter -> !able.contains(voter)).toList();
+    boolean allReported = reports().map(MemberReport::getNode).toList().containsAll(failing);
     return Optional.of(
-        "only %s of the resulting voters %s can append now, which is not a majority (%s): fix, replace or remove those members first"
+        "only %s of the resulting voters %s confirmed that they can append now, which is not a majority (%s): %s"
             .formatted(
                 able.size(),
                 voters,
-                voters.stream()
-                    .filter(voter -> !able.contains(voter))
+                failing.stream()
                     .map(voter -> voter + ": " + problemOf(voter))
-                    .collect(Collectors.joining("; "))));
+                    .collect(Collectors.joining("; ")),
+                allReported
+                    ? "fix, replace or remove those members first"
+                    : "a member that did not respond may be healthy, so check those members and the network, and retry"));
   }
 
   /**

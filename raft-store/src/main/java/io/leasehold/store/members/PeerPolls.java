@@ -26,9 +26,6 @@ import java.util.function.Supplier;
  */
 public final class PeerPolls implements AutoCloseable {
 
-  /** Allows for the handshakes at the longest round trip that {@link PeerTimers} adapts to. */
-  private static final Duration CONNECT_LIMIT = Duration.ofMillis(1_500);
-
   private final StoreConfig config;
   private final ServerView local;
   private final Roster roster;
@@ -242,7 +239,7 @@ public final class PeerPolls implements AutoCloseable {
             .toList();
     return CompletableFuture.allOf(
             links.stream()
-                .map(link -> poll(link, question, CONNECT_LIMIT, answers))
+                .map(link -> poll(link, question, PeerTimers.CONNECT_LIMIT, answers))
                 .toArray(CompletableFuture[]::new))
         .handle(
             (done, failure) -> {

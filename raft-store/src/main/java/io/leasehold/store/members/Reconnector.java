@@ -45,9 +45,6 @@ public final class Reconnector {
    */
   static final Duration CONGESTED_LIMIT = Duration.ofSeconds(30);
 
-  /** Keeps a confirmation, with the poll before it, within the timeout of a member's report. */
-  private static final Duration CONFIRM_LIMIT = Duration.ofSeconds(1);
-
   private static final List<Optional<InetAddress>> BY_NAME = List.of(Optional.empty());
 
   private final Roster roster;
@@ -195,7 +192,7 @@ public final class Reconnector {
           // On the leader, the commit that precedes this check has used the congested connection.
           if (!isCongested(connection, lead)) {
             checks.add(
-                peer.check(connection, false, CONFIRM_LIMIT)
+                peer.check(connection, false, PeerTimers.CONFIRM_LIMIT)
                     .thenAccept(
                         responds -> {
                           if (!responds) {

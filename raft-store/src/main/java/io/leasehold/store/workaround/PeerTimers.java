@@ -25,6 +25,15 @@ public final class PeerTimers {
   /** Longer round trips count as this, so that a congested link cannot postpone every timeout. */
   static final Duration ROUND_TRIP_MAX = Duration.ofMillis(300);
 
+  /**
+   * The fixed timeout of a request on a new connection: a round trip each for TCP, TLS, HTTP/2 and
+   * the request, and one to spare.
+   */
+  public static final Duration CONNECT_LIMIT = ROUND_TRIP_MAX.multipliedBy(5);
+
+  /** The fixed timeout for confirming that the connections which Raft uses work. */
+  public static final Duration CONFIRM_LIMIT = ROUND_TRIP_MAX.multipliedBy(3).plusMillis(100);
+
   /** The fastest of this many samples counts, because load and packet loss only add time. */
   static final int SAMPLES = 9;
 

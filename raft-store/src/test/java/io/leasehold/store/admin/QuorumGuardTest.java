@@ -116,6 +116,20 @@ final class QuorumGuardTest {
   }
 
   @Test
+  void rejectionAdvisesRemovingOnlyMembersThatReportedTheirFailure() {
+    start("abcde", "b");
+    cluster.getMembersBuilder(2).setUnreachable("did not respond");
+
+    assertThat(rejectionOf("ab")).endsWith("fix, replace or remove those members first");
+    assertThat(List.of(rejectionOf("ac"), rejectionOf("abcd")))
+        .allSatisfy(
+            message ->
+                assertThat(message)
+                    .doesNotContain("remove", "replace")
+                    .contains("can append now, which is not a majority", "c: did not", "retry"));
+  }
+
+  @Test
   void leaderStaysIfTheOthersReachOnlyIt() {
     start("abc", "");
     assertThat(rejectionOf("bc")).isEmpty();
