@@ -20,11 +20,13 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>On MariaDB, declare the column as {@code varchar(512) character set utf8mb4 collate
- * utf8mb4_nopad_bin}. With the default collation, names that differ only in case, accents or
- * trailing spaces share a row, so valid tokens can be rejected; a warning reports this.
+ * utf8mb4_nopad_bin}, and on MySQL with {@code utf8mb4_0900_bin}. With the default collation, names
+ * that differ only in case, accents or trailing spaces share a row, so valid tokens can be
+ * rejected; a warning reports this.
  *
  * <p><b>Fence before you read.</b> Until your token is stored, a former holder can still commit. So
- * read whatever you will act on inside a fenced transaction, as well as writing there:
+ * read whatever you will act on inside a fenced transaction, as well as writing there. Read a
+ * checkpoint in every transaction, because a database's failover can lose the last commits:
  *
  * <pre>{@code
  * fencing.inTransaction(dataSource, "orders", token, tx -> writeBatch(tx, loadCheckpoint(tx)));
@@ -32,8 +34,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A fenced transaction locks the lease's row until it ends. A concurrent transaction with a
  * smaller token waits, and is rejected if this one commits. A successor waits too, even for a
- * paused holder, so set the database's timeout for idle transactions; see docs/fencing.md. Requires
- * row locks and an isolation level of at least read committed. Thread-safe.
+ * paused holder, so limit idle transactions as in docs/fencing.md. Requires row locks and an
+ * isolation level of at least read committed. Thread-safe.
  */
 public final class FencingTable {
 
@@ -122,18 +124,18 @@ public final class FencingTable {
    * Admits a transaction that a framework manages, unless a greater token is stored. Prefer {@link
    * #inTransaction} or, in Spring, {@link io.leasehold.spring.FencedTransactions}.
    *
-   * <p>Call it before any other statement, including reads. Under MariaDB's repeatable read, an
-   * earlier query of any table fixes a snapshot that can lack the former holder's last commit. A
-   * rollback also undoes the admission, so discard what that transaction read. Entities and cached
-   * values that were loaded before the admission can be stale.
+   * <p>Call it before any other statement, including reads. Under the repeatable read of MariaDB
+   * and MySQL, an earlier query of any table fixes a snapshot that can lack the former holder's
+   * last commit. A rollback also undoes the admission, so discard what that transaction read.
+   * Entities and cached values that were loaded before the admission can be stale.
    *
    * @param lease the name of the lease that issued the token
    * @throws StaleTokenException if a greater token is stored; roll the transaction back
    * @throws IllegalArgumentException if the token is not positive
    * @throws IllegalStateException if no transaction is open, which auto-commit mode shows
-   * @throws SQLException if the database fails. Retry the transaction after SQLSTATE 40001 and, on
-   *     databases other than PostgreSQL and MariaDB, after a duplicate key, which two concurrent
-   *     first transactions of a lease can cause
+   * @throws SQLException if the database fails. Retry the transaction after SQLSTATE 40001 or 40P01
+   *     and, on databases other than PostgreSQL, MariaDB and MySQL, after a duplicate key, which
+   *     two concurrent first transactions of a lease can cause
    */
   public void admit(Connection transaction, String lease, long token) throws SQLException {
     Tokens.requireValid(token);

@@ -19,8 +19,8 @@
  * }</pre>
  *
  * <p>If an update matches no row, the token is stale. The driver must count matched rows, so leave
- * MariaDB's {@code useAffectedRows} off. Object stores with conditional writes support the same
- * pattern.
+ * {@code useAffectedRows} off on MariaDB and MySQL. Object stores with conditional writes support
+ * the same pattern.
  *
  * <p>A token belongs to one lease, so a resource guarded by several leases needs a gate for each.
  */
