@@ -179,6 +179,21 @@ final class QuorumGuardTest {
   }
 
   @Test
+  void memberWithoutItsOpenSegmentMayNotLeadEvenAnIntactMajority() {
+    start("abc", "");
+    report("b").setWarning(QuorumGuard.STOPS_IN_NEW_TERM);
+
+    assertThat(rejection(guard.requireAbleToLead("b"))).contains("would stop [b]");
+    assertThat(rejection(guard.requireAbleToLead("c"))).isEmpty();
+  }
+
+  /** Members of different releases search each other's warnings for this text. */
+  @Test
+  void warningOfADeletedOpenSegmentKeepsItsReleasedText() {
+    assertThat(QuorumGuard.STOPS_IN_NEW_TERM).isEqualTo(", and a leader change would stop it");
+  }
+
+  @Test
   void transferThatStopsAMemberWaitsForAStallToShow() {
     start("abc", "abc");
     report("a").setWarning(QuorumGuard.STOPS_IN_NEW_TERM);
