@@ -105,7 +105,7 @@ final class StalledMemberIT {
 
   /** With two of four voters stalled, the cluster would have no quorum. */
   @Test
-  void newMemberBecomesAVoterOnlyOnceItHasCaughtUp() {
+  void newMemberBecomesAVoterOnlyOnceItHasCaughtUp() throws Exception {
     List<Member> four = new ArrayList<>(cluster.members());
     four.add(FreeMembers.named("n4"));
     try (StoreNode added =
@@ -114,8 +114,9 @@ final class StalledMemberIT {
           .atMost(LIMIT)
           .until(() -> added.status().waitsFor().orElse("").contains("members add"));
       Subscription alsoStalled = StoreLock.LOG_SYNC.hold(added);
+      CompletionStage<Void> addition;
       try {
-        var unused = leader.addMember(four.get(3));
+        addition = leader.addMember(four.get(3));
 
         await()
             .during(Duration.ofSeconds(8))
@@ -125,6 +126,9 @@ final class StalledMemberIT {
       } finally {
         alsoStalled.close();
       }
+
+      get(addition, LIMIT);
+      assertServes(added, 4);
     }
   }
 }
