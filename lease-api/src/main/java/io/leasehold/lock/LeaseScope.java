@@ -30,9 +30,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>{@code
  * try (LeaseScope lease = LeaseScope.acquire(leases, "invoices", ttl, maxWait)) {
- *   work.load(lease.fencingToken()); // fence, then read
  *   while (work.remains() && lease.checkAlive()) {
- *     work.doNext(lease.fencingToken());
+ *     work.doNext(lease.fencingToken()); // in one transaction: fence, read, and write
  *   }
  * } // throws LockLostException if the lease was lost before this point
  * }</pre>
