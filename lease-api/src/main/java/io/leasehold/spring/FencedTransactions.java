@@ -11,12 +11,14 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.jdbc.datasource.DataSourceUtils;
 import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionException;
 import org.springframework.transaction.TransactionStatus;
+import org.springframework.transaction.UnexpectedRollbackException;
 import org.springframework.transaction.support.ResourceHolderSupport;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
@@ -33,6 +35,10 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * <p>Whatever leaves the transaction is not fenced: other threads, other data sources, {@code
  * REQUIRES_NEW}, {@code NOT_SUPPORTED} and listeners that run after the commit. Entities and cached
  * values from before the transaction can be stale, including those in a second-level cache.
+ *
+ * <p>Run no DDL or {@code truncate} in the work: MariaDB, MySQL and H2 commit it immediately, with
+ * the earlier writes. Spring does not roll back if a {@code beforeCommit} callback throws a checked
+ * exception, as Kotlin allows.
  *
  * <p>Requires spring-jdbc 6.2 or later, but neither JPA nor Spring Integration. JTA is not
  * supported. Thread-safe.
@@ -114,10 +120,18 @@ public final class FencedTransactions {
     try {
       requireFenceable(lease, transaction, earlierResources);
       Connection connection = DataSourceUtils.getConnection(dataSource); // The manager releases it.
-      TransactionSynchronizationManager.registerSynchronization(new RollbackGuard(connection));
+      TransactionSynchronizationManager.registerSynchronization(
+          new RollbackGuard(manager, connection));
+      ResourceHolderSupport shared = letJdbcManagersJoin(connection);
       admit(lease, token);
       CommitCheck check = CommitCheck.begin(fencing, connection, lease, token);
       result = work.run();
+      if (shared.isRollbackOnly()) {
+        throw new UnexpectedRollbackException(
+            "The fenced transaction of lease "
+                + Quoted.text(lease)
+                + " was marked as rollback-only; let an inner transaction's failure end the work");
+      }
       // After the work, so that the check also follows the callbacks that the work added.
       TransactionSynchronizationManager.registerSynchronization(check);
     } catch (Throwable failure) {
@@ -126,6 +140,28 @@ public final class FencedTransactions {
     }
     manager.commit(transaction);
     return result;
+  }
+
+  /**
+   * JPA's manager shares its connection without saying that it is in a transaction. A JDBC manager
+   * of the same data source would then commit or roll back in the middle of the work.
+   */
+  private ResourceHolderSupport letJdbcManagersJoin(Connection connection) {
+    var bound =
+        (ResourceHolderSupport)
+            requireNonNull(TransactionSynchronizationManager.getResource(dataSource));
+    if (bound.isSynchronizedWithTransaction()) {
+      return bound;
+    }
+    ConnectionHolder joinable = new ConnectionHolder(connection, true);
+    joinable.requested();
+    joinable.setSynchronizedWithTransaction(true);
+    if (bound.hasTimeout()) {
+      joinable.setTimeoutInMillis(bound.getTimeToLiveInMillis());
+    }
+    TransactionSynchronizationManager.unbindResource(dataSource);
+    TransactionSynchronizationManager.bindResource(dataSource, joinable); // The manager unbinds it.
+    return joinable;
   }
 
   /** The template applies the transaction's timeout, and translates errors. */

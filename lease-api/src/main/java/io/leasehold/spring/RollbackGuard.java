@@ -3,13 +3,17 @@ package io.leasehold.spring;
 import java.sql.Connection;
 import java.sql.SQLException;
 import org.springframework.jdbc.UncategorizedSQLException;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.support.DefaultTransactionDefinition;
 import org.springframework.transaction.support.TransactionSynchronization;
 
 /**
  * Ends a transaction that a failed commit or rollback left open. Spring restores auto-commit next,
  * which would commit the work of a call that fails.
  */
-record RollbackGuard(Connection connection) implements TransactionSynchronization {
+record RollbackGuard(PlatformTransactionManager manager, Connection connection)
+    implements TransactionSynchronization {
 
   @Override
   public void afterCompletion(int status) {
@@ -17,6 +21,10 @@ record RollbackGuard(Connection connection) implements TransactionSynchronizatio
       // Hibernate has already restored auto-commit if it ended the transaction.
       if (status != STATUS_COMMITTED && !connection.isClosed() && !connection.getAutoCommit()) {
         connection.rollback();
+        // Marks the transaction as rollback-only. Otherwise Hibernate would keep its connection.
+        manager.rollback(
+            manager.getTransaction(
+                new DefaultTransactionDefinition(TransactionDefinition.PROPAGATION_MANDATORY)));
       }
     } catch (SQLException failure) {
       abort();
