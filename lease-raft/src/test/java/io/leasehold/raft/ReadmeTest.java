@@ -56,6 +56,7 @@ final class ReadmeTest {
       import org.springframework.context.annotation.Bean;
       class Context {
         interface Work { boolean remains(); void doNext(long token); }
+        interface Stock { int reserve(int items); }
         interface Report { io.vertx.core.Future<Void> write(long token); }
         String[] args;
         String id;
@@ -69,6 +70,8 @@ final class ReadmeTest {
         io.vertx.core.Vertx vertx;
         com.typesafe.config.Config pekkoConfig;
         LockProvider oldLocks;
+        FencedTransactions fenced;
+        Stock stock;
         Work work;
         Report report;
         long token;
@@ -90,10 +93,14 @@ final class ReadmeTest {
               .toList();
 
       // The server's PrometheusExampleTest has the first library. No module has shedlock-spring.
-      // The example application compiles and runs ReportService.
+      // The example applications compile and run ReportService, and the beans for spring-jdbc.
       Predicate<String> selected =
           code ->
-              Stream.of("PrometheusMeterRegistry", "@SchedulerLock", "ReportService")
+              Stream.of(
+                      "PrometheusMeterRegistry",
+                      "@SchedulerLock",
+                      "ReportService",
+                      "FencedTransactions fenced")
                   .noneMatch(code::contains);
 
       assertThat(DocumentedJava.assertCompiles(pages, selected, CONTEXT, directory))

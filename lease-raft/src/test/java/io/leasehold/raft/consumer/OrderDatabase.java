@@ -22,6 +22,8 @@ final class OrderDatabase implements AutoCloseable {
   }
 
   void createTables(String tables) throws SQLException {
+    server.execute(
+        "create table fencing (lease varchar(512) primary key, fencing_token bigint not null)");
     server.execute(tables);
     server.execute(
         """

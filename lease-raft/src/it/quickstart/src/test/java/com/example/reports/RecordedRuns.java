@@ -7,18 +7,25 @@ import java.util.concurrent.CompletableFuture;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
-import org.springframework.aop.framework.Advised;
+import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.beans.factory.config.BeanPostProcessor;
 
 /** Observes the service's calls from outside their transactions. */
-final class RecordedRuns implements MethodInterceptor {
+final class RecordedRuns implements BeanPostProcessor, MethodInterceptor {
 
   /** {@code ended} completes after the commit or rollback. */
   record Run(SingletonContext context, CompletableFuture<Boolean> ended) {}
 
   private volatile @Nullable Run latest;
 
-  RecordedRuns(ReportService service) {
-    ((Advised) service).addAdvice(0, this);
+  @Override
+  public Object postProcessAfterInitialization(Object bean, String name) {
+    if (!(bean instanceof ReportService)) {
+      return bean;
+    }
+    ProxyFactory observed = new ProxyFactory(bean);
+    observed.addAdvice(this);
+    return observed.getProxy();
   }
 
   Run latest() {

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.example.reports.RecordedRuns.Run;
-import com.example.shop.Postgres;
+import com.example.support.Manual;
+import com.example.support.Postgres;
 import io.leasehold.memory.InMemoryCluster;
 import io.leasehold.singleton.Singleton;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -33,8 +33,8 @@ import org.springframework.test.context.DynamicPropertySource;
 
 /**
  * Runs the example against a real PostgreSQL, and cancels it while one insert waits for a lock.
- * After page 2 the task notices the interrupt, which needs {@code rollbackFor}. After page 3 only
- * {@code checkAlive()} prevents the commit.
+ * After page 2 the task notices the interrupt, as a checked exception. After page 3 only {@code
+ * checkAlive()} prevents the commit.
  */
 final class ReportJobIT {
 
@@ -48,8 +48,8 @@ final class ReportJobIT {
   @BeforeAll
   static void createTables(@TempDir Path directory) throws IOException, SQLException {
     database = Postgres.start(directory);
-    String manual = Files.readString(Path.of("../../../../docs/jobs.md"));
-    database.execute(manual.split("```sql", 2)[1].split("```", 2)[0]);
+    database.execute(Manual.fencingTable());
+    database.execute(Manual.sql("jobs.md", "reports"));
     database.execute(
         """
         create function lock_page() returns trigger language plpgsql as

@@ -1,34 +1,34 @@
 package com.example.reports;
 
-import io.leasehold.fencing.FencingTable;
 import io.leasehold.singleton.SingletonContext;
+import io.leasehold.spring.FencedTransactions;
 import java.sql.Timestamp;
 import java.util.concurrent.CancellationException;
-import javax.sql.DataSource;
 import org.springframework.jdbc.core.JdbcTemplate;
-import org.springframework.jdbc.datasource.DataSourceUtils;
 import org.springframework.stereotype.Service;
-import org.springframework.transaction.annotation.Transactional;
 
 @Service
 class ReportService {
-  private final FencingTable fencing = new FencingTable("fencing");
-  private final DataSource database;
+  private final FencedTransactions fenced;
+  private final JdbcTemplate jdbc;
 
-  ReportService(DataSource database) {
-    this.database = database;
+  ReportService(FencedTransactions fenced, JdbcTemplate jdbc) {
+    this.fenced = fenced;
+    this.jdbc = jdbc;
   }
 
-  @Transactional(rollbackFor = Exception.class)
-  public void write(SingletonContext context) throws Exception {
-    fencing.admit(DataSourceUtils.getConnection(database), "report", context.fencingToken());
-    var jdbc = new JdbcTemplate(database);
+  public void write(SingletonContext context) throws InterruptedException {
+    fenced.inTransaction("report", context.fencingToken(), () -> writePages(context));
+  }
+
+  private int writePages(SingletonContext context) throws InterruptedException {
     for (int page = 1; page <= 3; page++) {
       Thread.sleep(100); // your work
       jdbc.update("insert into reports values (?, ?)", Timestamp.from(context.tickTime()), page);
     }
     if (!context.checkAlive()) {
-      throw new CancellationException();
+      throw new CancellationException(); // rolls back
     }
+    return 3;
   }
 }

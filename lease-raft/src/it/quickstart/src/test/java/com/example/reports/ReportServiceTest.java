@@ -12,10 +12,8 @@ import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.test.context.bean.override.mockito.MockitoBean;
-import org.springframework.transaction.annotation.Transactional;
 
 @SpringBootTest
-@Transactional
 class ReportServiceTest {
   @MockitoBean Singleton report; // otherwise a recent tick runs
 
@@ -26,7 +24,8 @@ class ReportServiceTest {
     when(context.fencingToken()).thenReturn(1L);
     when(context.tickTime()).thenReturn(Instant.EPOCH);
     when(context.checkAlive()).thenReturn(true);
+    int before = jdbc.queryForList("select * from reports").size();
     reports.write(context);
-    assertThat(jdbc.queryForList("select * from reports")).hasSize(3);
+    assertThat(jdbc.queryForList("select * from reports")).hasSize(before + 3);
   }
 }

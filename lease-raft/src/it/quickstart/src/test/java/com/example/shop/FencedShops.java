@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.example.support.FreePorts;
 import com.example.support.JavaProcess;
+import com.example.support.Postgres;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;

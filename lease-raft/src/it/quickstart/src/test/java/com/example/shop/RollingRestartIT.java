@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.example.support.JavaProcess;
+import com.example.support.Postgres;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Instant;

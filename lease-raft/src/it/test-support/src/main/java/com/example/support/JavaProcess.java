@@ -89,6 +89,13 @@ public final class JavaProcess implements AutoCloseable {
     process.destroyForcibly().onExit().join();
   }
 
+  /** Sends a signal, such as STOP or CONT. */
+  public void signal(String name) throws IOException, InterruptedException {
+    if (new ProcessBuilder("kill", "-" + name, "" + process.pid()).start().waitFor() != 0) {
+      throw new AssertionError("Cannot send SIG" + name + ": " + this);
+    }
+  }
+
   private int awaitExit() throws InterruptedException {
     if (!process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
       throw new AssertionError("The JVM did not exit: " + this);

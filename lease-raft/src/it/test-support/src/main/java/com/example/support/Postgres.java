@@ -1,11 +1,9 @@
-package com.example.shop;
+package com.example.support;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.abort;
 
-import com.example.support.FreePorts;
-import com.example.support.JavaProcess;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
