@@ -5,9 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.leasehold.harness.client.NodeClient;
 import io.leasehold.harness.process.LocalCluster;
 import io.leasehold.harness.process.NodePlan;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.UUID;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -62,6 +66,29 @@ final class RecoverCommandIT {
             "A majority confirmed",
             "(at least 2m)",
             "Remote clients need the new cluster name");
+  }
+
+  @Test
+  void longWarningKeepsItsAdviceOnTheTokenFloor() throws IOException {
+    NodePlan old;
+    try (LocalCluster cluster = LocalCluster.start(root.resolve("old"), 1)) {
+      old = cluster.plan("n1");
+      NodeClient node = cluster.client("n1");
+      NodeClient.await(node.acquire("saved", "a", Duration.ofMinutes(2), Duration.ZERO));
+      cluster.process("n1").terminate(); // so that the table has the lease
+      cluster.process("n1").awaitExit(Duration.ofMinutes(1));
+    }
+    Path raft = old.store().resolve("raft");
+    try (Stream<Path> groups = Files.list(raft)) {
+      Path own = groups.filter(Files::isDirectory).findFirst().orElseThrow();
+      Files.move(own, raft.resolve(new UUID(1, 2).toString()));
+    }
+
+    Run run = recover(old.store());
+
+    assertThat(run.out())
+        .as(run.err())
+        .contains("Leases: 1,", "names another Raft group", "fencing-token-floor");
   }
 
   private Run recover(Path survivor) {

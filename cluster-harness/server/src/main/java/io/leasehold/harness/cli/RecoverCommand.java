@@ -10,6 +10,8 @@ import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -56,10 +58,18 @@ final class RecoverCommand implements Callable<Integer> {
         "Recovered %s into %s for node %s of cluster %s."
             .formatted(old, config.folder(), config.nodeId(), config.cluster()));
     out.println("Leases: %s, index: %s".formatted(report.leases(), report.index()));
-    report.warnings().forEach(warning -> out.println("Warning: " + Quoted.line(warning)));
+    report.warnings().forEach(warning -> out.println("Warning: " + escaped(warning)));
     out.println(report.advice());
     out.println(member.clientAdvice());
     out.flush();
     return 0;
+  }
+
+  /** Limits each clause instead of the whole warning, whose end has the token floor. */
+  private static String escaped(String warning) {
+    return Pattern.compile("(?<=[;.] )")
+        .splitAsStream(warning)
+        .map(Quoted::line)
+        .collect(Collectors.joining());
   }
 }
