@@ -47,7 +47,11 @@ public final class ConfigWarnings {
     checkMembers(config.members(), warnings);
     List<String> directory = new ArrayList<>();
     checkPath("The data directory", config.folder(), directory);
-    directory.forEach(warning -> warnings.add(warning + ", and move the existing data there"));
+    directory.forEach(
+        warning ->
+            warnings.add(
+                warning
+                    + ", and move the existing data there, unless that directory has data too"));
     config
         .tls()
         .ifPresent(tls -> paths(tls).forEach((path, name) -> checkPath(name, path, warnings)));
@@ -136,16 +140,18 @@ public final class ConfigWarnings {
   /** Finds text that was meant to follow the value, but has become part of it. */
   private static void checkRestOfLine(String setting, String value, List<String> warnings) {
     Matcher second = SETTING.matcher(value);
-    Matcher comment = COMMENT.matcher(value);
-    if (second.find()) {
-      // The second setting's value is left out, because it may be a password.
+    boolean hasSecond = second.find();
+    // The second setting's value is left out, because it may be a password.
+    String shown = hasSecond ? value.substring(0, second.end()) : value;
+    Matcher comment = COMMENT.matcher(shown);
+    if (comment.find()) {
+      warnings.add(
+          "%s contains the comment %s, and is used as written: %s; put the comment on its own line to get the intended value"
+              .formatted(setting, Quoted.line(comment.group()), Quoted.line(shown)));
+    } else if (hasSecond) {
       warnings.add(
           "%s contains the setting %s, which therefore has no effect; put that setting on its own line to get the intended value"
               .formatted(setting, Quoted.line(second.group())));
-    } else if (comment.find()) {
-      warnings.add(
-          "%s contains the comment %s, and is used as written: %s; put the comment on its own line to get the intended value"
-              .formatted(setting, Quoted.line(comment.group()), Quoted.line(value)));
     }
   }
 

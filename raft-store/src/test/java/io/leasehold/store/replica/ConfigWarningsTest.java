@@ -35,6 +35,8 @@ final class ConfigWarningsTest {
         "n1=a:1 | leases # persistent disk | The data directory contains the comment # persistent disk,",
         "n1=a:1 | /srv/leases\t#on /dev/sdb | contains the comment #on /dev/sdb,",
         "n1=a:1 | leases # | on its own line to get the intended value, and move the existing data there",
+        "n1=a:1 | leases # leasehold.dir=/old | contains the comment # leasehold.dir,",
+        "n1=a:1 | leases # disk | unless that directory has data too",
         "n1=a:1 | leases ! disk | contains the comment ! disk,",
         "n1=a:1 | leases ; disk | contains the comment ; disk,",
         "n1=a:1 | leases // disk | contains the comment",
