@@ -94,11 +94,28 @@ public final class ChildJvm {
     try {
       boolean exited = child.waitFor(3, TimeUnit.MINUTES);
       String output = new String(Files.readAllBytes(log), UTF_8);
-      assertThat(exited && child.exitValue() == 0).withFailMessage(() -> output).isTrue();
+      if (!exited) {
+        throw new AssertionError(output + "The program did not exit:\n" + threadsOf(child));
+      }
+      assertThat(child.exitValue()).withFailMessage(() -> output).isZero();
       return output;
     } finally {
       child.destroyForcibly().waitFor();
     }
+  }
+
+  private String threadsOf(Process child) throws Exception {
+    Path threads = directory.resolve("threads.log");
+    String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
+    Process dump =
+        new ProcessBuilder(jcmd, Long.toString(child.pid()), "Thread.print", "-l")
+            .redirectErrorStream(true)
+            .redirectOutput(threads.toFile())
+            .start();
+    if (!dump.waitFor(30, TimeUnit.SECONDS)) {
+      dump.destroyForcibly().waitFor();
+    }
+    return new String(Files.readAllBytes(threads), UTF_8);
   }
 
   /** Runs the named main class, then exits even if a failure has left nodes running. */
