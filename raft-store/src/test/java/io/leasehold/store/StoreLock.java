@@ -20,6 +20,8 @@ public enum StoreLock {
   LOG_WRITE,
   /** The lock of Ratis' segment list, which it takes under the log's write lock. */
   LOG_SEGMENTS,
+  /** The lock of the log worker's queue, which Ratis can fail to release on a full heap. */
+  LOG_QUEUE,
   SERVER_MONITOR,
   /** Stops Ratis' log worker at its next sync, like a stalled disk. */
   LOG_SYNC,
@@ -51,6 +53,7 @@ public enum StoreLock {
             field(server(node).getRaftLog(), "cache", "closedSegments", "lock", "lock");
         yield LOG_WRITE.holding(node, locked(((ReadWriteLock) segments).writeLock(), stay));
       }
+      case LOG_QUEUE -> locked((Lock) field(logQueue(node), "lock"), stay);
       case SERVER_MONITOR -> synchronizedOn(server(node), stay);
       case LOG_SYNC -> synchronizedOn(field(parts, "directory", "flushed"), stay);
       case VOTE_FILE -> synchronizedOn(field(parts, "directory", "vote"), stay);
@@ -65,7 +68,7 @@ public enum StoreLock {
 
   /** Whether Ratis waits for room in its log worker's queue, under the log's lock. */
   public static boolean waitsForLogQueue(StoreNode node) {
-    Object queue = field(server(node).getRaftLog(), "fileLogWorker", "queue");
+    Object queue = logQueue(node);
     ReentrantLock lock = (ReentrantLock) field(queue, "lock");
     lock.lock();
     try {
@@ -73,6 +76,10 @@ public enum StoreLock {
     } finally {
       lock.unlock();
     }
+  }
+
+  private static Object logQueue(StoreNode node) {
+    return field(server(node).getRaftLog(), "fileLogWorker", "queue");
   }
 
   private static ReadWriteLock logLock(StoreNode node) {

@@ -95,14 +95,14 @@ final class BlockedStoreIT {
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"LOG_READ", "LOG_WRITE", "LOG_SEGMENTS", "SERVER_MONITOR"})
+  @EnumSource(names = {"LOG_READ", "LOG_WRITE", "LOG_SEGMENTS", "LOG_QUEUE", "SERVER_MONITOR"})
   void noCallWaitsForALockOfTheLeader(StoreLock lock) {
     startThree(0);
     checkAllCalls(lock);
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"LOG_READ", "LOG_WRITE", "LOG_SEGMENTS", "SERVER_MONITOR"})
+  @EnumSource(names = {"LOG_READ", "LOG_WRITE", "LOG_SEGMENTS", "LOG_QUEUE", "SERVER_MONITOR"})
   void noCallWaitsForALockOfAFollower(StoreLock lock) {
     startThree(1);
     checkAllCalls(lock);

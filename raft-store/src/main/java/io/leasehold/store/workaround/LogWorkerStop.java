@@ -32,12 +32,17 @@ final class LogWorkerStop {
   /**
    * Interrupts the worker if it is waiting for a task and its executor is shut down. Ratis shuts
    * the executor down only after the log has stopped accepting tasks.
+   *
+   * <p>Does nothing while another thread holds the queue's lock, so call it repeatedly. Waiting
+   * could last forever: Ratis allocates after it takes that lock, and keeps it if the heap is full.
    */
   static void ifIdle(ExecutorService worker, DataBlockingQueue<?> tasks)
       throws ReflectiveOperationException {
     ReentrantLock lock = (ReentrantLock) RatisNames.QUEUE_LOCK.get(tasks);
     Condition notEmpty = (Condition) RatisNames.QUEUE_NOT_EMPTY.get(tasks);
-    lock.lock();
+    if (!lock.tryLock()) {
+      return;
+    }
     try {
       if (worker.isShutdown() && lock.hasWaiters(notEmpty)) {
         worker.shutdownNow();

@@ -2,6 +2,7 @@ package io.leasehold.store.workaround;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import java.time.Duration;
 import java.util.concurrent.Callable;
@@ -11,6 +12,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Lock;
 import org.apache.ratis.util.DataBlockingQueue;
 import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
@@ -59,6 +61,15 @@ final class LogWorkerStopTest {
 
     disk.countDown();
     assertThat(written.get()).isTrue();
+  }
+
+  @Test
+  void lockThatWasNeverReleasedDoesNotBlockTheClose() throws Exception {
+    Lock lock = (Lock) RatisNames.QUEUE_LOCK.get(tasks);
+    worker.submit(lock::lock).get();
+    worker.shutdown();
+
+    assertTimeoutPreemptively(Duration.ofSeconds(30), () -> LogWorkerStop.ifIdle(worker, tasks));
   }
 
   private <T> Future<T> blockIn(Callable<T> task) {
