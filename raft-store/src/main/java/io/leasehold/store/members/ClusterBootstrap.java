@@ -35,7 +35,7 @@ final class ClusterBootstrap {
 
   static final Wait NO_BOOTSTRAP =
       new Wait(
-          "its data directory is empty, no other member has the cluster's data, and bootstrap=false: start a member with its original data directory, or restore a backup; if only a damaged directory or a copy is left, recover from it (docs/operations.md, All data is lost); to create a new cluster, start all members once with bootstrap=true");
+          "its data directory is empty, no other member has the cluster's data, and bootstrap=false: start a member with its original data directory unless its replacement has begun, recover from a damaged one or a copy, or restore a backup (docs/operations.md, All data is lost); to create a new cluster, start all members once with bootstrap=true");
 
   static final Wait UNCONFIRMED =
       new Wait(
@@ -130,7 +130,7 @@ final class ClusterBootstrap {
     }
     return mayBootstrap
         ? new Wait(
-            "bootstrapping a new cluster needs bootstrap=true on every member, and it is false on %s: start a member with its original data directory, recover from a damaged one or a copy, restore a backup, or change the setting"
+            "bootstrapping a new cluster needs bootstrap=true on every member, and it is false on %s: start a member with its original data directory unless its replacement has begun, recover from a damaged one or a copy, restore a backup, or change the setting"
                 .formatted(refusing))
         : NO_BOOTSTRAP;
   }

@@ -17,7 +17,7 @@ record ReplacementAdvice(Optional<Duration> delay, ReplacementLimit limit) {
 
   /** The warning about another member while no majority has the data to add it. */
   static final String ABOUT_OTHER_WITHOUT_MAJORITY =
-      "runs with a different data directory, and no majority is left to add it: reattach the original one, or see its own status";
+      "runs with a different data directory, and no majority is left to add it: reattach the original one unless its replacement has begun, or see its own status";
 
   /**
    * Returns the warning about another member.
@@ -28,7 +28,8 @@ record ReplacementAdvice(Optional<Duration> delay, ReplacementLimit limit) {
     return "runs with a different data directory: "
         + replaceable
             .flatMap(this::outlook)
-            .orElse("reattach the original one, or add the node again")
+            .orElse(
+                "reattach the original one unless its replacement has begun, or add the node again")
         + SEE;
   }
 

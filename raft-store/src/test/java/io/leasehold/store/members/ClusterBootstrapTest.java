@@ -154,7 +154,8 @@ final class ClusterBootstrapTest {
             responses(n2, groupless(peer("n3"))));
 
     assertThat(why(early)).contains("not yet reachable: n3").doesNotContain("bootstrap=true");
-    assertThat(why(late)).contains("restore a backup", "bootstrap=true");
+    assertThat(why(late))
+        .contains("unless its replacement has begun", "restore a backup", "bootstrap=true");
   }
 
   @Test
