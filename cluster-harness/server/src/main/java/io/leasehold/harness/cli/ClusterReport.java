@@ -40,14 +40,16 @@ record ClusterReport(String cluster, List<MemberReport> members, OptionalInt fai
           cell(member.release()));
       String problem = member.healthy() ? member.warning() : member.reason();
       if (problem != null) {
-        // Escape each problem separately, because Quoted.line would truncate a long list of
-        // problems.
-        String text =
-            Stream.of(problem.split("; ", -1)).map(Quoted::line).collect(Collectors.joining("; "));
+        String text = escapeProblems(problem);
         problems.append(colors.line(style(member), Quoted.line(member.node()) + ": " + text));
       }
     }
     return headline(colors, problems.isEmpty()) + table.text(colors) + problems;
+  }
+
+  /** Escapes each problem separately, because {@link Quoted#line} would truncate a long list. */
+  static String escapeProblems(String problems) {
+    return Stream.of(problems.split("; ", -1)).map(Quoted::line).collect(Collectors.joining("; "));
   }
 
   private String headline(Colors colors, boolean ready) {

@@ -107,7 +107,7 @@ record Membership(StatusView view, boolean addressed, Map<String, MemberReport> 
     }
     MemberReport report = reports.get(member.id());
     if (report != null && report.reason() != null) {
-      return new Table.Cell(Quoted.line(report.reason()), Style.fg_red);
+      return new Table.Cell(ClusterReport.escapeProblems(report.reason()), Style.fg_red);
     }
     return Table.Cell.plain(member.warning() == null ? "" : Quoted.line(member.warning()));
   }

@@ -3,8 +3,10 @@ package io.leasehold.harness.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.harness.http.HttpNodes;
+import io.leasehold.harness.wire.MemberReport;
 import io.leasehold.harness.wire.StatusView;
 import io.leasehold.harness.wire.Wire;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -41,6 +43,31 @@ final class MembersCommandTest {
   void tableShowsANonLeaderAsFollower() {
     assertThat(Run.of("members", "--http=" + nodes.address("n1")).out())
         .endsWith("n2      [::1]:9002      FOLLOWER\n");
+  }
+
+  @Test
+  void longListOfProblemsIsEscapedButNotTruncated() {
+    StatusView view = Wire.read(nodes.send("n2", "GET", "/status", "").body(), StatusView.class);
+    String problems = "a problem and its remedy; ".repeat(20);
+    MemberReport report =
+        new MemberReport(
+            "n1",
+            "127.0.0.1:9001",
+            null,
+            false,
+            null,
+            null,
+            null,
+            null,
+            false,
+            "NOT_SERVING",
+            null,
+            problems + "last\nline",
+            null);
+
+    assertThat(new Membership(view, false, Map.of("n1", report)).table(new Colors(false)))
+        .contains(problems + "last")
+        .doesNotContain("\nline");
   }
 
   @Test
