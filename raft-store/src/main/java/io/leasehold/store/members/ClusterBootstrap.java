@@ -33,9 +33,13 @@ import org.apache.ratis.protocol.RaftPeerId;
  */
 final class ClusterBootstrap {
 
+  private static final String AFTER_DATA_LOSS =
+      "reattach each original directory unless its replacement has begun, recover, or restore a backup (docs/operations.md, Lost or damaged data)";
+
   static final Wait NO_BOOTSTRAP =
       new Wait(
-          "its data directory is empty, no other member has the cluster's data, and bootstrap=false: start a member with its original data directory unless its replacement has begun, recover from a damaged one or a copy, or restore a backup (docs/operations.md, All data is lost); to create a new cluster, start all members once with bootstrap=true");
+          "its data directory is empty, no other member has the cluster's data, and bootstrap=false: if the cluster has never served, start all members once with bootstrap=true; otherwise "
+              + AFTER_DATA_LOSS);
 
   static final Wait UNCONFIRMED =
       new Wait(
@@ -130,8 +134,8 @@ final class ClusterBootstrap {
     }
     return mayBootstrap
         ? new Wait(
-            "bootstrapping a new cluster needs bootstrap=true on every member, and it is false on %s: start a member with its original data directory unless its replacement has begun, recover from a damaged one or a copy, restore a backup, or change the setting"
-                .formatted(refusing))
+            "bootstrapping a new cluster needs bootstrap=true on every member, and it is false on %s: if the cluster has never served, change the setting; otherwise %s"
+                .formatted(refusing, AFTER_DATA_LOSS))
         : NO_BOOTSTRAP;
   }
 

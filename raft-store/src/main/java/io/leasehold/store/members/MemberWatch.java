@@ -207,7 +207,7 @@ public final class MemberWatch {
     Optional<RaftGroupId> its = answer.groupId();
     if (its.isPresent() && !its.get().equals(group)) {
       return Optional.of(
-          "belongs to another cluster: start it with this cluster's data directory and members");
+          "belongs to another cluster: start it with this cluster's data directory and members, unless its replacement has begun (docs/operations.md, Preventing a second cluster)");
     } else if (!answer.peer().equals(peers.apply(member))) {
       return Optional.of(otherDirectory.apply(member, answer));
     } else if (its.isEmpty()) {

@@ -155,7 +155,11 @@ final class ClusterBootstrapTest {
 
     assertThat(why(early)).contains("not yet reachable: n3").doesNotContain("bootstrap=true");
     assertThat(why(late))
-        .contains("unless its replacement has begun", "restore a backup", "bootstrap=true");
+        .containsSubsequence(
+            "if the cluster has never served",
+            "bootstrap=true",
+            "unless its replacement has begun",
+            "restore a backup");
   }
 
   @Test
