@@ -33,8 +33,9 @@ import org.apache.ratis.protocol.RaftPeerId;
  */
 final class ClusterBootstrap {
 
+  /** The condition precedes the action, because a long message can be truncated. */
   private static final String AFTER_DATA_LOSS =
-      "reattach each original directory unless its replacement has begun, recover, or restore a backup (docs/operations.md, Lost or damaged data)";
+      "choose a remedy (docs/operations.md, Lost or damaged data): unless its replacement has begun, reattach each original directory, or else recover or restore a backup";
 
   static final Wait NO_BOOTSTRAP =
       new Wait(
@@ -114,7 +115,7 @@ final class ClusterBootstrap {
     }
     if (self.expectedBy().isPresent()) {
       return new Wait(
-          "its data directory is empty, but %s calls it as a member of an existing cluster: if this persists, restart it with the full member list; to create a new cluster, stop the old one and restart this node"
+          "its data directory is empty, but %s calls it as a member of an existing cluster: if this persists, restart it with the full member list; to create a new cluster instead, stop the old one, wait for its holders, and set a token floor before you restart this node (docs/operations.md, All data is lost)"
               .formatted(self.expectedBy().get()));
     }
     String missing =

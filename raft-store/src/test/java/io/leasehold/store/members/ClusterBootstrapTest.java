@@ -159,6 +159,7 @@ final class ClusterBootstrapTest {
             "if the cluster has never served",
             "bootstrap=true",
             "unless its replacement has begun",
+            "reattach",
             "restore a backup");
   }
 
@@ -256,7 +257,8 @@ final class ClusterBootstrapTest {
         new Self(peer("n1"), true, Optional.empty(), false, Optional.empty(), Optional.of("n2"));
 
     assertThat(why(ClusterBootstrap.next(self, MEMBERS.subList(0, 1), Map.of())))
-        .contains("n2 calls it as a member of an existing cluster");
+        .contains("n2 calls it as a member of an existing cluster")
+        .containsSubsequence("wait for its holders", "token floor", "restart this node");
   }
 
   /** Older versions report the addresses in their logs. */
