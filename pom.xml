@@ -573,7 +573,7 @@
               <configuration>
                 <oldVersion>
                   <file>
-                    <path>${project.basedir}/src/test/api/c735547.jar</path>
+                    <path>${project.basedir}/src/test/api/2c2d73e.jar</path>
                   </file>
                 </oldVersion>
               </configuration>
