@@ -103,6 +103,9 @@ final class DirectoryLayoutsIT {
       assertRejected(
           () -> StoreNode.recover(root.resolve(path), config("new", root.resolve("new"))),
           "two separate clusters named 'shop'");
+      assertRejected(
+          () -> leasesAfterStart("shop", path),
+          "(docs/upgrading-older.md, Two clusters in one data directory)");
     }
     Files.move(second, root.resolve("aside"));
     assertThat(leasesAfterStart("shop", "dir/store")).containsExactly("nightly");

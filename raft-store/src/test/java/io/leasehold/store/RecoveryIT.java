@@ -407,6 +407,14 @@ final class RecoveryIT {
   }
 
   @Test
+  void unreadableSurvivorCitesTheChoiceOfRemediesInsteadOfTheBootstrap() throws IOException {
+    StoreCluster.delete(survivor.find("table"));
+    StoreCluster.delete(survivor.find("raft"));
+
+    assertRejected(survivor.root(), config("n1"), "(docs/operations.md, Lost or damaged data)");
+  }
+
+  @Test
   void operatorMistakesAreRejectedAndChangeNothing() throws IOException {
     Path source = survivor.root();
     Path link = Files.createSymbolicLink(root.resolve("link"), source);

@@ -64,7 +64,7 @@ public final class Recovery {
       if (table.appliedIndex() == 0) {
         List<String> damage = survivor.warnings("");
         throw new IOException(
-            "the source has no readable lease data%s; keep it, and use another survivor or a backup (docs/operations.md, All data is lost)"
+            "the source has no readable lease data%s; keep it, and use another survivor or a backup (docs/operations.md, Lost or damaged data)"
                 .formatted(damage.isEmpty() ? "" : " " + damage));
       }
       table.renewAll();

@@ -73,7 +73,7 @@ final class LostData {
     }
     if (lost.size() == members.size()) {
       return Optional.of(
-          "no member has the cluster's data, because all of them run with new data directories: reattach the original ones unless their replacement has begun, recover from a damaged one or a copy, restore a backup, or bootstrap a new cluster, and keep the directories on persistent volumes (docs/operations.md, All data is lost)");
+          "no member has the cluster's data, because all of them run with new data directories: reattach the original ones unless their replacement has begun, recover from a damaged one or a copy, restore a backup, or bootstrap a new cluster, and keep the directories on persistent volumes (docs/operations.md, Lost or damaged data)");
     }
     return Optional.of(
         "no majority of the voters has the cluster's data, because the data directories of %s are new, so no member can be added: keep the directories of %s, and reattach the original ones unless their replacement has begun, or recover (docs/operations.md, Recovering from a lost majority)"

@@ -82,6 +82,15 @@ final class LostDataTest {
   }
 
   @Test
+  void lossOnEveryMemberCitesTheChoiceOfRemediesInsteadOfTheBootstrap() {
+    List<ConfiguredMember> members = members(3, 0);
+    responds(2, true, GROUP, members);
+    responds(3, true, GROUP, members);
+
+    assertThat(advice(members)).endsWith("(docs/operations.md, Lost or damaged data)");
+  }
+
+  @Test
   void unresponsiveMemberMayHaveItsData() {
     List<ConfiguredMember> members = members(3, 0);
     responds(2, true, GROUP, members);
