@@ -80,10 +80,23 @@ public final class FencingTable {
   }
 
   /**
+   * The reads and writes of one fenced transaction that has no result.
+   *
+   * @param <X> a further checked exception, if the work throws one
+   * @since release 12
+   */
+  @FunctionalInterface
+  public interface VoidWork<X extends Exception> {
+
+    /** Runs on the caller's thread, under the rules of {@link Work#run}. */
+    void run(Connection transaction) throws SQLException, X;
+  }
+
+  /**
    * Runs work in a fenced transaction: {@linkplain #admit admits} the token, runs the work once,
-   * and commits. The work sees everything that former holders have committed, and after the commit
-   * they are rejected, even if the work only read. Any exception or {@link Error} rolls the
-   * transaction back, and is rethrown.
+   * admits the token again, and commits. The work sees everything that former holders have
+   * committed, and after the commit they are rejected, even if the work only read. Any exception or
+   * {@link Error} rolls the transaction back, and is rethrown.
    *
    * <p>The connection keeps its isolation level, gets its auto-commit mode back, and is closed. If
    * the rollback fails, the connection is {@linkplain Connection#abort aborted}, so that a pool
@@ -93,7 +106,8 @@ public final class FencingTable {
    *     io.leasehold.spring.FencedTransactions}; in another framework's transaction, {@link #admit}
    * @param lease the name of the lease that issued the token
    * @return the work's result, once it is committed
-   * @throws StaleTokenException if a greater token is stored; the work is not run
+   * @throws StaleTokenException if a greater token is stored, before or after the work; nothing is
+   *     committed
    * @throws IllegalArgumentException if the token is not positive
    * @throws SQLException if the database fails. <b>The work may have been committed</b> if the
    *     connection failed during or after the commit. Then retry only work that can detect this, by
@@ -113,11 +127,34 @@ public final class FencingTable {
           admit(transaction, lease, token);
           T result = work.run(transaction);
           // Fails if the work swallowed an error that aborted the transaction. PostgreSQL's driver
-          // would report the commit as successful, although it rolls back.
+          // would report the commit as successful, although it rolls back. Also finds a successor's
+          // token after a driver has replayed the transaction in a new session.
           admit(transaction, lease, token);
           return result;
         };
     return Transactions.run(database, fenced);
+  }
+
+  /**
+   * Runs work without a result, with the guarantees and exceptions of {@link #inTransaction}.
+   *
+   * @param database must supply a connection without an open transaction
+   * @param lease the name of the lease that issued the token
+   * @throws SQLException if the database fails; <b>the work may have been committed</b>
+   * @throws X if the work throws it
+   * @since release 12
+   */
+  public <X extends Exception> void runInTransaction(
+      DataSource database, String lease, long token, VoidWork<X> work) throws SQLException, X {
+    requireNonNull(work, "work");
+    inTransaction(
+        database,
+        lease,
+        token,
+        transaction -> {
+          work.run(transaction);
+          return token;
+        });
   }
 
   /**
@@ -128,6 +165,10 @@ public final class FencingTable {
    * and MySQL, an earlier query of any table fixes a snapshot that can lack the former holder's
    * last commit. A rollback also undoes the admission, so discard what that transaction read.
    * Entities and cached values that were loaded before the admission can be stale.
+   *
+   * <p>Call it again as the last statement before the commit, or leave a driver's replay off, such
+   * as MariaDB's {@code transactionReplay}. A replay repeats the statements of a lost session
+   * without their checks, so a former holder could overwrite its successor.
    *
    * @param lease the name of the lease that issued the token
    * @throws StaleTokenException if a greater token is stored; roll the transaction back

@@ -12,6 +12,7 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.util.List;
+import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -81,6 +82,25 @@ abstract class FencedTransactionContract {
       assertThat(numbers(physical, "select page from pages")).isEmpty();
       assertThat(numbers(physical, "select fencing_token from fencing")).isEmpty();
     }
+  }
+
+  @Test
+  void workWithoutAResultIsFencedToo() throws SQLException {
+    DataSource database = pool.dataSource();
+    IOException failure = new IOException();
+    FencingTable.VoidWork<IOException> failing =
+        transaction -> {
+          execute(transaction, "insert into pages values (2)");
+          throw failure;
+        };
+
+    fencing.runInTransaction(database, "printer", 7, transaction -> execute(transaction, WRITE));
+
+    assertThatThrownBy(() -> fencing.runInTransaction(database, "printer", 7, failing))
+        .isSameAs(failure);
+    assertThatThrownBy(() -> fencing.runInTransaction(database, "printer", 6, failing))
+        .isInstanceOf(StaleTokenException.class);
+    assertThat(committedPages()).containsExactly(1L);
   }
 
   @Test
