@@ -6,45 +6,68 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Set;
+import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.UncategorizedSQLException;
-import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.TransactionStatus;
+import org.springframework.transaction.TransactionSystemException;
+import org.springframework.transaction.UnexpectedRollbackException;
 
 /**
- * Prevents the commit if the admitted transaction has ended, as after an error that the work
- * swallowed.
+ * Decides whether an admitted transaction may commit. Its last statement is a fresh admission.
  *
- * <p>PostgreSQL's driver would report the commit of an aborted transaction as successful, but any
- * statement fails in it. After a deadlock, InnoDB runs the later statements in a new transaction,
- * and would commit only those. That transaction lacks our savepoint.
+ * <p>The admitted transaction may have ended unnoticed, in three ways:
+ *
+ * <ul>
+ *   <li>PostgreSQL's driver would report the commit of an aborted transaction as successful, but
+ *       the admission fails in it.
+ *   <li>After a deadlock, InnoDB runs the later statements in a new transaction, and would commit
+ *       only those. That transaction lacks our savepoint.
+ *   <li>With {@code transactionReplay}, MariaDB's driver repeats the statements of a lost session,
+ *       including the savepoint, and ignores their results. The admission finds a successor's
+ *       token.
+ * </ul>
  */
 record CommitCheck(
-    FencingTable fencing, Connection connection, String lease, long token, boolean hasSavepoint)
-    implements TransactionSynchronization {
+    FencingTable fencing,
+    String lease,
+    long token,
+    TransactionStatus transaction,
+    SharedConnection shared,
+    boolean hasSavepoint) {
 
   private static final Set<String> INNODB = Set.of("MariaDB", "MySQL");
 
   /** Marks the transaction that has just been admitted. */
-  static CommitCheck begin(FencingTable fencing, Connection connection, String lease, long token) {
+  static CommitCheck begin(
+      FencingTable fencing,
+      String lease,
+      long token,
+      TransactionStatus transaction,
+      SharedConnection shared) {
     try {
-      boolean innoDb = INNODB.contains(connection.getMetaData().getDatabaseProductName());
+      boolean innoDb = INNODB.contains(shared.connection().getMetaData().getDatabaseProductName());
       if (innoDb) {
-        execute(connection, "savepoint leasehold_fence");
+        execute(shared.connection(), "savepoint leasehold_fence");
       }
-      return new CommitCheck(fencing, connection, lease, token, innoDb);
+      return new CommitCheck(fencing, lease, token, transaction, shared, innoDb);
     } catch (SQLException failure) {
       throw new UncategorizedSQLException(
           "Cannot fence lease " + Quoted.text(lease), null, failure);
     }
   }
 
-  @Override
-  public void beforeCommit(boolean readOnly) {
+  /** Throws unless the transaction may commit. Only the commit may follow. */
+  void requireCommittable() {
     try {
-      if (hasSavepoint) {
-        execute(connection, "release savepoint leasehold_fence");
-      } else {
-        fencing.admit(connection, lease, token);
+      // A JDBC manager would flush persistence contexts that have no transaction, and fail.
+      if (shared.belongsToJpa()) {
+        admitAgain(); // A failed flush would hide the cause.
+        flush();
       }
+      if (hasSavepoint) {
+        execute(shared.connection(), "release savepoint leasehold_fence");
+      }
+      admitAgain();
     } catch (SQLException ended) {
       throw new UncategorizedSQLException(
           "The fenced transaction of lease "
@@ -53,6 +76,32 @@ record CommitCheck(
               + " keep its pauses below the idle limit",
           null,
           ended);
+    }
+  }
+
+  /** JPA's manager does not see the mark of a JDBC manager that has joined, so this tests both. */
+  void requireNoRollbackMark() {
+    if (shared.holder().isRollbackOnly() || transaction.isRollbackOnly()) {
+      throw new UnexpectedRollbackException(
+          "The fenced transaction of lease "
+              + Quoted.text(lease)
+              + " was marked as rollback-only; let an inner transaction's failure end the work");
+    }
+  }
+
+  private void admitAgain() throws SQLException {
+    requireNoRollbackMark();
+    fencing.admit(shared.connection(), lease, token);
+  }
+
+  /** Fails with the same types of exception as the flush of a commit. */
+  private void flush() {
+    try {
+      transaction.flush();
+    } catch (DataAccessException translated) {
+      throw translated;
+    } catch (RuntimeException failure) {
+      throw new TransactionSystemException("Could not commit JPA transaction", failure);
     }
   }
 

@@ -11,14 +11,12 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.core.JdbcTemplate;
-import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.jdbc.datasource.DataSourceUtils;
 import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionException;
 import org.springframework.transaction.TransactionStatus;
-import org.springframework.transaction.UnexpectedRollbackException;
 import org.springframework.transaction.support.ResourceHolderSupport;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
@@ -29,7 +27,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * <pre>{@code
  * var fenced = new FencedTransactions(new FencingTable("fencing"), manager, dataSource);
  *
- * fenced.inTransaction("invoices", token, () -> invoices.save(nextInvoice()));
+ * fenced.runInTransaction("invoices", token, () -> invoices.save(nextInvoice()));
  * }</pre>
  *
  * <p>Whatever leaves the transaction is not fenced: other threads, other data sources, {@code
@@ -39,6 +37,12 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * <p>Run no DDL or {@code truncate} in the work: MariaDB, MySQL and H2 commit it immediately, with
  * the earlier writes. Spring does not roll back if a {@code beforeCommit} callback throws a checked
  * exception, as Kotlin allows.
+ *
+ * <p>Spring and Hibernate let some statements follow the last admission: those of {@code
+ * beforeCompletion} callbacks and {@code TransactionExecutionListener}s, and those that Hibernate
+ * runs inside its commit, as for Envers, a forced version increment, or an entity that is dirty
+ * after every flush. They are part of the transaction, but an error that they swallow is not
+ * detected. With such statements, leave {@code transactionReplay} off in MariaDB's driver.
  *
  * <p>Requires spring-jdbc 6.2 or later, but neither JPA nor Spring Integration. JTA is not
  * supported. Thread-safe.
@@ -86,16 +90,32 @@ public final class FencedTransactions {
   }
 
   /**
+   * The reads and writes of one fenced transaction that has no result.
+   *
+   * @param <X> a checked exception, if the work throws one
+   * @since release 12
+   */
+  @FunctionalInterface
+  public interface VoidWork<X extends Exception> {
+
+    /** Runs on the caller's thread. Let database errors propagate. */
+    void run() throws X;
+  }
+
+  /**
    * Begins a transaction, {@linkplain FencingTable#admit admits} the token, runs the work once, and
    * commits. The work sees everything that former holders have committed. Any exception or {@link
    * Error} rolls the transaction back, and is rethrown.
    *
-   * <p>On PostgreSQL, MariaDB and MySQL, the call also fails if the work swallows an error that
-   * ended the transaction.
+   * <p>The token is admitted again before the commit: after the work, the {@code beforeCommit}
+   * callbacks and a flush of JPA's persistence context, which ignores the flush mode. On
+   * PostgreSQL, MariaDB and MySQL, the call also fails if one of these swallows an error that ended
+   * the transaction.
    *
    * @param lease the name of the lease that issued the token
    * @return the work's result, once it is committed
-   * @throws StaleTokenException if a greater token is stored; the work is not run
+   * @throws StaleTokenException if a greater token is stored, before or after the work; nothing is
+   *     committed
    * @throws IllegalArgumentException if the token is not positive
    * @throws IllegalStateException if a transaction or a persistence context is already open on this
    *     thread, or the manager's transaction does not use the data source or has no
@@ -117,51 +137,43 @@ public final class FencedTransactions {
     List<ResourceHolderSupport> earlierResources = resourcesOutsideTransactions();
     TransactionStatus transaction = manager.getTransaction(TransactionDefinition.withDefaults());
     T result;
+    CheckedCommit commit;
     try {
       requireFenceable(lease, transaction, earlierResources);
       Connection connection = DataSourceUtils.getConnection(dataSource); // The manager releases it.
       TransactionSynchronizationManager.registerSynchronization(
           new RollbackGuard(manager, connection));
-      ResourceHolderSupport shared = letJdbcManagersJoin(connection);
+      SharedConnection shared = SharedConnection.share(dataSource, connection);
       admit(lease, token);
-      CommitCheck check = CommitCheck.begin(fencing, connection, lease, token);
+      CommitCheck check = CommitCheck.begin(fencing, lease, token, transaction, shared);
       result = work.run();
-      if (shared.isRollbackOnly()) {
-        throw new UnexpectedRollbackException(
-            "The fenced transaction of lease "
-                + Quoted.text(lease)
-                + " was marked as rollback-only; let an inner transaction's failure end the work");
-      }
-      // After the work, so that the check also follows the callbacks that the work added.
-      TransactionSynchronizationManager.registerSynchronization(check);
+      check.requireNoRollbackMark();
+      commit = CheckedCommit.register(check);
     } catch (Throwable failure) {
       rollBack(transaction, failure);
       throw failure;
     }
-    manager.commit(transaction);
+    commit.run(manager);
     return result;
   }
 
   /**
-   * JPA's manager shares its connection without saying that it is in a transaction. A JDBC manager
-   * of the same data source would then commit or roll back in the middle of the work.
+   * Runs work without a result, with the guarantees and exceptions of {@link #inTransaction}.
+   *
+   * @param lease the name of the lease that issued the token
+   * @throws X if the work throws it
+   * @since release 12
    */
-  private ResourceHolderSupport letJdbcManagersJoin(Connection connection) {
-    var bound =
-        (ResourceHolderSupport)
-            requireNonNull(TransactionSynchronizationManager.getResource(dataSource));
-    if (bound.isSynchronizedWithTransaction()) {
-      return bound;
-    }
-    ConnectionHolder joinable = new ConnectionHolder(connection, true);
-    joinable.requested();
-    joinable.setSynchronizedWithTransaction(true);
-    if (bound.hasTimeout()) {
-      joinable.setTimeoutInMillis(bound.getTimeToLiveInMillis());
-    }
-    TransactionSynchronizationManager.unbindResource(dataSource);
-    TransactionSynchronizationManager.bindResource(dataSource, joinable); // The manager unbinds it.
-    return joinable;
+  public <X extends Exception> void runInTransaction(String lease, long token, VoidWork<X> work)
+      throws X {
+    requireNonNull(work, "work");
+    inTransaction(
+        lease,
+        token,
+        () -> {
+          work.run();
+          return token;
+        });
   }
 
   /** The template applies the transaction's timeout, and translates errors. */
@@ -211,7 +223,10 @@ public final class FencedTransactions {
     return cannotFence(
         lease,
         "a transaction is already open, so its earlier reads were not fenced; remove @Transactional"
-            + " from the callers of inTransaction, including tests, and read inside the work");
+            + " from the callers of inTransaction, including tests, and read inside the work. Give"
+            + " an after-commit listener or a Spring Batch step the propagation NOT_SUPPORTED. For a"
+            + " second lease, call FencingTable.admit first in the outer work (docs/troubleshooting.md,"
+            + " Work stops or does not start)");
   }
 
   private static IllegalStateException cannotFence(String lease, String causeAndRemedy) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
+import io.leasehold.fencing.StaleTokenException;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -84,7 +85,7 @@ public abstract class FencedTransactionsContract extends FencedTransactionsFixtu
             assertThatThrownBy(() -> write(100))
                 .isInstanceOf(PessimisticLockingFailureException.class);
             assertThat(rivalWrite).succeedsWithin(Duration.ofMinutes(1));
-            return catchThrowable(() -> write(2));
+            return catchThrowable(() -> write(200)); // outside the gaps that the rival locks
           };
 
       assertThatThrownBy(() -> fenced.inTransaction(LEASE, 7, work))
@@ -113,6 +114,43 @@ public abstract class FencedTransactionsContract extends FencedTransactionsFixtu
 
     assertThat(failure.getSuppressed()).isNotEmpty();
     assertThat(fenced.inTransaction(LEASE, 1, this::pages)).isEmpty();
+  }
+
+  /** The database ends the session as it does at the idle limit, so the rollback fails too. */
+  @Test
+  void endedSessionIsReportedInsteadOfTheFailedRollback() throws SQLException {
+    boolean postgres = url().startsWith("jdbc:postgresql:");
+    String ownSession = postgres ? "select pg_backend_pid()" : "select connection_id()";
+    String endSession = postgres ? "select pg_terminate_backend(%d, 60000)" : "kill %d";
+    try (Connection administrator = DriverManager.getConnection(url())) {
+      FencedTransactions.Work<Integer, RuntimeException> work =
+          () -> {
+            int written = write(1);
+            long session = jdbc.queryForObject(ownSession, Long.class);
+            execute(administrator, endSession.formatted(session));
+            return written;
+          };
+
+      assertThatThrownBy(() -> fenced.inTransaction(LEASE, 7, work))
+          .isInstanceOf(DataAccessException.class)
+          .hasMessageContainingAll("ended before its commit", "idle limit");
+    }
+    assertThat(pages()).isEmpty();
+  }
+
+  /** A greater token in the transaction's own row stands for one that a replay would meet. */
+  @Test
+  void tokenIsAdmittedAgainAfterTheCallbacks() {
+    TransactionSynchronization raise =
+        new TransactionSynchronization() {
+          @Override
+          public void beforeCommit(boolean readOnly) {
+            jdbc.update("update fencing set fencing_token = 8");
+          }
+        };
+
+    assertThatThrownBy(() -> writeWith(raise)).isInstanceOf(StaleTokenException.class);
+    assertThat(pages()).isEmpty();
   }
 
   private static void execute(Connection connection, String sql) {

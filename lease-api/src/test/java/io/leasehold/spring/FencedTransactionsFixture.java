@@ -8,6 +8,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /** Spring's JDBC stack on a real database. Fails a test that leaks a connection. */
@@ -47,6 +48,16 @@ abstract class FencedTransactionsFixture {
 
   List<Integer> pages() {
     return jdbc.queryForList("select page from pages order by page", Integer.class);
+  }
+
+  void writeWith(TransactionSynchronization callback) {
+    fenced.inTransaction(
+        LEASE,
+        7,
+        () -> {
+          TransactionSynchronizationManager.registerSynchronization(callback);
+          return write(1);
+        });
   }
 
   void writeAndThrow(Throwable failure) throws Exception {

@@ -15,6 +15,7 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.AutoClose;
@@ -114,6 +115,114 @@ final class FencedTransactionsTest extends FencedTransactionsFixture {
     assertThatThrownBy(() -> fenced.inTransaction(LEASE, 7, work))
         .isInstanceOf(UnexpectedRollbackException.class);
     assertThat(pages()).isEmpty();
+  }
+
+  /** Spring alone would commit, and report a rollback. */
+  @Test
+  void rollbackOfAnInnerTransactionInACallbackCommitsNothing() {
+    List<String> events = new ArrayList<>();
+    TransactionSynchronization callback =
+        new TransactionSynchronization() {
+          @Override
+          public void beforeCommit(boolean readOnly) {
+            new TransactionTemplate(manager)
+                .executeWithoutResult(TransactionStatus::setRollbackOnly);
+          }
+
+          @Override
+          public void beforeCompletion() {
+            events.add("before");
+          }
+
+          @Override
+          public void afterCompletion(int status) {
+            events.add(status == STATUS_ROLLED_BACK ? "rolled back" : "status " + status);
+          }
+        };
+
+    assertThatThrownBy(() -> writeWith(callback))
+        .isInstanceOf(UnexpectedRollbackException.class)
+        .hasNoSuppressedExceptions();
+    assertThat(pages()).isEmpty();
+    assertThat(events).containsExactly("before", "rolled back");
+  }
+
+  /** A persistence context that only reads beside JDBC's manager fails when it is flushed. */
+  @Test
+  void jdbcManagerFlushesNothing() {
+    writeWith(
+        new TransactionSynchronization() {
+          @Override
+          public void flush() {
+            fail("flushed");
+          }
+        });
+
+    assertThat(pages()).containsExactly(1);
+  }
+
+  @Test
+  void workWithoutAResultIsFencedToo() {
+    IOException failure = new IOException();
+    FencedTransactions.VoidWork<IOException> failing =
+        () -> {
+          write(2);
+          throw failure;
+        };
+
+    fenced.runInTransaction(LEASE, 7, () -> jdbc.execute("insert into pages values (1)"));
+
+    assertThatThrownBy(() -> fenced.runInTransaction(LEASE, 7, failing)).isSameAs(failure);
+    assertThatThrownBy(() -> fenced.runInTransaction(LEASE, 6, this::mustNotRun))
+        .isInstanceOf(StaleTokenException.class);
+    assertThat(pages()).containsExactly(1);
+  }
+
+  @Test
+  void afterCommitListenerIsRejectedWithARemedyThatWorks() {
+    TransactionTemplate suspending = new TransactionTemplate(manager);
+    suspending.setPropagationBehavior(TransactionDefinition.PROPAGATION_NOT_SUPPORTED);
+
+    writeWith(
+        new TransactionSynchronization() {
+          @Override
+          public void afterCommit() {
+            assertThatIllegalStateException()
+                .isThrownBy(() -> fenced.inTransaction(LEASE, 7, () -> write(2)))
+                .withMessageContainingAll("after-commit listener", "NOT_SUPPORTED");
+            suspending.executeWithoutResult(none -> fenced.inTransaction(LEASE, 7, () -> write(3)));
+          }
+        });
+
+    assertThat(pages()).containsExactly(1, 3);
+  }
+
+  @Test
+  void secondLeaseIsRejectedWithARemedyThatWorks() {
+    FencedTransactions.Work<Object, RuntimeException> nested =
+        () -> fenced.inTransaction("scanner", 9, this::mustNotRun);
+
+    assertThatIllegalStateException()
+        .isThrownBy(() -> fenced.inTransaction(LEASE, 7, nested))
+        .withMessageContainingAll("second lease", "FencingTable.admit");
+
+    assertThat(writeUnderSecondLease(9, 1)).isOne();
+    assertThatThrownBy(() -> writeUnderSecondLease(8, 2)).isInstanceOf(StaleTokenException.class);
+    assertThat(pages()).containsExactly(1);
+  }
+
+  private int writeUnderSecondLease(long token, int page) {
+    return fenced.inTransaction(
+        LEASE,
+        7,
+        () -> {
+          jdbc.execute(
+              (Connection connection) -> {
+                fencing.admit(connection, "scanner", token);
+                return token;
+              });
+          return write(page);
+        });
   }
 
   /** Spring does not roll back after these, and then restores auto-commit. */
