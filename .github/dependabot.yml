@@ -22,6 +22,7 @@ updates:
       # The libraries compile against the oldest supported lines of these.
       - dependency-name: 'io.micrometer:*'
       - dependency-name: 'io.vertx:*'
+      - dependency-name: 'org.hibernate.orm:*'
       - dependency-name: 'org.springframework.boot:spring-boot-actuator'
       # Newer versions do not run on JDK 17.
       - dependency-name: 'com.google.errorprone:*'

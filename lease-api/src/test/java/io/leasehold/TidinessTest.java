@@ -34,10 +34,15 @@ final class TidinessTest {
               new String[] {"org.apache.pekko..", "com.typesafe.config..", "scala.."},
           "io.leasehold.spring",
               new String[] {
+                "jakarta.persistence",
+                "jakarta.transaction",
+                "org.hibernate",
                 "org.springframework.dao",
                 "org.springframework.integration.support.locks",
                 "org.springframework.jdbc..",
-                "org.springframework.transaction.."
+                "org.springframework.orm.jpa",
+                "org.springframework.transaction..",
+                "org.springframework.util"
               },
           "io.leasehold.shedlock", new String[] {"net.javacrumbs.shedlock.."},
           "io.leasehold.vertx", new String[] {"io.vertx.."});

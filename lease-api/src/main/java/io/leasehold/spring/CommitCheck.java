@@ -6,10 +6,8 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Set;
-import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.UncategorizedSQLException;
 import org.springframework.transaction.TransactionStatus;
-import org.springframework.transaction.TransactionSystemException;
 import org.springframework.transaction.UnexpectedRollbackException;
 
 /**
@@ -58,24 +56,23 @@ record CommitCheck(
 
   /** Throws unless the transaction may commit. Only the commit may follow. */
   void requireCommittable() {
-    try {
-      // A JDBC manager would flush persistence contexts that have no transaction, and fail.
-      if (shared.belongsToJpa()) {
-        admitAgain(); // A failed flush would hide the cause.
-        flush();
-      }
-      if (hasSavepoint) {
+    if (hasSavepoint) {
+      try {
         execute(shared.connection(), "release savepoint leasehold_fence");
+      } catch (SQLException failure) {
+        throw ended(failure);
       }
-      admitAgain();
-    } catch (SQLException ended) {
-      throw new UncategorizedSQLException(
-          "The fenced transaction of lease "
-              + Quoted.text(lease)
-              + " ended before its commit; let database errors end the work, run no DDL in it, and"
-              + " keep its pauses below the idle limit",
-          null,
-          ended);
+    }
+    admitAgain();
+  }
+
+  /** Throws if the transaction must roll back, has been aborted, or has a stale token. */
+  void admitAgain() {
+    requireNoRollbackMark();
+    try {
+      fencing.admit(shared.connection(), lease, token);
+    } catch (SQLException failure) {
+      throw ended(failure);
     }
   }
 
@@ -89,20 +86,14 @@ record CommitCheck(
     }
   }
 
-  private void admitAgain() throws SQLException {
-    requireNoRollbackMark();
-    fencing.admit(shared.connection(), lease, token);
-  }
-
-  /** Fails with the same types of exception as the flush of a commit. */
-  private void flush() {
-    try {
-      transaction.flush();
-    } catch (DataAccessException translated) {
-      throw translated;
-    } catch (RuntimeException failure) {
-      throw new TransactionSystemException("Could not commit JPA transaction", failure);
-    }
+  private UncategorizedSQLException ended(SQLException cause) {
+    return new UncategorizedSQLException(
+        "The fenced transaction of lease "
+            + Quoted.text(lease)
+            + " ended before its commit; let database errors end the work, run no DDL in it, and"
+            + " keep its pauses below the idle limit",
+        null,
+        cause);
   }
 
   private static void execute(Connection connection, String sql) throws SQLException {

@@ -35,14 +35,17 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * values from before the transaction can be stale, including those in a second-level cache.
  *
  * <p>Run no DDL or {@code truncate} in the work: MariaDB, MySQL and H2 commit it immediately, with
- * the earlier writes. Spring does not roll back if a {@code beforeCommit} callback throws a checked
- * exception, as Kotlin allows.
+ * the earlier writes. Spring does not roll back if a {@code beforeCommit} callback or a flush
+ * throws a checked exception, as Kotlin allows.
  *
- * <p>Spring and Hibernate let some statements follow the last admission: those of {@code
- * beforeCompletion} callbacks and {@code TransactionExecutionListener}s, and those that Hibernate
- * runs inside its commit, as for Envers, a forced version increment, or an entity that is dirty
- * after every flush. They are part of the transaction, but an error that they swallow is not
- * detected. With such statements, leave {@code transactionReplay} off in MariaDB's driver.
+ * <p>With JDBC's manager, Spring runs {@code beforeCompletion} callbacks and {@code
+ * TransactionExecutionListener}s after the last admission. As in a plain transaction, neither an
+ * error that they swallow nor their rollback-only mark prevents the commit. A JPA provider other
+ * than Hibernate is flushed before the last admission, and again by its commit.
+ *
+ * <p>Leave {@code transactionReplay} off in MariaDB's driver if such statements follow the last
+ * admission, or if the work {@linkplain FencingTable#admit admits} a second lease: only the call's
+ * own lease is admitted again.
  *
  * <p>Requires spring-jdbc 6.2 or later, but neither JPA nor Spring Integration. JTA is not
  * supported. Thread-safe.
@@ -108,14 +111,13 @@ public final class FencedTransactions {
    * Error} rolls the transaction back, and is rethrown.
    *
    * <p>The token is admitted again before the commit: after the work, the {@code beforeCommit}
-   * callbacks and a flush of JPA's persistence context, which ignores the flush mode. On
-   * PostgreSQL, MariaDB and MySQL, the call also fails if one of these swallows an error that ended
-   * the transaction.
+   * callbacks and JPA's flush. On PostgreSQL, MariaDB and MySQL, the call also fails if one of
+   * these swallows an error that ended the transaction.
    *
    * @param lease the name of the lease that issued the token
    * @return the work's result, once it is committed
-   * @throws StaleTokenException if a greater token is stored, before or after the work; nothing is
-   *     committed
+   * @throws StaleTokenException if a greater token is stored, before or after the work. Nothing is
+   *     committed, unless an {@code afterCommit} callback threw it
    * @throws IllegalArgumentException if the token is not positive
    * @throws IllegalStateException if a transaction or a persistence context is already open on this
    *     thread, or the manager's transaction does not use the data source or has no
@@ -146,9 +148,10 @@ public final class FencedTransactions {
       SharedConnection shared = SharedConnection.share(dataSource, connection);
       admit(lease, token);
       CommitCheck check = CommitCheck.begin(fencing, lease, token, transaction, shared);
+      commit = new CheckedCommit(check);
       result = work.run();
       check.requireNoRollbackMark();
-      commit = CheckedCommit.register(check);
+      TransactionSynchronizationManager.registerSynchronization(commit);
     } catch (Throwable failure) {
       rollBack(transaction, failure);
       throw failure;
@@ -225,8 +228,9 @@ public final class FencedTransactions {
         "a transaction is already open, so its earlier reads were not fenced; remove @Transactional"
             + " from the callers of inTransaction, including tests, and read inside the work. Give"
             + " an after-commit listener or a Spring Batch step the propagation NOT_SUPPORTED. For a"
-            + " second lease, call FencingTable.admit first in the outer work (docs/troubleshooting.md,"
-            + " Work stops or does not start)");
+            + " second lease, begin the outer work with FencingTable.admit on"
+            + " DataSourceUtils.getConnection(dataSource), and leave the driver's transactionReplay"
+            + " off (docs/troubleshooting.md, Work stops or does not start)");
   }
 
   private static IllegalStateException cannotFence(String lease, String causeAndRemedy) {

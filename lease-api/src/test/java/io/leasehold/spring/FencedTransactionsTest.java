@@ -24,6 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.BadSqlGrammarException;
+import org.springframework.jdbc.datasource.DataSourceUtils;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
 import org.springframework.jdbc.support.JdbcTransactionManager;
@@ -198,29 +199,25 @@ final class FencedTransactionsTest extends FencedTransactionsFixture {
   }
 
   @Test
-  void secondLeaseIsRejectedWithARemedyThatWorks() {
+  void secondLeaseIsRejectedWithARemedyThatWorks() throws SQLException {
     FencedTransactions.Work<Object, RuntimeException> nested =
         () -> fenced.inTransaction("scanner", 9, this::mustNotRun);
 
     assertThatIllegalStateException()
         .isThrownBy(() -> fenced.inTransaction(LEASE, 7, nested))
-        .withMessageContainingAll("second lease", "FencingTable.admit");
+        .withMessageContainingAll("second lease", "FencingTable.admit on DataSourceUtils");
 
     assertThat(writeUnderSecondLease(9, 1)).isOne();
     assertThatThrownBy(() -> writeUnderSecondLease(8, 2)).isInstanceOf(StaleTokenException.class);
     assertThat(pages()).containsExactly(1);
   }
 
-  private int writeUnderSecondLease(long token, int page) {
+  private int writeUnderSecondLease(long token, int page) throws SQLException {
     return fenced.inTransaction(
         LEASE,
         7,
         () -> {
-          jdbc.execute(
-              (Connection connection) -> {
-                fencing.admit(connection, "scanner", token);
-                return token;
-              });
+          fencing.admit(DataSourceUtils.getConnection(database), "scanner", token);
           return write(page);
         });
   }

@@ -13,6 +13,7 @@ import io.leasehold.fencing.FencingTable;
 import io.leasehold.spring.FencedTransactions;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
+import jakarta.persistence.RollbackException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -21,13 +22,18 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.hibernate.FlushMode;
 import org.hibernate.Interceptor;
+import org.hibernate.Session;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.support.JdbcTransactionManager;
@@ -97,12 +103,18 @@ final class JpaCommitIT {
     }
   }
 
-  @Test
-  void errorThatAFlushListenerSwallowsIsNotReportedAsSuccess() throws SQLException {
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void errorThatAFlushListenerSwallowsIsNotReportedAsSuccess(boolean hibernate)
+      throws SQLException {
+    if (!hibernate) {
+      fenced = new FencedTransactions(fencing, Persistence.ofAnotherProvider(factory), pool);
+    }
     afterFlush = () -> assertThat(catchThrowable(() -> jdbc.execute("select 1/0"))).isNotNull();
 
     assertThatThrownBy(() -> fenced.inTransaction(LEASE, 7, this::deposit))
-        .hasMessageContaining("ended before its commit");
+        .hasMessageContaining("ended before its commit")
+        .hasNoSuppressedExceptions();
     assertThat(balance()).isZero();
   }
 
@@ -129,7 +141,7 @@ final class JpaCommitIT {
     assertThat(balance()).isZero();
   }
 
-  /** Applications recognize a failed Bean Validation by this type. */
+  /** Applications recognize a failed Bean Validation by these types. */
   @Test
   void failureOfAFlushListenerHasTheTypeOfAFailedCommit() throws SQLException {
     RuntimeException invalid = new RuntimeException("invalid");
@@ -140,7 +152,47 @@ final class JpaCommitIT {
 
     assertThatThrownBy(() -> fenced.inTransaction(LEASE, 7, this::deposit))
         .isInstanceOf(TransactionSystemException.class)
+        .hasCauseInstanceOf(RollbackException.class)
         .hasRootCause(invalid);
+    assertThat(balance()).isZero();
+  }
+
+  @Test
+  void failedFlushOfAnotherProviderRollsBack() throws SQLException {
+    RuntimeException invalid = new RuntimeException("invalid");
+    afterFlush =
+        () -> {
+          throw invalid;
+        };
+    var other = new FencedTransactions(fencing, Persistence.ofAnotherProvider(factory), pool);
+
+    assertThatThrownBy(() -> other.inTransaction(LEASE, 7, this::deposit))
+        .isInstanceOf(TransactionSystemException.class)
+        .hasRootCause(invalid);
+    assertThat(balance()).isZero();
+  }
+
+  /** A second flush would repeat the update and the listeners of an entity that is always dirty. */
+  @Test
+  void hibernateFlushesOnce() {
+    AtomicInteger flushes = new AtomicInteger();
+    afterFlush = flushes::incrementAndGet;
+
+    fenced.inTransaction(LEASE, 7, this::deposit);
+
+    assertThat(flushes).hasValue(1);
+  }
+
+  @Test
+  void manualFlushModeIsRespected() throws SQLException {
+    fenced.inTransaction(
+        LEASE,
+        7,
+        () -> {
+          entities.unwrap(Session.class).setHibernateFlushMode(FlushMode.MANUAL);
+          return deposit();
+        });
+
     assertThat(balance()).isZero();
   }
 

@@ -1,9 +1,16 @@
 package com.example.billing;
 
+import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
+import jakarta.persistence.EntityTransaction;
 import java.util.Map;
 import java.util.Objects;
 import javax.sql.DataSource;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.jspecify.annotations.Nullable;
+import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.aop.target.SingletonTargetSource;
+import org.springframework.orm.jpa.JpaTransactionManager;
 import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
 import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
 
@@ -20,5 +27,23 @@ final class Persistence {
     factory.setJpaPropertyMap(properties);
     factory.afterPropertiesSet();
     return Objects.requireNonNull(factory.getObject());
+  }
+
+  /** Returns a manager whose transactions hide that they are Hibernate's. */
+  static JpaTransactionManager ofAnotherProvider(EntityManagerFactory factory) {
+    return new JpaTransactionManager(factory) {
+      @Override
+      protected EntityManager createEntityManagerForTransaction() {
+        var entities = new ProxyFactory(super.createEntityManagerForTransaction());
+        entities.addAdvice((MethodInterceptor) call -> hideProvider(call.proceed()));
+        return (EntityManager) entities.getProxy();
+      }
+    };
+  }
+
+  private static @Nullable Object hideProvider(@Nullable Object result) {
+    return result instanceof EntityTransaction
+        ? ProxyFactory.getProxy(EntityTransaction.class, new SingletonTargetSource(result))
+        : result;
   }
 }

@@ -20,11 +20,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.hibernate.Interceptor;
+import org.hibernate.Transaction;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
@@ -77,14 +81,35 @@ final class TransactionReplayIT {
         () -> fenced.inTransaction(LEASE, 7, () -> deposit(new JdbcTemplate(former), 1)));
   }
 
-  @Test
-  void jpaManager() {
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void jpaManager(boolean hibernate) {
     try (EntityManagerFactory factory = Persistence.on(former, Map.of())) {
-      var fenced = new FencedTransactions(fencing, new JpaTransactionManager(factory), former);
+      var manager =
+          hibernate ? new JpaTransactionManager(factory) : Persistence.ofAnotherProvider(factory);
+      var fenced = new FencedTransactions(fencing, manager, former);
       EntityManager entities = SharedEntityManagerCreator.createSharedEntityManager(factory);
 
       assertSuccessorsDepositSurvives(
           () -> fenced.inTransaction(LEASE, 7, () -> entities.find(Account.class, 1L).balance++));
+    }
+  }
+
+  /** Envers writes at that point too. */
+  @Test
+  void writeInsideHibernatesCommit() {
+    Interceptor late =
+        new Interceptor() {
+          @Override
+          public void beforeTransactionCompletion(Transaction transaction) {
+            deposit(new JdbcTemplate(former), 1);
+          }
+        };
+    try (EntityManagerFactory factory =
+        Persistence.on(former, Map.of("hibernate.session_factory.interceptor", late))) {
+      var fenced = new FencedTransactions(fencing, new JpaTransactionManager(factory), former);
+
+      assertSuccessorsDepositSurvives(() -> fenced.inTransaction(LEASE, 7, () -> "no write"));
     }
   }
 

@@ -1,0 +1,49 @@
+package io.leasehold.spring;
+
+import jakarta.transaction.Synchronization;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import org.hibernate.Transaction;
+import org.springframework.orm.jpa.EntityManagerHolder;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+
+/**
+ * Runs a task inside Hibernate's commit, after its flush and its last statements, such as those of
+ * Envers. If the task throws, Hibernate rolls back.
+ *
+ * <p>An earlier flush of our own would not do. Hibernate would flush again, and so update an entity
+ * twice if a converted attribute lacks {@code equals}.
+ *
+ * <p>Load this class only if Hibernate and spring-orm are present.
+ */
+record HibernateCommit(Transaction transaction) implements Executor {
+
+  /** Finds the transaction that has just begun. Empty for another provider, or several contexts. */
+  static Optional<Executor> current() {
+    List<EntityManagerHolder> contexts =
+        TransactionSynchronizationManager.getResourceMap().values().stream()
+            .filter(EntityManagerHolder.class::isInstance)
+            .map(EntityManagerHolder.class::cast)
+            .filter(EntityManagerHolder::isSynchronizedWithTransaction)
+            .toList();
+    return contexts.size() == 1
+            && contexts.get(0).getEntityManager().getTransaction() instanceof Transaction hibernate
+        ? Optional.of(new HibernateCommit(hibernate))
+        : Optional.empty();
+  }
+
+  @Override
+  public void execute(Runnable task) {
+    transaction.registerSynchronization(
+        new Synchronization() {
+          @Override
+          public void beforeCompletion() {
+            task.run();
+          }
+
+          @Override
+          public void afterCompletion(int status) {}
+        });
+  }
+}
