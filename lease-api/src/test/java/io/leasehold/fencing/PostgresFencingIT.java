@@ -19,12 +19,17 @@ import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @EnabledIf(value = "isInstalled", disabledReason = "PostgreSQL is not installed")
 final class PostgresFencingIT extends FencingTableContract {
 
   private static final String IDLE_LIMIT_MILLIS =
       "select setting::bigint from pg_settings where name = 'idle_in_transaction_session_timeout'";
+
+  private static final String ROW_TRIGGER =
+      "create or replace trigger limit_idle before update of fencing_token on account"
+          + " execute function limit_idle();";
 
   static boolean isInstalled() {
     return Programs.areInstalled("initdb", "postgres");
@@ -84,20 +89,43 @@ final class PostgresFencingIT extends FencingTableContract {
     }
   }
 
+  @ParameterizedTest(name = "token {0}")
+  @ValueSource(longs = {6, 7, 8})
+  void triggerOfASingleRowLimitsAFencedTransaction(long token) throws Exception {
+    createAccount();
+    executeDocumented(ROW_TRIGGER);
+
+    assertThat(limitAfter(storeToken(token))).isEqualTo(5_000);
+  }
+
   @Test
-  void triggerAlsoLimitsATransactionOnASingleRow() throws Exception {
-    server.execute(FencingPage.postgresTrigger());
-    server.execute("create table account as select 0 as fencing_token");
-    server.execute(
-        FencingPage.postgresTrigger()
-            .replaceFirst("(?s).*(?=create trigger)", "")
-            .replace("on fencing", "on account"));
+  void triggerOfASingleRowSparesOtherWriters() throws Exception {
+    String url = createAccount();
+    executeDocumented(ROW_TRIGGER);
+    try (Connection other = DriverManager.getConnection(url)) {
+      other.setAutoCommit(false);
+      execute(other, "update account set balance = 1");
+      execute(other, "insert into account (id, balance) values (2, 2)");
 
-    try (Connection transaction = server.begin()) {
-      execute(transaction, "update account set fencing_token = 7");
+      outlastTheIdleLimit(url);
 
-      assertThat(numbers(transaction, IDLE_LIMIT_MILLIS)).containsExactly(5_000L);
+      other.commit();
+      assertThat(numbers(other, "select balance from account order by id")).containsExactly(1L, 2L);
     }
+  }
+
+  @Test
+  void triggerOfASingleRowReplacesTheOneForAllWrites() throws Exception {
+    String unfenced = "update account set balance = 1";
+    createAccount();
+    server.execute(
+        "create trigger limit_idle before insert or update on account execute function limit_idle()");
+    assertThat(limitAfter(unfenced)).isEqualTo(5_000);
+
+    executeDocumented(ROW_TRIGGER);
+
+    assertThat(limitAfter(unfenced)).isZero();
+    assertThat(limitAfter(storeToken(8))).isEqualTo(5_000);
   }
 
   @Test
@@ -147,6 +175,31 @@ final class PostgresFencingIT extends FencingTableContract {
           execute(tx, "insert into batches values (" + next + ")");
           return next;
         });
+  }
+
+  /** Creates an account with token 7, and returns the URL of a user who can write to it. */
+  private String createAccount() throws IOException, SQLException {
+    String url = createTriggerAndUser();
+    server.execute(
+        "create table account (id int, balance int, fencing_token bigint not null default 0)");
+    server.execute("insert into account values (1, 100, 7)");
+    server.execute("grant select, insert, update on account to shop");
+    return url;
+  }
+
+  private static String storeToken(long token) throws IOException {
+    return FencingPage.documented(
+            "update account set fencing_token = :token where id = :id and fencing_token <= :token")
+        .replace(":id", "1")
+        .replace(":token", "" + token);
+  }
+
+  /** Returns the idle limit, in milliseconds, of a transaction that has run a statement. */
+  private long limitAfter(String statement) throws SQLException {
+    try (Connection transaction = server.begin()) {
+      execute(transaction, statement);
+      return numbers(transaction, IDLE_LIMIT_MILLIS).get(0);
+    }
   }
 
   private String createTriggerAndUser() throws IOException, SQLException {
