@@ -27,7 +27,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.test.annotation.DirtiesContext;
 import org.springframework.test.context.DynamicPropertyRegistry;
 import org.springframework.test.context.DynamicPropertySource;
 
@@ -133,7 +132,6 @@ final class ReportJobIT {
   }
 
   @Nested
-  @DirtiesContext
   final class DocumentedTest extends ReportServiceTest {
     @DynamicPropertySource
     static void configure(DynamicPropertyRegistry properties) {
