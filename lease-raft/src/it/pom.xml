@@ -21,6 +21,8 @@
     <module>boot-4.1</module>
     <module>lifecycle-3.4</module>
     <module>lifecycle-4.1</module>
+    <module>jdbc-3.4</module>
+    <module>jdbc-4.1</module>
     <module>jpa-3.4</module>
     <module>jpa-4.1</module>
     <module>quickstart</module>

@@ -18,15 +18,24 @@ public final class Manual {
 
   /** Returns the first SQL block of a page that contains a text. */
   public static String sql(String page, String text) throws IOException {
+    return block(page, "sql", text);
+  }
+
+  /** Returns the first properties block of a page that contains a text. */
+  public static String properties(String page, String text) throws IOException {
+    return block(page, "properties", text);
+  }
+
+  private static String block(String page, String language, String text) throws IOException {
     List<String> blocks =
-        Pattern.compile("(?s)```sql\n(.*?)```")
+        Pattern.compile("(?s)```" + language + "\n(.*?)```")
             .matcher(page(page))
             .results()
             .map(block -> block.group(1))
             .filter(block -> block.contains(text))
             .toList();
     if (blocks.isEmpty()) {
-      throw new AssertionError(page + " has no SQL with " + text);
+      throw new AssertionError(page + " has no " + language + " block with " + text);
     }
     return blocks.get(0);
   }

@@ -1,0 +1,3 @@
+package com.example.shop;
+
+record Invoice(int part, long seq) {}

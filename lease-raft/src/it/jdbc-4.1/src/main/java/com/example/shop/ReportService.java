@@ -1,0 +1,34 @@
+package com.example.shop;
+
+import io.leasehold.singleton.SingletonContext;
+import io.leasehold.spring.FencedTransactions;
+import java.sql.Timestamp;
+import java.util.concurrent.CancellationException;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.stereotype.Service;
+
+@Service
+class ReportService {
+  private final FencedTransactions fenced;
+  private final JdbcTemplate jdbc;
+
+  ReportService(FencedTransactions fenced, JdbcTemplate jdbc) {
+    this.fenced = fenced;
+    this.jdbc = jdbc;
+  }
+
+  public void write(SingletonContext context) throws InterruptedException {
+    fenced.inTransaction("report", context.fencingToken(), () -> writePages(context));
+  }
+
+  private int writePages(SingletonContext context) throws InterruptedException {
+    for (int page = 1; page <= 3; page++) {
+      Thread.sleep(100); // your work
+      jdbc.update("insert into reports values (?, ?)", Timestamp.from(context.tickTime()), page);
+    }
+    if (!context.checkAlive()) {
+      throw new CancellationException(); // rolls back
+    }
+    return 3;
+  }
+}
