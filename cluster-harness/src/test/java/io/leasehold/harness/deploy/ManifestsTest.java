@@ -4,9 +4,15 @@ import static io.leasehold.harness.deploy.DeploymentIT.inManual;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.PodSpec;
+import io.fabric8.kubernetes.api.model.SecretProjection;
+import io.fabric8.kubernetes.api.model.Volume;
+import io.fabric8.kubernetes.api.model.VolumeProjection;
+import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;
@@ -14,6 +20,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Test;
@@ -121,6 +128,82 @@ final class ManifestsTest {
 
     assertThat(servers.getSpec().getTemplate().getSpec().getContainers().get(0).getArgs())
         .contains("--members=" + inManual(" members=(\\S+)"), "--dir=" + inManual(" old=(\\S+)"));
+  }
+
+  @Test
+  void certManagerSuppliesTheKeyAndCertificateOfEveryServer() throws IOException {
+    StatefulSet servers = statefulSets(DeploymentIT.read("members.yaml")).findFirst().orElseThrow();
+    PodSpec pod = servers.getSpec().getTemplate().getSpec();
+    List<String> ids =
+        IntStream.range(0, servers.getSpec().getReplicas())
+            .mapToObj(ordinal -> servers.getMetadata().getName() + "-" + ordinal)
+            .toList();
+
+    for (String id : ids) {
+      assertSupplied(
+          pod, certManagerVolume(0), "leasehold", id, List.of("server auth", "client auth"));
+    }
+    assertThat(certManagerVolume(0).getProjected().getSources())
+        .filteredOn(source -> source.getSecret() != null && source.getSecret().getItems().isEmpty())
+        .as("any other whole Secret would add its own ca.crt")
+        .map(source -> source.getSecret().getName())
+        .containsExactly("leasehold-http-token");
+  }
+
+  @Test
+  void certManagerSuppliesTheKeyAndCertificateOfTheClients() throws IOException {
+    Deployment workers = (Deployment) DeploymentIT.read("clients.yaml").get(0);
+
+    assertSupplied(
+        workers.getSpec().getTemplate().getSpec(),
+        certManagerVolume(1),
+        "leasehold-client",
+        "worker",
+        List.of("client auth"));
+  }
+
+  /** Follows the pod's TLS flags through the volume to the Certificate that must name the id. */
+  private static void assertSupplied(
+      PodSpec pod, Volume volume, String scheme, String id, List<String> usages)
+      throws IOException {
+    String uri = "%s:%s/%s".formatted(scheme, flag(pod, "cluster"), id);
+    List<GenericKubernetesResource> certificates =
+        DeploymentIT.read("cert-manager/certificates.yaml").stream()
+            .map(GenericKubernetesResource.class::cast)
+            .filter(each -> List.of(uri).equals(each.get("spec", "uris")))
+            .toList();
+    assertThat(certificates).as("Certificates for %s", uri).hasSize(1);
+    assertThat(certificates.get(0).<List<String>>get("spec", "usages")).containsAll(usages);
+
+    String secret = certificates.get(0).get("spec", "secretName");
+    List<VolumeProjection> sources = volume.getProjected().getSources();
+    assertThat(pod.getVolumes()).map(Volume::getName).contains(volume.getName());
+    assertThat(sources).anyMatch(source -> source.getConfigMap() != null, "has the trusted file");
+    assertThat(sources)
+        .map(VolumeProjection::getSecret)
+        .filteredOn(source -> source != null && source.getName().equals(secret))
+        .flatMap(SecretProjection::getItems)
+        .map(item -> item.getKey() + " /etc/leasehold/" + item.getPath())
+        .containsExactly(
+            "tls.key " + flag(pod, "tls-key").replace("$(POD)", id),
+            "tls.crt " + flag(pod, "tls-certificate").replace("$(POD)", id));
+  }
+
+  private static Volume certManagerVolume(int document) throws IOException {
+    String volumes = Files.readString(LocalPods.FILES.resolve("cert-manager/volumes.yaml"));
+    return new KubernetesSerialization()
+        .unmarshal("volumes:\n" + volumes.split("(?m)^---$", -1)[document], PodSpec.class)
+        .getVolumes()
+        .get(0);
+  }
+
+  private static String flag(PodSpec pod, String name) {
+    String prefix = "--" + name + "=";
+    return pod.getContainers().get(0).getArgs().stream()
+        .filter(argument -> argument.startsWith(prefix))
+        .findFirst()
+        .orElseThrow()
+        .substring(prefix.length());
   }
 
   private static void assertUnprivilegedWithReservedResources(Container container) {
