@@ -4,6 +4,7 @@ import static io.leasehold.harness.deploy.DeploymentIT.inManual;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.PodSpec;
@@ -123,11 +124,26 @@ final class ManifestsTest {
   }
 
   @Test
-  void restoreStepsUseTheServersMembersAndDataDirectory() throws IOException {
+  void restoreStepsUseTheServersMembers() throws IOException {
     StatefulSet servers = statefulSets(DeploymentIT.read("members.yaml")).findFirst().orElseThrow();
 
     assertThat(servers.getSpec().getTemplate().getSpec().getContainers().get(0).getArgs())
-        .contains("--members=" + inManual(" members=(\\S+)"), "--dir=" + inManual(" old=(\\S+)"));
+        .contains("--members=" + inManual(" members=(\\S+)"));
+  }
+
+  @ParameterizedTest
+  @MethodSource("memberPods")
+  void memberSetsItsDataDirectoryOnceInAFormThatTheRecoveryStepsFind(PodSpec pod)
+      throws IOException {
+    Container member = pod.getContainers().get(0);
+    String flag = inManual(" old=.* 's/\\^ \\*- (\\S+?)//p;");
+    String variable = inManual(" old=.*/name: (\\w+)");
+
+    assertThat(
+            Stream.concat(
+                member.getArgs().stream().filter(argument -> argument.startsWith(flag)),
+                member.getEnv().stream().map(EnvVar::getName).filter(variable::equals)))
+        .hasSize(1);
   }
 
   @Test
