@@ -18,10 +18,10 @@ class ReportService {
   }
 
   public void write(SingletonContext context) throws InterruptedException {
-    fenced.inTransaction("report", context.fencingToken(), () -> writePages(context));
+    fenced.runInTransaction("report", context.fencingToken(), () -> writePages(context));
   }
 
-  private int writePages(SingletonContext context) throws InterruptedException {
+  private void writePages(SingletonContext context) throws InterruptedException {
     for (int page = 1; page <= 3; page++) {
       Thread.sleep(100); // your work
       jdbc.update("insert into reports values (?, ?)", Timestamp.from(context.tickTime()), page);
@@ -29,6 +29,5 @@ class ReportService {
     if (!context.checkAlive()) {
       throw new CancellationException(); // rolls back
     }
-    return 3;
   }
 }
