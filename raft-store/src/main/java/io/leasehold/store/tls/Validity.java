@@ -27,6 +27,9 @@ public final class Validity {
    */
   private static final int WARNED_LIFETIME_DIVISOR = 4;
 
+  /** An issuer is replaced later: SPIRE's CA signs for five sixths of its lifetime. */
+  private static final int ISSUER_WARNED_LIFETIME_DIVISOR = 8;
+
   private final List<Period> chain;
 
   /** The chain and its CA. */
@@ -36,12 +39,24 @@ public final class Validity {
    * One certificate's validity.
    *
    * @param name the subject of a sentence about the certificate
+   * @param warnedBefore how long before the expiry the warning begins
    */
-  record Period(String name, Instant from, Instant until) {
+  record Period(String name, Instant from, Instant until, Duration warnedBefore) {
 
     static Period of(String name, X509Certificate certificate) {
-      return new Period(
-          name, certificate.getNotBefore().toInstant(), certificate.getNotAfter().toInstant());
+      return of(name, certificate, WARNED_LIFETIME_DIVISOR);
+    }
+
+    private static Period ofIssuer(String kind, X509Certificate certificate, String where) {
+      String name = kind + " " + NodeNames.subject(certificate) + " " + where;
+      return of(name, certificate, ISSUER_WARNED_LIFETIME_DIVISOR);
+    }
+
+    private static Period of(String name, X509Certificate certificate, int divisor) {
+      Instant from = certificate.getNotBefore().toInstant();
+      Instant until = certificate.getNotAfter().toInstant();
+      Duration share = Duration.between(from, until).dividedBy(divisor);
+      return new Period(name, from, until, Collections.min(List.of(share, WARNED_BEFORE_MAX)));
     }
 
     String expired() {
@@ -54,8 +69,7 @@ public final class Validity {
     }
 
     private boolean isLate(Instant now) {
-      Duration share = Duration.between(from, until).dividedBy(WARNED_LIFETIME_DIVISOR);
-      return !now.isBefore(until.minus(Collections.min(List.of(share, WARNED_BEFORE_MAX))));
+      return !now.isBefore(until.minus(warnedBefore));
     }
 
     private Optional<String> problem(Instant now) {
@@ -77,10 +91,7 @@ public final class Validity {
   /** Returns the validity of this process' own files. */
   public static Validity of(PemFiles pem, TlsFiles files) {
     return of(
-        pem.chain(),
-        "in " + files.certificates(),
-        List.of(pem.authorities().getAcceptedIssuers()),
-        files);
+        pem.chain(), "in " + files.certificates(), List.of(pem.authorities().getAcceptedIssuers()), files);
   }
 
   /**
@@ -105,21 +116,18 @@ public final class Validity {
       } else {
         last = intermediate.get();
         rest.remove(last);
-        chain.add(Period.of(name("the intermediate certificate", last, where), last));
+        chain.add(Period.ofIssuer("the intermediate certificate", last, where));
         authority = issuer(last, trusted);
       }
     }
     X509Certificate ca = authority.get();
     return new Validity(
-        chain, Period.of(name("the CA certificate", ca, "in " + files.trusted()), ca));
-  }
-
-  private static String name(String kind, X509Certificate certificate, String where) {
-    return kind + " " + NodeNames.subject(certificate) + " " + where;
+        chain,
+        Period.ofIssuer("the CA certificate", ca, "in " + files.trusted()));
   }
 
   /** Of several certificates for the issuer's key, returns the one that expires last. */
-  private static Optional<X509Certificate> issuer(
+  static Optional<X509Certificate> issuer(
       X509Certificate certificate, List<X509Certificate> candidates) {
     return candidates.stream()
         .filter(each -> each.getSubjectX500Principal().equals(certificate.getIssuerX500Principal()))
@@ -153,8 +161,8 @@ public final class Validity {
   }
 
   /**
-   * Names a certificate that is within both the last quarter of its lifetime and its last seven
-   * days. Empty after the first expiry.
+   * Names a certificate that is within both its last seven days and the last quarter of its
+   * lifetime, or an issuer's last eighth. Empty after the first expiry.
    */
   Optional<String> upcoming(Instant now) {
     return byExpiry.stream()

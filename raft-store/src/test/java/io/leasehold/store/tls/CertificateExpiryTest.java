@@ -107,11 +107,60 @@ final class CertificateExpiryTest {
     Validity validity =
         validity(
             certificates.certificate(
-                "late", "brief", "leasehold:test/a", "-startdate", "+5d+12H", "-validity", "1"));
+                "late", "brief", "leasehold:test/a", "-startdate", "+6d+12H", "-validity", "1"));
 
-    assertThat(validity.warning(now.plus(Duration.ofDays(6).minusHours(2)))).isEmpty();
-    assertThat(validity.warning(now.plus(Duration.ofDays(6).plusHours(2))).orElseThrow())
+    assertThat(validity.warning(now.plus(WEEK.minusHours(2)))).isEmpty();
+    assertThat(validity.warning(now.plus(WEEK.plusHours(2))).orElseThrow())
         .startsWith("the CA certificate \"CN=brief\"");
+  }
+
+  @Test
+  void shortLivedIssuerWarnsOnlyInItsLastEighth() throws IOException {
+    certificates.authority("daily", "-signer", "ca", "-startdate", "-19H", "-validity", "1");
+    TlsFiles issued = certificates.certificate("fresh", "daily", "leasehold:test/expiry-test");
+    Path chain = certificates.together("fresh", "daily");
+
+    for (TlsFiles files : List.of(issued, new TlsFiles(issued.key(), chain, renewed.trusted()))) {
+      Instant late = validity(files).until().minus(Duration.ofHours(3));
+      now = late.minusSeconds(1);
+      ClientTls client = new ClientTls("expiry-test", "test", files, wallClock);
+      try (MemberTls member = member(files)) {
+        assertThat(List.of(member.warning(), client.warning())).allMatch(Optional::isEmpty);
+        assertThat(member.hasCertificateWarning()).isFalse();
+
+        now = late;
+        assertThat(List.of(member.warning(), client.warning()))
+            .allMatch(warning -> warning.orElseThrow().contains("CN=daily"));
+        assertThat(member.hasCertificateWarning()).isTrue();
+      }
+    }
+  }
+
+  @Test
+  void issuerThatLivesEightWeeksWarnsForSevenDays() throws IOException {
+    certificates.authority("weeks", "-signer", "ca", "-validity", "56");
+    TlsFiles issued = certificates.certificate("below", "weeks", "leasehold:test/a");
+    Path chain = certificates.together("below", "weeks");
+
+    for (TlsFiles files : List.of(issued, new TlsFiles(issued.key(), chain, renewed.trusted()))) {
+      Validity validity = validity(files);
+      Instant late = validity.until().minus(WEEK);
+
+      assertThat(validity.warning(late.minusSeconds(1))).isEmpty();
+      assertThat(validity.warning(late).orElseThrow()).contains("CN=weeks");
+    }
+  }
+
+  @Test
+  void directlyTrustedEndCertificateWarnsInItsLastQuarter() throws IOException {
+    TlsFiles issued =
+        certificates.certificate("pinned", "ca", "leasehold:test/a", "-validity", "1");
+    Validity validity =
+        validity(new TlsFiles(issued.key(), issued.certificates(), issued.certificates()));
+    Instant late = validity.until().minus(Duration.ofHours(6));
+
+    assertThat(validity.warning(late.minusSeconds(1))).isEmpty();
+    assertThat(validity.warning(late).orElseThrow()).startsWith("the certificate in");
   }
 
   @Test
