@@ -11,6 +11,7 @@ import java.security.KeyStore;
 import java.security.cert.Certificate;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -39,6 +40,12 @@ public final class TestCertificates {
             .toList());
     write(folder.resolve(name + ".crt"), pem("CERTIFICATE", encoded(name)));
     return this;
+  }
+
+  /** Creates an intermediate CA that may issue only URIs with the host {@code example.org}. */
+  public TestCertificates uriConstrainedAuthority(String name, String signer) {
+    String constraint = "3011a00f300d860b6578616d706c652e6f7267";
+    return authority(name, "-signer", signer, "-ext", "2.5.29.30:critical=" + constraint);
   }
 
   /** Creates a certificate for a node of cluster {@code test}, with keytool's default validity. */
@@ -83,6 +90,25 @@ public final class TestCertificates {
             .map(each -> pem("CERTIFICATE", encoded(each)))
             .reduce("", String::concat));
     return all;
+  }
+
+  /** Returns the files with a chain that continues with the certificates of the given CAs. */
+  public synchronized TlsFiles withIssuers(TlsFiles files, String... authorities) {
+    try {
+      StringBuilder chain = new StringBuilder(Files.readString(files.certificates()));
+      for (String authority : authorities) {
+        chain.append(Files.readString(folder.resolve(authority + ".crt")));
+      }
+      Path file = Files.writeString(Files.createTempFile(folder, "chain", ".crt"), chain);
+      return new TlsFiles(files.key(), file, files.trusted());
+    } catch (IOException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  /** Returns the files with a chain of the given length, which repeats a CA's certificate. */
+  public TlsFiles withChainLength(TlsFiles files, int length, String authority) {
+    return withIssuers(files, Collections.nCopies(length - 1, authority).toArray(String[]::new));
   }
 
   private void keytool(List<String> options) {
@@ -139,7 +165,7 @@ public final class TestCertificates {
     }
   }
 
-  private static String pem(String kind, byte[] bytes) {
+  public static String pem(String kind, byte[] bytes) {
     return "-----BEGIN %s-----\n%s\n-----END %s-----\n"
         .formatted(kind, Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(bytes), kind);
   }

@@ -80,7 +80,7 @@ final class PemCredentials implements Credentials {
         new ArrayList<>(blocks.isEmpty() ? certificates(bytes) : List.of());
     for (PemBlock block : blocks) {
       if (block.label().endsWith("CERTIFICATE") || block.label().startsWith("PKCS")) {
-        found.addAll(certificates(block.der()));
+        found.addAll(certificates(block));
       }
     }
     if (found.isEmpty()) {
@@ -92,6 +92,22 @@ final class PemCredentials implements Credentials {
   @Override
   public List<X509Certificate> trusted() throws IOException {
     return chain();
+  }
+
+  private static List<X509Certificate> certificates(PemBlock block) throws IOException {
+    byte[] der = block.der();
+    try {
+      return certificates(der);
+    } catch (IOException e) {
+      // Such a block is readable if it has no trust settings. Ignoring them could trust a banned
+      // CA.
+      if (block.label().equals("TRUSTED CERTIFICATE")) {
+        throw new IOException(
+            "it has a TRUSTED CERTIFICATE block, whose OpenSSL trust settings are not supported; supply plain CERTIFICATE blocks, converting each with openssl x509",
+            e);
+      }
+      throw e;
+    }
   }
 
   private static List<X509Certificate> certificates(byte[] der) throws IOException {

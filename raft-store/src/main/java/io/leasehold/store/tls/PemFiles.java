@@ -77,7 +77,8 @@ public record PemFiles(PrivateKey key, List<X509Certificate> chain, X509TrustMan
     }
     throw new IOException(
         "the key in %s does not match the certificate in %s"
-            .formatted(files.key(), files.certificates()));
+            .formatted(
+                CopiedFiles.describe(files.key()), CopiedFiles.describe(files.certificates())));
   }
 
   /**
@@ -92,7 +93,7 @@ public record PemFiles(PrivateKey key, List<X509Certificate> chain, X509TrustMan
             .anyMatch(algorithm -> algorithm.matches("EC|Ed.*|.*ECDSA"))) {
       throw new IOException(
           "this Java runtime lacks elliptic curves, which the certificate in %s uses; add the module jdk.crypto.ec to the runtime, and keep its provider SunEC enabled"
-              .formatted(files.certificates()),
+              .formatted(CopiedFiles.describe(files.certificates())),
           failure);
     }
   }
@@ -138,7 +139,8 @@ public record PemFiles(PrivateKey key, List<X509Certificate> chain, X509TrustMan
       return part.of(Credentials.parse(bytes, password));
     } catch (IOException | GeneralSecurityException | RuntimeException e) {
       // The JDK's parsers throw unchecked exceptions for some malformed input.
-      throw new IOException("cannot load %s: %s".formatted(file, e.getMessage()), e);
+      throw new IOException(
+          "cannot load %s: %s".formatted(CopiedFiles.describe(file), e.getMessage()), e);
     }
   }
 
@@ -148,13 +150,14 @@ public record PemFiles(PrivateKey key, List<X509Certificate> chain, X509TrustMan
     try {
       authorities.checkServerTrusted(own, "UNKNOWN"); // the auth type of TLS 1.3
       authorities.checkClientTrusted(own, own[0].getPublicKey().getAlgorithm());
-    } catch (CertificateException e) {
+    } catch (CertificateException | RuntimeException e) { // see ChainRejection.ofNameConstraints
       requireEllipticCurves(files, chain, e);
-      throw new IOException(
-          "the certificate in %s would be rejected by members that trust %s (%s): have one of those CAs sign it for client and server authentication, or add its CA on every member"
-              .formatted(files.certificates(), files.trusted(), e.getMessage()),
-          e);
+      throw new IOException(ChainRejection.ofMember(this, e).describe(files), e);
     }
+  }
+
+  List<X509Certificate> trusted() {
+    return List.of(authorities.getAcceptedIssuers());
   }
 
   /** Accepts only regular files: a pipe could block, and a device may never end. */

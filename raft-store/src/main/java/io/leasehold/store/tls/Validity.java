@@ -91,7 +91,7 @@ public final class Validity {
   /** Returns the validity of this process' own files. */
   public static Validity of(PemFiles pem, TlsFiles files) {
     return of(
-        pem.chain(), "in " + files.certificates(), List.of(pem.authorities().getAcceptedIssuers()), files);
+        pem.chain(), "in " + CopiedFiles.describe(files.certificates()), pem.trusted(), files);
   }
 
   /**
@@ -123,7 +123,7 @@ public final class Validity {
     X509Certificate ca = authority.get();
     return new Validity(
         chain,
-        Period.ofIssuer("the CA certificate", ca, "in " + files.trusted()));
+        Period.ofIssuer("the CA certificate", ca, "in " + CopiedFiles.describe(files.trusted())));
   }
 
   /** Of several certificates for the issuer's key, returns the one that expires last. */

@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.leasehold.store.TestCertificates;
 import io.leasehold.store.TlsFiles;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -83,6 +85,64 @@ final class PemFilesTest {
               "the certificate in %s would be rejected by members that trust %s ("
                   .formatted(refused.certificates(), refused.trusted()));
     }
+  }
+
+  @Test
+  void missingIntermediateIsNamedWithItsRemedy() throws Exception {
+    TlsFiles issued = certificates.authority("middle", "-signer", "ca").node("n1", "middle");
+    TlsFiles files = new TlsFiles(issued.key(), issued.certificates(), own.trusted());
+
+    assertThatThrownBy(() -> PemFiles.read(files).requireTrusted(files))
+        .isInstanceOf(IOException.class)
+        .hasMessageContainingAll(
+            files.certificates().toString(), "\"CN=middle\" is missing", "append the intermediate");
+  }
+
+  @Test
+  void uriNameConstraintIsExplainedAndPermitsASpiffeName() throws Exception {
+    certificates.uriConstrainedAuthority("narrow", "ca");
+    TlsFiles permitted = belowNarrow("spiffe", "spiffe://example.org/n1");
+    TlsFiles files = belowNarrow("opaque", "leasehold:test/n1");
+
+    PemFiles.read(permitted).requireTrusted(permitted);
+    assertThatThrownBy(() -> PemFiles.read(files).requireTrusted(files))
+        .isInstanceOf(IOException.class)
+        .hasMessageContainingAll(
+            files.certificates().toString(),
+            files.trusted().toString(),
+            "name constraints of \"CN=narrow\"",
+            "identity mapping");
+  }
+
+  private static TlsFiles belowNarrow(String alias, String uri) {
+    Path key = certificates.certificate(alias, "narrow", uri).key();
+    return new TlsFiles(key, certificates.together(alias, "narrow"), own.trusted());
+  }
+
+  @Test
+  void blockWithOpenSslTrustSettingsIsNamedWithItsRemedy() throws Exception {
+    // What openssl x509 -addtrust serverAuth appends.
+    Path trusted = trustedCertificateBlock("300c300a06082b06010505070301");
+
+    assertThatThrownBy(() -> PemFiles.read(trusting(trusted)))
+        .isInstanceOf(IOException.class)
+        .hasMessageContainingAll(trusted.toString(), "TRUSTED CERTIFICATE", "openssl x509");
+  }
+
+  @Test
+  void trustedCertificateBlockWithoutTrustSettingsIsRead() throws Exception {
+    PemFiles pem = PemFiles.read(trusting(trustedCertificateBlock("")));
+
+    assertThat(pem.authorities().getAcceptedIssuers()).hasSize(1);
+  }
+
+  private Path trustedCertificateBlock(String settingsHex) throws Exception {
+    ByteArrayOutputStream der = new ByteArrayOutputStream();
+    der.write(PemFiles.read(own).authorities().getAcceptedIssuers()[0].getEncoded());
+    der.write(HexFormat.of().parseHex(settingsHex));
+    return Files.writeString(
+        folder.resolve("ca-bundle.trust.crt"),
+        TestCertificates.pem("TRUSTED CERTIFICATE", der.toByteArray()));
   }
 
   @Test
