@@ -8,7 +8,7 @@ public enum PeerRefusal {
   TLS("the peer uses TLS and this node does not; configure TLS on this node"),
   /**
    * Neither TLS nor the member protocol: a port scan, a health check or a wrong address. Also a TLS
-   * handshake that timed out.
+   * handshake that timed out or exceeded a limit of the JDK.
    */
   UNREADABLE("the peer does not use the member protocol; allow only members to reach this port"),
   /** The certificate is missing, expired, from an untrusted CA or for another cluster. */

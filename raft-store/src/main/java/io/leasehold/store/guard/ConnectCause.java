@@ -39,8 +39,12 @@ public enum ConnectCause {
   OTHER_SERVICE,
   OWN_CERTIFICATE,
   PEER_CERTIFICATE,
-  /** The TLS handshake failed for a reason other than a certificate or a timeout. */
+  /** The TLS handshake failed for a reason other than a certificate, a limit or a timeout. */
   HANDSHAKE,
+  /** The peer's part of the TLS handshake exceeds a limit of this JDK. */
+  HANDSHAKE_LIMIT,
+  /** The peer aborted the TLS handshake with an alert that gives no reason. */
+  HANDSHAKE_ABORTED,
   HANDSHAKE_TIMEOUT,
   /** A client port has too many TLS handshakes waiting. */
   BUSY,
@@ -60,6 +64,12 @@ public enum ConnectCause {
       Pattern.compile("\\w+\\(\\.\\.\\) failed( with error\\(-?\\d+\\))?: ");
   private static final Pattern CERTIFICATE_ALERT =
       Pattern.compile(ALERT + ": (\\w*certificate|unknown_ca|access_denied)");
+
+  /** Depending on its version, the JDK sends one of these alerts if a peer exceeds its limits. */
+  private static final Pattern ABORT_ALERT =
+      Pattern.compile(ALERT + ": (handshake_failure|internal_error|unexpected_message)");
+
+  private static final Pattern LIMIT = Pattern.compile("exceeds the maximum allowed (size|length)");
 
   /**
    * Matches a fatal {@code user_canceled} alert. The JDK misnames it a fatal {@code close_notify},
@@ -113,10 +123,32 @@ public enum ConnectCause {
       return HANDSHAKE_TIMEOUT;
     } else if (BUSY_ALERT.matcher(text).find()) {
       return BUSY;
+    } else if (exceedsLimit(cause)) {
+      return HANDSHAKE_LIMIT;
+    } else if (ABORT_ALERT.matcher(text).find()) {
+      return HANDSHAKE_ABORTED;
     } else if (cause instanceof SSLException) {
       return CERTIFICATE_ALERT.matcher(text).find() ? OWN_CERTIFICATE : HANDSHAKE;
     }
     return OTHER;
+  }
+
+  /** Whether the JDK rejected the size of a handshake message or the length of a chain. */
+  static boolean exceedsLimit(Throwable cause) {
+    return cause instanceof SSLException
+        && LIMIT.matcher(String.valueOf(cause.getMessage())).find();
+  }
+
+  /** Explains a {@link #HANDSHAKE_LIMIT} with the remedy, for either side. */
+  public static String limitProblem(String detail) {
+    return "the peer's TLS handshake exceeds a limit of the JDK (%s): remove unneeded certificates from the peer's certificate file and trusted file"
+        .formatted(detail);
+  }
+
+  /** Explains a {@link #HANDSHAKE_ABORTED} with the remedy. */
+  public static String abortProblem(String detail) {
+    return "the peer aborted the TLS handshake (%s), and its log says why: check that the peer is a member, and that the local certificate chain is within the limits of its JDK"
+        .formatted(detail);
   }
 
   private static ConnectCause ofFirstBytes(String text) {

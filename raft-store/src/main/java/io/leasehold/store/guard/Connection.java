@@ -94,6 +94,10 @@ final class Connection {
     refusals.handshakeTimedOut(from);
   }
 
+  void handshakeExceededLimit(String detail) {
+    refusals.handshakeExceededLimit(from, detail);
+  }
+
   boolean isEvicted() {
     return isEvicted;
   }

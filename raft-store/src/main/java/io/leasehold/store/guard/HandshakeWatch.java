@@ -66,7 +66,11 @@ final class HandshakeWatch extends ChannelInboundHandlerAdapter {
     Optional<PeerRefusal> kind = kind(failure, cause);
     if (kind.isPresent() && !reported && !connection.isEvicted()) {
       reported = true;
-      connection.refused(kind.get(), text(cause));
+      if (ConnectCause.exceedsLimit(cause)) {
+        connection.handshakeExceededLimit(text(cause));
+      } else {
+        connection.refused(kind.get(), text(cause));
+      }
     }
     var unused = context.close();
   }

@@ -38,6 +38,8 @@ public final class MemberFailures {
           case PLAINTEXT -> "it uses plaintext: configure its TLS files";
           case TLS -> "its port uses TLS and this node does not: " + CHECK_PORT;
           case HANDSHAKE -> "the TLS handshake fails (%s): %s".formatted(detail, CHECK_PORT);
+          case HANDSHAKE_LIMIT -> ConnectCause.limitProblem(detail);
+          case HANDSHAKE_ABORTED -> ConnectCause.abortProblem(detail);
           case HANDSHAKE_TIMEOUT -> ConnectCause.SLOW_HANDSHAKE;
           case OWN_CERTIFICATE ->
               "it rejects this node's certificate, and its log says why: check the TLS files of both nodes, and that its address is not a client port";

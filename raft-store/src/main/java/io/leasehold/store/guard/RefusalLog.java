@@ -91,6 +91,12 @@ public final class RefusalLog {
     record(PeerRefusal.UNREADABLE, host(from), () -> ConnectCause.SLOW_HANDSHAKE);
   }
 
+  /** Counts as {@link PeerRefusal#UNREADABLE}, like a timeout. */
+  void handshakeExceededLimit(@Nullable SocketAddress from, String detail) {
+    record(
+        PeerRefusal.UNREADABLE, host(from), () -> ConnectCause.limitProblem(Quoted.line(detail)));
+  }
+
   /**
    * Counts as {@link PeerRefusal#TOO_MANY}. Logged once for all addresses, since no peer is at
    * fault.

@@ -5,6 +5,7 @@ import java.security.cert.CertPathValidatorException;
 import java.security.cert.CertPathValidatorException.BasicReason;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.util.List;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
@@ -28,6 +29,8 @@ abstract class EngineTrust extends X509ExtendedTrustManager {
       authorities.get().checkClientTrusted(chain, authType);
     } catch (CertificateException e) {
       throw withDates(e, chain[0]);
+    } catch (RuntimeException e) {
+      throw ofNameConstraints(chain, e);
     }
   }
 
@@ -38,7 +41,17 @@ abstract class EngineTrust extends X509ExtendedTrustManager {
       authorities.get().checkServerTrusted(chain, authType);
     } catch (CertificateException e) {
       throw withDates(e, chain[0]);
+    } catch (RuntimeException e) {
+      throw ofNameConstraints(chain, e);
     }
+  }
+
+  /** Turns the JDK's failure on a name constraint into a rejection, and rethrows any other. */
+  private static CertificateException ofNameConstraints(
+      X509Certificate[] chain, RuntimeException e) {
+    ChainRejection rejection =
+        ChainRejection.ofNameConstraints(List.of(chain), e).orElseThrow(() -> e);
+    return new RejectedCertificateException(rejection.cause() + ": " + rejection.remedy());
   }
 
   /** Replaces the JDK's "NotAfter: …" and "NotBefore: …", which name no certificate. */
@@ -74,9 +87,15 @@ abstract class EngineTrust extends X509ExtendedTrustManager {
     throw new CertificateException("outgoing connections are not accepted");
   }
 
+  /**
+   * Returns the CAs whose names a handshake sends, so that a caller with several certificates can
+   * choose one. Returns none if the names would fail the handshake; any certificate may then be
+   * sent.
+   */
   @Override
   public X509Certificate[] getAcceptedIssuers() {
-    return authorities.get().getAcceptedIssuers();
+    X509Certificate[] all = authorities.get().getAcceptedIssuers();
+    return HandshakeLimits.namesFit(all) ? all : new X509Certificate[0];
   }
 
   @Override

@@ -36,6 +36,15 @@ public final class TlsCheck {
     }
   }
 
+  /** Returns a warning if a member starts with the files, but peers reject its chain's length. */
+  public static Optional<String> chainWarning(TlsFiles files) {
+    try {
+      return HandshakeLimits.chainProblem(PemFiles.readOwn(files), files);
+    } catch (IOException e) {
+      return Optional.empty(); // ofMember reports it
+    }
+  }
+
   /** Checks that the certificate names this member, is valid and is signed by a trusted CA. */
   static void requireOwn(PemFiles pem, StoreConfig config, TlsFiles files, Instant now)
       throws IOException {
@@ -44,7 +53,8 @@ public final class TlsCheck {
       throw new IOException(
           "the certificate in %s %s"
               .formatted(
-                  files.certificates(), NodeNames.mismatch(certificate, config, config.nodeId())));
+                  CopiedFiles.describe(files.certificates()),
+                  NodeNames.mismatch(certificate, config, config.nodeId())));
     }
     try {
       certificate.checkValidity(Date.from(now));

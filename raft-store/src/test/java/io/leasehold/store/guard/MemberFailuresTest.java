@@ -67,6 +67,22 @@ final class MemberFailuresTest {
         arguments(
             io(new SSLException("Received fatal alert: protocol_version")), "handshake fails"),
         arguments(
+            io(
+                new SSLException(
+                    "The certificate chain length (11) exceeds the maximum allowed length (10)")),
+            "exceeds a limit of the JDK"),
+        arguments(
+            io(
+                new SSLException(
+                    "The size of the handshake message (35017) exceeds the maximum allowed size (32768)")),
+            "exceeds a limit of the JDK"),
+        arguments(
+            io(new SSLException("Received fatal alert: handshake_failure")),
+            "within the limits of its JDK"),
+        arguments(
+            io(new SSLException("(internal_error) Received fatal alert: internal_error")),
+            "within the limits of its JDK"),
+        arguments(
             io(new SslHandshakeTimeoutException("handshake timed out after 10000ms")),
             "the TLS handshake timed out"),
         arguments(io(new CertificateException("no path\u202e")), "not trusted (no path\\u202e)"),

@@ -13,7 +13,6 @@ import io.leasehold.store.guard.RefusalLog;
 import io.leasehold.testing.RecordedLog;
 import io.leasehold.time.VirtualTime;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.CertificateException;
@@ -25,10 +24,8 @@ import java.time.ZoneOffset;
 import java.util.List;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
-import javax.net.ssl.SSLEngineResult.HandshakeStatus;
 import javax.net.ssl.SSLException;
 import org.apache.ratis.thirdparty.io.grpc.util.AdvancedTlsX509KeyManager;
-import org.apache.ratis.thirdparty.io.netty.buffer.UnpooledByteBufAllocator;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.ClientAuth;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContextBuilder;
@@ -265,39 +262,7 @@ final class SessionResumptionTest {
     return fullHandshakes == before;
   }
 
-  /** Completes a handshake, including the session ticket, and returns the tested side's engine. */
   private SSLEngine connect() throws SSLException {
-    SSLEngine here = begin(local.get());
-    SSLEngine there = begin(peer);
-    ByteBuffer outbound = ByteBuffer.allocate(1 << 16);
-    ByteBuffer inbound = ByteBuffer.allocate(1 << 16);
-    int moved;
-    do {
-      moved = step(here, inbound, outbound) + step(there, outbound, inbound);
-    } while (moved > 0);
-    assertThat(List.of(here.getHandshakeStatus(), there.getHandshakeStatus()))
-        .containsOnly(HandshakeStatus.NOT_HANDSHAKING);
-    return here;
-  }
-
-  private static SSLEngine begin(SslContext context) throws SSLException {
-    SSLEngine engine =
-        context.isClient()
-            ? context.newEngine(UnpooledByteBufAllocator.DEFAULT, "127.0.0.1", 2)
-            : context.newEngine(UnpooledByteBufAllocator.DEFAULT);
-    engine.beginHandshake();
-    return engine;
-  }
-
-  /** Reads and writes at most one record, and returns the number of bytes. */
-  private static int step(SSLEngine engine, ByteBuffer in, ByteBuffer out) throws SSLException {
-    int read = engine.unwrap(in.flip(), ByteBuffer.allocate(1 << 15)).bytesConsumed();
-    in.compact();
-    for (Runnable task = engine.getDelegatedTask();
-        task != null;
-        task = engine.getDelegatedTask()) {
-      task.run();
-    }
-    return read + engine.wrap(ByteBuffer.allocate(0), out).bytesProduced();
+    return Handshakes.complete(local.get(), peer);
   }
 }

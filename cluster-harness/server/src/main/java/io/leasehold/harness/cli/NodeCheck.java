@@ -107,6 +107,7 @@ record NodeCheck(
                         CLIENT_ADVERTISED_ADDRESS,
                         RoleChoice.seeds(List.of(store.self()), port.port()))));
     ConfigWarnings.of(store).forEach(warnings);
+    store.tls().flatMap(TlsCheck::chainWarning).ifPresent(warnings);
     // A running member warns by its actual voters instead, which this check cannot know.
     if (store.members().size() == 2 && !store.listener()) {
       warnings.accept(

@@ -165,6 +165,27 @@ final class NodeCheckTest {
     assertThat(wrong.out()).doesNotContain("are valid");
   }
 
+  @Test
+  void chainThatExceedsTheLimitOfTheJdkPassesWithAWarning() throws IOException {
+    save(CLEAN + "leasehold.cluster=test");
+    Path chain =
+        Files.writeString(
+            directory.resolve("chain.crt"),
+            Files.readString(TLS.resolve("ec.crt"))
+                + Files.readString(TLS.resolve("ca.crt")).repeat(10));
+
+    Run run =
+        check(
+            Map.of(),
+            "--id=n2",
+            "--tls-key=" + TLS.resolve("ec-key.der"),
+            "--tls-certificate=" + chain,
+            "--tls-trusted=" + TLS.resolve("ca.crt"));
+
+    assertThat(run.code()).as(run.err()).isZero();
+    assertThat(run.err()).contains(chain + " has 11 certificates");
+  }
+
   @ParameterizedTest
   @CsvSource({
     "--client-port=7101, its own",

@@ -8,6 +8,7 @@ import io.leasehold.store.guard.ConnectCause;
 import io.leasehold.store.tls.ClientTls;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 
@@ -17,6 +18,10 @@ final class ConnectFailures {
   private static final String CHECK_PORT =
       "check that this is a member's client port, not its Raft or HTTP port";
   private static final String GIVE_TLS = "give the client TLS files (leasehold.tls.key, --tls-key)";
+
+  /** How a member's rejection of this client's certificate can appear. */
+  private static final Set<ConnectCause> MAY_BE_REJECTION =
+      Set.of(ConnectCause.OWN_CERTIFICATE, ConnectCause.HANDSHAKE_ABORTED, ConnectCause.CLOSED);
 
   private ConnectFailures() {}
 
@@ -33,7 +38,7 @@ final class ConnectFailures {
 
   /**
    * Explains a failure before the member's first response. The member's rejection of a certificate
-   * carries no reason, so this checks the dates of the client's certificate.
+   * carries no reason, so this checks the dates of the client's chain.
    *
    * @param fromServer whether a gRPC server has responded
    * @param elapsed the time since the connection attempt began
@@ -49,7 +54,7 @@ final class ConnectFailures {
         && elapsed.compareTo(ConnectCause.HANDSHAKE_TIME_MAX) >= 0) {
       return ConnectCause.SLOW_HANDSHAKE;
     }
-    return tls.filter(any -> cause == ConnectCause.OWN_CERTIFICATE || cause == ConnectCause.CLOSED)
+    return tls.filter(any -> MAY_BE_REJECTION.contains(cause))
         .flatMap(ClientTls::problem)
         .orElseGet(() -> explain(status, fromServer, tls.isPresent()));
   }
@@ -92,6 +97,8 @@ final class ConnectFailures {
           "the server rejected this client's certificate, and its log says why; check that this is a client port, not a Raft port, and that the certificate names a client of this cluster and comes from a CA that the members trust";
       case PEER_CERTIFICATE -> ConnectCause.certificateProblem(status);
       case HANDSHAKE -> "the TLS handshake failed (%s); %s".formatted(detail, CHECK_PORT);
+      case HANDSHAKE_LIMIT -> ConnectCause.limitProblem(detail);
+      case HANDSHAKE_ABORTED -> ConnectCause.abortProblem(detail);
       case HANDSHAKE_TIMEOUT -> ConnectCause.SLOW_HANDSHAKE;
       // A member's own error message already includes the remedy.
       case OTHER -> fromServer ? detail : detail + "; " + CHECK_PORT;
