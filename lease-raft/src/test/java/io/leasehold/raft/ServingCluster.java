@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 import io.leasehold.store.ClientPortConfig;
 import io.leasehold.store.FreeMembers;
 import io.leasehold.store.Member;
+import io.leasehold.store.StoreConfig;
 import io.leasehold.store.StoreStatus;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,11 +25,20 @@ final class ServingCluster implements AutoCloseable {
 
   private final Path directory;
   private final UnaryOperator<ClientPortConfig> portSettings;
+  private final UnaryOperator<StoreConfig> storeSettings;
   private final List<Member> members = new ArrayList<>(FreeMembers.three());
   private final Map<String, Integer> clientPorts = new TreeMap<>();
   private final Map<String, RaftLeases> running = new TreeMap<>();
 
   ServingCluster(Path directory, UnaryOperator<ClientPortConfig> portSettings) {
+    this(directory, portSettings, UnaryOperator.identity());
+  }
+
+  ServingCluster(
+      Path directory,
+      UnaryOperator<ClientPortConfig> portSettings,
+      UnaryOperator<StoreConfig> storeSettings) {
+    this.storeSettings = storeSettings;
     this.directory = directory;
     this.portSettings = portSettings;
     members.forEach(member -> start(member.id()));
@@ -44,7 +54,9 @@ final class ServingCluster implements AutoCloseable {
         id,
         RaftLeases.start(
             config.withStore(
-                config.store().withClientPort(portSettings.apply(ClientPortConfig.of(port))))));
+                storeSettings
+                    .apply(config.store())
+                    .withClientPort(portSettings.apply(ClientPortConfig.of(port))))));
   }
 
   void stop(String id) {

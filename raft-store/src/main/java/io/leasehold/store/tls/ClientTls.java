@@ -10,7 +10,6 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import javax.net.ssl.SSLEngine;
 import org.apache.ratis.thirdparty.io.grpc.util.AdvancedTlsX509KeyManager;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
@@ -40,8 +39,7 @@ public final class ClientTls {
   private final ReloadFailure reloadFailure = new ReloadFailure("TLS");
   private volatile Loaded loaded;
 
-  private record Loaded(
-      List<Object> stamps, SslContext context, Validity validity, Set<X509Certificate> trusted) {}
+  private record Loaded(List<Object> stamps, SslContext context, Validity validity, PemFiles pem) {}
 
   /**
    * Reads the files, which may block. An expired certificate is accepted, since it can be renewed
@@ -58,6 +56,7 @@ public final class ClientTls {
     this.files = files;
     this.wallClock = wallClock;
     this.loaded = load();
+    chainProblem().ifPresent(this::warn);
   }
 
   /**
@@ -75,11 +74,12 @@ public final class ClientTls {
    * @return the time after which to call this again
    */
   public synchronized Duration refresh() {
-    Optional<String> failure =
+    Optional<String> loadFailure =
         FileWatch.stamps(MemberTls.watched(files)).equals(loaded.stamps())
             ? Optional.empty()
             : reload();
-    reloadFailure.record(failure.map(Quoted::line), wallClock.instant());
+    Optional<String> failure = loadFailure.or(() -> CopiedFiles.failure(files));
+    reloadFailure.record(failure, wallClock.instant());
     reloadLog
         .due(failure, wallClock.instant())
         .ifPresent(
@@ -87,38 +87,44 @@ public final class ClientTls {
                 LOG.warn(
                     "Client {} cannot reload its TLS files and keeps the previous ones: {}",
                     name,
-                    Quoted.line(text)));
+                    text));
     Optional<String> warning = expiryWarning();
-    expiryLog
-        .due(warning, wallClock.instant())
-        .ifPresent(text -> LOG.warn("Client {}: {}", name, text));
+    expiryLog.due(warning, wallClock.instant()).ifPresent(this::warn);
     return warning.isPresent() || failure.isPresent()
         ? CHECK_INTERVAL_AFTER_WARNING
         : CHECK_INTERVAL;
   }
 
-  /**
-   * Reloads the files, or returns why they were not loaded. An invalid certificate replaces a valid
-   * one only if the new files also remove a CA, which must not stay trusted.
-   */
+  /** Reloads the files, or returns why they were not loaded, as one line. */
   private Optional<String> reload() {
     try {
       Loaded next = load();
-      Optional<String> invalid = next.validity().problem(wallClock.instant());
-      if (invalid.isPresent()
-          && problem().isEmpty()
-          && next.trusted().containsAll(loaded.trusted())) {
-        return invalid;
+      Renewal renewal = new Renewal(loaded.pem(), next.pem(), files, wallClock.instant());
+      Optional<String> problem = renewal.clientProblem(cluster);
+      if (problem.isPresent()) {
+        return problem;
       }
+      Optional<String> caWarning = renewal.caWarning();
       loaded = next;
       LOG.info(
           "Client {} reloaded its TLS files: its certificate is valid until {}",
           name,
           next.validity().until());
+      caWarning.ifPresent(this::warn);
+      chainProblem().ifPresent(this::warn);
       return Optional.empty();
     } catch (IOException | RuntimeException e) {
-      return Optional.of(String.valueOf(e.getMessage()));
+      return Optional.of(Quoted.line(String.valueOf(e.getMessage())));
     }
+  }
+
+  private void warn(String text) {
+    LOG.warn("Client {}: {}", name, text);
+  }
+
+  /** Returns an error message if this client's chain exceeds the JDK's limit. Does no I/O. */
+  public Optional<String> chainProblem() {
+    return HandshakeLimits.chainProblem(loaded.pem(), files);
   }
 
   /**
@@ -159,9 +165,6 @@ public final class ClientTls {
           }
         };
     return new Loaded(
-        stamps,
-        RotatingContext.outgoing(keys, members, wallClock),
-        Validity.of(pem, files),
-        Set.copyOf(List.of(pem.authorities().getAcceptedIssuers())));
+        stamps, RotatingContext.outgoing(keys, members, wallClock), Validity.of(pem, files), pem);
   }
 }

@@ -24,7 +24,6 @@ import java.util.stream.Stream;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSession;
-import javax.net.ssl.X509TrustManager;
 import org.apache.ratis.thirdparty.io.grpc.util.AdvancedTlsX509KeyManager;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
 
@@ -52,8 +51,9 @@ public final class MemberTls implements AutoCloseable {
   private final DailyWarning reloadLog = new DailyWarning();
   private final ReloadFailure reloadFailure = new ReloadFailure("TLS");
   private final ExpiringClients clients;
-  private volatile X509TrustManager authorities;
+  private volatile PemFiles loaded;
   private volatile Validity validity;
+  private volatile Optional<String> loadFailure = Optional.empty();
   private volatile OptionalLong reloadFailedNanos = OptionalLong.empty();
 
   private MemberTls(
@@ -72,13 +72,14 @@ public final class MemberTls implements AutoCloseable {
     this.watch = new FileWatch("leasehold-" + config.nodeId() + "-tls", watched(files), ticker);
     PemFiles pem = PemFiles.read(files);
     TlsCheck.requireOwn(pem, config, files, wallClock.instant());
-    this.authorities = pem.authorities();
-    MemberTrust trust = new MemberTrust(config, addresses, onRejected, () -> authorities);
+    this.loaded = pem;
+    MemberTrust trust = new MemberTrust(config, addresses, onRejected, () -> loaded.authorities());
     keys.updateIdentityCredentials(pem.chain().toArray(X509Certificate[]::new), pem.key());
     this.validity = Validity.of(pem, files);
     this.outgoing = RotatingContext.outgoing(keys, trust, wallClock);
     this.raftPort = RotatingContext.incoming(keys, trust, wallClock);
     this.clientPort = RotatingContext.incoming(keys, clientTrust(), wallClock);
+    HandshakeLimits.chainProblem(pem, files).ifPresent(this::warn);
   }
 
   public static List<Path> watched(TlsFiles files) {
@@ -119,11 +120,17 @@ public final class MemberTls implements AutoCloseable {
 
   private void reload() {
     reloadFailedNanos = OptionalLong.empty();
-    Optional<String> failure = Optional.empty();
     try {
       PemFiles pem = PemFiles.read(files);
-      TlsCheck.requireOwn(pem, config, files, wallClock.instant());
-      authorities = pem.authorities();
+      Instant now = wallClock.instant();
+      TlsCheck.requireOwn(pem, config, files, now);
+      Renewal renewal = new Renewal(loaded, pem, files, now);
+      Optional<String> problem = renewal.memberProblem();
+      if (problem.isPresent()) {
+        throw new IOException(problem.get());
+      }
+      Optional<String> caWarning = renewal.caWarning();
+      loaded = pem;
       keys.updateIdentityCredentials(pem.chain().toArray(X509Certificate[]::new), pem.key());
       List.of(outgoing, raftPort, clientPort).forEach(RotatingContext::rotate);
       validity = Validity.of(pem, files);
@@ -131,10 +138,22 @@ public final class MemberTls implements AutoCloseable {
           "node {} reloaded its TLS files: its certificate is valid until {}",
           config.nodeId(),
           validity.until());
+      caWarning.ifPresent(this::warn);
+      HandshakeLimits.chainProblem(pem, files).ifPresent(this::warn);
+      loadFailure = Optional.empty();
     } catch (IOException | RuntimeException e) {
-      failure = Optional.of(Quoted.line(String.valueOf(e.getMessage())));
+      loadFailure = Optional.of(Quoted.line(String.valueOf(e.getMessage())));
       reloadFailedNanos = OptionalLong.of(ticker.nanos());
     }
+    reportReloadFailure();
+  }
+
+  private void warn(String text) {
+    LOG.warn("node {}: {}", config.nodeId(), text);
+  }
+
+  private synchronized void reportReloadFailure() {
+    Optional<String> failure = loadFailure.or(() -> CopiedFiles.failure(files));
     reloadFailure.record(failure, wallClock.instant());
     reloadLog
         .due(failure, wallClock.instant())
@@ -173,10 +192,9 @@ public final class MemberTls implements AutoCloseable {
   /** Logs the warnings that are due, and has a failed reload retried. Reads no file. */
   public void tick() {
     Instant now = wallClock.instant();
-    expiryLog
-        .due(stallOrExpiry(), now)
-        .ifPresent(text -> LOG.warn("node {}: {}", config.nodeId(), text));
+    expiryLog.due(stallOrExpiry(), now).ifPresent(this::warn);
     clients.tick(now);
+    reportReloadFailure(); // a failed copy changes no file
     OptionalLong failed = reloadFailedNanos;
     if (failed.isPresent() && ticker.nanos() - failed.getAsLong() >= RELOAD_RETRY_NANOS) {
       watch.repeat();
@@ -189,7 +207,7 @@ public final class MemberTls implements AutoCloseable {
       List<X509Certificate> chain =
           Stream.of(session.getPeerCertificates()).map(X509Certificate.class::cast).toList();
       String identity = NodeNames.requireClient(chain.get(0), config);
-      List<X509Certificate> trusted = List.of(authorities.getAcceptedIssuers());
+      List<X509Certificate> trusted = loaded.trusted();
       return clients.connected(
           identity, Validity.of(chain, "that it presented", trusted, files), wallClock.instant());
     } catch (SSLException | CertificateException e) {
@@ -220,7 +238,7 @@ public final class MemberTls implements AutoCloseable {
   }
 
   private EngineTrust clientTrust() {
-    return new EngineTrust(() -> authorities) {
+    return new EngineTrust(() -> loaded.authorities()) {
       @Override
       public void checkClientTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
           throws CertificateException {

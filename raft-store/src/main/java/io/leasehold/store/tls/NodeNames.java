@@ -90,6 +90,11 @@ public final class NodeNames {
     }
   }
 
+  /** Whether a certificate names a member of the cluster, regardless of any identity mapping. */
+  static boolean hasMemberUri(X509Certificate certificate, String cluster) {
+    return !ids(certificate, MEMBER + cluster + "/", Optional.empty()).isEmpty();
+  }
+
   /** Names a peer in a message, although its certificate may be untrusted. */
   static String describe(X509Certificate certificate) {
     return alternativeNames(certificate).stream()

@@ -38,7 +38,7 @@ final class ConnectFailures {
 
   /**
    * Explains a failure before the member's first response. The member's rejection of a certificate
-   * carries no reason, so this checks the dates of the client's chain.
+   * carries no reason, so this checks the dates and the length of the client's chain.
    *
    * @param fromServer whether a gRPC server has responded
    * @param elapsed the time since the connection attempt began
@@ -55,7 +55,7 @@ final class ConnectFailures {
       return ConnectCause.SLOW_HANDSHAKE;
     }
     return tls.filter(any -> MAY_BE_REJECTION.contains(cause))
-        .flatMap(ClientTls::problem)
+        .flatMap(own -> own.problem().or(own::chainProblem))
         .orElseGet(() -> explain(status, fromServer, tls.isPresent()));
   }
 
