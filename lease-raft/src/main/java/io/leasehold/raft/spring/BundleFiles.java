@@ -3,6 +3,7 @@ package io.leasehold.raft.spring;
 import io.leasehold.store.TlsFiles;
 import io.leasehold.store.TlsPassword;
 import io.leasehold.store.logging.QueuedLogger;
+import io.leasehold.store.tls.CopiedFiles;
 import io.leasehold.text.Quoted;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -16,6 +17,7 @@ import java.security.KeyStore;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import org.springframework.boot.ssl.NoSuchSslBundleException;
 import org.springframework.boot.ssl.SslBundle;
@@ -23,19 +25,22 @@ import org.springframework.boot.ssl.SslBundles;
 
 /**
  * Presents an SSL bundle of any kind as TLS files. They are private temporary key stores whose
- * password exists only in memory. An update of the bundle replaces them, which reloads them.
+ * password exists only in memory. An update of the bundle replaces them, which reloads them. An
+ * unusable update leaves them unchanged, and counts as a failed reload.
  */
 final class BundleFiles {
 
   private static final QueuedLogger LOG = QueuedLogger.of(BundleFiles.class);
 
   private final String password = UUID.randomUUID().toString();
+  private final String name;
   private final Path directory;
   private final UserPrincipal owner;
   private final Path key;
   private final Path trusted;
 
-  private BundleFiles(Path directory) throws IOException {
+  private BundleFiles(String name, Path directory) throws IOException {
+    this.name = Quoted.text(name);
     this.directory = directory;
     owner = Files.getOwner(directory);
     key = directory.resolve("key.p12");
@@ -52,9 +57,10 @@ final class BundleFiles {
   static TlsFiles of(SslBundles bundles, String name) {
     try {
       SslBundle bundle = bundles.getBundle(name);
-      BundleFiles files = new BundleFiles(TlsLocations.privateDirectory());
+      BundleFiles files = new BundleFiles(name, TlsLocations.privateDirectory());
       files.write(bundle);
-      bundles.addBundleUpdateHandler(name, updated -> files.update(name, updated));
+      files.record(Optional.empty());
+      bundles.addBundleUpdateHandler(name, files::update);
       return new TlsFiles(files.key, files.key, files.trusted)
           .withPassword(TlsPassword.of(files.password));
     } catch (NoSuchSslBundleException e) {
@@ -63,17 +69,32 @@ final class BundleFiles {
           e);
     } catch (IOException | GeneralSecurityException | IllegalStateException e) {
       throw new IllegalArgumentException(
-          "cannot use the bundle %s: %s".formatted(Quoted.text(name), e.getMessage()), e);
+          "cannot use the bundle %s: %s".formatted(Quoted.text(name), explain(e)), e);
     }
   }
 
-  private void update(String name, SslBundle bundle) {
+  private void update(SslBundle bundle) {
     try {
       restoreDirectory();
       write(bundle);
+      record(Optional.empty());
     } catch (IOException | GeneralSecurityException | RuntimeException e) {
       LOG.warn("Cannot use the update of SSL bundle {}; keeping the previous key", name, e);
+      record(Optional.of("cannot use the update of SSL bundle %s: %s".formatted(name, explain(e))));
     }
+  }
+
+  /** Lets the users of the files name the bundle, and report a failed update as a failed reload. */
+  private void record(Optional<String> failure) {
+    CopiedFiles.record(key, "the keystore of SSL bundle " + name, failure.map(Quoted::line));
+    CopiedFiles.record(trusted, "the truststore of SSL bundle " + name, Optional.empty());
+  }
+
+  /** Spring reports unusable content with an unchecked exception, which has no remedy. */
+  private static String explain(Exception e) {
+    return e instanceof RuntimeException
+        ? e.getMessage() + "; correct its files, and list each certificate before its issuer"
+        : String.valueOf(e.getMessage());
   }
 
   /**
