@@ -2,7 +2,6 @@ package io.leasehold.spring;
 
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.dao.DataAccessException;
@@ -26,12 +25,12 @@ final class CheckedCommit implements TransactionSynchronization {
           .allMatch(name -> ClassUtils.isPresent(name, CheckedCommit.class.getClassLoader()));
 
   private final CommitCheck check;
-  private final Optional<Executor> afterHibernatesFlush;
+  private final Optional<HibernateCommit> hibernate;
   private @Nullable RuntimeException rejection;
 
   CheckedCommit(CommitCheck check) {
     this.check = check;
-    this.afterHibernatesFlush =
+    this.hibernate =
         HAS_HIBERNATE && check.shared().belongsToJpa()
             ? HibernateCommit.current()
             : Optional.empty();
@@ -58,8 +57,9 @@ final class CheckedCommit implements TransactionSynchronization {
     // A JDBC manager would flush persistence contexts that have no transaction, and fail.
     if (check.shared().belongsToJpa()) {
       require(check::admitAgain); // A failed flush would hide the cause.
-      if (afterHibernatesFlush.isPresent()) {
-        afterHibernatesFlush.get().execute(() -> require(check::requireCommittable));
+      if (hibernate.isPresent()) {
+        require(() -> check.rejectIfMarked(hibernate.get().isRollbackOnly()));
+        hibernate.get().afterFlush(() -> require(check::requireCommittable));
         return;
       }
       require(this::flushAnotherProvider);

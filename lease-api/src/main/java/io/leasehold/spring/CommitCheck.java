@@ -66,19 +66,19 @@ record CommitCheck(
     admitAgain();
   }
 
-  /** Throws if the transaction must roll back, has been aborted, or has a stale token. */
+  /** Throws if the transaction has been aborted, has a stale token, or must roll back. */
   void admitAgain() {
-    requireNoRollbackMark();
     try {
       fencing.admit(shared.connection(), lease, token);
     } catch (SQLException failure) {
       throw ended(failure);
     }
+    // JPA's manager does not see the mark of a JDBC manager that has joined.
+    rejectIfMarked(shared.holder().isRollbackOnly() || transaction.isRollbackOnly());
   }
 
-  /** JPA's manager does not see the mark of a JDBC manager that has joined, so this tests both. */
-  void requireNoRollbackMark() {
-    if (shared.holder().isRollbackOnly() || transaction.isRollbackOnly()) {
+  void rejectIfMarked(boolean rollbackOnly) {
+    if (rollbackOnly) {
       throw new UnexpectedRollbackException(
           "The fenced transaction of lease "
               + Quoted.text(lease)

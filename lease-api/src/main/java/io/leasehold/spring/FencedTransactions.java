@@ -38,10 +38,11 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * the earlier writes. Spring does not roll back if a {@code beforeCommit} callback or a flush
  * throws a checked exception, as Kotlin allows.
  *
- * <p>With JDBC's manager, Spring runs {@code beforeCompletion} callbacks and {@code
- * TransactionExecutionListener}s after the last admission. As in a plain transaction, neither an
- * error that they swallow nor their rollback-only mark prevents the commit. A JPA provider other
- * than Hibernate is flushed before the last admission, and again by its commit.
+ * <p>Run no statements or transactional methods in {@code beforeCompletion} callbacks or {@code
+ * TransactionExecutionListener}s. Except with Hibernate, they follow the last admission. As in a
+ * plain transaction, their failure or rollback-only mark can make the call return with nothing
+ * committed, or throw with everything committed. A JPA provider other than Hibernate is flushed
+ * before the last admission and again by its commit, so an entity's callback can run twice.
  *
  * <p>Leave {@code transactionReplay} off in MariaDB's driver if such statements follow the last
  * admission, or if the work {@linkplain FencingTable#admit admits} a second lease: only the call's
@@ -150,7 +151,7 @@ public final class FencedTransactions {
       CommitCheck check = CommitCheck.begin(fencing, lease, token, transaction, shared);
       commit = new CheckedCommit(check);
       result = work.run();
-      check.requireNoRollbackMark();
+      check.rejectIfMarked(shared.holder().isRollbackOnly());
       TransactionSynchronizationManager.registerSynchronization(commit);
     } catch (Throwable failure) {
       rollBack(transaction, failure);

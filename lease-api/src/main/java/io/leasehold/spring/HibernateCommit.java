@@ -3,7 +3,6 @@ package io.leasehold.spring;
 import jakarta.transaction.Synchronization;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Executor;
 import org.hibernate.Transaction;
 import org.springframework.orm.jpa.EntityManagerHolder;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -17,10 +16,10 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  *
  * <p>Load this class only if Hibernate and spring-orm are present.
  */
-record HibernateCommit(Transaction transaction) implements Executor {
+record HibernateCommit(Transaction transaction) {
 
   /** Finds the transaction that has just begun. Empty for another provider, or several contexts. */
-  static Optional<Executor> current() {
+  static Optional<HibernateCommit> current() {
     List<EntityManagerHolder> contexts =
         TransactionSynchronizationManager.getResourceMap().values().stream()
             .filter(EntityManagerHolder.class::isInstance)
@@ -33,8 +32,12 @@ record HibernateCommit(Transaction transaction) implements Executor {
         : Optional.empty();
   }
 
-  @Override
-  public void execute(Runnable task) {
+  /** If so, the commit silently rolls back and runs no task. Hibernate's manager cannot tell. */
+  boolean isRollbackOnly() {
+    return transaction.getRollbackOnly();
+  }
+
+  void afterFlush(Runnable task) {
     transaction.registerSynchronization(
         new Synchronization() {
           @Override

@@ -141,6 +141,27 @@ final class JpaCommitIT {
     assertThat(balance()).isZero();
   }
 
+  /** Hibernate would roll back silently, and its manager would report a commit. */
+  @Test
+  void swallowedFailureUnderHibernatesManagerIsNotReportedAsSuccess() throws Exception {
+    var direct =
+        new FencedTransactions(fencing, Persistence.hibernatesManager(factory, pool), pool);
+    afterFlush =
+        () -> {
+          throw new IllegalStateException("invalid");
+        };
+    FencedTransactions.Work<Long, RuntimeException> work =
+        () -> {
+          long deposited = deposit();
+          assertThatThrownBy(entities::flush).hasMessageContaining("invalid");
+          return deposited;
+        };
+
+    assertThatThrownBy(() -> direct.inTransaction(LEASE, 7, work))
+        .isInstanceOf(UnexpectedRollbackException.class);
+    assertThat(balance()).isZero();
+  }
+
   /** Applications recognize a failed Bean Validation by these types. */
   @Test
   void failureOfAFlushListenerHasTheTypeOfAFailedCommit() throws SQLException {

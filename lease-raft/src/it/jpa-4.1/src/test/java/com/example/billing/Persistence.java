@@ -7,12 +7,15 @@ import java.util.Map;
 import java.util.Objects;
 import javax.sql.DataSource;
 import org.aopalliance.intercept.MethodInterceptor;
+import org.hibernate.SessionFactory;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.aop.target.SingletonTargetSource;
 import org.springframework.orm.jpa.JpaTransactionManager;
 import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
 import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.util.ClassUtils;
 
 /** The application's entities, without Spring Boot. */
 final class Persistence {
@@ -27,6 +30,17 @@ final class Persistence {
     factory.setJpaPropertyMap(properties);
     factory.afterPropertiesSet();
     return Objects.requireNonNull(factory.getObject());
+  }
+
+  /** Returns Spring's manager for native Hibernate, which Spring 7 has moved. */
+  static PlatformTransactionManager hibernatesManager(
+      EntityManagerFactory factory, DataSource database) throws ReflectiveOperationException {
+    String moved = "org.springframework.orm.jpa.hibernate.HibernateTransactionManager";
+    String former = "org.springframework.orm.hibernate5.HibernateTransactionManager";
+    Class<?> type = Class.forName(ClassUtils.isPresent(moved, null) ? moved : former);
+    Object manager = type.getConstructor(SessionFactory.class).newInstance(factory);
+    type.getMethod("setDataSource", DataSource.class).invoke(manager, database);
+    return (PlatformTransactionManager) manager;
   }
 
   /** Returns a manager whose transactions hide that they are Hibernate's. */
