@@ -129,8 +129,8 @@ public final class RemoteLeases implements LeaseProvider {
   /**
    * Returns a problem that needs attention even if this client serves: its certificate, an
    * intermediate or the CA is invalid, or has at most seven days and a quarter of its lifetime left
-   * (an eighth for an issuer); its changed TLS files keep failing to load; or the members deny one
-   * of its watches. Does no I/O.
+   * (an eighth for an issuer); its changed TLS files keep failing to load, or have a certificate
+   * that no member accepts; or the members deny one of its watches. Does no I/O.
    *
    * @since release 3
    */

@@ -3,17 +3,22 @@ package io.leasehold.store.tls;
 import io.leasehold.store.TlsFiles;
 import io.leasehold.text.Quoted;
 import java.security.cert.CertPathValidatorException;
+import java.security.cert.CertificateParsingException;
 import java.security.cert.PKIXReason;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.apache.ratis.thirdparty.com.google.common.base.Throwables;
 
 /** Explains why a trust manager rejected a certificate chain. */
 record ChainRejection(String cause, String remedy) {
 
   private static final String NAME_CONSTRAINTS_OID = "2.5.29.30";
+
+  /** The extended key usages clientAuth and anyExtendedKeyUsage. */
+  private static final Set<String> CLIENT_USAGE_OIDS = Set.of("1.3.6.1.5.5.7.3.2", "2.5.29.37.0");
 
   /** Explains the rejection of a member's own chain. */
   static ChainRejection ofMember(PemFiles pem, Exception failure) {
@@ -27,6 +32,29 @@ record ChainRejection(String cause, String remedy) {
         failure,
         "client",
         "; to move to a separate CA for clients, have the members trust it, and then add it to this client's trusted file or restart this client");
+  }
+
+  /** Finds a missing usage or name, which no trusted file or identity mapping can make up for. */
+  static Optional<ChainRejection> ofClientCertificate(X509Certificate certificate) {
+    if (!permitsClients(certificate)) {
+      return Optional.of(
+          new ChainRejection(
+              "its extended key usage lacks clientAuth", "issue it for client authentication"));
+    }
+    if (!NodeNames.hasAlternativeName(certificate)) {
+      return Optional.of(
+          new ChainRejection("it has no URI or DNS name", "issue it with the client's name"));
+    }
+    return Optional.empty();
+  }
+
+  private static boolean permitsClients(X509Certificate certificate) {
+    try {
+      List<String> usages = certificate.getExtendedKeyUsage();
+      return usages == null || usages.stream().anyMatch(CLIENT_USAGE_OIDS::contains);
+    } catch (CertificateParsingException e) {
+      return true; // left to the trust manager
+    }
   }
 
   private static ChainRejection of(

@@ -38,6 +38,7 @@ public final class ClientTls {
   private final DailyWarning reloadLog = new DailyWarning();
   private final ReloadFailure reloadFailure = new ReloadFailure("TLS");
   private volatile Loaded loaded;
+  private volatile Optional<String> renewalDefect = Optional.empty();
 
   private record Loaded(List<Object> stamps, SslContext context, Validity validity, PemFiles pem) {}
 
@@ -106,11 +107,13 @@ public final class ClientTls {
       }
       Optional<String> caWarning = renewal.caWarning();
       loaded = next;
+      renewalDefect = renewal.clientDefect();
       LOG.info(
           "Client {} reloaded its TLS files: its certificate is valid until {}",
           name,
           next.validity().until());
       caWarning.ifPresent(this::warn);
+      renewalDefect.ifPresent(this::warn);
       chainProblem().ifPresent(this::warn);
       return Optional.empty();
     } catch (IOException | RuntimeException e) {
@@ -135,9 +138,11 @@ public final class ClientTls {
     return loaded.validity().problem(wallClock.instant());
   }
 
-  /** Returns a warning about reloads that keep failing, or about expiry. Does no I/O. */
+  /**
+   * Returns a warning about reloads that keep failing, an unusable renewal or expiry. Does no I/O.
+   */
   public Optional<String> warning() {
-    return reloadFailure.warningWith(expiryWarning());
+    return reloadFailure.warningWith(renewalDefect.or(this::expiryWarning));
   }
 
   /** Returns a warning about an expiring or invalid certificate or CA. Does no I/O. */

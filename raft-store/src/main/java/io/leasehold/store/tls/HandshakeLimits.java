@@ -7,7 +7,8 @@ import java.util.stream.Stream;
 
 /**
  * The JDK's limits on the handshake messages that it receives. A peer's limits are unknown, so this
- * JVM's stand for them.
+ * JVM's stand for them. JDK 25 accepts only 8 certificates from a caller, so a chain of 9 or 10 is
+ * reported only by the failed handshake.
  */
 final class HandshakeLimits {
 

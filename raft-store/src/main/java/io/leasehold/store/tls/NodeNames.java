@@ -95,6 +95,10 @@ public final class NodeNames {
     return !ids(certificate, MEMBER + cluster + "/", Optional.empty()).isEmpty();
   }
 
+  static boolean hasAlternativeName(X509Certificate certificate) {
+    return !alternativeNames(certificate).isEmpty();
+  }
+
   /** Names a peer in a message, although its certificate may be untrusted. */
   static String describe(X509Certificate certificate) {
     return alternativeNames(certificate).stream()

@@ -103,7 +103,7 @@ final class PemCredentials implements Credentials {
       // CA.
       if (block.label().equals("TRUSTED CERTIFICATE")) {
         throw new IOException(
-            "it has a TRUSTED CERTIFICATE block, whose OpenSSL trust settings are not supported; supply plain CERTIFICATE blocks, converting each with openssl x509",
+            "it has a TRUSTED CERTIFICATE block, whose OpenSSL trust settings are not supported; extract the block that you need, and convert it with openssl x509",
             e);
       }
       throw e;

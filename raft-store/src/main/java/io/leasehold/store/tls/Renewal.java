@@ -35,6 +35,7 @@ record Renewal(PemFiles previous, PemFiles next, TlsFiles files, Instant now) {
   private Optional<String> clientRejection(PemFiles pem, String cluster) {
     return failure(pem, pem)
         .map(failure -> ChainRejection.ofClient(pem, failure))
+        .or(() -> ChainRejection.ofClientCertificate(pem.chain().get(0)))
         .or(() -> memberName(pem, cluster))
         .map(rejection -> rejection.describe(files))
         .or(() -> HandshakeLimits.chainProblem(pem, files).map(Quoted::line));
@@ -45,6 +46,15 @@ record Renewal(PemFiles previous, PemFiles next, TlsFiles files, Instant now) {
     return NodeNames.hasMemberUri(pem.chain().get(0), cluster)
         ? Optional.of(new ChainRejection("it names a member", "install a client's certificate"))
         : Optional.empty();
+  }
+
+  /**
+   * Returns why members reject a client's new certificate, whichever CAs they trust. Such files can
+   * still be loaded, as after the previous certificate has expired.
+   */
+  Optional<String> clientDefect() {
+    return ChainRejection.ofClientCertificate(next.chain().get(0))
+        .map(rejection -> rejection.describe(files));
   }
 
   /** Returns why a member should keep its previous files, although it would start with the new. */

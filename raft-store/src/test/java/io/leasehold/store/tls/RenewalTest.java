@@ -42,6 +42,7 @@ final class RenewalTest {
   private static TlsFiles ofSeparate;
   private static TlsFiles serverOnly;
   private static TlsFiles withoutIntermediate;
+  private static TlsFiles nameless;
   private static TlsFiles mapped;
   private static TlsFiles memberOfOld;
   private static TlsFiles memberOfNew;
@@ -67,6 +68,7 @@ final class RenewalTest {
     serverOnly = certificates.certificate("server", "old", CLIENT, "-ext", "eku=serverAuth");
     withoutIntermediate =
         certificates.certificate("of-middle", "middle", CLIENT, "-ext", "eku=clientAuth");
+    nameless = certificates.certificate("nameless", "old", CLIENT, "-ext", "san=ip:127.0.0.1");
     mapped = certificates.certificate("mapped", "old", "spiffe://example.org/billing");
     memberOfOld = certificates.node(NAME, "old");
     memberOfNew = certificates.node(NAME, "new");
@@ -78,6 +80,7 @@ final class RenewalTest {
         Arguments.of(serverOnly, "key usage", "sign it for client authentication"),
         Arguments.of(withoutIntermediate, "\"CN=middle\" is missing", "append the intermediate"),
         Arguments.of(ofSeparate, "separate CA for clients", "or restart this client"),
+        Arguments.of(nameless, "no URI or DNS name", "with the client's name"),
         Arguments.of(memberOfOld, "names a member", "install a client's certificate"),
         Arguments.of(
             certificates.withIssuers(constrained, "narrow"), "constraints", "identity mapping"),
@@ -117,10 +120,11 @@ final class RenewalTest {
   void clientWhoseCaWasNeverInItsTrustedFileLoadsAnyRenewal() throws IOException {
     ClientTls client = client(ofSeparate, "old");
 
-    for (TlsFiles renewed : List.of(ofSeparate, ofNew, serverOnly, withoutIntermediate)) {
+    for (TlsFiles renewed : List.of(ofSeparate, ofNew, withoutIntermediate)) {
       assertThat(loads(client, renewed, "old")).isTrue();
     }
     assertThat(warnings()).isEmpty();
+    assertThat(loads(client, serverOnly, "old")).isTrue();
   }
 
   @Test
@@ -131,9 +135,10 @@ final class RenewalTest {
 
   @Test
   void clientLoadsAnyFilesThatRemoveACa() throws IOException {
-    assertThat(loads(client(ofOld, "old", "new"), serverOnly, "old")).isTrue();
+    assertThat(loads(client(ofOld, "old", "new"), withoutIntermediate, "old")).isTrue();
     assertThat(loads(client(ofOld, "old", "new"), ofOld, "new")).isTrue();
     assertThat(warnings()).isEmpty();
+    assertThat(loads(client(ofOld, "old", "new"), serverOnly, "old")).isTrue();
   }
 
   @Test
@@ -142,7 +147,20 @@ final class RenewalTest {
     now = now.plus(Duration.ofDays(31));
 
     assertThat(loads(client, serverOnly, "old")).isTrue();
-    assertThat(warnings()).isEmpty();
+  }
+
+  @Test
+  void warningAboutAnUnusableCertificateOutlastsThePreviousOne() throws IOException {
+    ClientTls client = client(ofOld, "old");
+    assertThat(loads(client, serverOnly, "old")).isFalse();
+    now = now.plus(Duration.ofDays(31));
+
+    assertThat(loads(client, serverOnly, "old")).isTrue();
+    assertThat(client.warning().orElseThrow()).contains("lacks clientAuth");
+    assertThat(warnings()).last().asString().contains("lacks clientAuth");
+
+    assertThat(loads(client, mapped, "old")).isTrue();
+    assertThat(client.warning()).isEmpty();
   }
 
   @Test
