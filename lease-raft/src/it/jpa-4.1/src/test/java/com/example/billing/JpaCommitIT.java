@@ -46,7 +46,7 @@ import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** What follows the work of {@link FencedTransactions}, with Hibernate and a real PostgreSQL. */
+/** The flush and commit of {@link FencedTransactions}, with Hibernate and a real PostgreSQL. */
 final class JpaCommitIT {
 
   private static final String LEASE = "ledger";
