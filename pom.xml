@@ -585,7 +585,7 @@
               <configuration>
                 <oldVersion>
                   <file>
-                    <path>${project.basedir}/src/test/api/2c2d73e.jar</path>
+                    <path>${project.basedir}/src/test/api/ae1b609.jar</path>
                   </file>
                 </oldVersion>
               </configuration>
