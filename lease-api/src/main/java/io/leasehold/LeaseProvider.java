@@ -57,8 +57,10 @@ public interface LeaseProvider extends AutoCloseable {
   /**
    * Registers an action that stops work before {@link #close()} releases the leases. Closing runs
    * all actions and then waits for their stages, for at most the longest TTL requested from this
-   * provider. If work is still running then, all leases are left to expire. Exceptions from an
-   * action or its stage are logged.
+   * provider. If work is still running then, all leases are left to expire.
+   *
+   * <p>An action that throws, or whose stage fails, is logged and counts as stopped, so the leases
+   * are released. If the work may still be running after a failure, leave the stage incomplete.
    *
    * @param stop starts stopping the work and must not block; its stage completes when the work has
    *     stopped
