@@ -242,6 +242,7 @@ public final class Partitions implements AutoCloseable {
     private int cap;
     private int priority;
     private Duration retryInterval = Duration.ofSeconds(5);
+    private boolean interruptOnCancel = true;
     private @Nullable ThreadFactory threads;
     private @Nullable Timer timer;
     private RandomGenerator random = new SecureRandom();
@@ -315,6 +316,26 @@ public final class Partitions implements AutoCloseable {
     }
 
     /**
+     * Sets whether cancellation interrupts a task's thread. The default is true. An interrupt can
+     * abandon a call that still takes effect, or break a client's {@code close()}, and so lose or
+     * repeat work. Pass false if the task uses a client such as Kafka's, MongoDB's or Lettuce, so
+     * that it can finish its current step when its partition moves or the worker stops.
+     *
+     * <p>The task must then end by itself, {@linkplain Singleton.Builder#interruptOnCancel as a
+     * singleton's must}: call {@link PartitionContext#checkAlive()} between steps, and give every
+     * call and wait a timeout well below the TTL. The partition moves only after the task has
+     * ended, unless its lease is lost.
+     *
+     * <p>The option has no effect on an {@link AsyncPartitionTask}, which is never interrupted.
+     *
+     * @since release 13
+     */
+    public Builder interruptOnCancel(boolean interrupt) {
+      this.interruptOnCancel = interrupt;
+      return this;
+    }
+
+    /**
      * Sets the factory for task threads. The default creates daemon threads with the context class
      * loader and inheritable thread-locals of the caller of {@link #build} or {@link #start}.
      */
@@ -366,12 +387,14 @@ public final class Partitions implements AutoCloseable {
     public Partitions build(PartitionTask task) {
       requireNonNull(task, "task");
       ThreadFactory factory = threads;
+      boolean interrupt = interruptOnCancel;
       ThreadContext captured = ThreadContext.capture();
       Set<Thread> running = ConcurrentHashMap.newKeySet();
       return build(
           running,
           (number, singleton) ->
               singleton
+                  .interruptOnCancel(interrupt)
                   .threadFactory(
                       factory != null
                           ? factory

@@ -174,7 +174,11 @@ public final class Singleton implements AutoCloseable {
     return new LiveStatistics(counts, status, job, this::isStarted, latestStart);
   }
 
-  /** Returns the local state without blocking. */
+  /**
+   * Returns the local state without blocking. The state can lag: after a pause of the process, it
+   * can still be {@link State#RUNNING} while another node leads. To test for leadership, use {@link
+   * #fencingToken()}, which checks the lease's deadline.
+   */
   public State state() {
     Start current = latest;
     State state = current == null ? State.CLOSED : current.stateMachine.state();
@@ -314,6 +318,7 @@ public final class Singleton implements AutoCloseable {
     private final LeaseSettings settings;
     private final JobOptions job;
     private Duration retryInterval = DEFAULT_RETRY_INTERVAL;
+    private boolean interruptOnCancel = true;
     private @Nullable ThreadFactory threads;
     private @Nullable SingletonListener listener;
     private @Nullable Timer timer;
@@ -455,6 +460,40 @@ public final class Singleton implements AutoCloseable {
     }
 
     /**
+     * Sets whether cancellation interrupts the task's thread. The default is true. An interrupt can
+     * abandon a call that still takes effect, or break a client's {@code close()}, and so lose or
+     * repeat work. Pass false if the task uses a client such as Kafka's, MongoDB's or Lettuce, so
+     * that it can finish its current step. See docs/other-stores.md.
+     *
+     * <p>With false, no stop, step-down, loss of the lease, {@link #timeout} or close of the
+     * provider interrupts the thread. Cancellation is otherwise the same: {@link
+     * SingletonContext#checkAlive()} turns false immediately, the {@link SingletonContext#onCancel}
+     * actions run, and the lease is released only after the task has ended. After a loss, the step
+     * can overlap with the successor, so it still needs a fence.
+     *
+     * <p>The task must then end by itself, or it is {@linkplain SingletonStatistics#stuck stuck}
+     * after a TTL. Call {@code checkAlive()} between steps, and give every call and wait a timeout
+     * well below the TTL. Replace a long sleep with a wait that {@code onCancel} ends:
+     *
+     * <pre>{@code
+     * CountDownLatch cancelled = new CountDownLatch(1);
+     * context.onCancel(cancelled::countDown);
+     * while (context.checkAlive()) {
+     *   sendBatch();
+     *   cancelled.await(1, TimeUnit.MINUTES);
+     * }
+     * }</pre>
+     *
+     * <p>The option has no effect on an {@link AsyncSingletonTask}, which is never interrupted.
+     *
+     * @since release 13
+     */
+    public Builder interruptOnCancel(boolean interrupt) {
+      this.interruptOnCancel = interrupt;
+      return this;
+    }
+
+    /**
      * Sets the factory for task threads. The default creates daemon threads with the context class
      * loader and inheritable thread-locals of the caller of {@link #build} or {@link #start}.
      */
@@ -516,7 +555,8 @@ public final class Singleton implements AutoCloseable {
           threads == null
               ? ThreadContext.capture().daemons("singleton-" + settings.name())
               : threads;
-      TaskThreads onThreads = new TaskThreads(requireNonNull(task, "task"), factory);
+      TaskThreads onThreads =
+          new TaskThreads(requireNonNull(task, "task"), factory, interruptOnCancel);
       return build(onThreads, onThreads::isOnTaskThread);
     }
 

@@ -6,16 +6,18 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadFactory;
 import org.jspecify.annotations.Nullable;
 
-/** Runs a task on a dedicated thread, and interrupts that thread on cancellation. */
+/** Runs a task on a dedicated thread, and optionally interrupts that thread on cancellation. */
 final class TaskThreads implements AsyncSingletonTask {
 
   private final SingletonTask task;
   private final ThreadFactory threads;
+  private final boolean interruptOnCancel;
   private volatile @Nullable Thread running;
 
-  TaskThreads(SingletonTask task, ThreadFactory threads) {
+  TaskThreads(SingletonTask task, ThreadFactory threads, boolean interruptOnCancel) {
     this.task = task;
     this.threads = threads;
+    this.interruptOnCancel = interruptOnCancel;
   }
 
   @Override
@@ -25,7 +27,9 @@ final class TaskThreads implements AsyncSingletonTask {
     if (thread == null) {
       throw new IllegalStateException("The thread factory returned null");
     }
-    context.onCancel(thread::interrupt);
+    if (interruptOnCancel) {
+      context.onCancel(thread::interrupt);
+    }
     // Start last: if this method throws, the lease is released, so the task must not be running.
     thread.start();
     return body.ended;

@@ -1,0 +1,113 @@
+package io.leasehold.partition;
+
+import static java.time.Duration.ofMinutes;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.leasehold.LeaseProvider;
+import io.leasehold.LeaseSettings;
+import io.leasehold.memory.InMemoryLeases;
+import io.leasehold.singleton.SingletonContext;
+import io.leasehold.singleton.Step;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The cancellation of a partition's task, with and without the interrupt. */
+final class InterruptOnMoveTest {
+
+  private final Group group = new Group();
+  @AutoClose private final Step step = new Step();
+
+  private Partitions.Builder builder() {
+    return Partitions.builder(group.cluster.node("a"), Group.settings("a"), 1).timer(group.time);
+  }
+
+  private Partitions start(Partitions worker) {
+    worker.start();
+    group.settle();
+    assertThat(step.awaitStart().checkAlive()).isTrue();
+    return worker;
+  }
+
+  private Partitions start(boolean interrupt) {
+    return start(builder().interruptOnCancel(interrupt).threadFactory(step).build(step::run));
+  }
+
+  private void assertCancelled(boolean interrupted) {
+    assertThat(step.awaitStart().checkAlive()).isFalse();
+    assertThat(step.cancellations()).isOne();
+    assertThat(step.wasInterrupted()).isEqualTo(interrupted);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void partitionMovesOnlyAfterTheStep(boolean interrupt) throws InterruptedException {
+    Partitions first = start(interrupt);
+    Partitions preferred = group.join("b", 1, builder -> builder.priority(1));
+    group.advance(5);
+    assertCancelled(interrupt);
+    assertThat(step.awaitStart().isHeld()).isTrue();
+    assertThat(first.statistics().stuck()).isEmpty();
+
+    group.advance(60);
+    assertThat(first.statistics().stuck()).containsExactly(0);
+    assertThat(preferred.owned()).isEmpty();
+
+    step.finish();
+    group.settle();
+    assertThat(preferred.owned()).containsExactly(0);
+    assertThat(first.statistics().taskFailures()).isZero();
+    assertCancelled(interrupt);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"orders/partitions/", "orders/workers/"})
+  void lossOfThePartitionOrTheRegistrationDoesNotInterrupt(String prefix) {
+    start(false);
+
+    group.revoke(group.leases(prefix).get(0));
+
+    assertCancelled(false);
+  }
+
+  @Test
+  void stopDoesNotInterruptEvenIfTheBuilderChangedBeforeTheStart() throws InterruptedException {
+    Partitions.Builder builder = builder().threadFactory(step).interruptOnCancel(false);
+    Partitions worker = builder.build(step::run);
+    builder.interruptOnCancel(true);
+
+    CompletionStage<Void> stopped = start(worker).stop();
+    group.settle();
+    assertCancelled(false);
+    assertThat(stopped).isNotDone();
+
+    step.finish();
+    group.settle();
+    assertThat(stopped).isCompleted();
+    assertThat(group.leases("orders/")).isEmpty();
+  }
+
+  @Test
+  void closeOfTheProviderWaitsForTheStep() throws InterruptedException {
+    try (LeaseProvider leases = InMemoryLeases.create()) {
+      Partitions.builder(leases, LeaseSettings.of("orders", "a", ofMinutes(1)), 1)
+          .interruptOnCancel(false)
+          .threadFactory(step)
+          .start(step::run);
+      SingletonContext context = step.awaitStart();
+
+      CompletableFuture<Void> closed = CompletableFuture.runAsync(leases::close);
+      await().until(() -> step.cancellations() == 1);
+      assertThat(context.isHeld()).isTrue();
+      assertThat(closed).isNotDone();
+
+      step.finish();
+      assertThat(closed).succeedsWithin(ofMinutes(1));
+      assertCancelled(false);
+    }
+  }
+}
