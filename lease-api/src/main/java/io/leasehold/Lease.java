@@ -74,6 +74,11 @@ public interface Lease {
    * {@code false}. A release never affects a later acquire, a later grant or another holder's
    * grant.
    *
+   * <p>Once {@link LeaseProvider#close()} has begun, a successful release says nothing about the
+   * store, because the close may already have ended the hold. If the store does not confirm the
+   * close, the lease stays held there until it expires, and {@link #onLost} can still report its
+   * loss after the release. To know that the lease is free, await the release before you close.
+   *
    * @return completes when the store has freed the lease, or if it was not held. Fails with {@link
    *     LeaseIndeterminateException} if the outcome is unknown, in which case the release is
    *     retried in the background for as long as the store may still have the grant

@@ -3,6 +3,7 @@ package io.leasehold.harness.check;
 import io.leasehold.harness.check.history.Handle;
 import io.leasehold.harness.check.history.HistoryEvent.Lost;
 import io.leasehold.harness.check.history.HistoryEvent.Sample;
+import io.leasehold.harness.check.history.HttpOwners;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -83,7 +84,10 @@ final class HandleIndex {
     return List.copyOf(samples);
   }
 
-  List<Hold> holds() {
+  /** Derives the holds, given when their process was asked to close, or {@link Call#NEVER}. */
+  List<Hold> holds(long processClosedAt) {
+    // An HTTP holder's requests do not pass through its own process' provider.
+    long closedAt = HttpOwners.includes(handle) ? Call.NEVER : processClosedAt;
     List<Sample> notAlive =
         samples.stream()
             .filter(sample -> !sample.alive())
@@ -91,11 +95,12 @@ final class HandleIndex {
             .toList();
     List<Call> releases = calls.stream().filter(Call::isRelease).toList();
     List<Hold> made = new ArrayList<>();
-    holds.forEach((token, parts) -> made.add(hold(token, parts, notAlive, releases)));
+    holds.forEach((token, parts) -> made.add(hold(token, parts, notAlive, releases, closedAt)));
     return made;
   }
 
-  private Hold hold(long token, HoldParts parts, List<Sample> notAlive, List<Call> releases) {
+  private Hold hold(
+      long token, HoldParts parts, List<Sample> notAlive, List<Call> releases, long closedAt) {
     Call acquire = parts.grants.isEmpty() ? null : parts.grants.get(0);
     return new Hold(
         token,
@@ -106,7 +111,8 @@ final class HandleIndex {
         parts.firstTrue,
         parts.lastTrue,
         acquire == null ? null : firstNotAliveAfter(notAlive, acquire.returnedAt()),
-        List.copyOf(parts.losses));
+        List.copyOf(parts.losses),
+        closedAt);
   }
 
   private static @Nullable Call firstInvokedAfter(List<Call> sorted, long instant) {

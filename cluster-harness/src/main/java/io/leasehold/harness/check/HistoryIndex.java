@@ -128,11 +128,14 @@ final class HistoryIndex {
     Map<Handle, List<Sample>> samples = new HashMap<>();
     Map<Handle, List<Call>> callsByHandle = new HashMap<>();
     Map<Handle, long[]> unknownAcquires = new HashMap<>();
+    Map<NodeRun, NodeHistory> nodes = nodes();
     byHandle.forEach(
         (handle, index) -> {
+          NodeHistory node =
+              nodes.getOrDefault(new NodeRun(handle.node(), handle.run()), NodeHistory.UNKNOWN);
           holdsByLease
               .computeIfAbsent(handle.lease(), name -> new ArrayList<>())
-              .addAll(index.holds());
+              .addAll(index.holds(node.closedAt()));
           samples.put(handle, index.samples());
           callsByHandle.put(handle, index.calls());
           unknownAcquires.put(handle, index.unknownAcquires());
@@ -172,7 +175,7 @@ final class HistoryIndex {
         unknownAcquires,
         List.copyOf(losses),
         List.copyOf(lives),
-        nodes(),
+        nodes,
         spans,
         watches,
         List.copyOf(guarded),

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param lastTrue the alive sample that began last; in a merged series, the last counts
  * @param firstFalse the first not-alive sample that began after the acquire returned
  * @param losses the loss notifications
+ * @param providerClosedAt when the holder's provider was asked to close, or {@link Call#NEVER}
  */
 record Hold(
     long token,
@@ -27,7 +28,8 @@ record Hold(
     @Nullable Sample firstTrue,
     @Nullable Sample lastTrue,
     @Nullable Sample firstFalse,
-    List<Lost> losses) {
+    List<Lost> losses,
+    long providerClosedAt) {
 
   /** The acquire's return time, or {@link Call#NEVER} if no call returned the token. */
   long grantedAt() {
@@ -51,11 +53,13 @@ record Hold(
 
   /**
    * Returns the release whose response proves that the grant has left the store, or null. Releasing
-   * a lost hold sends nothing (R14).
+   * a lost hold sends nothing (R14), and a response proves nothing once a close has begun (R65).
    */
   @Nullable Call confirmedRelease() {
     boolean held = losses.isEmpty() && firstFalseAt() > releaseInvokedAt();
-    return release != null && release.isOk() && held ? release : null;
+    boolean confirmed =
+        release != null && release.isOk() && release.returnedAt() < providerClosedAt;
+    return confirmed && held ? release : null;
   }
 
   /** The end of the first not-alive sample, or {@link Call#NEVER}. */

@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Three events prove a loss if they precede the release: a not-alive sample, a grant to another
  * holder, and a new token for the same holder. A process that died or closed within the time limit
- * is exempt, and time spent paused does not count.
+ * is exempt, and time spent paused does not count. A loss may follow a release that was submitted
+ * after a close had begun (R65).
  */
 final class LossNotifications implements Check {
 
@@ -150,6 +151,9 @@ final class LossNotifications implements Check {
 
   private static void checkAfterRelease(
       History history, Hold hold, Call release, Lost lost, Findings findings) {
+    if (hold.providerClosedAt() <= Math.min(release.handedAt(), lost.at())) {
+      return; // The close may have ended the hold first, and reports it if no quorum confirms.
+    }
     long latest =
         history
             .nodeOf(hold.handle())
