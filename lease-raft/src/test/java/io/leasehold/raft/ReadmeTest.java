@@ -19,9 +19,10 @@ final class ReadmeTest {
 
   /**
    * The pages whose examples are compiled elsewhere, with the libraries that they need: in
-   * lease-api, and in the example application.
+   * lease-api, and in the example applications. Of other-stores.md, they have only the Kafka code.
    */
-  private static final Set<String> ELSEWHERE = Set.of("backends.md", "quickstart.md");
+  private static final Set<String> ELSEWHERE =
+      Set.of("backends.md", "other-stores.md", "quickstart.md");
 
   private static final String CONTEXT =
       """

@@ -26,6 +26,11 @@ public final class Manual {
     return block(page, "properties", text);
   }
 
+  /** Returns the first Java block of a page that contains a text. */
+  public static String java(String page, String text) throws IOException {
+    return block(page, "java", text);
+  }
+
   private static String block(String page, String language, String text) throws IOException {
     List<String> blocks =
         Pattern.compile("(?s)```" + language + "\n(.*?)```")
