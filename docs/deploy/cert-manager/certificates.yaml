@@ -6,7 +6,6 @@ metadata:
   name: leasehold-0
 spec:
   secretName: leasehold-0-tls
-  commonName: leasehold-0
   uris: ["leasehold:shop/leasehold-0"]
   usages: [digital signature, server auth, client auth]
   issuerRef: {kind: ClusterIssuer, name: company-ca}
@@ -17,7 +16,6 @@ metadata:
   name: leasehold-1
 spec:
   secretName: leasehold-1-tls
-  commonName: leasehold-1
   uris: ["leasehold:shop/leasehold-1"]
   usages: [digital signature, server auth, client auth]
   issuerRef: {kind: ClusterIssuer, name: company-ca}
@@ -28,7 +26,6 @@ metadata:
   name: leasehold-2
 spec:
   secretName: leasehold-2-tls
-  commonName: leasehold-2
   uris: ["leasehold:shop/leasehold-2"]
   usages: [digital signature, server auth, client auth]
   issuerRef: {kind: ClusterIssuer, name: company-ca}
@@ -39,7 +36,6 @@ metadata:
   name: leasehold-worker
 spec:
   secretName: leasehold-worker-tls
-  commonName: worker
   uris: ["leasehold-client:shop/worker"]
   usages: [digital signature, client auth]
   issuerRef: {kind: ClusterIssuer, name: company-ca}

@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -190,6 +191,9 @@ final class ManifestsTest {
             .toList();
     assertThat(certificates).as("Certificates for %s", uri).hasSize(1);
     assertThat(certificates.get(0).<List<String>>get("spec", "usages")).containsAll(usages);
+    assertThat(certificates.get(0).<Map<String, Object>>get("spec"))
+        .as("a CA that restricts names may reject a common name")
+        .doesNotContainKey("commonName");
 
     String secret = certificates.get(0).get("spec", "secretName");
     List<VolumeProjection> sources = volume.getProjected().getSources();
