@@ -31,9 +31,16 @@ import java.util.stream.Stream;
  * every millisecond, and can be interrupted while it polls. Processes of different releases can
  * share a file.
  *
+ * <p>A blocked or slow writer can also block its process's writes to a few other fenced files,
+ * because all paths share 64 in-process locks.
+ *
+ * <p>Each write replaces the file with a new one, which has the default permissions and belongs to
+ * the writer's user. To restrict access, protect the directory.
+ *
  * <p>Thread-safe, even with several instances for one path. Writers within a process are serialized
  * before they open the lock file, because closing any of its channels releases the operating
- * system's lock. Links to the directory are followed; links to the file are not.
+ * system's lock. For the same reason, never open or copy {@code NAME.lock} in a process that writes
+ * the file. Links to the directory are followed; links to the file are not.
  *
  * <p>A file is recognized as foreign if it is shorter than eight bytes, starts with text, or starts
  * with a byte above 127. In any other file, the first eight bytes count as a token: a read omits
@@ -47,7 +54,7 @@ import java.util.stream.Stream;
  *       character. Neither does a read if the eight bytes are not UTF-8, or if {@code NAME.lock}
  *       exists, as after a failed write by an earlier release.
  *   <li>If your own token of 2^56 or more looks like UTF-8 text, a read needs {@code NAME.lock},
- *       which every successful write leaves. Copy both files.
+ *       which every successful write leaves. Copy both files, from another process.
  *   <li>If such a token looks like text in any encoding, a stale token below 2^56 is rejected with
  *       an {@link IOException} instead of a {@link StaleTokenException}.
  * </ul>

@@ -166,9 +166,10 @@ public final class FencingTable {
    * last commit. A rollback also undoes the admission, so discard what that transaction read.
    * Entities and cached values that were loaded before the admission can be stale.
    *
-   * <p>Leave a driver's replay off, such as MariaDB's {@code transactionReplay}, or call this again
-   * as the very last statement before the commit, after any flush. A replay repeats the statements
-   * of a lost session without their checks, so a former holder could overwrite its successor.
+   * <p>Leave a driver's replay off, such as MariaDB's {@code transactionReplay}, which is off by
+   * default. A replay repeats the statements of a lost session without their checks, so a former
+   * holder could overwrite its successor. A second admission before the commit is no substitute,
+   * because a framework can still write after it.
    *
    * @param lease the name of the lease that issued the token
    * @throws StaleTokenException if a greater token is stored; roll the transaction back

@@ -19,8 +19,13 @@
  * }</pre>
  *
  * <p>If an update matches no row, the token is stale. The driver must count matched rows, so leave
- * {@code useAffectedRows} off on MariaDB and MySQL. Object stores with conditional writes support
- * the same pattern.
+ * {@code useAffectedRows} off on MariaDB and MySQL.
+ *
+ * <p>An object store such as S3 cannot compare tokens. Read the object, and stop if its token is
+ * greater than yours. Otherwise rewrite it with your token in its body, on the condition that its
+ * ETag is unchanged, and send the latest ETag with each later write. A token in the metadata fences
+ * nothing, because it does not change the ETag. See docs/other-stores.md, which also covers Kafka,
+ * MongoDB and Redis.
  *
  * <p>A token belongs to one lease, so a resource guarded by several leases needs a gate for each.
  */

@@ -44,9 +44,10 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * committed, or throw with everything committed. A JPA provider other than Hibernate is flushed
  * before the last admission and again by its commit, so an entity's callback can run twice.
  *
- * <p>Leave {@code transactionReplay} off in MariaDB's driver if such statements follow the last
- * admission, or if the work {@linkplain FencingTable#admit admits} a second lease: only the call's
- * own lease is admitted again.
+ * <p>Leave {@code transactionReplay} off in MariaDB's driver, as it is by default, or a former
+ * holder can commit. The last admission does not detect a replay during a later statement, such as
+ * those above or the writes of a child session on Hibernate 6.6. Nor does it cover a second lease
+ * that the work {@linkplain FencingTable#admit admits}.
  *
  * <p>Requires spring-jdbc 6.2 or later, but neither JPA nor Spring Integration. JTA is not
  * supported. Thread-safe.
