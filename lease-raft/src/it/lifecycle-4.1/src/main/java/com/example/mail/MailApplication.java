@@ -7,7 +7,6 @@ import io.leasehold.singleton.Singleton;
 import io.leasehold.singleton.SingletonContext;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
 import net.javacrumbs.shedlock.spring.annotation.EnableSchedulerLock;
 import net.javacrumbs.shedlock.spring.annotation.SchedulerLock;
 import org.springframework.boot.SpringApplication;
@@ -62,6 +61,7 @@ public class MailApplication {
   @Bean
   Singleton digest(LeaseProvider leases, StringRedisTemplate redis) {
     return Singleton.builder(leases, LeaseSettings.of("digest", "mail", TTL))
+        .interruptOnCancel(false) // Lettuce fails on an interrupted thread.
         .build(work -> consume("digest", work, redis));
   }
 
@@ -69,6 +69,7 @@ public class MailApplication {
   @Bean
   Partitions outbox(LeaseProvider leases, StringRedisTemplate redis) {
     return Partitions.builder(leases, LeaseSettings.of("outbox", "mail", TTL), 6)
+        .interruptOnCancel(false)
         .start(work -> consume("outbox-" + work.partition(), work, redis));
   }
 
@@ -77,9 +78,10 @@ public class MailApplication {
     Checkpoint checkpoint = new Checkpoint(redis, name, work.fencingToken());
     System.out.println("Running " + name + " from " + checkpoint.load());
     try {
-      new CountDownLatch(1).await(); // Process messages here.
+      while (work.checkAlive()) {
+        Thread.sleep(100); // Process messages here.
+      }
     } finally {
-      Thread.interrupted(); // Lettuce fails on an interrupted thread.
       checkpoint.save("checkpoint-" + work.fencingToken());
     }
   }
