@@ -73,6 +73,10 @@ final class ExpiryProposer {
   @GuardedBy("lock")
   private boolean inFlight;
 
+  /**
+   * The pending scan. {@link #schedule} relies on it, so it must be cancelled whenever {@link
+   * #look} would ignore it: in a new epoch, and while a batch is in flight.
+   */
   @GuardedBy("lock")
   private Timer.@Nullable Cancellable wake;
 
@@ -115,9 +119,13 @@ final class ExpiryProposer {
     awaited.rebuild(leases);
   }
 
-  /** Starts proposing. Called on the apply thread, between two entries. */
+  /**
+   * Starts proposing. Called on the apply thread, between two entries. Ratis may call it after the
+   * same term's {@link #follow}, and so twice in a row.
+   */
   void lead(ExpiryView view) {
     synchronized (lock) {
+      cancelWake();
       index.clear();
       for (Session session : view.sessions()) {
         index.put(session);
@@ -238,10 +246,19 @@ final class ExpiryProposer {
     try {
       due = table.look(view -> due(view, suspects, now, limit));
     } catch (TableException e) {
-      LOG.debug("Skipping an expiry scan: the table is closed or being replaced", e);
-      due = List.of();
+      LOG.debug("Skipping an expiry scan: the table is unavailable", e);
+      retryScan(ofEpoch);
+      return;
     }
     proposeDue(due, now, ofEpoch);
+  }
+
+  private void retryScan(long ofEpoch) {
+    synchronized (lock) {
+      if (epoch == ofEpoch && !inFlight) {
+        wakeAt(Long.MIN_VALUE, PAUSE);
+      }
+    }
   }
 
   private List<Command> due(
@@ -294,15 +311,17 @@ final class ExpiryProposer {
         scheduleSoon();
         return;
       }
+      cancelWake(); // An entry that was applied during the scan may have scheduled another.
       inFlight = true;
     }
     send(due, now, ofEpoch);
   }
 
   private void send(List<Command> due, long startNanos, long ofEpoch) {
+    // A proposal that throws must end the flight too.
     var unused =
-        propose
-            .apply(Batch.ofStore(due))
+        CompletableFuture.completedFuture(Batch.ofStore(due))
+            .thenCompose(propose)
             .whenComplete((reply, failure) -> proposed(failure, due.size(), startNanos, ofEpoch));
   }
 
