@@ -105,7 +105,7 @@ public enum StoreLock {
     };
   }
 
-  private static Object field(Object root, String... path) {
+  static Object field(Object root, String... path) {
     Object value = root;
     for (String name : path) {
       Field field =

@@ -9,7 +9,7 @@ import java.nio.file.Path;
  * Detects descriptor exhaustion by opening files. Java has no exception type for it, the message is
  * translated, and the JDK's descriptor count itself needs a free descriptor.
  */
-final class FileDescriptors {
+public final class FileDescriptors {
 
   /**
    * The minimum number of free descriptors. It exceeds the number that a failed operation typically
@@ -27,7 +27,7 @@ final class FileDescriptors {
   private FileDescriptors() {}
 
   /** Whether fewer than {@link #FREE_MIN} file descriptors are free. Always false on Windows. */
-  static boolean areExhausted() {
+  public static boolean areExhausted() {
     return Files.isReadable(NULL_DEVICE) && !canOpen(FREE_MIN);
   }
 

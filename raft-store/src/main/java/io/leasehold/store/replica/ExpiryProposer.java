@@ -91,6 +91,10 @@ final class ExpiryProposer {
   @GuardedBy("lock")
   private long recordedNanos;
 
+  /** The lease time of the last committed batch of expiries, or of the term's start. */
+  @GuardedBy("lock")
+  private long progressNanos;
+
   /**
    * @param propose submits a batch to the local server
    * @param timer runs the scans
@@ -137,6 +141,7 @@ final class ExpiryProposer {
       batchSize.reset();
       termStartNanos = view.state().leaseTimeNanos();
       recordedNanos = termStartNanos;
+      progressNanos = termStartNanos;
       inFlight = false;
       schedule();
     }
@@ -193,6 +198,19 @@ final class ExpiryProposer {
     send(List.of(), now.getAsLong(), ofEpoch);
   }
 
+  /**
+   * Returns the lease time since which an expiry has been due without any being applied; empty if
+   * none is due. Needs neither the table nor the scans' timer.
+   */
+  OptionalLong overdueSinceNanos(long nowNanos) {
+    synchronized (lock) {
+      OptionalLong next = index.nextDueNanos();
+      return next.isPresent() && next.getAsLong() <= nowNanos
+          ? OptionalLong.of(Math.max(next.getAsLong(), progressNanos))
+          : OptionalLong.empty();
+    }
+  }
+
   /** Schedules a scan no later than the next possible expiry. */
   @GuardedBy("lock")
   private void schedule() {
@@ -246,6 +264,7 @@ final class ExpiryProposer {
     try {
       due = table.look(view -> due(view, suspects, now, limit));
     } catch (TableException e) {
+      // ExpiryTable stops the member unless the cause is temporary or reported elsewhere.
       LOG.debug("Skipping an expiry scan: the table is unavailable", e);
       retryScan(ofEpoch);
       return;
@@ -331,6 +350,9 @@ final class ExpiryProposer {
         return;
       }
       inFlight = false;
+      if (failure == null && commands > 0) {
+        progressNanos = recordedNanos;
+      }
       if (failure != null) {
         LOG.debug("an expiry was not committed and is proposed again", failure);
         wakeAt(Long.MIN_VALUE, PAUSE);

@@ -14,8 +14,6 @@ import io.leasehold.store.admission.Accounts;
 import io.leasehold.store.admission.Overload;
 import io.leasehold.store.codec.BatchCodec;
 import io.leasehold.store.codec.proto.AdminProtos.ClusterReport;
-import io.leasehold.store.core.Command;
-import io.leasehold.store.core.ExpiryView;
 import io.leasehold.store.core.LeaseMachine;
 import io.leasehold.store.core.Limits;
 import io.leasehold.store.directory.DataDirectory;
@@ -51,7 +49,6 @@ import io.leasehold.store.ratis.LocalServer;
 import io.leasehold.store.ratis.ProposalThread;
 import io.leasehold.store.ratis.Proposer;
 import io.leasehold.store.ratis.RatisSettings;
-import io.leasehold.store.rocks.TableReader;
 import io.leasehold.store.tls.AddressBook;
 import io.leasehold.store.tls.MemberTls;
 import io.leasehold.store.workaround.ElectionTrigger;
@@ -279,8 +276,14 @@ final class ReplicaParts {
             stateMachine.fatalErrors()::fail,
             timer);
     ExpiryLog expiryLog = new ExpiryLog(config.nodeId());
+    ExpiryTable expiryTable =
+        new ExpiryTable(
+            stateMachine::table,
+            e -> stateMachine.fatalErrors().fail("this member cannot read its table", e));
     ExpiryProposer expiry =
-        new ExpiryProposer(stateMachine.clock(), this::look, proposer::proposeHere, expiryScans);
+        new ExpiryProposer(stateMachine.clock(), expiryTable, proposer::proposeHere, expiryScans);
+    StalledExpiryWarning stalledExpiry =
+        new StalledExpiryWarning(config.nodeId(), stateMachine.clock(), expiry, this::canCommit);
     // A leader with a corrupt log cannot catch followers up, so it must stop.
     this.appenders =
         new LogAppenders(
@@ -338,6 +341,7 @@ final class ReplicaParts {
             diskChecks.stalls(),
             diskChecks.missingFiles(),
             blocked,
+            stalledExpiry,
             leaderChecks.slowLeader,
             diskChecks.syncTimes(),
             tls,
@@ -383,7 +387,8 @@ final class ReplicaParts {
                 () -> tls.ifPresent(MemberTls::tick),
                 LoopbackWarning.of(config, ticker)::tick,
                 proposals::tick,
-                expiry::tick),
+                expiry::tick,
+                stalledExpiry::tick),
             List.of(
                 blocked.unlessBlocked(watchdog::tick),
                 blocked.unlessBlocked(
@@ -433,6 +438,11 @@ final class ReplicaParts {
 
   private ReplicaCondition condition() {
     return report.condition();
+  }
+
+  /** Whether a majority is healthy, and this member is not overloaded. */
+  private boolean canCommit() {
+    return report.failureTolerance() >= 0 && !accounts.overload().isActive();
   }
 
   private boolean leasesInUse() {
@@ -498,12 +508,6 @@ final class ReplicaParts {
         ratisMeters,
         server,
         ratisGlobals);
-  }
-
-  private List<Command> look(Function<ExpiryView, List<Command>> question) {
-    try (TableReader view = stateMachine.reader()) {
-      return question.apply(view);
-    }
   }
 
   /** Builds the Raft server, which the caller must start and close. */

@@ -48,6 +48,7 @@ record ReplicaReport(
     DiskStallDetector diskStalls,
     MissingFilesWarning missingFiles,
     BlockedServerWarning blocked,
+    StalledExpiryWarning stalledExpiry,
     SlowLeaderDetector slowLeader,
     SyncTimes syncTimes,
     Optional<MemberTls> tls,
@@ -125,6 +126,7 @@ record ReplicaReport(
         .or(snapshots::warning)
         .or(diskStalls::warning)
         .or(blocked::warning)
+        .or(stalledExpiry::warning)
         .or(snapshots::lastFailure)
         .or(diskMeasure::warning)
         .or(() -> tls.flatMap(MemberTls::warning))

@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
  * Reads see all applied entries.
  *
  * <p>Confined to the apply thread, except for {@link #appliedIndex}, {@link #appliedTerm}, {@link
- * #checkpoint}, {@link #reader}, {@link #damage}, {@link #recordDamage} and {@link #close}, which
- * are thread-safe. Every method may throw {@link TableException}.
+ * #checkpoint}, {@link #reader}, {@link #isOpen}, {@link #damage}, {@link #recordDamage} and {@link
+ * #close}, which are thread-safe. Every method may throw {@link TableException}.
  */
 public final class RocksLeaseTable implements LeaseView, AutoCloseable {
 
@@ -305,6 +305,11 @@ public final class RocksLeaseTable implements LeaseView, AutoCloseable {
    */
   public Optional<TableException> damage() {
     return database.damage();
+  }
+
+  /** Returns false once the table has been closed, as it also is before a snapshot replaces it. */
+  public boolean isOpen() {
+    return database.isOpen();
   }
 
   /** Records corruption found in a new {@link #checkpoint}, which has the table's files. */
