@@ -57,6 +57,8 @@ public final class HandshakeAdmission {
       if (scheduled < queue.size()) {
         var unused = threads.begin(this::runNext);
         scheduled++;
+      } else {
+        threads.startMissing(); // the scheduled calls may date from a lack of threads
       }
     }
     rejected.ifPresent(each -> each.reject().run());

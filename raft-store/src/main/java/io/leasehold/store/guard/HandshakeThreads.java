@@ -66,13 +66,22 @@ public final class HandshakeThreads {
 
   private synchronized void submit(Queue<Runnable> queue, Runnable step) {
     queue.add(step);
+    startMissing();
+  }
+
+  /** Finds a thread for each queued step. Steps that get none wait for the next call. */
+  synchronized void startMissing() {
     try {
       while (scheduled < first.size() + later.size()) {
         pool.execute(() -> next().ifPresent(Runnable::run));
         scheduled++;
       }
+      // A pool keeps its tasks, but starts nothing, if it could not replace its last thread.
+      if (pool instanceof ThreadPoolExecutor threads && !threads.getQueue().isEmpty()) {
+        threads.prestartCoreThread();
+      }
     } catch (OutOfMemoryError e) {
-      if (!Threads.isShortage(e)) { // The next step schedules this one too.
+      if (!Threads.isShortage(e)) {
         throw e;
       }
     }
