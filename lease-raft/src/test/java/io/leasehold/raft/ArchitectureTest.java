@@ -33,6 +33,7 @@ final class ArchitectureTest {
         classes, "runtime.BootTimeTicker", "runtime.CallbackExecutor");
     RestrictedTechnique.OUT_OF_MEMORY_HANDLER.isUsedOnlyBy(
         classes,
+        "network.GrpcNetwork",
         "network.TlsRefresh",
         "runtime.CallbackExecutor",
         "runtime.ClientRuntime",

@@ -8,16 +8,16 @@ import java.nio.file.Path;
 import java.util.UUID;
 
 /** A control group that limits the threads of a child JVM, as a container does. */
-final class ThreadLimit implements AutoCloseable {
+public final class ThreadLimit implements AutoCloseable {
 
   private final Path group;
 
-  ThreadLimit(String group) {
+  public ThreadLimit(String group) {
     this.group = Path.of(group);
   }
 
   /** Creates an empty group, or skips the test. */
-  static ThreadLimit create() throws IOException {
+  public static ThreadLimit create() throws IOException {
     Path version1 = Path.of("/sys/fs/cgroup/pids");
     Path root = Files.isDirectory(version1) ? version1 : version1.getParent();
     assumeThat(Files.isWritable(root)).as("only root can create a control group").isTrue();
@@ -30,19 +30,19 @@ final class ThreadLimit implements AutoCloseable {
     return new ThreadLimit(group.toString());
   }
 
-  String group() {
+  public String group() {
     return group.toString();
   }
 
   /** Moves this JVM into the group, and allows it this many threads more than it has. */
-  void impose(int spare) throws IOException {
+  public void impose(int spare) throws IOException {
     Files.writeString(group.resolve("cgroup.procs"), "" + ProcessHandle.current().pid());
     int current = Integer.parseInt(Files.readString(group.resolve("pids.current")).strip());
     // Without any to spare, a thread that ends is not replaced either.
     Files.writeString(group.resolve("pids.max"), "" + (spare == 0 ? 0 : current + spare));
   }
 
-  void lift() throws IOException {
+  public void lift() throws IOException {
     Files.writeString(group.resolve("pids.max"), "max");
   }
 

@@ -4,6 +4,7 @@ import io.leasehold.Subscription;
 import io.leasehold.concurrent.Threads;
 import io.leasehold.raft.internal.remote.Address;
 import io.leasehold.raft.internal.remote.Network;
+import io.leasehold.raft.internal.remote.StreamFailure;
 import io.leasehold.store.TlsFiles;
 import io.leasehold.store.clients.ClientProtocol;
 import io.leasehold.store.codec.UnsafeAccess;
@@ -120,9 +121,23 @@ public final class GrpcNetwork implements Network {
       // This does not block, but would take the CPU time of the caller, which renews leases.
       connection.cancelOnClose(HANDSHAKES.begin(start));
     } else {
-      BLOCKING.execute(start);
+      startOnBlockingThread(start, listener);
     }
     return connection;
+  }
+
+  private static void startOnBlockingThread(Runnable start, Listener listener) {
+    try {
+      BLOCKING.execute(start);
+    } catch (OutOfMemoryError e) {
+      if (!Threads.isShortage(e)) {
+        throw e;
+      }
+      // The caller is the strand, where an error would stop the client permanently.
+      listener.onClosed(
+          StreamFailure.other(
+              "this client cannot start a thread to connect; check its process' thread limit, such as a container's pids.max"));
+    }
   }
 
   private void connect(Address address, List<Request> first, GrpcConnection connection)
