@@ -174,6 +174,8 @@ final class AcquireOperation implements QueuedAcquire.Outcome {
           held,
           LeaseLost.Reason.EXPIRED,
           "The store no longer had this grant when asked to confirm it");
+      // The store may still have the grant, and the next request, which would end it, can fail.
+      client.releaser().releaseInBackground(holder.name(), held.token());
       sendRequest();
     }
   }
