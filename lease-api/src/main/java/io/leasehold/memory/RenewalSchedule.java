@@ -21,6 +21,11 @@ final class RenewalSchedule {
   /** When the last acknowledged request was first sent. */
   private volatile long acknowledgedNanos;
 
+  /** Ahead of {@link #acknowledgedNanos} only during a check of all leases. */
+  private long latestSentNanos;
+
+  private boolean checking;
+
   /** A lower bound on the validity of all grants and queued acquires. */
   private long shortestValidityNanos = NEVER_NANOS;
 
@@ -32,6 +37,7 @@ final class RenewalSchedule {
   RenewalSchedule(LeaseClient client, long nowNanos) {
     this.client = client;
     this.acknowledgedNanos = nowNanos;
+    this.latestSentNanos = nowNanos;
   }
 
   /** Returns whether the deadline for the given validity has passed. Thread-safe. */
@@ -46,8 +52,11 @@ final class RenewalSchedule {
 
   /** Records a response. Every acknowledged request renews the session. */
   void acknowledge(long sentNanos) {
-    if (sentNanos - acknowledgedNanos > 0) {
-      acknowledgedNanos = sentNanos;
+    if (sentNanos - latestSentNanos > 0) {
+      latestSentNanos = sentNanos;
+    }
+    if (!checking) {
+      acknowledgedNanos = latestSentNanos;
     }
   }
 
@@ -59,9 +68,23 @@ final class RenewalSchedule {
 
   /** Ends the grants and queued acquires whose local deadline has passed. */
   void checkDeadlines() {
-    if (isPastDeadline(shortestValidityNanos)) {
-      client.states().inUse().forEach(LeaseState::checkDeadline);
+    if (!checking && isPastDeadline(shortestValidityNanos)) {
+      checkAll();
     }
+  }
+
+  /**
+   * Each loss sends a request. That request must not start another check, which would recurse once
+   * per lease, and its acknowledgement must not revive the overdue leases that follow.
+   */
+  private void checkAll() {
+    checking = true;
+    try {
+      client.states().inUse().forEach(LeaseState::checkDeadline);
+    } finally {
+      checking = false;
+    }
+    acknowledgedNanos = latestSentNanos;
   }
 
   private void count(LeaseSettings settings) {
@@ -90,7 +113,7 @@ final class RenewalSchedule {
     timer = null;
     // Check every lease: another thread may have seen a grant's deadline pass just as an
     // acknowledgement extended it.
-    client.states().inUse().forEach(LeaseState::checkDeadline);
+    checkAll();
     shortestValidityNanos = NEVER_NANOS;
     shortestIntervalNanos = NEVER_NANOS;
     for (LeaseState state : client.states().inUse()) {
