@@ -337,7 +337,9 @@ final class LeaseState extends Lockable implements AcquireOperation.Owner {
 
   @Override
   public void losePastDeadline(Grant grant) {
-    lose(grant, LeaseLost.Reason.UNREACHABLE, LossNotifier.PAST_DEADLINE, true);
+    String message =
+        LossNotifier.pastDeadline(grant.validityNanos(), client.session().renewalIntervalNanos());
+    lose(grant, LeaseLost.Reason.UNREACHABLE, message, true);
   }
 
   @Override

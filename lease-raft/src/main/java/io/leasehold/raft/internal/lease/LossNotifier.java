@@ -6,6 +6,7 @@ import io.leasehold.raft.internal.runtime.ClientRuntime;
 import io.leasehold.raft.internal.runtime.FallbackExecutor;
 import io.leasehold.raft.internal.session.ClientSettings;
 import io.leasehold.store.logging.QueuedLogger;
+import io.leasehold.time.DurationText;
 import io.leasehold.time.Timer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -40,6 +41,19 @@ final class LossNotifier {
   LossNotifier(ClientRuntime runtime, ClientSettings config) {
     this.runtime = runtime;
     this.config = config;
+  }
+
+  /** Explains a missed deadline, which no store can prevent if it precedes the next renewal. */
+  static String pastDeadline(long validityNanos, long intervalNanos) {
+    if (intervalNanos < validityNanos) {
+      return PAST_DEADLINE;
+    }
+    return "The local deadline passed, and the margin leaves no time for a renewal: the lease is valid for %s, but renewed only every %s; lower the margin, or shorten the lease's renewalInterval"
+        .formatted(inWholeMillis(validityNanos), inWholeMillis(intervalNanos));
+  }
+
+  private static String inWholeMillis(long nanos) {
+    return DurationText.of(Duration.ofMillis(Math.round(nanos / 1e6)));
   }
 
   Subscription register(Grant.Holder lease, Consumer<LeaseLost> handler) {

@@ -139,6 +139,11 @@ public final class SessionClient implements BatchSender.Owner, Reconciliation.Se
     return schedule;
   }
 
+  /** Returns the time between two batches while there are no commands to send. */
+  public long renewalIntervalNanos() {
+    return Math.min(schedule.intervalNanos(), transport.idleNanosMax());
+  }
+
   /** See {@link Transport#notReadyReason}. */
   public Optional<String> notReadyReason() {
     return transport.notReadyReason();
@@ -371,8 +376,7 @@ public final class SessionClient implements BatchSender.Owner, Reconciliation.Se
             ? outbox.next(settings.batchSize())
             : finalBatches.apply(settings.batchSize());
     meters.unsent(outbox.size());
-    long intervalNanos = Math.min(schedule.intervalNanos(), transport.idleNanosMax());
-    long untilRenewalNanos = intervalNanos - (runtime.nowNanos() - lastSentNanos);
+    long untilRenewalNanos = renewalIntervalNanos() - (runtime.nowNanos() - lastSentNanos);
     if (calls.isEmpty() && untilRenewalNanos > 0 && !lastRejected) {
       scheduleWakeUp(untilRenewalNanos, this::sendNextBatch);
       return;
