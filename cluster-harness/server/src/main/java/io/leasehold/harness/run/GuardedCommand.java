@@ -325,7 +325,7 @@ public final class GuardedCommand {
   }
 
   /** Runs the command. {@code afterLoss} ends the message that reports a lost lease. */
-  private int runHolding(
+  int runHolding(
       Claim claim,
       Grant grant,
       String afterLoss,
@@ -336,8 +336,7 @@ public final class GuardedCommand {
     Subscription unused = lease.onLost(loss::complete);
     OptionalLong token = lease.fencingToken();
     if (token.isEmpty()) {
-      report(claim, "was lost before the command started; try again, or raise --ttl");
-      return NOT_ACQUIRED;
+      return reportLossBeforeStart(claim);
     }
     ProcessBuilder builder =
         new ProcessBuilder(command).inheritIO().redirectOutput(wrapper.stdout());
@@ -360,6 +359,8 @@ public final class GuardedCommand {
               .join();
       report(claim, "was lost, so the command was stopped: " + reason + afterLoss);
       return LOST;
+    } catch (ProcessTree.TooLateException e) {
+      return reportLossBeforeStart(claim);
     } catch (IOException e) {
       messages.accept("cannot start " + Quoted.text(command.get(0)) + ": " + causeOf(e));
       return ENOENT.matcher(causeOf(e)).find() ? NOT_FOUND : NOT_EXECUTABLE;
@@ -368,6 +369,11 @@ public final class GuardedCommand {
       lease.expireOnClose();
       throw e;
     }
+  }
+
+  private int reportLossBeforeStart(Claim claim) {
+    report(claim, "was lost before the command started; try again, or raise --ttl");
+    return NOT_ACQUIRED;
   }
 
   private Supervisor.State supervise(

@@ -36,6 +36,15 @@ final class ProcessTree implements Job, AutoCloseable {
   private boolean exited;
   private boolean terminated;
 
+  /** The command was not started. */
+  static final class TooLateException extends Exception {
+    private static final long serialVersionUID = 1L;
+
+    TooLateException() {
+      super("the lease ended before the command started");
+    }
+  }
+
   private ProcessTree(Process root, String marker, Watchdog watchdog) {
     this.root = root;
     this.marker = marker;
@@ -47,13 +56,14 @@ final class ProcessTree implements Job, AutoCloseable {
   /**
    * @param prefix a command that executes the arguments appended to it
    * @param timeLeft the time until the watchdog kills the processes; polled on another thread
+   * @throws TooLateException if no time is left once the helper processes have started
    */
   static ProcessTree start(
       ProcessBuilder command,
       List<String> prefix,
       Supplier<Duration> timeLeft,
       Consumer<String> warnings)
-      throws IOException {
+      throws IOException, TooLateException {
     String marker = Long.toString(UUID.randomUUID().getLeastSignificantBits() >>> 1);
     // The marker is part of the variable's name, so that a nested run keeps the outer run's marker.
     command.environment().put("_LEASEHOLD_RUN_" + marker, "1");
@@ -69,6 +79,12 @@ final class ProcessTree implements Job, AutoCloseable {
           Stream.of(prefix, Tools.UNBLOCK_QUIT, marking, command.command())
               .flatMap(List::stream)
               .toList());
+    }
+    // Keep this check last: the steps above start processes, and a pause among them can outlast the
+    // lease. A watchdog that has already fired would not guard the command either.
+    if (watchdog.hasFired() || timeLeft.get().isZero()) {
+      watchdog.close();
+      throw new TooLateException();
     }
     try {
       return new ProcessTree(command.start(), marker, watchdog);
