@@ -86,6 +86,11 @@ public final class Exchange {
     return RequestFields.of(body, Set.of(known));
   }
 
+  /** Returns a field of the body, for a route that accepts any body. */
+  Optional<String> strayField(String name) {
+    return RequestFields.findInAnyBody(body, name);
+  }
+
   /** Returns the query parameters, and rejects any that is not listed. */
   public Map<String, String> query(String... known) {
     Set<String> names = new TreeSet<>(Set.of(known));

@@ -189,6 +189,11 @@ final class LeaseRoutes {
   }
 
   private void releaseForOwner(Exchange exchange, String name, String owner) {
+    if (!exchange.caller().mayUse(name)) {
+      // The caller cannot have such a grant, and must not learn whether another identity has one.
+      exchange.answer(new ReleaseAnswer(false));
+      return;
+    }
     admission.cancelAcquires(new Owner(exchange.caller().identity(), name, owner));
     Handle handle = handles.find(name, owner, exchange.caller());
     if (handle == null) {
@@ -245,6 +250,12 @@ final class LeaseRoutes {
     String reason = checkedReason(query.getOrDefault("reason", "revoked by an operator"));
     boolean unsafe = checkedFlag("unsafe", query.getOrDefault("unsafe", "false"));
     String token = query.get("token");
+    // Ignoring such a token would revoke whoever holds the lease now.
+    if (exchange.strayField("token").filter(inBody -> !inBody.equals(token)).isPresent()) {
+      throw Refusal.invalid(
+          "token",
+          "a revocation does not read token from the body; send it as the query parameter ?token=N instead");
+    }
     if (token != null) {
       revoke(exchange, name, checkedToken(token), reason, unsafe);
       return;

@@ -7,8 +7,10 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Iterator;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 
 /**
  * The fields of a JSON request body. Unknown fields are rejected: a misspelled {@code wait} would
@@ -46,6 +48,25 @@ public final class RequestFields {
       }
     }
     return fields;
+  }
+
+  /**
+   * Returns a field's value as text, if it is not null. Besides a JSON object, recognizes a form
+   * and malformed JSON, such as what a shell leaves after removing the quotes.
+   */
+  static Optional<String> findInAnyBody(byte[] body, String field) {
+    try {
+      return Optional.ofNullable(Wire.tree(body).get(field))
+          .filter(value -> !value.isNull())
+          .map(JsonNode::asText);
+    } catch (IOException | RuntimeException notJson) {
+      return Pattern.compile(
+              "(?:^|[&{,])[\\s\"']*+" + Pattern.quote(field) + "[\\s\"']*+[=:][\\s\"']*+(\\w*)")
+          .matcher(new String(body, StandardCharsets.UTF_8))
+          .results()
+          .map(found -> found.group(1))
+          .findFirst();
+    }
   }
 
   boolean has(String field) {

@@ -16,6 +16,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class LeasesOverHttpTest {
 
@@ -273,6 +275,57 @@ final class LeasesOverHttpTest {
     assertThat(NodeClient.await(n2.revoke("printer", token, "for a test", true)).revoked())
         .isTrue();
     assertThat(NodeClient.await(n1.find("printer", "a")).alive()).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "{\"token\":1}",
+        "{\"reason\":\"stuck\",\"token\":\"1\"}",
+        "{\"token\":1,\"token\":1}",
+        "{token: 1}",
+        "{'token': 1}",
+        "token=1",
+        "reason=stuck&token=1"
+      })
+  void tokenInTheBodyOfARevocationIsRejectedAndSparesTheSuccessor(String body) {
+    assertThat(acquired(n1, "a")).isEqualTo(1);
+    NodeClient.await(n1.release("printer", "a"));
+    long successor = acquired(n1, "b");
+
+    for (String query : List.of("", "?unsafe=true", "?token=" + successor)) {
+      assertThat(body(nodes.send("n2", "DELETE", "/leases/printer" + query, body)))
+          .startsWith("400 ")
+          .contains("\"field\":\"token\"", "query parameter", "?token=");
+    }
+    assertThat(NodeClient.await(n1.find("printer", "b")).alive()).isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "{}",
+        "{\"token\":null}",
+        "{\"reason\":\"a, token: 7\",\"unsafe\":true}",
+        "{\"a\":{\"token\":7}}",
+        "[1]",
+        "the token is stuck",
+        "csrf_token=7"
+      })
+  void otherBodyOfARevocationIsIgnored(String body) {
+    long token = acquired(n1, "a");
+
+    assertThat(body(nodes.send("n2", "DELETE", "/leases/printer", body)))
+        .isEqualTo("200 {\"revoked\":true,\"fencingToken\":" + token + "}");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"{\"token\":1}", "{\"token\":\"1\"}", "token=1"})
+  void bodyOfARevocationMayRepeatTheTokenOfTheQuery(String body) {
+    assertThat(acquired(n1, "a")).isEqualTo(1);
+
+    assertThat(body(nodes.send("n2", "DELETE", "/leases/printer?token=1", body)))
+        .isEqualTo("200 {\"revoked\":true,\"fencingToken\":1}");
   }
 
   @Test

@@ -115,6 +115,20 @@ final class HttpCallersIT {
   }
 
   @Test
+  void releaseOutsideThePrefixesDoesNotRevealTheOwner() {
+    acquire("b", "b.held", "node");
+
+    for (String name : List.of("b.held", "b.free")) {
+      HttpResponse<String> response =
+          send("a", "POST /leases/" + name + "/release", "{'owner':'me'}");
+      assertThat(response.statusCode()).as(name).isEqualTo(200);
+      assertThat(response.body()).isEqualTo("{\"released\":false}");
+    }
+    assertThat(send("b", "POST /leases/b.held/release", "{'owner':'me'}").body())
+        .isEqualTo("{\"released\":true}");
+  }
+
+  @Test
   void quotaRejectsAcquiresAndStreamsButNotRenewalsOrOthers() {
     String hold = holdOf(acquire("b", "b.1", "caller"));
     acquire("b", "b.2", "node");
