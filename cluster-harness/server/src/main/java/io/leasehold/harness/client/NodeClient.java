@@ -42,6 +42,9 @@ public final class NodeClient {
   private static final Duration MEMBERSHIP_TIMEOUT = Duration.ofMinutes(3);
   private static final Duration BACKUP_TIMEOUT = Duration.ofMinutes(10);
 
+  /** The same limit as for a backup from the client port. */
+  private static final Duration BACKUP_SILENCE_MAX = Duration.ofMinutes(5);
+
   private final NodeTransport node;
 
   private NodeClient(NodeTransport node) {
@@ -80,7 +83,10 @@ public final class NodeClient {
         .connectTimeout(Duration.ofSeconds(3));
   }
 
-  /** Returns a copy with another request timeout. An acquire adds its wait to it. */
+  /**
+   * Returns a copy with another timeout for a response, and for each pause within it. An acquire
+   * adds its wait to the former.
+   */
   public NodeClient withTimeout(Duration newTimeout) {
     return new NodeClient(node.withTimeout(newTimeout));
   }
@@ -226,7 +232,7 @@ public final class NodeClient {
   }
 
   /**
-   * Downloads a backup.
+   * Downloads a backup. Fails, and deletes the file, if the download stalls for five minutes.
    *
    * @param file must not exist
    */
@@ -240,9 +246,14 @@ public final class NodeClient {
    * @since release 3
    */
   public CompletableFuture<Path> backup(Path file, ClusterAdmin.Progress progress) {
+    return backup(file, progress, BACKUP_SILENCE_MAX);
+  }
+
+  CompletableFuture<Path> backup(Path file, ClusterAdmin.Progress progress, Duration silenceMax) {
     return node.call(
         node.request("/backup").timeout(BACKUP_TIMEOUT).build(),
         new BackupDownload(file, progress),
+        silenceMax,
         NodeResponses.ZIP,
         Path::of);
   }

@@ -56,15 +56,26 @@ record NodeTransport(
 
   <T> CompletableFuture<T> call(HttpRequest.Builder request, Function<String, T> reader) {
     return call(
-        request.build(), BodyHandlers.ofString(StandardCharsets.UTF_8), NodeResponses.JSON, reader);
+        request.build(),
+        BodyHandlers.ofString(StandardCharsets.UTF_8),
+        timeout,
+        NodeResponses.JSON,
+        reader);
   }
 
+  /**
+   * Sends a request.
+   *
+   * @param silenceMax the longest pause in the response's body
+   */
   <T> CompletableFuture<T> call(
       HttpRequest request,
       BodyHandler<String> body,
+      Duration silenceMax,
       String contentType,
       Function<String, T> reader) {
-    CompletableFuture<HttpResponse<String>> sent = http.sendAsync(request, body);
+    CompletableFuture<HttpResponse<String>> sent =
+        http.sendAsync(request, info -> new SilenceLimit<>(body.apply(info), at, silenceMax));
     CompletableFuture<T> result = new CompletableFuture<>();
     var unusedResponse =
         sent.whenComplete(
