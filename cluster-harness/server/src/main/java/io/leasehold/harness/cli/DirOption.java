@@ -1,8 +1,10 @@
 package io.leasehold.harness.cli;
 
 import io.leasehold.store.directory.StoreLocation;
+import io.leasehold.text.Quoted;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 
@@ -10,6 +12,18 @@ import picocli.CommandLine.ParameterException;
 final class DirOption {
 
   private DirOption() {}
+
+  /**
+   * Returns a warning for an empty value, which usually comes from an unset shell variable. It is
+   * no error, because a store may already exist there.
+   */
+  static Optional<String> warningIfEmpty(Path dir) {
+    return dir.toString().isEmpty()
+        ? Optional.of(
+            "--dir is empty, so the data directory is the working directory, %s; pass that path to keep using it"
+                .formatted(Quoted.line(dir.toAbsolutePath().toString())))
+        : Optional.empty();
+  }
 
   /**
    * Rejects the root directory of an {@code up} cluster. Its nodes' stores are in subdirectories,

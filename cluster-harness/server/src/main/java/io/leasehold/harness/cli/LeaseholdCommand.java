@@ -115,7 +115,7 @@ public final class LeaseholdCommand implements Callable<Integer> {
     CommandLine commandLine = commandLineFor(args);
     run(commandLine).ifPresent(run -> run.<RunCommand>getCommand().ownJvm());
     LocaleOutput.install(commandLine);
-    return commandLine.execute(args);
+    return LostOutput.check(commandLine, commandLine.execute(args));
   }
 
   private static Optional<CommandLine> run(CommandLine root) {

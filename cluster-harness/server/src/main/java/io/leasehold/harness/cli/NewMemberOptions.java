@@ -2,6 +2,7 @@ package io.leasehold.harness.cli;
 
 import io.leasehold.harness.node.NodeOptions;
 import io.leasehold.store.StoreConfig;
+import java.io.PrintWriter;
 import java.nio.file.Path;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -52,6 +53,9 @@ final class NewMemberOptions {
       throw new ParameterException(
           spec.commandLine(), "--id " + id + " is not among the --members");
     }
+    PrintWriter err = spec.commandLine().getErr();
+    DirOption.warningIfEmpty(dir)
+        .ifPresent(warning -> err.printf("warning: %s%n", warning).flush());
     DirOption.requireNotOfUp(spec, dir);
     try {
       return StoreConfig.of(cluster, id, members.list(), NodeOptions.storeIn(dir));

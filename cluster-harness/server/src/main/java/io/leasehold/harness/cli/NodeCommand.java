@@ -122,6 +122,7 @@ final class NodeCommand implements Callable<Integer> {
     values.require(Setting.ID, Setting.DIR);
     String id = values.get(Setting.ID, text -> text).orElseThrow();
     Path dir = values.get(Setting.DIR, store -> Path.of(store).resolveSibling("")).orElseThrow();
+    DirOption.warningIfEmpty(dir).ifPresent(this::warn);
     DirOption.requireNotOfUp(spec, dir);
     Optional<String> token = security.readToken(this::warn);
     HttpProtection protection = security.readProtection(token);

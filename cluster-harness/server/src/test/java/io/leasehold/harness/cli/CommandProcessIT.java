@@ -24,6 +24,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Commands in their own process, which has a locale and receives signals. */
 @EnabledOnOs(OS.LINUX)
@@ -75,6 +77,50 @@ final class CommandProcessIT {
     assertThat(finish(startScript("C", script)).err())
         .contains("-Djava.io.tmpdir=DIR")
         .doesNotContain("another backup");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"leases --json", "get a", "watch"})
+  void outputToAFullDiskIsAnError(String command) throws Exception {
+    try (HttpNodes nodes = new HttpNodes()) {
+      Run run = run("C", command + hold(nodes, "a") + " > /dev/full");
+
+      assertThat(run.code()).isEqualTo(1);
+      assertThat(run.err()).hasLineCount(1).contains("cannot write to stdout");
+    }
+  }
+
+  @Test
+  void changeWhoseOutputIsLostWarnsAndKeepsItsExitCode() throws Exception {
+    try (HttpNodes nodes = new HttpNodes()) {
+      Run run = run("C", "revoke a" + hold(nodes, "a") + " > /dev/full");
+
+      assertThat(run.code()).isZero();
+      assertThat(run.err()).contains("warning: cannot write to stdout");
+    }
+  }
+
+  @Test
+  void pipeWithoutAReaderIsNoError() throws Exception {
+    try (HttpNodes nodes = new HttpNodes()) {
+      // Opens the pipe for writing while it has a reader, and then closes that reader.
+      String closedPipe = "mkfifo pipe; exec 3<>pipe >pipe 3<&-; ";
+
+      Run run = finish(startScript("C", closedPipe + "exec \"$@\" watch" + hold(nodes, "a")));
+
+      assertThat(run.code()).isZero();
+      assertThat(run.err()).isEmpty();
+    }
+  }
+
+  @Test
+  void restoreIntoAnEmptyDirCausesAWarning() throws Exception {
+    Run run =
+        run(
+            "C",
+            "snapshot restore a.zip --id=n1 --members=n1=127.0.0.1:7101 --cluster=new --dir ''");
+
+    assertThat(run.err()).contains("warning: --dir is empty", directory.toRealPath().toString());
   }
 
   @Test

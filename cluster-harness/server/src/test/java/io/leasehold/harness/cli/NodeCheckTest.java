@@ -75,6 +75,18 @@ final class NodeCheckTest {
   }
 
   @Test
+  void emptyDirCausesAWarningButStillStarts() throws IOException {
+    save(CLEAN);
+
+    Run empty = Run.of("node", "--check", "--strict", "--config=" + file(), "--dir", "");
+
+    assertThat(empty.code()).isZero();
+    assertThat(empty.err())
+        .contains("warning: --dir is empty", Path.of("").toAbsolutePath().toString());
+    assertThat(Run.of("node", "--check", "--config=" + file(), "--dir", ".").err()).isEmpty();
+  }
+
+  @Test
   void bareNodeNamesEverythingThatIsMissing() {
     Run run = Run.of("node");
 
