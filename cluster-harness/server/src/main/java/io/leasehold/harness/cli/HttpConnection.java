@@ -80,7 +80,9 @@ final class HttpConnection implements Connection {
 
   @Override
   public EventSource watch(@Nullable String name, String prefix, Consumer<String> warnings) {
-    return new HttpEvents(node, prefix, warnings, HttpEvents.SILENCE_MAX);
+    return name == null
+        ? new HttpEvents(node, prefix, warnings, HttpEvents.SILENCE_MAX)
+        : HttpEvents.including(name, node, warnings);
   }
 
   @Override
@@ -131,7 +133,22 @@ final class HttpConnection implements Connection {
 
   @Override
   public Optional<List<DigestView>> digests() {
-    return Digests.afterTheSameEntry(nodes);
+    Optional<List<DigestView>> digests = Digests.afterTheSameEntry(nodes);
+    digests.ifPresent(this::requireDifferentNodes);
+    return digests;
+  }
+
+  /** A replica always equals itself, which would prove nothing. */
+  private void requireDifferentNodes(List<DigestView> digests) {
+    List<String> ids = digests.stream().map(DigestView::node).toList();
+    for (int i = 0; i < ids.size(); i++) {
+      int first = ids.indexOf(ids.get(i));
+      if (first < i) {
+        throw new CommandFailedException(
+            "%s and %s both reach node %s; give --http one address of each member, without a load balancer"
+                .formatted(nodes.get(first).at(), nodes.get(i).at(), Quoted.line(ids.get(i))));
+      }
+    }
   }
 
   @Override

@@ -19,11 +19,13 @@ final class HttpEvents implements EventSource {
   static final Duration SILENCE_MAX = Duration.ofSeconds(30);
 
   private static final Duration RETRY_DELAY = Duration.ofMillis(500);
+  private static final int BAD_REQUEST = 400;
 
   private final NodeClient node;
-  private final String prefix;
   private final Consumer<String> warnings;
   private final Duration silenceMax;
+  private String prefix;
+  private boolean prefixIsOptional;
   private Attempt attempt;
   private boolean hasConnected;
   private boolean reconnecting;
@@ -37,6 +39,16 @@ final class HttpEvents implements EventSource {
     this.attempt = connect(false);
   }
 
+  /**
+   * Returns a source with the events of one lease, and possibly of others. Uses the name as a
+   * prefix, because the node drops events if a stream starts with thousands of leases.
+   */
+  static HttpEvents including(String name, NodeClient node, Consumer<String> warnings) {
+    HttpEvents events = new HttpEvents(node, name, warnings, SILENCE_MAX);
+    events.prefixIsOptional = true;
+    return events;
+  }
+
   private record Attempt(
       EventQueue events, AtomicBoolean sawHeartbeat, CompletableFuture<Void> ended) {}
 
@@ -44,16 +56,23 @@ final class HttpEvents implements EventSource {
     EventQueue events = new EventQueue();
     AtomicBoolean sawHeartbeat = new AtomicBoolean();
     AtomicBoolean gap = new AtomicBoolean(resumes);
+    Runnable reportGap =
+        () -> {
+          if (gap.getAndSet(false)) {
+            events.put(EventView.resumed());
+          }
+        };
     CompletableFuture<Void> ended =
         node.events(
             prefix,
             event -> {
-              if (gap.getAndSet(false)) {
-                events.put(EventView.resumed());
-              }
+              reportGap.run();
               events.put(event);
             },
-            () -> sawHeartbeat.set(true));
+            () -> {
+              sawHeartbeat.set(true);
+              reportGap.run();
+            });
     var unused = ended.whenComplete((done, failure) -> events.wake());
     return new Attempt(events, sawHeartbeat, ended);
   }
@@ -64,19 +83,34 @@ final class HttpEvents implements EventSource {
       boolean ended = attempt.ended().isDone();
       Optional<EventView> event = attempt.events().poll(ended ? Duration.ZERO : silenceMax);
       if (event.isPresent()) {
-        hasConnected = true;
-        reconnecting = false;
-        reportedProblem = "";
+        connected();
         return event.get();
       }
-      boolean alive = attempt.sawHeartbeat().getAndSet(false) && !attempt.ended().isDone();
+      // A node in the client role has no leader to report, so it may send nothing but heartbeats.
+      boolean sawHeartbeat = attempt.sawHeartbeat().getAndSet(false);
+      if (sawHeartbeat) {
+        connected();
+      }
+      boolean alive = sawHeartbeat && !attempt.ended().isDone();
       if (!alive && attempt.events().isEmpty()) {
         reconnect();
       }
     }
   }
 
+  private void connected() {
+    hasConnected = true;
+    reconnecting = false;
+    reportedProblem = "";
+  }
+
   private void reconnect() {
+    if (prefixIsOptional && wasPrefixRejected()) {
+      prefixIsOptional = false;
+      prefix = "";
+      attempt = connect(hasConnected);
+      return;
+    }
     if (!hasConnected) {
       if (attempt.ended().isDone()) {
         Responses.await(attempt.ended());
@@ -91,6 +125,13 @@ final class HttpEvents implements EventSource {
     reportAccessProblem(attempt.ended().handle((done, failure) -> failure).join());
     LockSupport.parkNanos(RETRY_DELAY.toNanos());
     attempt = connect(true);
+  }
+
+  /** A node of release 1 rejects every prefix. */
+  private boolean wasPrefixRejected() {
+    return attempt.ended().handle((done, failure) -> failure).getNow(null)
+            instanceof NodeCallException call
+        && call.status() == BAD_REQUEST;
   }
 
   /**

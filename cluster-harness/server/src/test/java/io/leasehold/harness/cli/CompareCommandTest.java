@@ -2,7 +2,10 @@ package io.leasehold.harness.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leasehold.harness.http.HttpAccess;
 import io.leasehold.harness.http.HttpNodes;
+import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -14,6 +17,20 @@ final class CompareCommandTest {
   @AfterEach
   void close() {
     nodes.close();
+  }
+
+  @Test
+  void twoAddressesOfOneNodeAreAnError() {
+    String alias =
+        nodes.startApi("alias", HttpAccess.of(HttpNodes.ANY_PORT, Optional.empty())).toString();
+
+    for (String others : List.of(alias, nodes.address("n2") + "," + alias)) {
+      Run run = Run.of("compare", http + "," + others);
+
+      assertThat(run.code()).isEqualTo(1);
+      assertThat(run.out()).isEmpty();
+      assertThat(run.err()).contains(nodes.address("n1") + " and " + alias, "node n1");
+    }
   }
 
   @Test

@@ -27,23 +27,26 @@ final class HttpsCommandsTest {
   @TempDir private static Path directory;
   @AutoClose private static final HttpNodes NODES = new HttpNodes();
   private static HostPort at;
+  private static HostPort second;
   private static String token;
 
   @BeforeAll
   static void start() throws IOException {
-    at =
-        NODES.startApi(
-            "https",
-            HttpAccess.of(HttpNodes.ANY_PORT, Optional.of(TOKEN))
-                .withProtectedReads()
-                .withHttps(HttpsFiles.certificate()));
+    at = NODES.startApi("https", access());
+    second = NODES.startApi("second", "n2", access());
     token = "--token-file=" + Files.writeString(directory.resolve("token"), TOKEN);
   }
 
+  private static HttpAccess access() throws IOException {
+    return HttpAccess.of(HttpNodes.ANY_PORT, Optional.of(TOKEN))
+        .withProtectedReads()
+        .withHttps(HttpsFiles.certificate());
+  }
+
   @ParameterizedTest
-  @ValueSource(strings = {"status", "leases", "compare --http=%s", "snapshot save %2$s"})
+  @ValueSource(strings = {"status", "leases", "compare --http=SECOND", "snapshot save %2$s"})
   void readNeedsAndSendsTheToken(String command) {
-    String line = command + " --http=https://%1$s " + TRUSTED;
+    String line = command.replace("SECOND", second.toString()) + " --http=https://%1$s " + TRUSTED;
 
     assertThat(run(line).err()).contains("--token-file");
     Run run = run(line + " %3$s");

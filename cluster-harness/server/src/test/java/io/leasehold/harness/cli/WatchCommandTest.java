@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
+import io.leasehold.LeaseProvider;
+import io.leasehold.LeaseSettings;
 import io.leasehold.harness.client.NodeClient;
 import io.leasehold.harness.http.HttpNodes;
 import io.leasehold.harness.wire.ErrorView;
@@ -17,6 +19,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -110,6 +113,76 @@ final class WatchCommandTest {
       assertThat(watch.err())
           .isEqualTo(
               "leasehold watch: lost the connection to " + server.address() + "; reconnecting\n");
+    }
+  }
+
+  /** A node in the client role sends only heartbeats while no lease is held. */
+  @Test
+  void reportsEachRestartOfANodeThatSendsOnlyHeartbeats() throws IOException {
+    AtomicLong requests = new AtomicLong();
+    HttpHandler restarting =
+        exchange -> {
+          exchange.getResponseHeaders().add("Content-Type", "text/event-stream");
+          exchange.sendResponseHeaders(200, 0);
+          exchange
+              .getResponseBody()
+              .write(": heartbeat\n\n".repeat(2).getBytes(StandardCharsets.UTF_8));
+          exchange.getResponseBody().flush();
+          if (requests.incrementAndGet() < 3) {
+            exchange.close();
+          }
+        };
+    try (FakeServer server = new FakeServer(restarting);
+        Watching watch = new Watching("--http=" + server.address())) {
+      watch.awaitOutput("the watch resumed", "the watch resumed");
+
+      assertThat(watch.out()).hasLineCount(2);
+      assertThat(watch.err().lines()).hasSize(2).allMatch(line -> line.endsWith("reconnecting"));
+    }
+  }
+
+  @Test
+  void printsTheHolderOfANameAmongMoreLeasesThanAStreamBuffers() {
+    LeaseProvider leases = nodes.cluster.node("other");
+    for (int i = 0; i < 5_000; i++) {
+      var unused = leases.lease(LeaseSettings.of("a".repeat(500) + i, "b", TTL)).acquire();
+    }
+    NodeClient.await(nodes.client("n1").acquire("printer", "a", TTL, Duration.ZERO));
+    NodeClient.await(nodes.client("n1").acquire("printer-2", "a", TTL, Duration.ZERO));
+
+    try (Watching watch = new Watching(http, "printer")) {
+      watch.awaitOutput("\"printer\" is held by a on n1");
+      NodeClient.await(nodes.client("n1").release("printer", "a"));
+
+      watch.awaitOutput("\"printer\" released by a");
+      assertThat(watch.out()).doesNotContain("printer-2", "missed");
+    }
+  }
+
+  @Test
+  void watchesANameOnANodeThatKnowsNoPrefixes() throws IOException {
+    List<String> requests = new CopyOnWriteArrayList<>();
+    HttpHandler firstRelease =
+        exchange -> {
+          requests.add(exchange.getRequestURI().toString());
+          if (exchange.getRequestURI().getQuery() == null) {
+            sendLeader(exchange, 1);
+            return;
+          }
+          exchange.sendResponseHeaders(400, 0);
+          String error = Wire.text(new ErrorView("invalid", "prefix", "unknown query parameter"));
+          exchange.getResponseBody().write(error.getBytes(StandardCharsets.UTF_8));
+          exchange.close();
+        };
+    try (FakeServer server = new FakeServer(firstRelease);
+        Watching watch = new Watching("--http=" + server.address(), "printer")) {
+      watch.awaitOutput("term 1");
+
+      assertThat(requests).containsExactly("/events?prefix=printer", "/events");
+      assertThat(watch.out()).hasLineCount(1);
+      assertThat(watch.err()).isEmpty();
+      assertThat(Run.of("watch", "--http=" + server.address(), "--prefix=p").err())
+          .contains("upgrade that node");
     }
   }
 

@@ -108,7 +108,12 @@ public final class HttpNodes implements AutoCloseable {
 
   /** Starts another API of n1 with other access rules. It is closed with this object. */
   public HostPort startApi(String name, HttpAccess access) {
-    start(name, "n1", cluster.node(name), access);
+    return startApi(name, "n1", access);
+  }
+
+  /** Like {@link #startApi(String, HttpAccess)}, for any node. */
+  public HostPort startApi(String name, String node, HttpAccess access) {
+    start(name, node, cluster.node(name), access);
     return address(name);
   }
 
