@@ -4,6 +4,7 @@ info:
   version: "1"
   description: >-
     The API of `leasehold node`; http.md explains how to use it. Requests with unknown fields are rejected.
+    Acquire, renew and release ignore query parameters.
     Later versions may add fields to responses, so ignore those that you do not know.
 
 
@@ -98,6 +99,9 @@ paths:
         so close the connection of an acquire that you give up.
 
 
+        An identity that releases by `owner` outside its `client-prefixes` gets `"released": false`, whoever holds the lease.
+
+
         An ended acquire responds with `"acquired": false` if it was waiting for admission or in the queue. If it was
         being granted, it gets 503 with `indeterminate`, or a grant that the release then ends.
 
@@ -163,6 +167,10 @@ paths:
         Until then, the revoked owner's own acquires wait too. A revocation ends one grant, and withdraws no acquire. An
         earlier acquire, even by the revoked owner, can thus be granted afterwards, with a new fencing token. Without
         `token`, a revocation ends the grant that it finds when it runs, which can be a later one.
+
+
+        The parameters belong in the query. A body with a `token` that is not null gets 400, unless the query has the same token.
+        Any other body is ignored.
       parameters:
         - {$ref: "#/components/parameters/reason"}
         - {$ref: "#/components/parameters/token"}
