@@ -173,6 +173,18 @@ final class RelayIT {
   }
 
   @Test
+  void aRowWhoseSendFailsIsNotSkipped() throws Exception {
+    String where = " where seq = " + (outbox.last() + 2);
+    outbox.add(5);
+    outbox.execute("update outbox set payload = repeat('x', 2000000)" + where);
+
+    assertRelayFails("RecordTooLargeException");
+    outbox.execute("update outbox set payload = cast(seq as varchar)" + where);
+
+    assertEachEventArrivesOnceAndInOrder();
+  }
+
+  @Test
   void aRelayWithoutAPositionRepeatsNothingAndContinuesOnceItIsSet() throws Exception {
     Singleton first = startRelay();
     assertEachEventArrivesOnceAndInOrder();
@@ -201,12 +213,14 @@ final class RelayIT {
                 context -> {
                   try {
                     relay.run(context);
-                  } catch (IllegalStateException e) {
-                    failures.add(e.getMessage());
+                  } catch (RuntimeException e) {
+                    failures.add(e + ", caused by " + e.getCause());
                     throw e;
                   }
                 }));
-    await().atMost(JavaProcess.TIMEOUT).untilAsserted(() -> assertThat(failures).contains(message));
+    await()
+        .atMost(JavaProcess.TIMEOUT)
+        .untilAsserted(() -> assertThat(failures.toString()).contains(message));
   }
 
   /** Starts the only relay, in a child JVM, with three batches to publish. */
