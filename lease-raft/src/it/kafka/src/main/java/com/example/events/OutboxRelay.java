@@ -2,6 +2,7 @@ package com.example.events;
 
 import io.leasehold.singleton.SingletonContext;
 import io.leasehold.singleton.SingletonTask;
+import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -76,6 +77,7 @@ public class OutboxRelay implements SingletonTask {
           throw new IllegalStateException("The outbox lacks seq " + last + "; leave no gaps");
         }
         var record = new ProducerRecord<>(TOPIC, rows.getString(2), rows.getString(3));
+        record.headers().add("seq", Long.toString(last).getBytes(StandardCharsets.UTF_8));
         var unused = producer.send(record); // if it fails, the commit throws
       }
       return last;

@@ -1,5 +1,6 @@
 package com.example.events;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -265,6 +266,9 @@ final class RelayIT {
         .until(
             () -> {
               for (var record : reader.poll(Duration.ofMillis(10))) {
+                assertThat(record.headers().lastHeader("seq").value())
+                    .asString(UTF_8)
+                    .isEqualTo(record.value());
                 SEEN.computeIfAbsent(record.key(), key -> new ArrayList<>())
                     .add(Long.parseLong(record.value()));
               }
