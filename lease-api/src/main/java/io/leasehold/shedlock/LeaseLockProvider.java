@@ -1,6 +1,7 @@
 package io.leasehold.shedlock;
 
 import static java.util.Objects.requireNonNull;
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import io.leasehold.LeaseLimits;
 import io.leasehold.LeaseProvider;
@@ -13,6 +14,7 @@ import io.leasehold.time.Ticker;
 import io.leasehold.time.Timer;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
@@ -31,7 +33,10 @@ import net.javacrumbs.shedlock.support.LockException;
  * </ul>
  *
  * <p>On a store without timed leases (etcd, Kubernetes) a lock is an ordinary lease. After a close
- * or crash it expires one TTL after its last renewal, which can be after {@code lockAtMostFor}.
+ * or crash it expires one TTL after its last renewal, which can be after {@code lockAtMostFor}. On
+ * Kubernetes, each process counts that TTL from its own first attempt, which therefore fails. In an
+ * outage, an unlock throws {@link LockException} after 25 s, and the release continues in the
+ * background for up to one TTL.
  *
  * <p>Both durations count from the call of {@link #lock}, on a monotonic clock; no wall clock is
  * read. A task can request more time from {@link net.javacrumbs.shedlock.core.LockExtender}, which
@@ -53,6 +58,7 @@ public final class LeaseLockProvider implements ExtensibleLockProvider, AutoClos
   private final LeaseSettings template;
   private final Ticker ticker;
   private final Timer timer;
+  private final Timer timeouts;
   private final Runnable closeTimer;
   private final AtomicBoolean closed = new AtomicBoolean();
 
@@ -89,7 +95,7 @@ public final class LeaseLockProvider implements ExtensibleLockProvider, AutoClos
 
   private LeaseLockProvider(
       LeaseProvider leases, LeaseSettings template, Ticker ticker, ExecutorTimer timer) {
-    this(leases, template, ticker, timer, timer::close);
+    this(leases, template, ticker, timer, LeaseLockProvider::scheduleInJdk, timer::close);
   }
 
   LeaseLockProvider(
@@ -98,11 +104,30 @@ public final class LeaseLockProvider implements ExtensibleLockProvider, AutoClos
       Ticker ticker,
       Timer timer,
       Runnable closeTimer) {
+    this(leases, template, ticker, timer, timer, closeTimer);
+  }
+
+  private LeaseLockProvider(
+      LeaseProvider leases,
+      LeaseSettings template,
+      Ticker ticker,
+      Timer timer,
+      Timer timeouts,
+      Runnable closeTimer) {
     this.leases = requireNonNull(leases, "leases");
     this.template = requireNonNull(template, "template").withAcquireRetries(1).withReclaim(false);
     this.ticker = ticker;
     this.timer = timer;
+    this.timeouts = timeouts;
     this.closeTimer = closeTimer;
+  }
+
+  /** Uses the JDK's timer, because a lost lock can be unlocked after our own has stopped. */
+  private static Timer.Cancellable scheduleInJdk(Duration delay, Runnable task) {
+    var due =
+        new CompletableFuture<Boolean>().completeOnTimeout(true, delay.toNanos(), NANOSECONDS);
+    var unused = due.thenRun(task);
+    return () -> due.cancel(false);
   }
 
   /**
@@ -121,7 +146,7 @@ public final class LeaseLockProvider implements ExtensibleLockProvider, AutoClos
     TimedLease lease =
         leases
             .timedLease(settings.name(), settings.owner())
-            .orElseGet(() -> new RenewedLease(leases, settings));
+            .orElseGet(() -> new RenewedLease(leases, settings, timeouts));
     if (closed.get() || timerUsers.getAndUpdate(users -> users == 0 ? 0 : users + 1) == 0) {
       throw new LockException("The lock provider is closed; cannot lock " + settings.name());
     }

@@ -3,10 +3,15 @@ package io.leasehold.shedlock;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.leasehold.Lease;
+import io.leasehold.LeaseIndeterminateException;
 import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
 import io.leasehold.TimedLease;
+import io.leasehold.text.Quoted;
+import io.leasehold.time.DurationText;
+import io.leasehold.time.Timer;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -25,11 +30,16 @@ final class RenewedLease implements TimedLease {
    */
   private static final Duration TTL_FLOOR = Duration.ofSeconds(10);
 
+  /** An ordinary release waits for a whole TTL, which can be a day. The task's thread must not. */
+  private static final Duration RELEASE_TIMEOUT = Duration.ofSeconds(25);
+
   private final LeaseProvider leases;
   private final LeaseSettings settings;
   private final Lease lease;
+  private final Timer timeouts;
 
-  RenewedLease(LeaseProvider leases, LeaseSettings settings) {
+  RenewedLease(LeaseProvider leases, LeaseSettings settings, Timer timeouts) {
+    this.timeouts = timeouts;
     this.leases = leases;
     this.settings =
         settings.ttl().compareTo(TTL_FLOOR) > 0 ? settings.withTtl(TTL_FLOOR) : settings;
@@ -52,6 +62,15 @@ final class RenewedLease implements TimedLease {
 
   @Override
   public CompletionStage<Void> release() {
-    return lease.release();
+    CompletableFuture<Void> released = lease.release().toCompletableFuture().copy();
+    Timer.Cancellable timeout =
+        timeouts.schedule(RELEASE_TIMEOUT, () -> released.completeExceptionally(timedOut()));
+    return released.whenComplete((done, failure) -> timeout.cancel());
+  }
+
+  private LeaseIndeterminateException timedOut() {
+    return new LeaseIndeterminateException(
+        "lease %s: the store did not confirm the release within %s; it continues in the background"
+            .formatted(Quoted.text(settings.name()), DurationText.of(RELEASE_TIMEOUT)));
   }
 }

@@ -23,7 +23,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** Runs the contract kit on nodes that share a {@link FakeStore}, in virtual time. */
-final class FakeCluster implements ContractCluster {
+public final class FakeCluster implements ContractCluster {
 
   private final VirtualTime time = new VirtualTime();
   private final FakeStore store = new FakeStore(time);

@@ -1,0 +1,83 @@
+package io.leasehold.shedlock;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.leasehold.LeaseIndeterminateException;
+import io.leasehold.LeaseSettings;
+import io.leasehold.holder.FakeCluster;
+import io.leasehold.time.VirtualTime;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import net.javacrumbs.shedlock.core.LockConfiguration;
+import net.javacrumbs.shedlock.core.SimpleLock;
+import net.javacrumbs.shedlock.support.LockException;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** On the client of etcd and Kubernetes, whose release waits for the store for a whole TTL. */
+final class UnlockInOutageTest {
+
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+  private static final LockConfiguration REPORT =
+      new LockConfiguration(Instant.EPOCH, "report", Duration.ofHours(1), Duration.ZERO);
+
+  private final FakeCluster cluster = new FakeCluster();
+  private final VirtualTime time = (VirtualTime) cluster.time();
+
+  /** A close waits for a pending unlock. */
+  @AfterEach
+  void close() {
+    cluster.reconnect("n1");
+    cluster.close();
+  }
+
+  @Test
+  void unlockFailsWithinThirtySecondsAndTheReleaseContinues() {
+    Future<?> unlocked = unlockWhileDisconnected();
+
+    time.advance(Duration.ofSeconds(30));
+
+    assertThat(unlocked)
+        .failsWithin(TIMEOUT)
+        .withThrowableThat()
+        .havingCause()
+        .isInstanceOf(LockException.class)
+        .havingCause()
+        .isInstanceOf(LeaseIndeterminateException.class)
+        .withMessageContainingAll("report", "background");
+    assertThat(locksOf("n2").lock(REPORT)).isEmpty();
+    cluster.reconnect("n1");
+    assertThat(locksOf("n2").lock(REPORT)).isPresent();
+  }
+
+  @Test
+  void unlockOutlastsAShortOutage() {
+    Future<?> unlocked = unlockWhileDisconnected();
+
+    time.advance(Duration.ofSeconds(20));
+    cluster.reconnect("n1");
+
+    assertThat(unlocked).succeedsWithin(TIMEOUT);
+  }
+
+  private Future<?> unlockWhileDisconnected() {
+    SimpleLock lock = locksOf("n1").lock(REPORT).orElseThrow();
+    cluster.disconnect("n1");
+    FutureTask<Boolean> unlocked = new FutureTask<>(lock::unlock, true);
+    Thread task = new Thread(unlocked);
+    task.setDaemon(true);
+    task.start();
+    await("the unlock waits for the store")
+        .atMost(TIMEOUT)
+        .until(() -> task.getState() == Thread.State.WAITING);
+    return unlocked;
+  }
+
+  private LeaseLockProvider locksOf(String node) {
+    LeaseSettings template = LeaseSettings.of("shedlock", node, Duration.ofHours(24));
+    return new LeaseLockProvider(cluster.node(node), template, time, time, () -> {});
+  }
+}
