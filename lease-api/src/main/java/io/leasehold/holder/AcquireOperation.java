@@ -225,7 +225,7 @@ final class AcquireOperation implements Operation {
     if (token.isPresent()) {
       granted(claim, new Grant(client, state, settings, claim, token.getAsLong(), sentNanos));
     } else {
-      refused();
+      refused(claim);
     }
   }
 
@@ -242,13 +242,17 @@ final class AcquireOperation implements Operation {
     }
   }
 
-  private void refused() {
+  private void refused(Claim claim) {
     phase = Phase.IDLE;
     if (isUnwanted()) {
       refuse();
       return;
     }
-    dismiss(callers.stream().filter(this::isExhausted).toList());
+    List<Caller> exhausted = callers.stream().filter(this::isExhausted).toList();
+    if (!exhausted.isEmpty()) {
+      client.later(claim::gaveUp);
+    }
+    dismiss(exhausted);
     if (callers.isEmpty()) {
       end();
     } else if (freed) {

@@ -27,6 +27,9 @@ public interface Claim {
    */
   CompletionStage<OptionalLong> ask();
 
+  /** Called when this claim was refused, and a caller has no attempt or waiting time left. */
+  default void gaveUp() {}
+
   /**
    * Renews the lease for another TTL. May be called while an earlier renewal is in flight.
    *

@@ -29,6 +29,7 @@ final class KubernetesClaim implements Claim {
 
   private final LeaseObject object;
   private final Observations observations;
+  private final AbandonedLeaseLog abandoned;
   private final LeaseSettings settings;
   private final Executor executor;
   private final String identity;
@@ -44,10 +45,18 @@ final class KubernetesClaim implements Claim {
    */
   private volatile LeaseObject.@Nullable State written;
 
+  /** The state in which another holder had the lease. */
+  private volatile LeaseObject.@Nullable State refusedBy;
+
   KubernetesClaim(
-      LeaseObject object, Observations observations, LeaseSettings settings, Executor executor) {
+      LeaseObject object,
+      Observations observations,
+      AbandonedLeaseLog abandoned,
+      LeaseSettings settings,
+      Executor executor) {
     this.object = object;
     this.observations = observations;
+    this.abandoned = abandoned;
     this.settings = settings;
     this.executor = executor;
     this.identity = settings.owner() + "_" + UUID.randomUUID();
@@ -73,6 +82,7 @@ final class KubernetesClaim implements Claim {
         return granted(found.get());
       }
       if (found.isPresent() && isHeldByOther(found.get())) {
+        refusedBy = found.get();
         return OptionalLong.empty();
       }
       if (givenBack) {
@@ -85,6 +95,14 @@ final class KubernetesClaim implements Claim {
       found = readAfterWrite();
     }
     throw tooManyConflicts();
+  }
+
+  @Override
+  public void gaveUp() {
+    LeaseObject.State found = refusedBy;
+    if (found != null) {
+      abandoned.refused(settings.name(), found);
+    }
   }
 
   private Optional<LeaseObject.State> write(Optional<LeaseObject.State> found) {

@@ -6,6 +6,7 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import io.leasehold.LeaseProvider;
 import io.leasehold.concurrent.ThreadContext;
 import io.leasehold.holder.StoreLeases;
+import java.time.InstantSource;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
@@ -42,7 +43,8 @@ import java.util.concurrent.Executors;
  *       process waits a full TTL from its first read before taking over, and polls every fifth of
  *       the TTL, at least every 5 s. A short-lived process that only calls {@code acquire()}
  *       therefore never takes over from a dead holder: call {@code acquire(maxWait)} with twice the
- *       TTL.
+ *       TTL. If an acquire returns false although the object's {@code renewTime} is more than three
+ *       TTLs old, the provider logs a warning, at most once a minute.
  *   <li>Waiters are not served in order (R36) and have no queue entry to observe or lose (R61).
  *       They detect a release at their next poll (R35).
  *   <li>Each lease is renewed, and released on close, with its own request.
@@ -70,7 +72,12 @@ public final class KubernetesLeases {
     ExecutorService executor =
         Executors.newCachedThreadPool(ThreadContext.capture().daemons("lease-kubernetes"));
     KubernetesStore store =
-        new KubernetesStore(client, namespace, new Observations(System::nanoTime), executor);
+        new KubernetesStore(
+            client,
+            namespace,
+            new Observations(System::nanoTime),
+            new AbandonedLeaseLog(System::nanoTime, InstantSource.system()),
+            executor);
     return StoreLeases.inRealTime(store, executor::shutdownNow);
   }
 }

@@ -11,12 +11,16 @@ import java.util.concurrent.Executor;
  * Does not close the client.
  */
 record KubernetesStore(
-    KubernetesClient client, String namespace, Observations observations, Executor executor)
+    KubernetesClient client,
+    String namespace,
+    Observations observations,
+    AbandonedLeaseLog abandoned,
+    Executor executor)
     implements ClaimStore {
 
   @Override
   public Claim claim(LeaseSettings settings) {
     LeaseObject object = new LeaseObject(client, namespace, settings.name());
-    return new KubernetesClaim(object, observations, settings, executor);
+    return new KubernetesClaim(object, observations, abandoned, settings, executor);
   }
 }

@@ -11,6 +11,7 @@ import io.fabric8.kubernetes.client.dsl.NonNamespaceOperation;
 import io.fabric8.kubernetes.client.dsl.Resource;
 import java.net.HttpURLConnection;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.time.temporal.ChronoUnit;
@@ -52,6 +53,11 @@ record LeaseObject(KubernetesClient client, String namespace, String lease) {
 
     Duration ttl() {
       return Duration.ofSeconds(spec().map(LeaseSpec::getLeaseDurationSeconds).orElse(0));
+    }
+
+    /** Returns the time of the last renewal, on the holder's wall clock. */
+    Optional<Instant> renewTime() {
+      return spec().map(LeaseSpec::getRenewTime).map(ZonedDateTime::toInstant);
     }
 
     private Optional<LeaseSpec> spec() {

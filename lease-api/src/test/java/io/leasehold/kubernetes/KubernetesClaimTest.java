@@ -12,6 +12,7 @@ import io.leasehold.LeaseUnavailableException;
 import io.leasehold.holder.Claim;
 import io.leasehold.time.VirtualTime;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.time.ZonedDateTime;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -31,7 +32,12 @@ final class KubernetesClaimTest {
 
   private final VirtualTime time = new VirtualTime();
   private final KubernetesStore store =
-      new KubernetesStore(CLIENT, NAMESPACE, new Observations(time), Runnable::run);
+      new KubernetesStore(
+          CLIENT,
+          NAMESPACE,
+          new Observations(time),
+          new AbandonedLeaseLog(time, InstantSource.system()),
+          Runnable::run);
 
   @BeforeEach
   void resetServer() {
