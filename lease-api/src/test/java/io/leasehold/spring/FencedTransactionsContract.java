@@ -13,12 +13,16 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import org.hibernate.SessionFactory;
+import org.hibernate.cfg.Configuration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.dao.DataAccessException;
 import org.springframework.dao.DuplicateKeyException;
 import org.springframework.dao.PessimisticLockingFailureException;
+import org.springframework.orm.jpa.JpaTransactionManager;
+import org.springframework.orm.jpa.vendor.HibernateJpaDialect;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
@@ -67,6 +71,26 @@ public abstract class FencedTransactionsContract extends FencedTransactionsFixtu
   /** InnoDB would commit the statements that follow the deadlock, and only those. */
   @Test
   void swallowedDeadlockCommitsNothing() throws SQLException {
+    assertSwallowedDeadlockCommitsNothing();
+  }
+
+  /** Here the last check runs on another path, inside Hibernate's commit. */
+  @Test
+  void swallowedDeadlockCommitsNothingUnderHibernate() throws SQLException {
+    Configuration hibernate = new Configuration();
+    hibernate.getProperties().put("jakarta.persistence.nonJtaDataSource", database);
+    try (SessionFactory factory = hibernate.buildSessionFactory()) {
+      JpaTransactionManager jpa = new JpaTransactionManager(factory);
+      jpa.setDataSource(database);
+      jpa.setJpaDialect(new HibernateJpaDialect());
+      fenced = new FencedTransactions(fencing, jpa, database);
+      assertThat(fenced.inTransaction(LEASE, 7, HibernateCommit::current)).isPresent();
+
+      assertSwallowedDeadlockCommitsNothing();
+    }
+  }
+
+  private void assertSwallowedDeadlockCommitsNothing() throws SQLException {
     try (Connection rival = DriverManager.getConnection(url())) {
       rival.setAutoCommit(false);
       // InnoDB ends the transaction that wrote less, and PostgreSQL the one that checks first.
