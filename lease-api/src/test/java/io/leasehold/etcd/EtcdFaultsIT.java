@@ -26,6 +26,7 @@ import io.leasehold.servers.Warnings;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
@@ -70,6 +71,43 @@ final class EtcdFaultsIT {
           .atMost(TIMEOUT)
           .failFast("a lease was lost", () -> !held.stream().allMatch(Lease::checkAlive))
           .until(() -> held.stream().allMatch(Lease::checkAlive));
+    } finally {
+      members.forEach(EtcdProcess::close);
+    }
+  }
+
+  /** The manual recommends a client that does not wait for a connection. */
+  @Test
+  void clientThatDoesNotWaitForReadySurvivesAFailover() {
+    List<EtcdProcess> members = EtcdProcess.startCluster(directory, 3);
+    String[] urls = members.stream().map(EtcdProcess::url).toArray(String[]::new);
+    try (Client client = Client.builder().endpoints(urls).waitForReady(false).build();
+        LeaseProvider leases = EtcdLeases.on(client)) {
+      List<Lease> held =
+          IntStream.range(0, 12)
+              .mapToObj(i -> LeaseSettings.of("printer-" + i, "a", Duration.ofSeconds(20)))
+              .map(settings -> hold(leases, settings.withRenewalInterval(Duration.ofSeconds(1))))
+              .toList();
+      long token = held.get(0).fencingToken().orElseThrow();
+
+      await()
+          .atMost(TIMEOUT)
+          .until(
+              () -> members.stream().filter(it -> !isFollower(status(client, it))).findFirst(),
+              Optional::isPresent)
+          .orElseThrow()
+          .close();
+
+      await("the leases outlast their TTL")
+          .during(Duration.ofSeconds(21))
+          .atMost(TIMEOUT.multipliedBy(2))
+          .failFast("a lease was lost", () -> !held.stream().allMatch(Lease::checkAlive))
+          .until(() -> held.stream().allMatch(Lease::checkAlive));
+      Lease next = leases.lease(PRINTER.withName("printer-0").withOwner("b"));
+      var waiting = next.acquire(TIMEOUT);
+      assertThat(held.get(0).release()).succeedsWithin(TIMEOUT);
+      assertThat(waiting).succeedsWithin(TIMEOUT).isEqualTo(true);
+      assertThat(next.fencingToken().orElseThrow()).isGreaterThan(token);
     } finally {
       members.forEach(EtcdProcess::close);
     }
