@@ -89,6 +89,15 @@ record HealthReport(String status, Map<String, Object> details) {
         : null;
   }
 
+  /** For a provider that is not declared as a member or a client, although it may be one. */
+  static HealthReport ofOtherProvider(ConfigurableListableBeanFactory beans) {
+    List<String> undeclared =
+        beans.getBeanProvider(UndeclaredProvider.class).stream()
+            .flatMap(it -> it.warning().stream())
+            .toList();
+    return unchecked().with(undeclared).withTasksOf(beans);
+  }
+
   /** For a provider that has no health check. The actuator ranks this status below all others. */
   static HealthReport unchecked() {
     return new HealthReport(

@@ -1,10 +1,12 @@
 package io.leasehold.raft.spring;
 
+import io.leasehold.LeaseProvider;
 import io.leasehold.raft.ClusterAdmin;
 import io.leasehold.raft.RaftLeases;
 import io.leasehold.raft.RemoteLeases;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
 import org.springframework.context.annotation.Bean;
@@ -34,6 +36,13 @@ public final class LeaseholdAdminAutoConfiguration {
   ClusterAdmin remoteClusterAdmin(
       ObjectProvider<RaftLeases> members, ObjectProvider<RemoteLeases> clients) {
     return admin(members, clients);
+  }
+
+  @Bean
+  @ConditionalOnBean(LeaseProvider.class)
+  @ConditionalOnMissingBean({RaftLeases.class, RemoteLeases.class})
+  static UndeclaredProvider leaseholdUndeclaredProvider() {
+    return new UndeclaredProvider();
   }
 
   /**

@@ -46,6 +46,6 @@ public final class LeaseholdBoot3HealthAutoConfiguration {
   @ConditionalOnBean(LeaseProvider.class)
   @Conditional(OnHealthNameFreeCondition.class)
   HealthIndicator otherProviderHealthIndicator(ConfigurableListableBeanFactory beans) {
-    return new Boot3HealthIndicator(() -> HealthReport.unchecked().withTasksOf(beans));
+    return new Boot3HealthIndicator(() -> HealthReport.ofOtherProvider(beans));
   }
 }

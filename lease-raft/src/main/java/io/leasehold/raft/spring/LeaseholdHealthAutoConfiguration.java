@@ -41,6 +41,6 @@ public final class LeaseholdHealthAutoConfiguration {
   @ConditionalOnBean(LeaseProvider.class)
   @Conditional(OnHealthNameFreeCondition.class)
   HealthIndicator otherProviderHealthIndicator(ConfigurableListableBeanFactory beans) {
-    return new LeaseholdHealthIndicator(() -> HealthReport.unchecked().withTasksOf(beans));
+    return new LeaseholdHealthIndicator(() -> HealthReport.ofOtherProvider(beans));
   }
 }
