@@ -6,9 +6,9 @@ import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingClass;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Import;
 import org.springframework.integration.support.locks.LockRegistry;
 
@@ -18,10 +18,10 @@ import org.springframework.integration.support.locks.LockRegistry;
  * @since release 2
  */
 @AutoConfiguration(after = LeaseholdAutoConfiguration.class)
-@ConditionalOnProperty(name = "leasehold.enabled", havingValue = "true", matchIfMissing = true)
 @ConditionalOnClass(LockRegistry.class)
 @ConditionalOnMissingClass("org.springframework.integration.support.locks.DistributedLock")
 @ConditionalOnSingleCandidate(LeaseProvider.class)
+@Conditional(OnLocksEnabledCondition.class)
 @Import(LeaseholdProperties.class)
 public final class BasicLeaseLockRegistryAutoConfiguration {
 

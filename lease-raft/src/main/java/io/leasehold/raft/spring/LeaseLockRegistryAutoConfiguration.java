@@ -5,18 +5,18 @@ import io.leasehold.spring.LeaseLockRegistry;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Import;
 import org.springframework.integration.support.locks.DistributedLock;
 import org.springframework.integration.support.locks.LockRegistry;
 
 /** Configures a lock registry for Spring Integration 7. */
 @AutoConfiguration(after = LeaseholdAutoConfiguration.class)
-@ConditionalOnProperty(name = "leasehold.enabled", havingValue = "true", matchIfMissing = true)
 @ConditionalOnClass(DistributedLock.class)
 @ConditionalOnSingleCandidate(LeaseProvider.class)
+@Conditional(OnLocksEnabledCondition.class)
 @Import(LeaseholdProperties.class)
 public final class LeaseLockRegistryAutoConfiguration {
 

@@ -8,13 +8,14 @@ import org.springframework.boot.autoconfigure.availability.ApplicationAvailabili
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
 import org.springframework.boot.availability.ApplicationAvailability;
+import org.springframework.boot.context.properties.bind.BindException;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Condition;
 import org.springframework.context.annotation.ConditionContext;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Lazy;
-import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 
 /**
@@ -43,11 +44,18 @@ public final class LeaseholdLivenessAutoConfiguration {
   static final class Enabled implements Condition {
     @Override
     public boolean matches(ConditionContext context, AnnotatedTypeMetadata annotated) {
-      Environment environment = context.getEnvironment();
-      String byDefault = environment.getProperty("management.health.leasehold.enabled", "true");
-      return !environment
-          .getProperty("management.health.leasehold.liveness", byDefault)
-          .equalsIgnoreCase("false");
+      Binder binder = Binder.get(context.getEnvironment());
+      try {
+        return binder
+            .bind("management.health.leasehold.liveness", Boolean.class)
+            .orElseGet(
+                () ->
+                    binder
+                        .bind("management.health.leasehold.enabled", Boolean.class)
+                        .orElseGet(() -> true));
+      } catch (BindException invalid) {
+        return true; // Earlier releases started with any text.
+      }
     }
   }
 }

@@ -10,7 +10,7 @@ import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.context.annotation.Conditional;
 
 /**
  * Registers the meters of the {@link Partitions} beans in the application's registry, if any.
@@ -18,7 +18,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
  * @since release 3
  */
 @AutoConfiguration
-@ConditionalOnProperty(name = "leasehold.enabled", havingValue = "true", matchIfMissing = true)
+@Conditional(OnEnabledCondition.class)
 @ConditionalOnBean(Partitions.class)
 public final class LeaseholdPartitionsAutoConfiguration
     implements SmartInitializingSingleton, DisposableBean {

@@ -8,9 +8,9 @@ import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfigureOrder;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Import;
 import org.springframework.core.Ordered;
 
@@ -22,9 +22,9 @@ import org.springframework.core.Ordered;
  */
 @AutoConfiguration(after = LeaseholdAutoConfiguration.class)
 @AutoConfigureOrder(Ordered.LOWEST_PRECEDENCE)
-@ConditionalOnProperty(name = "leasehold.enabled", havingValue = "true", matchIfMissing = true)
 @ConditionalOnClass(LockProvider.class)
 @ConditionalOnSingleCandidate(LeaseProvider.class)
+@Conditional(OnLocksEnabledCondition.class)
 @Import(LeaseholdProperties.class)
 public final class LeaseholdShedLockAutoConfiguration {
 

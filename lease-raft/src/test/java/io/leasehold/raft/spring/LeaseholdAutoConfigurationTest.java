@@ -2,6 +2,7 @@ package io.leasehold.raft.spring;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.fail;
 
 import io.leasehold.LeaseInspector;
 import io.leasehold.LeaseProvider;
@@ -11,10 +12,13 @@ import io.leasehold.partition.Partitions;
 import io.leasehold.raft.RaftLeases;
 import io.leasehold.raft.RemoteLeases;
 import io.leasehold.shedlock.LeaseLockProvider;
+import io.leasehold.singleton.Singleton;
+import io.leasehold.spring.BasicLeaseLockRegistry;
 import io.leasehold.spring.FencedLock;
 import io.leasehold.spring.LeaseLockRegistry;
 import io.leasehold.store.FreeMembers;
 import io.leasehold.store.StoreStartException;
+import io.leasehold.testing.RecordedLog;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
@@ -37,6 +41,7 @@ import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
 import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.autoconfigure.availability.ApplicationAvailabilityAutoConfiguration;
 import org.springframework.boot.context.annotation.ImportCandidates;
 import org.springframework.boot.diagnostics.FailureAnalysis;
 import org.springframework.boot.diagnostics.FailureAnalyzer;
@@ -45,6 +50,7 @@ import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.core.io.support.SpringFactoriesLoader;
 import org.springframework.integration.support.locks.DefaultLockRegistry;
+import org.springframework.integration.support.locks.DistributedLock;
 import org.springframework.integration.support.locks.LockRegistry;
 
 /** The auto-configured beans, and the error messages when a node cannot start. */
@@ -265,6 +271,91 @@ final class LeaseholdAutoConfigurationTest {
     withLeases
         .withPropertyValues("leasehold.enabled=false")
         .run(context -> assertThat(context).hasNotFailed().doesNotHaveBean(LockRegistry.class));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "true, true",
+    "1, true",
+    "yes, true",
+    "ON, true",
+    "'', true",
+    "false, false",
+    "0, false",
+    "off, false"
+  })
+  void everySpellingOfTheSwitchSelectsTheSameBeans(String value, boolean on) {
+    try (InMemoryLeases leases = InMemoryLeases.create()) {
+      LeaseSettings orders = LeaseSettings.of("orders", "n1", Duration.ofSeconds(10));
+      withLeases
+          .withPropertyValues("leasehold.enabled=" + value)
+          .withBean(Partitions.class, () -> Partitions.builder(leases, orders, 1).start(task -> {}))
+          .withBean(
+              Singleton.class,
+              () -> Singleton.builder(leases, orders.withName("poller")).start(task -> {}))
+          .run(
+              context ->
+                  assertThat(
+                          List.<Class<?>>of(
+                              LockProvider.class,
+                              LockRegistry.class,
+                              LeaseholdSingletonAutoConfiguration.class,
+                              LeaseholdPartitionsAutoConfiguration.class))
+                      .allSatisfy(
+                          type -> assertThat(context.getBeansOfType(type)).hasSize(on ? 1 : 0)));
+    }
+  }
+
+  @Test
+  void lockRegistryOfSpringIntegration6AcceptsAnotherSpellingOfTheSwitch() {
+    withLeases
+        .withClassLoader(new FilteredClassLoader(DistributedLock.class))
+        .withPropertyValues("leasehold.enabled=yes")
+        .run(context -> assertThat(context).hasSingleBean(BasicLeaseLockRegistry.class));
+  }
+
+  /** Earlier releases had no lock beans for this spelling, so they never read these settings. */
+  @ParameterizedTest
+  @ValueSource(strings = {"locks.ttl=soon", "shedlock.ttl=soon", "misspelled=1"})
+  void invalidLockSettingFailsTheStartOnlyIfItAlwaysDid(String property) {
+    ApplicationContextRunner invalid =
+        withLeases.withPropertyValues("leasehold.strict=true", "leasehold." + property);
+
+    invalid.run(context -> assertThat(context).hasFailed());
+    invalid
+        .withPropertyValues("leasehold.enabled=true")
+        .run(context -> assertThat(context).hasFailed());
+    try (RecordedLog log = RecordedLog.of("io.leasehold.raft.spring")) {
+      invalid
+          .withPropertyValues("leasehold.enabled=yes")
+          .run(context -> assertThat(context).hasNotFailed().doesNotHaveBean(LockProvider.class));
+
+      assertThat(log.warningsWith(property.substring(0, property.indexOf('=')))).isNotEmpty();
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "true, off, false",
+    "true, 0, false",
+    "true, '', true",
+    "true, sometimes, true",
+    "no, '', false",
+    "no, yes, true",
+    "no, sometimes, true"
+  })
+  void livenessAcceptsEverySpellingAndStaysOnForAnInvalidOne(
+      String indicator, String liveness, boolean on) {
+    new ApplicationContextRunner()
+        .withConfiguration(
+            AutoConfigurations.of(
+                ApplicationAvailabilityAutoConfiguration.class,
+                LeaseholdLivenessAutoConfiguration.class))
+        .withBean(RaftLeases.class, () -> fail("started"), member -> member.setLazyInit(true))
+        .withPropertyValues(
+            "management.health.leasehold.enabled=" + indicator,
+            "management.health.leasehold.liveness=" + liveness)
+        .run(context -> assertThat(context.containsBean("leaseholdLiveness")).isEqualTo(on));
   }
 
   @Test

@@ -1,0 +1,34 @@
+package io.leasehold.raft.spring;
+
+import org.springframework.boot.autoconfigure.condition.ConditionOutcome;
+import org.springframework.boot.autoconfigure.condition.SpringBootCondition;
+import org.springframework.boot.context.properties.bind.BindException;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.context.annotation.ConditionContext;
+import org.springframework.core.env.Environment;
+import org.springframework.core.type.AnnotatedTypeMetadata;
+
+/**
+ * Matches if {@code leasehold.enabled} is missing, blank or true. Like {@link
+ * OnLeaseholdCondition}, and unlike {@code @ConditionalOnProperty}, it accepts every spelling of a
+ * boolean.
+ */
+final class OnEnabledCondition extends SpringBootCondition {
+
+  static final String PROPERTY = "leasehold.enabled";
+
+  @Override
+  public ConditionOutcome getMatchOutcome(
+      ConditionContext context, AnnotatedTypeMetadata annotated) {
+    return outcome(context.getEnvironment());
+  }
+
+  static ConditionOutcome outcome(Environment environment) {
+    try {
+      boolean enabled = Binder.get(environment).bind(PROPERTY, Boolean.class).orElseGet(() -> true);
+      return new ConditionOutcome(enabled, PROPERTY + " is " + enabled);
+    } catch (BindException invalid) {
+      return ConditionOutcome.noMatch(PROPERTY + " is not a boolean");
+    }
+  }
+}
