@@ -8,11 +8,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.leasehold.LeaseEvent.Kind;
 import io.leasehold.LeaseLost.Reason;
 import io.leasehold.harness.check.history.Handle;
+import io.leasehold.harness.check.history.HistoryEvent;
 import io.leasehold.harness.check.history.HistoryEvent.Life;
 import io.leasehold.harness.check.history.HistoryEvent.Read;
+import io.leasehold.harness.check.history.HistoryHeader;
+import io.leasehold.harness.check.history.HistoryReader;
 import io.leasehold.harness.check.history.HttpOwners;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** A release proves nothing once its provider has begun to close. Every other release does. */
 final class ReleaseDuringCloseTest {
@@ -43,6 +52,28 @@ final class ReleaseDuringCloseTest {
         .alive(A, 7, 30)
         .released(A, 100, 110)
         .lost(A, 7, 700, Reason.CLOSED);
+  }
+
+  /** Three real members: n1 released two leases 0.5 s into a close that had no quorum. */
+  @Test
+  void savedHistoryPassesOnlyBecauseOfItsClose(@TempDir Path directory) throws Exception {
+    Path file = directory.resolve("history.jsonl.gz");
+    try (InputStream in = getClass().getResourceAsStream("release-during-close.jsonl.gz")) {
+      Files.copy(in, file);
+    }
+    List<HistoryEvent> events = new ArrayList<>();
+    HistoryHeader header = HistoryReader.read(file, events::add);
+
+    assertThat(HistoryChecker.check(header, events).verdict().violations()).isEmpty();
+
+    events.replaceAll(
+        event ->
+            event instanceof Life life && life.node().equals("n1")
+                ? new Life(life.at() + nanos(1_000), life.node(), life.run(), life.step())
+                : event);
+    assertThat(HistoryChecker.check(header, events).verdict().violations())
+        .extracting(Violation::rule)
+        .containsExactlyInAnyOrder(Rule.S9, Rule.LIN, Rule.L10);
   }
 
   @Test
