@@ -24,10 +24,6 @@ final class MemberProcess implements AutoCloseable {
   private final Build build;
   private ChildProcess process;
 
-  MemberProcess(ClusterPlan plan, int position, @Nullable Path certificates) throws IOException {
-    this(plan, position, certificates, Build.OWN);
-  }
-
   MemberProcess(ClusterPlan plan, int position, @Nullable Path certificates, Build build)
       throws IOException {
     this.certificates = certificates;

@@ -61,10 +61,6 @@ final class ScaleProcess implements AutoCloseable {
     this.process = new ChildProcess(id, launcher, RESPONSE_TIMEOUT);
   }
 
-  String id() {
-    return id;
-  }
-
   void awaitQuorum() {
     await("find nothing", "false");
   }

@@ -7,48 +7,48 @@ import java.util.stream.Collectors;
 
 /** Operational procedures that are rehearsed on three local node processes. */
 public enum Drill {
-  ROLLING_RESTART("restart every node in turn under load; no lease is lost") {
+  /** Restart every node in turn under load; no lease is lost. */
+  ROLLING_RESTART {
     @Override
     Play.Script script() {
       return (stage, folder) -> new RollingRestartScene(stage).play();
     }
   },
-  BACKUP("save a backup and restore it into a new cluster") {
+  /** Save a backup and restore it into a new cluster. */
+  BACKUP {
     @Override
     Play.Script script() {
       return (stage, folder) -> new BackupScene(stage, folder).play();
     }
   },
-  WIPED_DISK("replace a member that lost its disk; no lease is lost") {
+  /** Replace a member that lost its disk; no lease is lost. */
+  WIPED_DISK {
     @Override
     Play.Script script() {
       return (stage, folder) -> new WipedDiskScene(stage).play();
     }
   },
-  RESIZE("grow from three members to five, then shrink to three") {
+  /** Grow from three members to five, then shrink to three. */
+  RESIZE {
     @Override
     Play.Script script() {
       return (stage, folder) -> new ResizeScene(stage, folder).play();
     }
   },
-  FULL_DISK("fill and free a node's disk; needs root on Linux") {
+  /** Fill and free a node's disk; needs root on Linux. */
+  FULL_DISK {
     @Override
     Play.Script script() {
       return (stage, folder) -> new FullDiskScene(stage).play();
     }
   },
-  RECOVERY("lose a majority and recover a new cluster from the survivor") {
+  /** Lose a majority and recover a new cluster from the survivor. */
+  RECOVERY {
     @Override
     Play.Script script() {
       return (stage, folder) -> new RecoveryScene(stage, folder).play();
     }
   };
-
-  private final String meaning;
-
-  Drill(String meaning) {
-    this.meaning = meaning;
-  }
 
   abstract Play.Script script();
 
@@ -69,11 +69,6 @@ public enum Drill {
   /** The name on the command line. */
   public String word() {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');
-  }
-
-  /** Returns a one-line description of the drill. */
-  public String meaning() {
-    return meaning;
   }
 
   /** Finds a drill by its name on the command line. */

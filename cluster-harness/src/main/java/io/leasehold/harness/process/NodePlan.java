@@ -70,11 +70,6 @@ public record NodePlan(
     return NodeOptions.storeIn(folder);
   }
 
-  /** Returns a copy with other JVM options. */
-  public NodePlan withJvmOptions(List<String> newOptions) {
-    return new NodePlan(cluster, id, members, folder, http, electionTimeout, newOptions);
-  }
-
   /** Returns a copy with another cluster name. */
   public NodePlan withCluster(String newCluster) {
     return new NodePlan(newCluster, id, members, folder, http, electionTimeout, jvmOptions);

@@ -41,26 +41,21 @@ public final class NodeProcess implements AutoCloseable {
   }
 
   /**
-   * Starts the process, without waiting until it is ready.
+   * Starts the process with further flags, without waiting until it is ready.
    *
    * @throws UncheckedIOException if the process cannot be created
    */
-  public static NodeProcess start(NodePlan plan) {
-    return start(plan, List.of());
-  }
-
-  /** As {@link #start(NodePlan)}, with further flags. */
   static NodeProcess start(NodePlan plan, List<String> flags) {
     return start(plan, flags, Optional.empty());
   }
 
-  /** As {@link #start(NodePlan)}, with further flags, and from another jar if one is given. */
+  /** As {@link #start(NodePlan, List)}, but from another jar if one is given. */
   public static NodeProcess start(NodePlan plan, List<String> flags, Optional<Path> jar) {
     Path folder = plan.folder().toAbsolutePath();
     return start(plan, folder.resolveSibling(folder.getFileName() + ".err"), flags, jar);
   }
 
-  /** As {@link #start(NodePlan)}, with stderr redirected to the given file. */
+  /** Starts the process without further flags, and with stderr redirected to the given file. */
   static NodeProcess start(NodePlan plan, Path errors) {
     return start(plan, errors, List.of(), Optional.empty());
   }
@@ -126,11 +121,6 @@ public final class NodeProcess implements AutoCloseable {
   /** Returns the lines written to stdout so far. */
   List<String> outputLines() {
     return List.copyOf(outputLines);
-  }
-
-  /** Returns the file that receives stderr, which is normally empty. */
-  public Path errors() {
-    return errors;
   }
 
   /**

@@ -80,10 +80,6 @@ final class Playground implements AutoCloseable {
     return cluster.ids();
   }
 
-  ClusterFolder folder() {
-    return folder;
-  }
-
   /** A client for a node, running or not. */
   NodeClient client(String id) {
     return cluster.client(id);
