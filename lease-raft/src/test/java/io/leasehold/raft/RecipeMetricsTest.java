@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.Lease;
 import io.leasehold.LeaseInspector;
+import io.leasehold.LeaseLost;
 import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
 import io.leasehold.Subscription;
@@ -11,6 +12,7 @@ import io.leasehold.lock.LeaseScope;
 import io.leasehold.lock.LeaseSemaphore;
 import io.leasehold.lock.Permit;
 import io.leasehold.lock.ReadWriteLease;
+import io.leasehold.partition.Partitions;
 import io.leasehold.raft.meters.NodeMeters;
 import io.leasehold.store.core.Limits;
 import io.micrometer.core.instrument.Counter;
@@ -20,12 +22,17 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The waiters of lock recipes count as waiters, although they hold a lease in the store. */
 final class RecipeMetricsTest {
@@ -116,6 +123,75 @@ final class RecipeMetricsTest {
     assertThat(sum("leasehold.losses")).isEqualTo(2);
   }
 
+  @Test
+  void readersShareOneTag() {
+    for (int i = 0; i < 5; i++) {
+      fixture.result(settled(lock.acquireReadAsync(WAIT)).join().release());
+    }
+
+    assertThat(leaseTags()).containsExactly("lock/readers/");
+    assertThat(registry.get("leasehold.releases").tag("outcome", "released").timer().count())
+        .isEqualTo(5);
+  }
+
+  /** A provider cannot recognize a ticket whose handle is wrapped, so it measures that too. */
+  @Test
+  void ticketsBehindADecoratorShareTheirQueuesTag() {
+    LeaseProvider decorated =
+        new Provider() {
+          @Override
+          public Lease lease(LeaseSettings settings) {
+            return new Decorator(super.lease(settings));
+          }
+        };
+    LeaseSemaphore permits = LeaseSemaphore.of(decorated, LOCK, 1, fixture.time, random);
+    ReadWriteLease access = ReadWriteLease.of(decorated, LOCK, fixture.time, random);
+
+    for (int i = 0; i < 6; i++) {
+      var unusedPermit = settled(permits.acquireAsync(WAIT));
+      var unusedAccess =
+          settled(i % 3 == 2 ? access.acquireReadAsync(WAIT) : access.acquireWriteAsync(WAIT));
+    }
+
+    assertThat(leaseTags())
+        .contains("lock/permits#", "lock/writer#")
+        .isSubsetOf(
+            "lock/permits/0", "lock/permits#", "lock/writer", "lock/writer#", "lock/readers/");
+  }
+
+  @Test
+  void workersOfAGroupShareOneTag() {
+    for (int i = 0; i < 3; i++) {
+      Partitions worker =
+          Partitions.builder(leases, LOCK, 1)
+              .timer(fixture.time)
+              .random(random)
+              .startAsync(context -> CompletableFuture.failedFuture(new IllegalStateException()));
+      fixture.advance(Duration.ofMinutes(1));
+      var unused = settled(worker.shutdown());
+    }
+
+    assertThat(leaseTags())
+        .contains("lock/workers/", "lock/failing/", "lock/partitions/0")
+        .isSubsetOf("lock/workers/", "lock/failing/", "lock/present/", "lock/partitions/0");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"a/readers/7", "a/workers/b", "a/workers/b#1", "a/writer#x", "a/permits/3"})
+  void nameThatNoRecipeGeneratedIsItsOwnTag(String name) {
+    fixture.result(leases.lease(LOCK.withName(name)).acquire());
+
+    assertThat(leaseTags()).containsExactly(name);
+  }
+
+  private List<String> leaseTags() {
+    return registry.getMeters().stream()
+        .flatMap(meter -> Stream.ofNullable(meter.getId().getTag("lease")))
+        .distinct()
+        .toList();
+  }
+
   private <T> CompletableFuture<T> settled(CompletionStage<T> call) {
     fixture.advance(Duration.ofMillis(200));
     return call.toCompletableFuture();
@@ -138,7 +214,50 @@ final class RecipeMetricsTest {
     return registry.get(name).counters().stream().mapToDouble(Counter::count).sum();
   }
 
-  private final class Provider implements LeaseProvider {
+  private record Decorator(Lease lease) implements Lease {
+
+    @Override
+    public LeaseSettings settings() {
+      return lease.settings();
+    }
+
+    @Override
+    public CompletionStage<Boolean> acquire() {
+      return lease.acquire();
+    }
+
+    @Override
+    public CompletionStage<Boolean> acquire(Duration maxWait) {
+      return lease.acquire(maxWait);
+    }
+
+    @Override
+    public CompletionStage<Void> release() {
+      return lease.release();
+    }
+
+    @Override
+    public boolean checkAlive() {
+      return lease.checkAlive();
+    }
+
+    @Override
+    public Duration remaining() {
+      return lease.remaining();
+    }
+
+    @Override
+    public OptionalLong fencingToken() {
+      return lease.fencingToken();
+    }
+
+    @Override
+    public Subscription onLost(Consumer<LeaseLost> handler) {
+      return lease.onLost(handler);
+    }
+  }
+
+  private class Provider implements LeaseProvider {
 
     @Override
     public Lease lease(LeaseSettings settings) {

@@ -37,7 +37,10 @@ final class MicrometerClientMetrics implements ClientMetrics {
     this.registrations = registrations;
     if (taggedWithLease) {
       Map<String, Optional<OfLease>> known = new ConcurrentHashMap<>();
-      leases = name -> known.computeIfAbsent(name, this::register);
+      leases =
+          name ->
+              known.computeIfAbsent(
+                  known.containsKey(name) ? name : LeaseTag.of(name), this::register);
     } else {
       Optional<OfLease> all = Optional.of(new OfLease(Tags.empty()));
       leases = name -> all;
