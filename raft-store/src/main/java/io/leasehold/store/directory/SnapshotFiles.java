@@ -9,6 +9,7 @@ import io.leasehold.store.rocks.TableException;
 import io.leasehold.store.workaround.InstallLeftovers;
 import io.leasehold.time.Ticker;
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -58,6 +59,7 @@ public final class SnapshotFiles implements StateMachineStorage {
   private volatile @Nullable Path folder;
   private volatile @Nullable Snapshot latest;
   private volatile long replacements;
+  private volatile boolean hasSurplus;
 
   /** Read without the monitor, which is held during disk access. */
   private volatile boolean isBeingReplaced;
@@ -118,6 +120,14 @@ public final class SnapshotFiles implements StateMachineStorage {
     return current != null && current.info().isDamaged();
   }
 
+  /**
+   * Whether there are more than {@link #RETAINED_MAX} snapshots. A start can take one, but cannot
+   * purge the log, and so deletes none.
+   */
+  boolean hasSurplus() {
+    return hasSurplus;
+  }
+
   /** See {@link TableRemedy#of}. */
   String tableRemedy() {
     return TableRemedy.of(root());
@@ -130,6 +140,7 @@ public final class SnapshotFiles implements StateMachineStorage {
   private synchronized void refresh() throws IOException {
     List<Snapshot> all = all();
     latest = all.isEmpty() ? null : all.get(0);
+    hasSurplus = all.size() > RETAINED_MAX;
   }
 
   /** Clears and returns the staging path. */
@@ -254,7 +265,7 @@ public final class SnapshotFiles implements StateMachineStorage {
       Path target = incoming.resolve(from.folder().relativize(file).toString());
       // SST files are immutable and can be hard-linked. RocksDB may append to the other files.
       if (file.toString().endsWith(TABLE_FILE)) {
-        Files.createLink(target, file);
+        linkOrCopy(file, target);
       } else {
         Files.copy(file, target);
       }
@@ -268,6 +279,14 @@ public final class SnapshotFiles implements StateMachineStorage {
     Files.move(incoming, table, StandardCopyOption.ATOMIC_MOVE);
     DurableFiles.force(table.resolveSibling("."));
     DurableFiles.deleteTree(replaced);
+  }
+
+  private static void linkOrCopy(Path file, Path target) throws IOException {
+    try {
+      Files.createLink(target, file);
+    } catch (UnsupportedOperationException | FileSystemException e) {
+      Files.copy(file, target); // The file system has no hard links; any other cause recurs here.
+    }
   }
 
   private void requireIntact(Path copy, TermIndex at) {
@@ -292,6 +311,7 @@ public final class SnapshotFiles implements StateMachineStorage {
    */
   synchronized OptionalLong retain(long sharedIndex) throws IOException {
     InstallLeftovers.deleteStale(folder());
+    hasSurplus = false;
     List<Snapshot> all = all();
     if (all.size() < RETAINED) {
       return OptionalLong.empty();

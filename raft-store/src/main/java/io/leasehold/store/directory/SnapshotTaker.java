@@ -92,13 +92,17 @@ public final class SnapshotTaker implements AutoCloseable {
     void purge(long index);
   }
 
-  /** Takes a snapshot if one is due or the latest is damaged, and reports a damaged table. */
+  /**
+   * Takes a snapshot if one is due, the latest is damaged or old ones must be deleted, and reports
+   * a damaged table.
+   */
   public void tick() {
     if (!isTableDamaged()) {
       warning = Optional.empty(); // The leader's snapshot may have replaced the table.
     }
     // The snapshot thread writes the warning, because choosing its remedy reads the disk.
-    if (warning.isEmpty() && (schedule.isDue() || files.isDamaged() || isTableDamaged())) {
+    if (warning.isEmpty()
+        && (schedule.isDue() || files.hasSurplus() || files.isDamaged() || isTableDamaged())) {
       var unused = take();
     }
   }

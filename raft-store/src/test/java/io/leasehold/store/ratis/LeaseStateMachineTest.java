@@ -687,6 +687,27 @@ final class LeaseStateMachineTest {
     assertThat(machine.takeSnapshot()).isEqualTo(RocksLeaseTable.ENTRIES_PER_FLUSH + 2);
   }
 
+  /** Each start takes a snapshot, and no run is long enough for a scheduled one. */
+  @Test
+  void shortRunsKeepTheSnapshotsAndTheLogBounded() throws IOException {
+    apply(1, open());
+    int index = 1;
+    for (int run = 1; run <= SnapshotFiles.RETAINED_MAX + 1; run++) {
+      assertThat(log.purged).isEmpty();
+      for (int i = 0; i <= RocksLeaseTable.ENTRIES_PER_FLUSH; i++) {
+        index++;
+        apply(index, acquire(index, "lease-" + index % 10));
+      }
+      restart();
+      taker.tick();
+      taker.close(); // waits for the snapshot thread
+    }
+
+    assertThat(log.purged).containsExactly(index - RocksLeaseTable.ENTRIES_PER_FLUSH - 1L);
+    Path snapshots = directory.raft().resolve(group.getUuid().toString()).resolve("sm");
+    assertThat(snapshots.toFile().list()).hasSize(2);
+  }
+
   @Test
   void missingTableIsRebuiltFromTheSnapshot() throws IOException {
     apply(1, open());
