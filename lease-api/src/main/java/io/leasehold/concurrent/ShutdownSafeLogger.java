@@ -1,6 +1,7 @@
 package io.leasehold.concurrent;
 
 import io.leasehold.Internal;
+import io.leasehold.text.Quoted;
 import java.text.MessageFormat;
 import java.util.Locale;
 import java.util.ResourceBundle;
@@ -10,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * A {@link System.Logger} that writes through the {@link LogQueue}, and still works in shutdown
  * hooks. By default that API writes to {@code java.util.logging}, whose own hook removes all
  * handlers as the JVM exits. From then on this logger uses SLF4J, if the application has it.
- * Resource bundles are ignored. Thread-safe.
+ * Resource bundles are ignored, and invisible characters are escaped. Thread-safe.
  *
  * @hidden
  */
@@ -104,7 +105,7 @@ public final class ShutdownSafeLogger implements System.Logger {
 
     @Override
     public void write(String note) {
-      logger.write(level, text + note, cause);
+      logger.write(level, Quoted.visible(text + note), cause);
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.leasehold.Lease;
 import io.leasehold.LeaseLost;
 import io.leasehold.Subscription;
 import io.leasehold.concurrent.Futures;
+import io.leasehold.text.Quoted;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -136,7 +137,7 @@ final class LossCallbacks {
                           lost.fencingToken(),
                           lost.message()))));
     } catch (RuntimeException thrown) {
-      log.error(thrown, "The loss callback of lease [{}] failed", lost.lease());
+      log.error(thrown, "The loss callback of lease [{}] failed", Quoted.line(lost.lease()));
     }
   }
 

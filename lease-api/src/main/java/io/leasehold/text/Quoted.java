@@ -26,18 +26,32 @@ public final class Quoted {
     return escaped(text, LINE_MAX);
   }
 
+  /**
+   * Returns a whole log message with its invisible characters escaped, such as the bidirectional
+   * marks and Unicode line separators that names may contain. Control characters remain, because
+   * names cannot contain them and a message may have several lines.
+   */
+  public static String visible(String message) {
+    StringBuilder visible = new StringBuilder(message.length());
+    for (int i = 0; i < message.length(); ) {
+      int c = message.codePointAt(i);
+      append(visible, c, isPrintable(c) || Character.isISOControl(c));
+      i += Character.charCount(c);
+    }
+    return visible.toString();
+  }
+
+  private static void append(StringBuilder text, int c, boolean unchanged) {
+    if (unchanged) {
+      text.appendCodePoint(c);
+    } else {
+      text.append("\\u%04x".formatted(c));
+    }
+  }
+
   private static String escaped(String text, int max) {
     StringBuilder escaped = new StringBuilder();
-    text.codePoints()
-        .limit(max)
-        .forEach(
-            c -> {
-              if (isPrintable(c)) {
-                escaped.appendCodePoint(c);
-              } else {
-                escaped.append("\\u%04x".formatted(c));
-              }
-            });
+    text.codePoints().limit(max).forEach(c -> append(escaped, c, isPrintable(c)));
     if (text.codePointCount(0, text.length()) > max) {
       escaped.append('…');
     }

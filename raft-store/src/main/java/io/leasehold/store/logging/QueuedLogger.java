@@ -2,6 +2,7 @@ package io.leasehold.store.logging;
 
 import io.leasehold.Internal;
 import io.leasehold.concurrent.LogQueue;
+import io.leasehold.text.Quoted;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -11,7 +12,8 @@ import org.slf4j.helpers.MessageFormatter;
 
 /**
  * Logs to SLF4J through the {@link LogQueue}, so that no caller waits for an appender. The methods
- * take SLF4J's patterns and a trailing exception, and format on the calling thread. Thread-safe.
+ * take SLF4J's patterns and a trailing exception, and format on the calling thread. Invisible
+ * characters are escaped. Thread-safe.
  *
  * @hidden
  */
@@ -92,12 +94,13 @@ public final class QueuedLogger {
 
     @Override
     public void write(String note) {
+      String line = Quoted.visible(text + note);
       switch (level) {
-        case TRACE -> target.trace(text + note, cause);
-        case DEBUG -> target.debug(text + note, cause);
-        case INFO -> target.info(text + note, cause);
-        case WARN -> target.warn(text + note, cause);
-        case ERROR -> target.error(text + note, cause);
+        case TRACE -> target.trace(line, cause);
+        case DEBUG -> target.debug(line, cause);
+        case INFO -> target.info(line, cause);
+        case WARN -> target.warn(line, cause);
+        case ERROR -> target.error(line, cause);
       }
     }
 

@@ -75,6 +75,17 @@ final class ExpiryLogTest {
     assertThat(logged.messages()).singleElement().asString().contains(name, owner);
   }
 
+  @Test
+  void invisibleCharactersOfTheNameAndOwnerAreEscaped() {
+    log.beginAfter(() -> 0);
+    expire(1, "a\u202eb", "c\u2028d");
+
+    assertThat(logged.messages())
+        .singleElement()
+        .asString()
+        .contains("'c\\u2028d' did not renew in time: lease 'a\\u202eb'");
+  }
+
   private void expire(long index) {
     expire(index, "job", "first");
   }
