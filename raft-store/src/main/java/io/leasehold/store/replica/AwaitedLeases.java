@@ -118,7 +118,7 @@ final class AwaitedLeases {
         scheduleRead(PAGE_PAUSE, pages, page.get(PAGE_SIZE - 1).lease().name(), ofScan);
       }
     } catch (TableException e) {
-      LOG.debug("Postponing the scan for waiters: the table is closed or being replaced", e);
+      LOG.debug("Postponing the scan for waiters: the table is unavailable", e);
       scheduleRead(RETRY, pages, after, ofScan);
     } finally {
       synchronized (lock) {

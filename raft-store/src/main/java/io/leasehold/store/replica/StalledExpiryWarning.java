@@ -19,7 +19,7 @@ final class StalledExpiryWarning {
   private static final QueuedLogger LOG = QueuedLogger.of(StalledExpiryWarning.class);
 
   private static final String WARNING =
-      "this leader has not applied a due expiry for %s s, so dead holders keep their leases; take a thread dump, and run `leasehold transfer` or restart this member"
+      "this leader has not applied a due expiry for %s s, so dead holders keep their leases; take a thread dump, run `leasehold transfer`, and then restart this member"
           .formatted(LIMIT.toSeconds());
 
   private final String node;
