@@ -27,7 +27,7 @@ public class EventConsumer implements PartitionTask {
     config.put("enable.auto.commit", false);
     config.put("auto.offset.reset", "earliest");
     config.put("max.poll.records", 10); // a graceful stop waits for these
-    config.putIfAbsent("default.api.timeout.ms", 10_000);
+    config.putIfAbsent("default.api.timeout.ms", 5_000);
   }
 
   @Override

@@ -32,8 +32,8 @@ public class OutboxRelay implements SingletonTask {
     config.put("transactional.id", NAME); // the same on all instances
     config.put("group.id", NAME); // this group's offset is the last published seq
     config.put("enable.auto.commit", false);
-    config.putIfAbsent("max.block.ms", 10_000);
-    config.putIfAbsent("default.api.timeout.ms", 10_000);
+    config.putIfAbsent("max.block.ms", 5_000);
+    config.putIfAbsent("default.api.timeout.ms", 5_000);
   }
 
   @Override
@@ -67,7 +67,7 @@ public class OutboxRelay implements SingletonTask {
     String next = "select seq, event_key, payload from outbox where seq > ? order by seq limit 100";
     try (var connection = database.getConnection();
         var select = connection.prepareStatement(next)) {
-      select.setQueryTimeout(10);
+      select.setQueryTimeout(5);
       select.setLong(1, position);
       var rows = select.executeQuery();
       long last = position;

@@ -90,16 +90,13 @@ final class Broker implements AutoCloseable {
     return new Broker(process, address);
   }
 
-  String address() {
-    return address;
-  }
-
-  Map<String, Object> config() {
-    return config(address);
+  /** Returns only the address, so that the tasks use the manual's timeouts. */
+  Map<String, Object> addressOnly() {
+    return Map.of("bootstrap.servers", address);
   }
 
   /** Returns a client's settings, with timeouts that suit a busy machine. */
-  static Map<String, Object> config(String address) {
+  Map<String, Object> config() {
     int timeout = (int) JavaProcess.TIMEOUT.toMillis();
     return new HashMap<>(
         Map.of(
@@ -138,6 +135,11 @@ final class Broker implements AutoCloseable {
         send.get();
       }
     }
+  }
+
+  /** Sends a signal, such as STOP or CONT. */
+  void signal(String name) throws IOException, InterruptedException {
+    process.signal(name);
   }
 
   @Override

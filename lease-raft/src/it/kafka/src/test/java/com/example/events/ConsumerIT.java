@@ -85,7 +85,7 @@ final class ConsumerIT {
 
     private Partitions startWorker(LeaseProvider leases, String id) {
       return Tasks.startConsumer(
-          leases, id, broker.config(), record -> handled.add(record.value()));
+          leases, id, broker.addressOnly(), record -> handled.add(record.value()));
     }
 
     private void appendToAllPartitionsAndAwait(String prefix) throws Exception {

@@ -1,6 +1,7 @@
 package com.example.events;
 
 import static java.util.Objects.requireNonNull;
+import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -41,7 +42,8 @@ final class PausedRelay implements AutoCloseable {
   }
 
   /** Starts the JVM, which is paused before its main method. */
-  static PausedRelay start(Path directory, String member, String broker, String database)
+  static PausedRelay start(
+      Path directory, String member, String database, Map<String, Object> kafka)
       throws IOException, IllegalConnectorArgumentsException, InterruptedException {
     ListeningConnector connector =
         Bootstrap.virtualMachineManager().listeningConnectors().stream()
@@ -63,8 +65,8 @@ final class PausedRelay implements AutoCloseable {
             JavaProcess.CLASS_PATH,
             RelayMain.class.getName(),
             member,
-            broker,
-            database);
+            database,
+            kafka.entrySet().stream().map(Object::toString).collect(joining(",")));
     try {
       PausedRelay relay = new PausedRelay(process, connector.accept(arguments));
       relay.awaitEvent(VMStartEvent.class);

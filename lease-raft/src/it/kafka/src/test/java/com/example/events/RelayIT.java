@@ -104,7 +104,7 @@ final class RelayIT {
 
   @Test
   void aHolderKilledInATransactionLosesAndRepeatsNothing() throws Exception {
-    try (PausedRelay holder = startHolder()) {
+    try (PausedRelay holder = startHolder(broker.config())) {
       holder.runUntil("commitTransaction");
       holder.runUntil("send");
       holder.runUntil("commitTransaction");
@@ -118,7 +118,7 @@ final class RelayIT {
   void aHolderPausedBeforeInitTransactionsOnlyRestartsItsSuccessor() throws Exception {
     Singleton successor;
     long token;
-    try (PausedRelay holder = startHolder()) {
+    try (PausedRelay holder = startHolder(broker.config())) {
       holder.runUntil("initTransactions");
       successor = startRelay();
       token = awaitToken(successor);
@@ -145,7 +145,7 @@ final class RelayIT {
   /** Pauses the holder at the last of these calls, which are in its second batch. */
   private void assertFencedAfterAPause(String... calls) throws Exception {
     String result;
-    try (PausedRelay holder = startHolder()) {
+    try (PausedRelay holder = startHolder(broker.config())) {
       for (String call : calls) {
         holder.runUntil(call);
       }
@@ -155,6 +155,25 @@ final class RelayIT {
       result = holder.resume();
       System.out.println("Paused before " + calls[calls.length - 1] + ". " + result);
     }
+
+    assertEachEventArrivesOnceAndInOrder();
+    assertThat(result).startsWith("The run failed: org.apache.kafka.");
+  }
+
+  @Test
+  void aCommitThatTimesOutEndsTheRunAndRepeatsNothing() throws Exception {
+    String result;
+    try (PausedRelay holder = startHolder(broker.addressOnly())) {
+      holder.runUntil("commitTransaction");
+      broker.signal("STOP");
+      try {
+        result = holder.resume();
+        System.out.println("Paused the broker. " + result);
+      } finally {
+        broker.signal("CONT");
+      }
+    }
+    startRelay();
 
     assertEachEventArrivesOnceAndInOrder();
     assertThat(result).startsWith("The run failed: org.apache.kafka.");
@@ -225,15 +244,15 @@ final class RelayIT {
   }
 
   /** Starts the only relay, in a child JVM, with three batches to publish. */
-  private static PausedRelay startHolder() throws Exception {
+  private static PausedRelay startHolder(Map<String, Object> kafka) throws Exception {
     outbox.add(300);
-    return PausedRelay.start(directory, "127.0.0.1:" + clientPort, broker.address(), outbox.url());
+    return PausedRelay.start(directory, "127.0.0.1:" + clientPort, outbox.url(), kafka);
   }
 
   private Singleton startRelay() {
     Singleton relay =
         Tasks.startRelay(
-            leases, "relay-" + instances++, Outbox.dataSource(outbox.url()), broker.config());
+            leases, "relay-" + instances++, Outbox.dataSource(outbox.url()), broker.addressOnly());
     relays.add(relay);
     return relay;
   }
