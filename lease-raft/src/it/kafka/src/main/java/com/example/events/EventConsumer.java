@@ -22,7 +22,7 @@ public class EventConsumer implements PartitionTask {
       Map<String, Object> kafka, Consumer<ConsumerRecord<String, String>> handler) {
     this.handler = handler;
     config = new HashMap<>(kafka);
-    config.put("group.id", "event-consumer");
+    config.put("group.id", "event-consumer"); // each handler of the topic needs its own
     config.put("isolation.level", "read_committed");
     config.put("enable.auto.commit", false);
     config.put("auto.offset.reset", "earliest");

@@ -78,7 +78,10 @@ public class OutboxRelay implements SingletonTask {
         }
         var record = new ProducerRecord<>(TOPIC, rows.getString(2), rows.getString(3));
         record.headers().add("seq", Long.toString(last).getBytes(StandardCharsets.UTF_8));
-        var unused = producer.send(record); // if it fails, the commit throws
+        // If a send fails, the commit throws.
+        if (producer.send(record).isDone()) {
+          break; // Kafka may be down, and each further send would wait for its timeout
+        }
       }
       return last;
     }
