@@ -99,7 +99,7 @@ paths:
         so close the connection of an acquire that you give up.
 
 
-        An identity that releases by `owner` outside its `client-prefixes` gets `"released": false`, whoever holds the lease.
+        An identity that releases by `owner` outside its `client-prefixes` gets `"released": false`, regardless of the holder.
 
 
         An ended acquire responds with `"acquired": false` if it was waiting for admission or in the queue. If it was

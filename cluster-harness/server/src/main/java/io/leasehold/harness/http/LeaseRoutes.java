@@ -250,7 +250,7 @@ final class LeaseRoutes {
     String reason = checkedReason(query.getOrDefault("reason", "revoked by an operator"));
     boolean unsafe = checkedFlag("unsafe", query.getOrDefault("unsafe", "false"));
     String token = query.get("token");
-    // Ignoring such a token would revoke whoever holds the lease now.
+    // Ignoring such a token would revoke the current holder, which may be a successor.
     if (exchange.strayField("token").filter(inBody -> !inBody.equals(token)).isPresent()) {
       throw Refusal.invalid(
           "token",
