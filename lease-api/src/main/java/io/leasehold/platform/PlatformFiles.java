@@ -1,0 +1,123 @@
+package io.leasehold.platform;
+
+import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
+import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
+import static java.nio.file.StandardOpenOption.READ;
+import static java.nio.file.StandardOpenOption.WRITE;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.DirectoryNotEmptyException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * The file operations that differ on Windows. Thread-safe.
+ *
+ * <p>On other systems, each method makes the plain call once. Windows rejects an operation on a
+ * file that a reader or a virus scanner has open, so there a rejection is retried for about two
+ * seconds. A failed sync is never retried.
+ */
+public final class PlatformFiles {
+
+  /**
+   * The operations of this system. The separator identifies Windows, because an application can
+   * change {@code os.name}, and that must not disable a sync.
+   */
+  public static final PlatformFiles CURRENT =
+      new PlatformFiles(
+          File.separatorChar == '\\',
+          () -> LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10)));
+
+  static final int ATTEMPTS_MAX = 200;
+
+  private final boolean isWindows;
+  private final Runnable pause;
+
+  PlatformFiles(boolean isWindows, Runnable pause) {
+    this.isWindows = isWindows;
+    this.pause = pause;
+  }
+
+  /**
+   * Syncs a file, or the entries of a directory.
+   *
+   * <p>On Windows, Java cannot open a directory, so a power failure can undo a rename there.
+   * Windows also syncs a file only if it is open for writing, and Java hides the refusal.
+   */
+  public void force(Path path) throws IOException {
+    if (isWindows && Files.isDirectory(path)) {
+      return;
+    }
+    try (FileChannel channel = retry(() -> FileChannel.open(path, isWindows ? WRITE : READ))) {
+      channel.force(true);
+    }
+  }
+
+  /** Renames a file or a directory atomically. It replaces a file that has the new name. */
+  public void rename(Path from, Path to) throws IOException {
+    var unused = retry(() -> Files.move(from, to, ATOMIC_MOVE, REPLACE_EXISTING));
+  }
+
+  /** Reads a file that another thread or process may be replacing. */
+  public byte[] read(Path file) throws IOException {
+    return retry(() -> Files.readAllBytes(file));
+  }
+
+  /** Deletes a file or an empty directory if it exists. */
+  public void delete(Path path) throws IOException {
+    var unused = retry(() -> Files.deleteIfExists(path));
+  }
+
+  /**
+   * Deletes a file so that the directory {@code tree}, which contains it, can be deleted next.
+   *
+   * <p>Windows can keep a deleted name until the file is closed, even if it was opened through
+   * another hard link, as RocksDB's table files are. So there the file first moves to a hidden name
+   * beside the tree. A crash between the two steps leaves that file behind.
+   */
+  public void deleteFrom(Path tree, Path file) throws IOException {
+    Path name = file;
+    if (isWindows && !file.equals(tree)) {
+      name = tree.resolveSibling(".deleted-" + UUID.randomUUID());
+      rename(file, name);
+    }
+    delete(name);
+  }
+
+  /** Returns a relative path in the form that every system understands. */
+  public String withSlashes(String path) {
+    return isWindows ? path.replace('\\', '/') : path;
+  }
+
+  <T> T retry(Operation<T> operation) throws IOException {
+    for (int attempt = 1; ; attempt++) {
+      try {
+        return operation.run();
+      } catch (FileSystemException e) {
+        if (!isWindows || attempt == ATTEMPTS_MAX || !canMeanInUse(e)) {
+          throw e;
+        }
+        pause.run();
+      }
+    }
+  }
+
+  /** Java has no subclass for a sharing violation. */
+  private static boolean canMeanInUse(FileSystemException e) {
+    return e instanceof AccessDeniedException
+        || e instanceof DirectoryNotEmptyException
+        || e.getClass() == FileSystemException.class;
+  }
+
+  /** A file operation that has no effect if it fails. */
+  interface Operation<T> {
+    T run() throws IOException;
+  }
+}

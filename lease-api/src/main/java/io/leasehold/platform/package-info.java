@@ -1,0 +1,7 @@
+/** Internal handling of the differences between operating systems. */
+@Internal
+@NullMarked
+package io.leasehold.platform;
+
+import io.leasehold.Internal;
+import org.jspecify.annotations.NullMarked;
