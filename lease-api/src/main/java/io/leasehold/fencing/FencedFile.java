@@ -1,18 +1,17 @@
 package io.leasehold.fencing;
 
 import static java.nio.file.StandardOpenOption.CREATE;
-import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
 import static java.nio.file.StandardOpenOption.WRITE;
 import static java.util.Objects.requireNonNull;
 
+import io.leasehold.platform.PlatformFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.Lock;
@@ -36,6 +35,9 @@ import java.util.stream.Stream;
  *
  * <p>Each write replaces the file with a new one, which has the default permissions and belongs to
  * the writer's user. To restrict access, protect the directory.
+ *
+ * <p>On Windows, a power failure can undo the last writes, because Java cannot sync a directory
+ * there. A write also fails there if another program keeps the file open for about two seconds.
  *
  * <p>Thread-safe, even with several instances for one path. Writers within a process are serialized
  * before they open the lock file, because closing any of its channels releases the operating
@@ -162,7 +164,7 @@ public final class FencedFile {
   /** Reads the file, and rejects content that no token can produce. */
   private Optional<FencedContent> content() throws IOException {
     try {
-      byte[] all = Files.readAllBytes(file);
+      byte[] all = PlatformFiles.CURRENT.read(file);
       if (all.length < Long.BYTES) {
         throw new IOException(noHeader("is too short"));
       }
@@ -199,11 +201,9 @@ public final class FencedFile {
       }
       out.force(true);
     }
-    Files.move(next, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+    PlatformFiles.CURRENT.rename(next, file);
     // Sync the directory, or a power failure could restore the old file with its smaller token.
-    try (FileChannel folder = FileChannel.open(file.resolveSibling("."), READ)) {
-      folder.force(true);
-    }
+    PlatformFiles.CURRENT.force(file.resolveSibling("."));
   }
 
   private Path beside(String suffix) {

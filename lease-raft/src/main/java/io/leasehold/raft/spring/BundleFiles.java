@@ -1,5 +1,6 @@
 package io.leasehold.raft.spring;
 
+import io.leasehold.platform.PlatformFiles;
 import io.leasehold.store.TlsFiles;
 import io.leasehold.store.TlsPassword;
 import io.leasehold.store.logging.QueuedLogger;
@@ -10,7 +11,6 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.UserPrincipal;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
@@ -168,6 +168,6 @@ final class BundleFiles {
     try (OutputStream out = Files.newOutputStream(next)) {
       store.store(out, password.toCharArray());
     }
-    Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
+    PlatformFiles.CURRENT.rename(next, file);
   }
 }

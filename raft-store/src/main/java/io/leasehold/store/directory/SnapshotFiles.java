@@ -1,6 +1,7 @@
 package io.leasehold.store.directory;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.leasehold.platform.PlatformFiles;
 import io.leasehold.store.StoreStartException;
 import io.leasehold.store.disk.DurableFiles;
 import io.leasehold.store.disk.Remedies;
@@ -12,7 +13,6 @@ import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -172,9 +172,9 @@ public final class SnapshotFiles implements StateMachineStorage {
       Path dir = folder();
       Path target = dir.resolve(SnapshotNames.of(at));
       if (Files.exists(target)) {
-        Files.move(target, outdated(), StandardCopyOption.ATOMIC_MOVE);
+        PlatformFiles.CURRENT.rename(target, outdated());
       }
-      Files.move(unfinished, target, StandardCopyOption.ATOMIC_MOVE);
+      PlatformFiles.CURRENT.rename(unfinished, target);
       DurableFiles.force(dir);
       refresh();
       DurableFiles.deleteTree(outdated());
@@ -274,9 +274,9 @@ public final class SnapshotFiles implements StateMachineStorage {
     DurableFiles.force(incoming);
     requireIntact(incoming, from.at());
     if (Files.exists(table)) {
-      Files.move(table, replaced, StandardCopyOption.ATOMIC_MOVE);
+      PlatformFiles.CURRENT.rename(table, replaced);
     }
-    Files.move(incoming, table, StandardCopyOption.ATOMIC_MOVE);
+    PlatformFiles.CURRENT.rename(incoming, table);
     DurableFiles.force(table.resolveSibling("."));
     DurableFiles.deleteTree(replaced);
   }

@@ -1,5 +1,6 @@
 package io.leasehold.store.disk;
 
+import io.leasehold.platform.PlatformFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -11,7 +12,6 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.List;
@@ -22,11 +22,9 @@ public final class DurableFiles {
 
   private DurableFiles() {}
 
-  /** Syncs a file, or the entries of a directory. */
+  /** Syncs a file, or the entries of a directory; see {@link PlatformFiles#force}. */
   public static void force(Path path) throws IOException {
-    try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
-      channel.force(true);
-    }
+    PlatformFiles.CURRENT.force(path);
   }
 
   /** Replaces a file atomically and durably. */
@@ -49,8 +47,7 @@ public final class DurableFiles {
       }
       out.force(true);
     }
-    Files.move(
-        temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+    PlatformFiles.CURRENT.rename(temporary, file);
     force(file.resolveSibling("."));
   }
 
@@ -85,7 +82,7 @@ public final class DurableFiles {
             @Override
             public FileVisitResult visitFile(Path file, BasicFileAttributes attributes)
                 throws IOException {
-              Files.deleteIfExists(file);
+              PlatformFiles.CURRENT.deleteFrom(root, file);
               return FileVisitResult.CONTINUE;
             }
 
@@ -95,7 +92,7 @@ public final class DurableFiles {
               if (failure != null) {
                 throw failure;
               }
-              Files.deleteIfExists(dir);
+              PlatformFiles.CURRENT.delete(dir);
               return FileVisitResult.CONTINUE;
             }
           });

@@ -1,9 +1,9 @@
 package io.leasehold.store.disk;
 
+import io.leasehold.platform.PlatformFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
@@ -66,7 +66,7 @@ public final class SnapshotNames {
     for (Map.Entry<Path, TermIndex> snapshot : list(dir).entrySet()) {
       Path ascii = dir.resolve(of(snapshot.getValue()));
       if (!Files.exists(ascii)) {
-        Files.move(snapshot.getKey(), ascii, StandardCopyOption.ATOMIC_MOVE);
+        PlatformFiles.CURRENT.rename(snapshot.getKey(), ascii);
         DurableFiles.force(dir);
       } else if (!ascii.equals(snapshot.getKey())) {
         // The same snapshot already exists under its ASCII name.

@@ -1,12 +1,12 @@
 package io.leasehold.store.workaround;
 
+import io.leasehold.platform.PlatformFiles;
 import io.leasehold.store.disk.DurableFiles;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -43,7 +43,7 @@ public final class InstallLeftovers {
     }
     if (!Files.exists(snapshots) && !replaced.isEmpty()) {
       Path last = Collections.max(replaced); // names end with a timestamp
-      Files.move(last, snapshots, StandardCopyOption.ATOMIC_MOVE);
+      PlatformFiles.CURRENT.rename(last, snapshots);
       DurableFiles.force(group);
       replaced.remove(last);
     }

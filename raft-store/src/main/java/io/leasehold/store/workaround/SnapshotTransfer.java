@@ -1,5 +1,6 @@
 package io.leasehold.store.workaround;
 
+import io.leasehold.platform.PlatformFiles;
 import io.leasehold.text.Quoted;
 import java.util.Iterator;
 import java.util.Optional;
@@ -75,7 +76,7 @@ final class SnapshotTransfer {
           return;
         }
         sent++;
-        call.sendMessage(chunk);
+        call.sendMessage(withSlashes(chunk));
         if (!chunks.hasNext()) {
           sentLast = true;
           call.halfClose();
@@ -84,6 +85,15 @@ final class SnapshotTransfer {
     } catch (RuntimeException e) {
       failure = e.getCause() == null ? e.toString() : e.getCause().toString();
     }
+  }
+
+  /** Ratis sends file names with this system's separator, but only a slash works on all. */
+  private static InstallSnapshotRequestProto withSlashes(InstallSnapshotRequestProto chunk) {
+    InstallSnapshotRequestProto.Builder request = chunk.toBuilder();
+    for (var file : request.getSnapshotChunkBuilder().getFileChunksBuilderList()) {
+      file.setFilename(PlatformFiles.CURRENT.withSlashes(file.getFilename()));
+    }
+    return request.build();
   }
 
   /** Whether the follower has accepted every chunk. */

@@ -1,5 +1,6 @@
 package io.leasehold.store.workaround;
 
+import io.leasehold.platform.PlatformFiles;
 import io.leasehold.store.StoreStartException;
 import io.leasehold.store.disk.DurableFiles;
 import io.leasehold.store.disk.Remedies;
@@ -13,7 +14,6 @@ import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.Objects;
@@ -215,7 +215,7 @@ public final class VoteFile {
     if (!Files.isRegularFile(file) || Files.size(file) > BYTES_MAX) {
       return Optional.empty();
     }
-    String text = new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
+    String text = new String(PlatformFiles.CURRENT.read(file), StandardCharsets.UTF_8);
     Properties properties = new Properties();
     try {
       properties.load(new StringReader(text));
@@ -253,7 +253,7 @@ public final class VoteFile {
       }
       out.force(true);
     }
-    Files.move(temporary(), file, StandardCopyOption.ATOMIC_MOVE);
+    PlatformFiles.CURRENT.rename(temporary(), file);
     rejected = false;
   }
 
