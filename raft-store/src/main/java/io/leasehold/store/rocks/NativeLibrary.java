@@ -1,9 +1,12 @@
 package io.leasehold.store.rocks;
 
+import io.leasehold.platform.OperatingSystem;
 import io.leasehold.store.StoreStartException;
+import io.leasehold.store.rocks.LoadRemedy.Attempt;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -14,13 +17,10 @@ import org.rocksdb.RocksDB;
  * Loads RocksDB's native library and checks its version. Thread-safe.
  *
  * <p>RocksDB would unpack 15 MB into the temp directory and leave them there if the process is
- * killed. This class unpacks into a private directory and deletes it right after loading, or at
- * exit where open files cannot be deleted.
+ * killed. This class unpacks into a private directory and deletes it right after loading. On
+ * Windows, a later start deletes it; see {@link UnusedLibraries}.
  */
 public final class NativeLibrary {
-
-  /** RocksDB's environment variable for the directory to unpack into. */
-  private static final String DIRECTORY_VARIABLE = "ROCKSDB_SHAREDLIB_DIR";
 
   // RocksDB 8.6 introduced table format 6, which data directories, snapshots and backups use.
   private static final int MAJOR_MIN = 8;
@@ -61,14 +61,14 @@ public final class NativeLibrary {
   }
 
   private static void loadFromAny(List<Path> dataDirectories) {
-    String named = System.getenv(DIRECTORY_VARIABLE);
+    String named = System.getenv(LoadRemedy.DIRECTORY_VARIABLE);
     String temp = named == null || named.isEmpty() ? System.getProperty("java.io.tmpdir") : named;
     try {
       unpackAndLoad(Path.of(temp));
     } catch (IllegalCallerException denied) {
       throw accessDenied(denied);
     } catch (IOException | RuntimeException | UnsatisfiedLinkError first) {
-      List<String> attempts = new ArrayList<>(List.of(temp + " (" + first + ")"));
+      List<Attempt> attempts = new ArrayList<>(List.of(new Attempt(temp, first)));
       for (Path directory : dataDirectories) {
         try {
           unpackAndLoad(
@@ -78,12 +78,16 @@ public final class NativeLibrary {
           throw accessDenied(denied);
         } catch (IOException | RuntimeException | UnsatisfiedLinkError next) {
           first.addSuppressed(next);
-          attempts.add(directory + " (" + next + ")");
+          attempts.add(new Attempt(directory.toString(), next));
         }
       }
+      List<String> failures =
+          attempts.stream().map(each -> each.directory() + " (" + each.failure() + ")").toList();
       throw new StoreStartException(
-          "cannot load RocksDB's native library from %s: set %s to a writable directory that is not mounted noexec, and check that the rocksdbjni jar is for this platform"
-              .formatted(String.join(" or ", attempts), DIRECTORY_VARIABLE),
+          "cannot load RocksDB's native library from %s: %s"
+              .formatted(
+                  String.join(" or ", failures),
+                  LoadRemedy.of(OperatingSystem.current(), attempts)),
           first);
     }
   }
@@ -97,8 +101,10 @@ public final class NativeLibrary {
   }
 
   private static void unpackAndLoad(Path parent) throws IOException {
-    // Hidden, so that a data directory still counts as empty after a crash at this point.
-    Path unpacked = Files.createTempDirectory(parent, ".leasehold-rocksdb-");
+    if (OperatingSystem.current() == OperatingSystem.WINDOWS) {
+      UnusedLibraries.deleteIn(parent, Instant.now());
+    }
+    Path unpacked = Files.createTempDirectory(parent, UnusedLibraries.PREFIX);
     try {
       unpacked.toFile().deleteOnExit();
       NativeLibraryLoader.getInstance().loadLibrary(unpacked.toString());
