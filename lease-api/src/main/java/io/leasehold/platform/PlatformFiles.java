@@ -5,6 +5,7 @@ import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import io.leasehold.text.Quoted;
 import java.io.File;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -12,10 +13,12 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.regex.Pattern;
 
 /**
  * The file operations that differ on Windows. Thread-safe.
@@ -36,6 +39,8 @@ public final class PlatformFiles {
           () -> LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10)));
 
   static final int ATTEMPTS_MAX = 200;
+
+  private static final Pattern DRIVE_WITHOUT_SEPARATOR = Pattern.compile("[A-Za-z]:(?![/\\\\])");
 
   private final boolean isWindows;
   private final Runnable pause;
@@ -76,24 +81,44 @@ public final class PlatformFiles {
   }
 
   /**
-   * Deletes a file so that the directory {@code tree}, which contains it, can be deleted next.
+   * Deletes a file if it exists, so that the directory {@code tree}, which contains it, can be
+   * deleted next.
    *
    * <p>Windows can keep a deleted name until the file is closed, even if it was opened through
    * another hard link, as RocksDB's table files are. So there the file first moves to a hidden name
    * beside the tree. A crash between the two steps leaves that file behind.
    */
   public void deleteFrom(Path tree, Path file) throws IOException {
-    Path name = file;
-    if (isWindows && !file.equals(tree)) {
-      name = tree.resolveSibling(".deleted-" + UUID.randomUUID());
-      rename(file, name);
+    if (!isWindows || file.equals(tree)) {
+      delete(file);
+      return;
     }
-    delete(name);
+    Path hidden = tree.resolveSibling(".deleted-" + UUID.randomUUID());
+    try {
+      rename(file, hidden);
+    } catch (NoSuchFileException alreadyDeleted) {
+      return;
+    }
+    delete(hidden);
   }
 
   /** Returns a relative path in the form that every system understands. */
   public String withSlashes(String path) {
     return isWindows ? path.replace('\\', '/') : path;
+  }
+
+  /**
+   * Rejects what remains of {@code C:\data\leases} after a properties file has dropped the
+   * backslashes. Windows would resolve it against the drive's current directory.
+   *
+   * @throws IllegalArgumentException on Windows, if no separator follows the path's drive
+   */
+  public void requireSeparatorAfterDrive(String path) {
+    if (isWindows && DRIVE_WITHOUT_SEPARATOR.matcher(path).lookingAt()) {
+      throw new IllegalArgumentException(
+          "the path has no separator after its drive, as when a properties file drops single backslashes: %s; write slashes, as in C:/data/leases, or double each backslash"
+              .formatted(Quoted.line(path)));
+    }
   }
 
   <T> T retry(Operation<T> operation) throws IOException {

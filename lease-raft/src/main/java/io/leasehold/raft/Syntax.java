@@ -1,6 +1,7 @@
 package io.leasehold.raft;
 
 import io.leasehold.Internal;
+import io.leasehold.platform.PlatformFiles;
 import io.leasehold.store.Member;
 import io.leasehold.store.TlsIdentity;
 import io.leasehold.store.TlsPassword;
@@ -35,7 +36,7 @@ public record Syntax<V>(String label, Class<?> type, Function<String, V> parser)
       new Syntax<>("ID=PREFIX", List.class, PrefixRules::parse);
   public static final Syntax<Map<String, Integer>> QUOTAS =
       new Syntax<>("ID.RESOURCE=N", List.class, text -> Quotas.parse(text).limits());
-  public static final Syntax<Path> FILE = new Syntax<>("FILE", String.class, Path::of);
+  public static final Syntax<Path> FILE = new Syntax<>("FILE", String.class, Syntax::path);
   public static final Syntax<Path> DIRECTORY = new Syntax<>("DIR", String.class, FILE.parser);
   public static final Syntax<Role> ROLE = new Syntax<>("ROLE", Role.class, Role::parse);
   public static final Syntax<Boolean> BOOLEAN =
@@ -69,6 +70,11 @@ public record Syntax<V>(String label, Class<?> type, Function<String, V> parser)
 
   public boolean isPath() {
     return label.equals(FILE.label) || label.equals(DIRECTORY.label);
+  }
+
+  private static Path path(String text) {
+    PlatformFiles.CURRENT.requireSeparatorAfterDrive(text);
+    return Path.of(text);
   }
 
   private static Set<String> names(String list) {

@@ -1,5 +1,6 @@
 package io.leasehold.store;
 
+import io.leasehold.platform.PlatformFiles;
 import io.leasehold.text.Quoted;
 import io.leasehold.time.DurationText;
 import java.nio.file.Path;
@@ -74,6 +75,7 @@ public record StoreConfig(
   public StoreConfig {
     members = List.copyOf(requireMembers(members));
     require("folder", folder);
+    PlatformFiles.CURRENT.requireSeparatorAfterDrive(folder.toString());
     require("bindHost", bindHost);
     require("tls", tls);
     require("clientPort", clientPort);

@@ -1,5 +1,6 @@
 package io.leasehold.raft.spring;
 
+import io.leasehold.raft.Syntax;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -20,7 +21,7 @@ final class TlsLocations {
    */
   static Path resolve(String text) {
     if (!text.startsWith("file:") && !text.startsWith("classpath:")) {
-      return Path.of(text);
+      return Syntax.FILE.parse(text);
     }
     Resource resource = new DefaultResourceLoader().getResource(text);
     try {
