@@ -367,7 +367,7 @@ tests:
           - exp_labels: {severity: critical, group: mail, instance: a}
             exp_annotations:
               summary: "Cancelled tasks of mail do not stop on a: 2"
-              remedy: &PartitionsStuck "A partition is never taken by force. The instance's log and health name the partitions: take a thread dump, then restart it. Give blocking calls a timeout, or close their sockets in onCancel."
+              remedy: &PartitionsStuck "A partition is never taken by force. The instance's log and health name the partitions: take a thread dump. End an idle wait in onCancel. Give a call that writes or takes work a timeout instead, because an abandoned call can still take effect. A restart frees the lease, but also abandons the call."
       - {alertname: LeaseholdPartitionsStuck, eval_time: 7m, exp_alerts: []}
 
   - name: a group is redeployed, then its workers exit or stop, and one returns
@@ -669,7 +669,7 @@ tests:
           - exp_labels: {severity: critical, singleton: poller, instance: a}
             exp_annotations:
               summary: "The cancelled task of singleton poller does not stop on a"
-              remedy: &SingletonStuck "While this instance holds the lease, no other can run the task. Take a thread dump, then restart it. Give blocking calls a timeout, or close their sockets in onCancel."
+              remedy: &SingletonStuck "While this instance holds the lease, no other can run the task. Take a thread dump. End an idle wait in onCancel. Give a call that writes or takes work a timeout instead, because an abandoned call can still take effect. A restart frees the lease, but also abandons the call."
       - {alertname: LeaseholdSingletonStuck, eval_time: 7m, exp_alerts: []}
 
   - name: a singleton's instance is replaced, then exits, and returns

@@ -160,7 +160,7 @@ groups:
           severity: critical
         annotations:
           summary: "Cancelled tasks of {{ $labels.group }} do not stop on {{ $labels.instance }}: {{ $value }}"
-          remedy: "A partition is never taken by force. The instance's log and health name the partitions: take a thread dump, then restart it. Give blocking calls a timeout, or close their sockets in onCancel."
+          remedy: "A partition is never taken by force. The instance's log and health name the partitions: take a thread dump. End an idle wait in onCancel. Give a call that writes or takes work a timeout instead, because an abandoned call can still take effect. A restart frees the lease, but also abandons the call."
 
       # Only workers report unowned partitions, so this compares with the groups of the last seven days.
       - alert: LeaseholdPartitionWorkersGone
@@ -207,7 +207,7 @@ groups:
           severity: critical
         annotations:
           summary: "The cancelled task of singleton {{ $labels.singleton }} does not stop on {{ $labels.instance }}"
-          remedy: "While this instance holds the lease, no other can run the task. Take a thread dump, then restart it. Give blocking calls a timeout, or close their sockets in onCancel."
+          remedy: "While this instance holds the lease, no other can run the task. Take a thread dump. End an idle wait in onCancel. Give a call that writes or takes work a timeout instead, because an abandoned call can still take effect. A restart frees the lease, but also abandons the call."
 
       # A stopped process exports nothing, so this compares with the singletons of the last seven days.
       # A singleton that its application stopped or closed still exports 0, and causes no alert.

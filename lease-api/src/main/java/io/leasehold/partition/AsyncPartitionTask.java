@@ -12,7 +12,8 @@ public interface AsyncPartitionTask {
 
   /**
    * Starts the task without blocking. The task must stop promptly when {@linkplain
-   * PartitionContext#onCancel cancelled}. Different partitions may start concurrently.
+   * PartitionContext#onCancel cancelled}, but only after its pending writes have ended, so give
+   * those a timeout. Different partitions may start concurrently.
    *
    * @return completes, normally or exceptionally, when the task has fully stopped; this has the
    *     same effect as the end of {@link PartitionTask#run}

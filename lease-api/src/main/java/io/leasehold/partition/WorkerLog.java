@@ -4,6 +4,7 @@ import io.leasehold.LeaseDeniedException;
 import io.leasehold.concurrent.ShutdownSafeLogger;
 import io.leasehold.holder.FirstAttempt;
 import io.leasehold.partition.GroupView.Peer;
+import io.leasehold.singleton.StuckTask;
 import io.leasehold.text.Quoted;
 import io.leasehold.time.DurationText;
 import io.leasehold.time.Timer;
@@ -131,8 +132,8 @@ final class WorkerLog {
     LOGGER.log(
         Level.WARNING,
         prefix
-            + "the task of partition %s is stuck: it was cancelled %s ago; end its blocking call in onCancel, or restart this process"
-                .formatted(partition, DurationText.of(ttl)));
+            + "the task of partition %s is stuck: it was cancelled %s ago; %s"
+                .formatted(partition, DurationText.of(ttl), StuckTask.REMEDY));
   }
 
   void breakerChanged(Breaker.State state) {

@@ -8,7 +8,8 @@ public interface AsyncSingletonTask {
 
   /**
    * Starts the task without blocking. The task must stop promptly when {@linkplain
-   * SingletonContext#onCancel cancelled}.
+   * SingletonContext#onCancel cancelled}, but only after its pending writes have ended, so give
+   * those a timeout.
    *
    * @return completes, normally or exceptionally, when the task has fully stopped; this has the
    *     same effect as the end of {@link SingletonTask#run}

@@ -415,7 +415,8 @@ public final class Singleton implements AutoCloseable {
      * Cancels a scheduled run that lasts longer, and counts it as a failure. By default there is no
      * limit. A run that ignores its cancellation keeps the lease, so that no other tick starts, and
      * is {@linkplain SingletonStatistics#stuck stuck} after a TTL. An interrupt does not end a
-     * socket's read, so close the socket in {@link SingletonContext#onCancel}.
+     * socket's read, so give the run's calls their own timeouts. End only an idle wait in {@link
+     * SingletonContext#onCancel}, because an abandoned call can still take effect.
      *
      * @throws IllegalArgumentException if the limit is null, zero or negative
      * @since release 8

@@ -55,9 +55,13 @@ public interface SingletonContext {
   boolean isCancelled();
 
   /**
-   * Registers an action to run on cancellation, such as closing a socket or completing a future. It
-   * runs immediately if the task is already cancelled. The action runs at most once, on any thread,
-   * and must not block. Its exceptions are logged.
+   * Registers an action to run on cancellation, such as ending an idle wait. It runs immediately if
+   * the task is already cancelled. The action runs at most once, on any thread, and must not block.
+   * Its exceptions are logged.
+   *
+   * <p>Do not use it to abort a call that writes or takes work, as by closing its socket. The call
+   * can still take effect, and the successor then repeats or misses that work. Give such a call a
+   * timeout instead.
    */
   void onCancel(Runnable action);
 }

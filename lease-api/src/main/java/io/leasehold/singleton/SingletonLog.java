@@ -82,8 +82,8 @@ final class SingletonLog implements SingletonListener {
   public void stuck(Duration ttl) {
     LOGGER.log(
         System.Logger.Level.WARNING,
-        "The task of singleton %s is stuck: it was cancelled %s ago; end its blocking call in onCancel, or restart this process"
-            .formatted(name, DurationText.of(ttl)));
+        "The task of singleton %s is stuck: it was cancelled %s ago; %s"
+            .formatted(name, DurationText.of(ttl), StuckTask.REMEDY));
   }
 
   @Override

@@ -26,8 +26,8 @@ record TickLog(String name) {
 
   void stuck(Instant tick, Duration since) {
     warn(
-        "is stuck in its tick of %s, which timed out %s ago; end its blocking call in onCancel, or restart this process"
-            .formatted(tick, DurationText.of(since)));
+        "is stuck in its tick of %s, which timed out %s ago; %s"
+            .formatted(tick, DurationText.of(since), StuckTask.REMEDY));
   }
 
   void skipped(String ticks, String cause) {

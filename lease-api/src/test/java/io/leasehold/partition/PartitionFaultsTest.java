@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.LeaseStatus;
 import io.leasehold.servers.Warnings;
+import io.leasehold.singleton.TroubleshootingAdvice;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -196,7 +197,11 @@ final class PartitionFaultsTest {
 
     group.advance(1);
     assertThat(a.statistics().stuck()).containsExactly(1);
-    assertThat(warnings.messages()).singleElement().asString().contains("partition 1 is stuck");
+    assertThat(warnings.messages())
+        .singleElement()
+        .asString()
+        .contains("partition 1 is stuck: it was cancelled")
+        .contains(TroubleshootingAdvice.forStuckTask());
 
     group.last(1).ended().complete(null);
     assertThat(a.statistics().stuck()).isEmpty();

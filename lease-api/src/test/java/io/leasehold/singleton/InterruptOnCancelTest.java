@@ -86,7 +86,8 @@ final class InterruptOnCancelTest extends JobTestBase {
     assertThat(log.messages())
         .singleElement()
         .asString()
-        .contains("is stuck: it was cancelled 10 s ago; end its blocking call in onCancel");
+        .contains("is stuck: it was cancelled 10 s ago")
+        .contains(TroubleshootingAdvice.forStuckTask());
 
     finishStep();
     assertThat(first.statistics().stuck()).isFalse();

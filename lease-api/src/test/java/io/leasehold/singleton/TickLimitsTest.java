@@ -58,7 +58,12 @@ final class TickLimitsTest extends JobTestBase {
     time.advance(ofMinutes(5));
     assertThat(statistics.stuck()).isTrue();
     assertThat(job.started()).isOne();
-    assertThat(log.messages()).filteredOn(line -> line.contains("is stuck")).hasSize(1);
+    assertThat(log.messages())
+        .filteredOn(line -> line.contains("is stuck"))
+        .singleElement()
+        .asString()
+        .contains("is stuck in its tick")
+        .contains(TroubleshootingAdvice.forStuckTask());
 
     job.last().end();
     time.runDue();
