@@ -166,6 +166,9 @@ public final class FencingTable {
    * last commit. A rollback also undoes the admission, so discard what that transaction read.
    * Entities and cached values that were loaded before the admission can be stale.
    *
+   * <p>In a JTA transaction, call {@code transaction.createStatement().close()} first, because a
+   * pool such as Atomikos' enlists a connection only at its first statement.
+   *
    * <p>Leave a driver's replay off, such as MariaDB's {@code transactionReplay}, which is off by
    * default. A replay repeats the statements of a lost session without their checks, so a former
    * holder could overwrite its successor. A second admission before the commit is no substitute,
@@ -174,7 +177,8 @@ public final class FencingTable {
    * @param lease the name of the lease that issued the token
    * @throws StaleTokenException if a greater token is stored; roll the transaction back
    * @throws IllegalArgumentException if the token is not positive
-   * @throws IllegalStateException if no transaction is open, which auto-commit mode shows
+   * @throws IllegalStateException if the connection is in auto-commit mode, and so in no
+   *     transaction
    * @throws SQLException if the database fails. Retry the transaction after SQLSTATE 40001 or 40P01
    *     and, on databases other than PostgreSQL, MariaDB and MySQL, after a duplicate key, which
    *     two concurrent first transactions of a lease can cause
@@ -183,10 +187,12 @@ public final class FencingTable {
     Tokens.requireValid(token);
     if (transaction.getAutoCommit()) {
       throw new IllegalStateException(
-          "fencing needs a transaction, but none is open: the connection is in auto-commit mode."
-              + " Begin one with FencingTable.inTransaction or, in Spring, with"
-              + " FencedTransactions.inTransaction; @Transactional begins none for a call from its"
-              + " own class. Do not change the pool's auto-commit, because nothing would commit");
+          "fencing needs a transaction, but none is open on this connection, which is in"
+              + " auto-commit mode. Without JTA, begin one with FencingTable.inTransaction or, in"
+              + " Spring, with FencedTransactions.inTransaction. In a JTA transaction, enlist the"
+              + " connection first, with connection.createStatement().close() (docs/fencing.md,"
+              + " JTA). @Transactional begins no transaction for a call from its own class. Do not"
+              + " change the pool's auto-commit, because nothing would commit");
     }
     TokenRows.Row row = new TokenRows(transaction, table).raise(lease, token);
     if (!row.lease().equals(lease) && !warnedOfCollation.getAndSet(true)) {

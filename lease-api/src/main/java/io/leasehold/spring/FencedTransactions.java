@@ -17,6 +17,8 @@ import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionException;
 import org.springframework.transaction.TransactionStatus;
+import org.springframework.transaction.jta.JtaTransactionObject;
+import org.springframework.transaction.support.DefaultTransactionStatus;
 import org.springframework.transaction.support.ResourceHolderSupport;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
@@ -49,8 +51,11 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * those above or the writes of a child session on Hibernate 6.6. Nor does it cover a second lease
  * that the work {@linkplain FencingTable#admit admits}.
  *
- * <p>Requires spring-jdbc 6.2 or later, but neither JPA nor Spring Integration. JTA is not
- * supported. Thread-safe.
+ * <p>Requires spring-jdbc 6.2 or later, but neither JPA nor Spring Integration. Thread-safe.
+ *
+ * <p>JTA is not supported; call {@link FencingTable#admit} in the JTA transaction instead. Do not
+ * declare a second, local manager for this class: work that uses the JTA manager can leave the
+ * fenced transaction, and a former holder could commit it.
  *
  * @since release 11
  */
@@ -122,7 +127,7 @@ public final class FencedTransactions {
    *     committed, unless an {@code afterCommit} callback threw it
    * @throws IllegalArgumentException if the token is not positive
    * @throws IllegalStateException if a transaction or a persistence context is already open on this
-   *     thread, or the manager's transaction does not use the data source or has no
+   *     thread, or the manager's transaction is JTA's, does not use the data source or has no
    *     synchronization; the work is not run
    * @throws DataAccessException if the database fails. <b>The work may have been committed</b> if
    *     the connection failed during the commit, or a callback threw after it. Then retry only work
@@ -211,6 +216,15 @@ public final class FencedTransactions {
               + " spring.jpa.open-in-view=false, or close the context before inTransaction");
     }
     if (!TransactionSynchronizationManager.hasResource(dataSource)) {
+      if (isJta(transaction)) {
+        throw cannotFence(
+            lease,
+            "%s manages JTA transactions, which FencedTransactions does not support. Do not add a"
+                    .formatted(manager.getClass().getName())
+                + " second, local manager: the work's JTA transactions would not be fenced, so a"
+                + " former holder could commit. Begin each JTA transaction with FencingTable.admit"
+                + " instead (docs/fencing.md, JTA)");
+      }
       throw cannotFence(
           lease,
           "the transaction of %s does not use the given %s; pass the manager and the DataSource of"
@@ -222,6 +236,12 @@ public final class FencedTransactions {
           lease,
           "the manager has SYNCHRONIZATION_NEVER, so the commit cannot be checked; use its default");
     }
+  }
+
+  /** Asks the transaction, because a decorator can hide the manager's class. */
+  private static boolean isJta(TransactionStatus transaction) {
+    return transaction instanceof DefaultTransactionStatus status
+        && status.getTransaction() instanceof JtaTransactionObject;
   }
 
   private static IllegalStateException transactionIsOpen(String lease) {

@@ -146,6 +146,7 @@ final class FencingTableTest {
           .isInstanceOf(IllegalStateException.class)
           .hasMessageContainingAll(
               "none is open", "auto-commit", "FencingTable.inTransaction", "FencedTransactions")
+          .hasMessageContainingAll("JTA", "connection.createStatement().close()")
           .hasMessageNotContaining("auto-commit off");
     }
   }

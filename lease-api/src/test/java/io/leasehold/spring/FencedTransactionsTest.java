@@ -10,6 +10,7 @@ import static org.springframework.transaction.support.AbstractPlatformTransactio
 
 import io.leasehold.fencing.FencingTable;
 import io.leasehold.fencing.StaleTokenException;
+import jakarta.transaction.Status;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -22,17 +23,20 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.BadSqlGrammarException;
 import org.springframework.jdbc.datasource.DataSourceUtils;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
 import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionException;
 import org.springframework.transaction.TransactionStatus;
 import org.springframework.transaction.TransactionTimedOutException;
 import org.springframework.transaction.UnexpectedRollbackException;
+import org.springframework.transaction.jta.JtaTransactionManager;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
@@ -316,6 +320,26 @@ final class FencedTransactionsTest extends FencedTransactionsFixture {
 
     assertThat(tokens()).isEmpty();
     assertThat(other.openConnections()).isZero();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void jtaManagerIsRejectedWithItsOwnRemedy(boolean decorated) {
+    EmptyUserTransaction jta = new EmptyUserTransaction();
+    PlatformTransactionManager plain = new JtaTransactionManager(jta);
+    var unsupported =
+        new FencedTransactions(fencing, decorated ? decorate(plain) : plain, database);
+
+    assertThatIllegalStateException()
+        .isThrownBy(() -> unsupported.inTransaction(LEASE, 7, this::mustNotRun))
+        .withMessageContainingAll("JTA", "Do not add a second", "FencingTable.admit")
+        .withMessageNotContaining("pass the manager and the");
+    assertThat(jta.getStatus()).isEqualTo(Status.STATUS_NO_TRANSACTION);
+    assertThat(tokens()).isEmpty();
+  }
+
+  private static PlatformTransactionManager decorate(PlatformTransactionManager target) {
+    return (PlatformTransactionManager) new ProxyFactory(target).getProxy();
   }
 
   @Test
