@@ -68,6 +68,21 @@ final class OrderConsumerTest {
   }
 
   @Test
+  void runningTaskRedoesTheBatchesThatAFailoverLost() throws SQLException {
+    Partitions worker = start("a");
+    assertEachOrderIsInvoicedOnce(250);
+
+    connection.setAutoCommit(false);
+    execute("select * from fencing for update"); // waits for the task's transaction
+    execute("delete from invoices where seq > 100");
+    execute("update checkpoints set seq = 100");
+    connection.commit();
+
+    assertEachOrderIsInvoicedOnce(250);
+    assertThat(worker.statistics().taskStarts()).isOne();
+  }
+
+  @Test
   void batchThatAPausedHolderCommitsLateIsNotRepeated() throws SQLException {
     execute("insert into fencing values ('orders/partitions/0', 0)");
     execute("insert into checkpoints values (0, 0)");

@@ -5,7 +5,10 @@ import java.util.Objects;
 import org.springframework.data.redis.core.StringRedisTemplate;
 import org.springframework.data.redis.core.script.RedisScript;
 
-/** A task's position, in a Redis hash that also has the greatest fencing token. */
+/**
+ * A task's position, in a Redis hash that also has the greatest fencing token. The task loads it
+ * only once, so it does not redo work that a store loses in a failover; see docs/spring.md.
+ */
 record Checkpoint(StringRedisTemplate redis, String name, long token) {
 
   /** Redis runs a script atomically, so nothing can come between this check and the access. */
