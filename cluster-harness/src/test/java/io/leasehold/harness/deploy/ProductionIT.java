@@ -52,7 +52,8 @@ final class ProductionIT {
                 .matcher(block("<dependency>"))
                 .results()
                 .map(match -> match.group(1) + "-" + match.group(2) + ".jar"))
-        .hasSize(3)
+        .hasSize(4)
+        .anyMatch(jar -> jar.startsWith("slf4j-api-2.")) // or kafka-clients can bring 1.7
         .allMatch(ProductionHosts.LIBRARIES::contains);
     assertThat(Files.readString(LocalPods.FILES.resolveSibling("monitoring.md")))
         .contains(block("<configuration>"));
