@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.leasehold.LeaseSettings;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -16,6 +18,7 @@ final class LoopsTest {
 
   @ParameterizedTest
   @EnumSource(CallerStyle.class)
+  @EnabledOnOs(value = OS.LINUX, disabledReason = "reads Linux' /proc")
   void everyCycleIsCountedOnceWithBothLatencies(CallerStyle style) {
     try (MemoryTarget target = new MemoryTarget()) {
       Cycles cycles = Cycles.measure(target, 4, style, WARM_UP, DURATION);
@@ -30,6 +33,7 @@ final class LoopsTest {
 
   @ParameterizedTest
   @EnumSource(CallerStyle.class)
+  @EnabledOnOs(value = OS.LINUX, disabledReason = "reads Linux' /proc")
   void noLeaseStaysHeldWhenTheCallersHaveStopped(CallerStyle style) {
     try (MemoryTarget target = new MemoryTarget()) {
       Cycles unused = Cycles.measure(target, 4, style, WARM_UP, DURATION);
@@ -58,6 +62,7 @@ final class LoopsTest {
   }
 
   @Test
+  @EnabledOnOs(value = OS.LINUX, disabledReason = "reads Linux' /proc")
   void aContendedLeaseGoesRoundInOrder() {
     try (MemoryTarget target = new MemoryTarget()) {
       HandOvers result = HandOvers.measure(target, 4, WARM_UP, DURATION);
