@@ -3,6 +3,7 @@ package io.leasehold.bench.clients;
 import io.leasehold.bench.cluster.ClusterPlan;
 import io.leasehold.bench.process.ClassPaths;
 import io.leasehold.bench.process.Jvm;
+import io.leasehold.bench.process.SystemGuard;
 import io.leasehold.bench.stats.Spread;
 import io.leasehold.harness.process.WorkFolder;
 import java.io.BufferedReader;
@@ -59,7 +60,7 @@ public final class FirstLease implements Callable<Integer> {
   }
 
   static int run(String... args) {
-    return new CommandLine(new FirstLease()).execute(args);
+    return SystemGuard.posix(new CommandLine(new FirstLease())).execute(args);
   }
 
   @Override

@@ -5,6 +5,7 @@ import io.leasehold.bench.clients.HttpLink.Outcome;
 import io.leasehold.bench.cluster.BenchLog;
 import io.leasehold.bench.process.ClassPaths;
 import io.leasehold.bench.process.Jvm;
+import io.leasehold.bench.process.SystemGuard;
 import io.leasehold.harness.HostPort;
 import io.leasehold.harness.Main;
 import io.leasehold.harness.process.FreePorts;
@@ -105,7 +106,9 @@ public final class HttpFleets implements Callable<Integer> {
   public static void main(String[] args) {
     BenchLog.quiet();
     System.exit(
-        new CommandLine(new HttpFleets()).setCaseInsensitiveEnumValuesAllowed(true).execute(args));
+        SystemGuard.linux(new CommandLine(new HttpFleets()))
+            .setCaseInsensitiveEnumValuesAllowed(true)
+            .execute(args));
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.leasehold.bench.clients;
 
 import io.leasehold.bench.cluster.BenchLog;
 import io.leasehold.bench.process.ClassPaths;
+import io.leasehold.bench.process.SystemGuard;
 import io.leasehold.harness.process.WorkFolder;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -129,7 +130,9 @@ public final class ManyClients implements Callable<Integer> {
   public static void main(String[] args) {
     BenchLog.quiet();
     System.exit(
-        new CommandLine(new ManyClients()).setCaseInsensitiveEnumValuesAllowed(true).execute(args));
+        SystemGuard.linux(new CommandLine(new ManyClients()))
+            .setCaseInsensitiveEnumValuesAllowed(true)
+            .execute(args));
   }
 
   @Override

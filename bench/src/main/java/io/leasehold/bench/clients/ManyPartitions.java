@@ -3,8 +3,10 @@ package io.leasehold.bench.clients;
 import io.leasehold.bench.cluster.BenchLog;
 import io.leasehold.bench.cluster.ClusterPlan;
 import io.leasehold.bench.process.ChildProcess;
+import io.leasehold.bench.process.SystemGuard;
 import io.leasehold.bench.stats.Spread;
 import io.leasehold.harness.process.Patience;
+import io.leasehold.harness.process.Requirement;
 import io.leasehold.harness.process.WorkFolder;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -83,7 +85,7 @@ public final class ManyPartitions implements Callable<Integer> {
 
   public static void main(String[] args) {
     BenchLog.quiet();
-    System.exit(new CommandLine(new ManyPartitions()).execute(args));
+    System.exit(SystemGuard.posix(new CommandLine(new ManyPartitions())).execute(args));
   }
 
   @Override
@@ -99,6 +101,7 @@ public final class ManyPartitions implements Callable<Integer> {
       return 2;
     }
     if (coldStart) {
+      Requirement.LINUX.check(new CommandLine(this), "--cold-start needs /proc");
       compareColdStarts();
     } else if (late == 0 && otherBuilds.isEmpty()) {
       onNewMembers(Build.OWN, this::run);

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
 import io.leasehold.bench.load.DiskProbe;
+import io.leasehold.bench.process.SystemGuard;
 import io.leasehold.harness.DurationNotation;
 import java.io.File;
 import java.io.IOException;
@@ -139,7 +140,10 @@ public final class Compare implements Callable<Integer> {
   /** Runs the comparison. */
   public static void main(String[] args) {
     System.setProperty("java.awt.headless", "true");
-    System.exit(commandLine().setOut(new PrintWriter(System.out, true, UTF_8)).execute(args));
+    System.exit(
+        SystemGuard.linux(commandLine())
+            .setOut(new PrintWriter(System.out, true, UTF_8))
+            .execute(args));
   }
 
   static CommandLine commandLine() {

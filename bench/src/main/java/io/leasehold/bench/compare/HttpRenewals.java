@@ -1,6 +1,7 @@
 package io.leasehold.bench.compare;
 
 import io.leasehold.bench.compare.HttpHolders.Results;
+import io.leasehold.bench.process.SystemGuard;
 import io.leasehold.harness.node.NodeLog;
 import io.leasehold.harness.process.WorkFolder;
 import io.vertx.core.Vertx;
@@ -83,7 +84,7 @@ public final class HttpRenewals implements Callable<Integer> {
         .addShutdownHook(
             new Thread(
                 () -> ProcessHandle.current().children().forEach(ProcessHandle::destroyForcibly)));
-    System.exit(new CommandLine(new HttpRenewals()).execute(args));
+    System.exit(SystemGuard.posix(new CommandLine(new HttpRenewals())).execute(args));
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.leasehold.bench.compare;
 
 import static java.util.Objects.requireNonNull;
 
+import io.leasehold.bench.process.SystemGuard;
 import io.leasehold.bench.stats.Median;
 import io.leasehold.harness.DurationNotation;
 import io.leasehold.harness.node.NodeLog;
@@ -136,7 +137,7 @@ public final class RoundTrips implements Callable<Integer> {
                 () ->
                     ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly)));
     System.exit(
-        new CommandLine(new RoundTrips())
+        SystemGuard.linux(new CommandLine(new RoundTrips()))
             .setCaseInsensitiveEnumValuesAllowed(true)
             .registerConverter(Duration.class, DurationNotation::parse)
             .execute(args));

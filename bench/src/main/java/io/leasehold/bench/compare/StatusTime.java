@@ -3,6 +3,7 @@ package io.leasehold.bench.compare;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.leasehold.bench.process.Jvm;
+import io.leasehold.bench.process.SystemGuard;
 import io.leasehold.harness.HostPort;
 import io.leasehold.harness.client.NodeClient;
 import io.leasehold.harness.node.NodeLog;
@@ -51,7 +52,7 @@ public final class StatusTime implements Callable<Integer> {
   /** Prints one table row for plaintext and one for TLS. */
   public static void main(String[] args) {
     NodeLog.errorsOnly();
-    System.exit(new CommandLine(new StatusTime()).execute(args));
+    System.exit(SystemGuard.posix(new CommandLine(new StatusTime())).execute(args));
   }
 
   @Override

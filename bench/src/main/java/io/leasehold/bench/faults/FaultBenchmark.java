@@ -3,6 +3,7 @@ package io.leasehold.bench.faults;
 import static java.util.Objects.requireNonNull;
 
 import io.leasehold.bench.process.ClassPaths;
+import io.leasehold.harness.process.Requirement;
 import io.leasehold.harness.process.WorkFolder;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -63,12 +64,21 @@ abstract class FaultBenchmark implements Callable<Integer> {
     return false;
   }
 
+  /** Whether the run needs network namespaces, control groups or preloaded libraries. */
+  boolean needsLinux() {
+    return true;
+  }
+
   @Override
   public final Integer call() throws Exception {
     if (rounds < 1) {
       throw usage("--rounds must be positive: " + rounds);
     }
     List<Subject> subjects = subjects();
+    if (needsLinux()) {
+      Requirement.LINUX.check(
+          requireNonNull(spec).commandLine(), "This benchmark needs Linux' fault injection");
+    }
     long start = System.nanoTime();
     WorkFolder work = WorkFolder.create("faults");
     System.err.println("Logs: " + work.path());

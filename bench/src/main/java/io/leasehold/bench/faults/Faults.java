@@ -1,5 +1,6 @@
 package io.leasehold.bench.faults;
 
+import io.leasehold.bench.process.SystemGuard;
 import io.leasehold.harness.DurationNotation;
 import java.time.Duration;
 import picocli.CommandLine;
@@ -24,7 +25,7 @@ public final class Faults {
   private Faults() {}
 
   public static void main(String[] args) {
-    System.exit(commandLine().execute(args));
+    System.exit(SystemGuard.posix(commandLine()).execute(args));
   }
 
   static CommandLine commandLine() {

@@ -39,6 +39,11 @@ final class LeaderKill extends FaultBenchmark {
   }
 
   @Override
+  boolean needsLinux() {
+    return !roundTrip.isZero();
+  }
+
+  @Override
   void measure(List<Subject> subjects, Path work) throws IOException {
     List<Cluster> clusters = new ArrayList<>();
     for (Subject subject : subjects) {

@@ -3,6 +3,7 @@ package io.leasehold.bench.release;
 import io.leasehold.bench.load.DiskProbe;
 import io.leasehold.bench.process.ClassPaths;
 import io.leasehold.bench.process.Jvm;
+import io.leasehold.harness.process.Requirement;
 import io.leasehold.harness.process.WorkFolder;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
@@ -71,6 +72,9 @@ public final class Measure implements Callable<Integer> {
     if (all && !selected.isEmpty()) {
       System.err.println("--all contradicts --parts " + selected + "; remove one of them");
       return CommandLine.ExitCode.USAGE;
+    }
+    if (!writeOnly) {
+      Requirement.LINUX.check(new CommandLine(this), "Measuring needs /proc");
     }
     List<String> failed = writeOnly ? List.of() : measureAll();
     if (!list) {

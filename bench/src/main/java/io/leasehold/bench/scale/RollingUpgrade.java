@@ -3,6 +3,7 @@ package io.leasehold.bench.scale;
 import io.leasehold.bench.cluster.ClusterPlan;
 import io.leasehold.bench.process.ClassPaths;
 import io.leasehold.bench.process.Commands;
+import io.leasehold.bench.process.SystemGuard;
 import io.leasehold.bench.scale.ScaleProcess.LoadResult;
 import io.leasehold.harness.process.FreePorts;
 import io.leasehold.harness.process.Patience;
@@ -70,7 +71,7 @@ public final class RollingUpgrade implements Callable<Integer> {
   private RollingUpgrade() {}
 
   public static void main(String[] args) {
-    System.exit(new CommandLine(new RollingUpgrade()).execute(args));
+    System.exit(SystemGuard.posix(new CommandLine(new RollingUpgrade())).execute(args));
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.leasehold.bench.scale;
 
 import io.leasehold.bench.cluster.ClusterPlan;
 import io.leasehold.bench.process.ClassPaths;
+import io.leasehold.bench.process.SystemGuard;
 import io.leasehold.bench.scale.ScaleProcess.LoadResult;
 import io.leasehold.harness.process.Patience;
 import io.leasehold.harness.process.WorkFolder;
@@ -47,7 +48,9 @@ public final class SessionEnd implements Callable<Integer> {
 
   public static void main(String[] args) {
     System.exit(
-        new CommandLine(new SessionEnd()).setCaseInsensitiveEnumValuesAllowed(true).execute(args));
+        SystemGuard.posix(new CommandLine(new SessionEnd()))
+            .setCaseInsensitiveEnumValuesAllowed(true)
+            .execute(args));
   }
 
   @Override

@@ -5,6 +5,7 @@ import io.leasehold.bench.process.ChildProcess;
 import io.leasehold.bench.process.ClassPaths;
 import io.leasehold.bench.process.Commands;
 import io.leasehold.bench.process.Jvm;
+import io.leasehold.bench.process.SystemGuard;
 import io.leasehold.harness.process.Patience;
 import io.leasehold.harness.process.WorkFolder;
 import io.leasehold.store.Member;
@@ -68,7 +69,7 @@ public final class DueJobs implements Callable<Integer> {
   private DueJobs() {}
 
   public static void main(String[] args) {
-    System.exit(new CommandLine(new DueJobs()).execute(args));
+    System.exit(SystemGuard.posix(new CommandLine(new DueJobs())).execute(args));
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.leasehold.bench.waits;
 
 import io.leasehold.bench.process.ClassPaths;
 import io.leasehold.bench.process.Commands;
+import io.leasehold.bench.process.SystemGuard;
 import io.leasehold.bench.stats.Median;
 import io.leasehold.harness.process.Patience;
 import io.leasehold.harness.process.WorkFolder;
@@ -72,7 +73,9 @@ public final class Waits implements Callable<Integer> {
 
   public static void main(String[] args) {
     System.exit(
-        new CommandLine(new Waits()).setCaseInsensitiveEnumValuesAllowed(true).execute(args));
+        SystemGuard.posix(new CommandLine(new Waits()))
+            .setCaseInsensitiveEnumValuesAllowed(true)
+            .execute(args));
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.leasehold.harness.chaos;
 
+import io.leasehold.harness.process.Requirement;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -34,6 +35,10 @@ public final class Shims {
 
   /** Compiles shim.c. If that fails, the result is not {@linkplain #isAvailable available}. */
   public static Shims compile(Path folder) {
+    Optional<String> refusal = Requirement.LINUX.refusal("this fault needs LD_PRELOAD");
+    if (refusal.isPresent()) {
+      return new Shims(Optional.empty(), refusal.get());
+    }
     try (InputStream source = Shims.class.getResourceAsStream("shim.c")) {
       if (source == null) {
         throw new IOException("shim.c is missing");

@@ -1,6 +1,7 @@
 package io.leasehold.harness.demo;
 
 import io.leasehold.harness.cli.ExtraCommand;
+import io.leasehold.harness.process.Requirement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
@@ -28,7 +29,7 @@ import picocli.CommandLine.Spec;
           + " lose a majority and recover from the survivor. Each takes less than two"
           + " minutes and exits 0 only if all checks pass.",
       "random: run generated sequences of procedures and faults on members in this JVM,"
-          + " and check the cluster after each step.",
+          + " and check the cluster after each step. On Windows, it needs WSL.",
       "neighbours: repeat every request as a faulty application would, and check that other"
           + " callers keep their leases. Takes about five minutes."
     },
@@ -134,6 +135,9 @@ public final class DrillCommand implements ExtraCommand {
     rejectIf(
         random != null || neighbours != null || seed != null || !replays.isEmpty(),
         "takes only --json; the other options are for 'drill random' and 'drill neighbours'");
+    if (drill == Drill.FULL_DISK) {
+      Requirement.LINUX.check(command, "drill 'full-disk' needs Linux' mount command");
+    }
     return drill.play(narrator);
   }
 

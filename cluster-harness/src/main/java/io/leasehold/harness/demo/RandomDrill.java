@@ -4,6 +4,7 @@ import io.leasehold.concurrent.Threads;
 import io.leasehold.harness.drill.Sequence;
 import io.leasehold.harness.drill.SequenceRun;
 import io.leasehold.harness.node.NodeLog;
+import io.leasehold.harness.process.Requirement;
 import io.leasehold.harness.process.WorkFolder;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -52,6 +53,8 @@ final class RandomDrill {
     requireRange(command, "--parallel", parallel, 64);
     Map<String, Sequence> sequences =
         replays.isEmpty() ? generated(seed) : replayed(command, replays);
+    // A simulated crash reads RocksDB's locked files, and a write error needs symbolic links.
+    Requirement.POSIX.check(command, "drill 'random' needs POSIX file semantics");
     long start = System.nanoTime();
     WorkFolder folder = WorkFolder.create("drill");
     NodeLog.toFile(folder.path().resolve("all.log"), debug ? "DEBUG" : "INFO");

@@ -1,0 +1,58 @@
+package io.leasehold.bench.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.leasehold.harness.process.NodePlan;
+import io.leasehold.harness.process.Program;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Runs benchmarks in a JVM that has another system's {@code os.name}. */
+final class SystemGuardIT {
+
+  @TempDir Path folder;
+
+  @ParameterizedTest
+  @CsvSource({
+    "Windows 11, compare.Compare, 2, which Windows lacks; run it in WSL",
+    "Windows 11, faults.Faults kill --round-trip=0ms, 2, which Windows lacks; run it in WSL",
+    "Windows 11, release.Measure, 2, which Windows lacks; run it in WSL",
+    "Windows 11, faults.Faults kill --help, 0, --round-trip",
+    "Mac OS X, clients.ManyClients, 2, which Mac OS X lacks; run it on Linux",
+    "Mac OS X, clients.ManyPartitions --cold-start, 2, which Mac OS X lacks; run it on Linux",
+    "Mac OS X, faults.Faults disk, 2, which Mac OS X lacks; run it on Linux",
+    "Mac OS X, clients.FirstLease --rounds=0, 2, --rounds is 0"
+  })
+  void onlyUnsupportedRunsAreRefused(String system, String line, int exitCode, String message)
+      throws IOException, ClassNotFoundException {
+    List<String> words = List.of(line.split(" "));
+    Path output = folder.resolve("output");
+    List<String> options = new ArrayList<>(NodePlan.SMALL_JVM);
+    options.add("-Dos.name=" + system);
+    List<String> command =
+        Program.command(options, Class.forName("io.leasehold.bench." + words.get(0)));
+    command.addAll(words.subList(1, words.size()));
+
+    Process process =
+        new ProcessBuilder(command)
+            .directory(folder.toFile())
+            .redirectErrorStream(true)
+            .redirectOutput(output.toFile())
+            .start();
+    try {
+      assertThat(process.onExit()).succeedsWithin(Duration.ofMinutes(1));
+    } finally {
+      process.destroyForcibly();
+    }
+
+    assertThat(Files.readString(output)).contains(message);
+    assertThat(process.exitValue()).isEqualTo(exitCode);
+  }
+}
