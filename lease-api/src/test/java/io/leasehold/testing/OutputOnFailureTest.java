@@ -50,6 +50,7 @@ final class OutputOnFailureTest {
                   .build(),
               new OutputOnFailure(directory, true));
     } finally {
+      System.out.close(); // Windows cannot delete the listener's file while it is open.
       System.setOut(out);
       System.setErr(err);
     }
