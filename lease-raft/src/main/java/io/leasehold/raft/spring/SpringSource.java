@@ -26,6 +26,7 @@ import io.leasehold.raft.SettingSource.Value;
 import io.leasehold.text.Padding;
 import io.leasehold.time.DurationText;
 import java.io.File;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -216,7 +217,8 @@ final class SpringSource implements SettingSource {
     }
     if (setting.syntax().isPath()) {
       // Earlier releases did not trim paths, and an existing one must stay in use.
-      return new File(raw).exists()
+      // Windows finds a file despite a trailing space, but accepts no such path.
+      return new File(raw).exists() && attempt(() -> Path.of(raw)).isPresent()
           ? raw
           : setting == DIR ? text : TlsLocations.resolve(text).toString();
     }

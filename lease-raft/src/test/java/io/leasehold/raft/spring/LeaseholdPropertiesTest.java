@@ -19,6 +19,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -239,6 +241,44 @@ final class LeaseholdPropertiesTest {
   }
 
   @Test
+  void paddedPathOfAnExistingDirectoryIsTrimmed(@TempDir Path directory) {
+    LeaseholdProperties properties =
+        with(
+            Map.of(
+                "leasehold.cluster",
+                "shop",
+                "leasehold.id",
+                "n1",
+                "leasehold.dir",
+                directory + " "));
+
+    assertThat(properties.memberRecord().store().folder()).isEqualTo(directory);
+  }
+
+  @Test
+  void pathThatLostItsBackslashesIsRejectedOnlyOnWindows() {
+    LeaseholdProperties properties =
+        with(
+            Map.of(
+                "leasehold.cluster",
+                "shop",
+                "leasehold.id",
+                "n1",
+                "leasehold.dir",
+                "C:dataleases"));
+
+    if (OS.WINDOWS.isCurrentOs()) {
+      assertThatThrownBy(properties::memberRecord)
+          .hasMessageContainingAll("leasehold.dir", "C:dataleases", "backslash");
+      assertThatThrownBy(() -> RaftLeasesConfig.of("shop", "n1", MEMBERS, Path.of("C:dataleases")))
+          .hasMessageContaining("backslash");
+    } else {
+      assertThat(properties.memberRecord().store().folder()).hasToString("C:dataleases");
+    }
+  }
+
+  @Test
+  @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs POSIX names that end with a space")
   void valuesAreTrimmedExceptAnExistingDirectory(@TempDir Path parent) throws IOException {
     String padded = parent.resolve("data") + " ";
     LeaseholdProperties properties =

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,12 +25,19 @@ class SuspendDetectorTest {
   private final VirtualTime time = new VirtualTime();
   private final List<String> reported = new ArrayList<>();
   private Path uptime;
+  private SuspendDetector detector;
   private Duration suspended = Duration.ZERO;
 
   @BeforeEach
   void boot() throws IOException {
     uptime = directory.resolve("uptime");
     setUptime(BOOTED);
+  }
+
+  @AfterEach
+  void closeFile() {
+    detector.close();
+    time.advance(Duration.ZERO);
   }
 
   @Test
@@ -80,16 +88,17 @@ class SuspendDetectorTest {
 
   @Test
   void failedNotificationIsRetriedAtTheNextCheck() throws IOException {
-    SuspendDetector.begin(
-        uptime,
-        time,
-        time,
-        why -> {
-          reported.add(why);
-          if (reported.size() == 1) {
-            throw new OutOfMemoryError("no thread left");
-          }
-        });
+    detector =
+        SuspendDetector.begin(
+            uptime,
+            time,
+            time,
+            why -> {
+              reported.add(why);
+              if (reported.size() == 1) {
+                throw new OutOfMemoryError("no thread left");
+              }
+            });
     setUptime(BOOTED.plusSeconds(5));
 
     assertThatThrownBy(() -> time.advance(Duration.ofMillis(100)))
@@ -110,7 +119,8 @@ class SuspendDetectorTest {
   }
 
   private SuspendDetector begin() {
-    return SuspendDetector.begin(uptime, time, time, reported::add);
+    detector = SuspendDetector.begin(uptime, time, time, reported::add);
+    return detector;
   }
 
   /** Advances both clocks in steps of the detector's period. */
