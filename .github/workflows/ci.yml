@@ -45,3 +45,34 @@ jobs:
             **/target/**/failsafe-reports/
             **/target/test-output/
           if-no-files-found: ignore
+
+  # The README's two commands on the systems that are supported for development.
+  laptop:
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [windows-latest, macos-latest]
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v7
+        with:
+          persist-credentials: false
+      - uses: actions/setup-java@v6
+        with:
+          distribution: temurin
+          java-version: 17
+      - run: mvn -B -Pquick -pl cluster-harness -am package && java -jar cluster-harness/target/cluster-harness.jar demo
+        timeout-minutes: 15
+      - run: mvn -B verify
+        if: ${{ !cancelled() }}
+        timeout-minutes: 40
+      - uses: actions/upload-artifact@v7
+        if: failure() || cancelled()
+        with:
+          name: reports-${{ matrix.os }}
+          path: |
+            **/target/**/surefire-reports/
+            **/target/**/failsafe-reports/
+            **/target/test-output/
+          if-no-files-found: ignore
