@@ -9,6 +9,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -59,6 +61,7 @@ final class FolderLockTest {
   }
 
   @Test
+  @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs POSIX's inode numbers")
   void deletedLockFileIsRecreated() throws Exception {
     try (FolderLock own = take()) {
       assertThat(own.keep()).isTrue();
@@ -72,6 +75,7 @@ final class FolderLockTest {
   }
 
   @Test
+  @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs POSIX's inode numbers")
   void competingLockOnARecreatedFileIsDetected() throws Exception {
     try (FolderLock own = take()) {
       Files.delete(root.resolve(FolderLock.FILE));

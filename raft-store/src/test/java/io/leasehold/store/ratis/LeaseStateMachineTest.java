@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.leasehold.platform.PlatformFiles;
 import io.leasehold.store.Member;
 import io.leasehold.store.ProposeException;
 import io.leasehold.store.StoreConfig;
@@ -27,6 +28,7 @@ import io.leasehold.store.directory.DataDirectory;
 import io.leasehold.store.directory.SnapshotFiles;
 import io.leasehold.store.directory.SnapshotSchedule;
 import io.leasehold.store.directory.SnapshotTaker;
+import io.leasehold.store.rocks.OpenTables;
 import io.leasehold.store.rocks.RocksLeaseTable;
 import io.leasehold.store.rocks.TableException;
 import io.leasehold.store.rocks.TableReader;
@@ -70,6 +72,8 @@ import org.apache.ratis.util.FileUtils;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -490,6 +494,7 @@ final class LeaseStateMachineTest {
   }
 
   @Test
+  @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs POSIX's unprivileged symbolic links")
   void installSucceedsWhileRatisRenamesALogSegment() throws IOException {
     apply(1, open());
     apply(2, acquire(2, "printer"));
@@ -705,6 +710,9 @@ final class LeaseStateMachineTest {
 
     assertThat(log.purged).containsExactly(index - RocksLeaseTable.ENTRIES_PER_FLUSH - 1L);
     Path snapshots = directory.raft().resolve(group.getUuid().toString()).resolve("sm");
+    if (OS.WINDOWS.isCurrentOs()) {
+      stop(); // The names of deleted links can last until the table closes its files.
+    }
     assertThat(snapshots.toFile().list()).hasSize(2);
   }
 
@@ -790,12 +798,7 @@ final class LeaseStateMachineTest {
 
   /** Copies the table as a kill would leave it, without the unflushed writes. */
   private void copyTable(Path target) throws IOException {
-    Files.createDirectory(target);
-    try (Stream<Path> files = Files.list(directory.table())) {
-      for (Path file : files.toList()) {
-        Files.copy(file, target.resolve(file.getFileName()));
-      }
-    }
+    OpenTables.copyAsACrashLeavesIt(directory.table(), target);
   }
 
   @Test
@@ -927,7 +930,7 @@ final class LeaseStateMachineTest {
   /** Replaces the file with a corrupt copy, so that the table's hard link stays intact. */
   private static void flipABitOf(Path file) throws IOException {
     byte[] bytes = withABitFlipped(file);
-    Files.delete(file);
+    PlatformFiles.CURRENT.deleteFrom(file.getParent(), file);
     Files.write(file, bytes);
   }
 

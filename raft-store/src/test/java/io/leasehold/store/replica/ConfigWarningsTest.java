@@ -9,6 +9,8 @@ import io.leasehold.store.TlsFiles;
 import io.leasehold.store.TlsPassword;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -33,19 +35,29 @@ final class ConfigWarningsTest {
         "n1=a:1 | /data/${POD}/leases | unexpanded variable ${POD},",
         "n1=a:1 | %APPDATA%/leases | unexpanded variable %APPDATA%,",
         "n1=a:1 | leases # persistent disk | The data directory contains the comment # persistent disk,",
-        "n1=a:1 | /srv/leases\t#on /dev/sdb | contains the comment #on /dev/sdb,",
         "n1=a:1 | leases # | on its own line to get the intended value, and move the existing data there",
         "n1=a:1 | leases # leasehold.dir=/old | contains the comment # leasehold.dir,",
         "n1=a:1 | leases # disk | unless that directory has data too",
         "n1=a:1 | leases ! disk | contains the comment ! disk,",
         "n1=a:1 | leases ; disk | contains the comment ; disk,",
-        "n1=a:1 | leases // disk | contains the comment",
         "n1=a:1 | leases leasehold.bootstrap=false | contains the setting leasehold.bootstrap,",
-        "n1=a:1 | leases LEASEHOLD_TLS_PASSWORD=x | contains the setting LEASEHOLD_TLS_PASSWORD,",
-        "n1=a:1 | C:dataleases | double each backslash"
+        "n1=a:1 | leases LEASEHOLD_TLS_PASSWORD=x | contains the setting LEASEHOLD_TLS_PASSWORD,"
       })
   void warningNamesTheCause(String members, String dir, String cause) {
     assertThat(ConfigWarnings.of(config(members, dir))).singleElement().asString().contains(cause);
+  }
+
+  @ParameterizedTest
+  @DisabledOnOs(value = OS.WINDOWS, disabledReason = "only POSIX allows these paths")
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "/srv/leases\t#on /dev/sdb | contains the comment #on /dev/sdb,",
+        "leases // disk | contains the comment",
+        "C:dataleases | double each backslash"
+      })
+  void warningNamesTheCauseInAPosixPath(String dir, String cause) {
+    warningNamesTheCause("n1=a:1", dir, cause);
   }
 
   @ParameterizedTest

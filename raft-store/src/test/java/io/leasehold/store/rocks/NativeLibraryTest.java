@@ -5,12 +5,17 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.leasehold.store.StoreStartException;
+import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Uses child processes, because a native library is loaded only once per process. */
@@ -23,6 +28,7 @@ class NativeLibraryTest {
   @TempDir Path temporary;
 
   @Test
+  @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs POSIX's deletion of a loaded library")
   void killedProcessLeavesNothingInTheTemporaryDirectory() throws Exception {
     Process process = start(temporary);
 
@@ -37,7 +43,22 @@ class NativeLibraryTest {
 
     assertThat(output(process)).isEmpty();
     assertThat(process.exitValue()).isEqualTo(KILLED);
-    assertThat(table).isDirectoryNotContaining("glob:**rocksdb*");
+    if (!OS.WINDOWS.isCurrentOs()) {
+      assertThat(table).isDirectoryNotContaining("glob:**rocksdb*");
+    }
+  }
+
+  @Test
+  void laterStartLeavesNoCopyOfAnEarlierProcess() throws Exception {
+    assertThat(output(start(temporary))).isEmpty();
+    File[] earlier = temporary.toFile().listFiles();
+    for (File copy : earlier) {
+      Files.setLastModifiedTime(copy.toPath(), FileTime.fromMillis(0));
+    }
+
+    assertThat(output(start(temporary))).isEmpty();
+
+    assertThat(earlier).hasSize(OS.WINDOWS.isCurrentOs() ? 1 : 0).noneMatch(File::exists);
   }
 
   @Test

@@ -58,7 +58,7 @@ final class RocksLeaseTableTest {
           table.flush();
         }
       }
-      copyFilesAsACrashLeavesThem(folder.resolve("table"), crashed);
+      OpenTables.copyAsACrashLeavesIt(folder.resolve("table"), crashed);
     }
 
     try (RocksLeaseTable table = RocksLeaseTable.open(crashed)) {
@@ -147,7 +147,7 @@ final class RocksLeaseTableTest {
     for (int i = 0; applied == 0 && System.nanoTime() - begin < 10_000_000_000L; i++) {
       try {
         Path crashed = folder.resolve("crashed-" + i);
-        copyFilesAsACrashLeavesThem(table, crashed);
+        OpenTables.copyAsACrashLeavesIt(table, crashed);
         try (RocksLeaseTable found = RocksLeaseTable.open(crashed)) {
           applied = found.appliedIndex();
         }
@@ -160,15 +160,6 @@ final class RocksLeaseTableTest {
 
   private static StoreState stateAt(long index) {
     return new StoreState(index, 0, 0, 0, 0);
-  }
-
-  private static void copyFilesAsACrashLeavesThem(Path from, Path to) throws IOException {
-    Files.createDirectory(to);
-    try (Stream<Path> files = Files.list(from)) {
-      for (Path file : (Iterable<Path>) files::iterator) {
-        Files.copy(file, to.resolve(file.getFileName()));
-      }
-    }
   }
 
   @Test
