@@ -34,7 +34,7 @@ final class SingletonBeans {
       }
       if (singleton.statistics().stuck()) {
         messages.add(
-            subject + "stuck task (it ignores cancellation; unblock it or restart this instance)");
+            subject + "stuck task (it ignores cancellation; this instance's log has the remedy)");
       }
     }
     return messages;

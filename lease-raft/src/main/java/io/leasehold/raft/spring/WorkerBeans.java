@@ -84,7 +84,7 @@ final class WorkerBeans {
         messages.add(
             "stuck partitions: "
                 + Ranges.of(stuck)
-                + " (their tasks ignore cancellation; unblock them or restart this instance)");
+                + " (their tasks ignore cancellation; this instance's log has the remedy)");
       }
       if (backingOff) {
         messages.add("this worker has lowered its share because its tasks fail (see its log)");
