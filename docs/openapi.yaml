@@ -169,8 +169,8 @@ paths:
         `token`, a revocation ends the grant that it finds when it runs, which can be a later one.
 
 
-        The parameters belong in the query. A body with a `token` that is not null gets 400, unless the query has the same token.
-        Any other body is ignored.
+        A `token` or `fencingToken` in a JSON or form body acts like the query's `token`, unless it is null. Tokens that are
+        invalid or that disagree get 400. The rest of the body is ignored, including `reason` and `unsafe`.
       parameters:
         - {$ref: "#/components/parameters/reason"}
         - {$ref: "#/components/parameters/token"}

@@ -86,8 +86,8 @@ public final class Exchange {
     return RequestFields.of(body, Set.of(known));
   }
 
-  /** Returns a field of the body, for a route that accepts any body. */
-  Optional<String> strayField(String name) {
+  /** Returns the values of a field of the body, for a route that accepts any body. */
+  List<String> fieldInAnyBody(String name) {
     return RequestFields.findInAnyBody(body, name);
   }
 

@@ -18,8 +18,10 @@ import io.leasehold.store.admission.WorkBudget;
 import io.leasehold.store.core.Command;
 import io.leasehold.text.Quoted;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -249,15 +251,9 @@ final class LeaseRoutes {
     exchange.caller().requireRevoker(name);
     String reason = checkedReason(query.getOrDefault("reason", "revoked by an operator"));
     boolean unsafe = checkedFlag("unsafe", query.getOrDefault("unsafe", "false"));
-    String token = query.get("token");
-    // Ignoring such a token would revoke the current holder, which may be a successor.
-    if (exchange.strayField("token").filter(inBody -> !inBody.equals(token)).isPresent()) {
-      throw Refusal.invalid(
-          "token",
-          "a revocation does not read token from the body; send it as the query parameter ?token=N instead");
-    }
-    if (token != null) {
-      revoke(exchange, name, checkedToken(token), reason, unsafe);
+    OptionalLong token = tokenToRevoke(exchange, query);
+    if (token.isPresent()) {
+      revoke(exchange, name, token.getAsLong(), reason, unsafe);
       return;
     }
     exchange.onSuccess(
@@ -269,6 +265,29 @@ final class LeaseRoutes {
             revoke(exchange, name, found.get().fencingToken(), reason, unsafe);
           }
         });
+  }
+
+  /**
+   * Returns the fencing token of the query or the body. Ignoring one in the body would revoke the
+   * current holder, which may be a successor.
+   */
+  private static OptionalLong tokenToRevoke(Exchange exchange, Map<String, String> query) {
+    String inQuery = query.get("token");
+    OptionalLong token =
+        inQuery == null ? OptionalLong.empty() : OptionalLong.of(checkedToken("token", inQuery));
+    for (String field : List.of("token", "fencingToken")) {
+      for (String text : exchange.fieldInAnyBody(field)) {
+        long inBody = checkedToken(field, text);
+        if (token.orElse(inBody) != inBody) {
+          throw Refusal.invalid(
+              field,
+              "the request has two different fencing tokens, %s and %s; send only the one to revoke"
+                  .formatted(token.getAsLong(), inBody));
+        }
+        token = OptionalLong.of(inBody);
+      }
+    }
+    return token;
   }
 
   /** Responds without I/O if the owner holds the lease on this node; otherwise reads the store. */
@@ -366,9 +385,9 @@ final class LeaseRoutes {
     return text.equals("true");
   }
 
-  private static long checkedToken(String text) {
+  private static long checkedToken(String field, String text) {
     if (!text.matches("[0-9]{1,18}") || Long.parseLong(text) == 0) {
-      throw Refusal.invalid("token", "token must be a positive number");
+      throw Refusal.invalid(field, field + " must be a positive number");
     }
     return Long.parseLong(text);
   }

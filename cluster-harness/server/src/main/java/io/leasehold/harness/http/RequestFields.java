@@ -7,16 +7,22 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Iterator;
-import java.util.Optional;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * The fields of a JSON request body. Unknown fields are rejected: a misspelled {@code wait} would
  * otherwise silently turn a queued acquire into a single attempt.
  */
 public final class RequestFields {
+
+  /** Includes the backslash, which some shells leave before an escaped quote. */
+  private static final String QUOTES = "[\"'\\\\]";
+
+  private static final String PADDING = "[\\s" + QUOTES + "]*+";
 
   private final JsonNode object;
 
@@ -51,21 +57,25 @@ public final class RequestFields {
   }
 
   /**
-   * Returns a field's value as text, if it is not null. Besides a JSON object, recognizes a form
-   * and malformed JSON, such as what a shell leaves after removing the quotes.
+   * Returns a field's values as text, except nulls. Besides a JSON object, recognizes a form and
+   * malformed JSON, such as what a shell leaves after removing the quotes. Those can repeat a
+   * field.
    */
-  static Optional<String> findInAnyBody(byte[] body, String field) {
+  static List<String> findInAnyBody(byte[] body, String field) {
     try {
-      return Optional.ofNullable(Wire.tree(body).get(field))
+      return Stream.ofNullable(Wire.tree(body).get(field))
           .filter(value -> !value.isNull())
-          .map(JsonNode::asText);
+          .map(JsonNode::asText)
+          .toList();
     } catch (IOException | RuntimeException notJson) {
+      // The value extends to the next field, so that "1.5" or "1 2" is not read as 1.
       return Pattern.compile(
-              "(?:^|[&{,])[\\s\"']*+" + Pattern.quote(field) + "[\\s\"']*+[=:][\\s\"']*+(\\w*)")
+              "(?:^|[&{,])" + PADDING + Pattern.quote(field) + PADDING + "[=:]([^&,}]*+)")
           .matcher(new String(body, StandardCharsets.UTF_8))
           .results()
-          .map(found -> found.group(1))
-          .findFirst();
+          .map(found -> found.group(1).replaceAll(QUOTES, " ").strip())
+          .filter(value -> !value.equals("null"))
+          .toList();
     }
   }
 

@@ -14,6 +14,7 @@ import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -277,28 +278,88 @@ final class LeasesOverHttpTest {
     assertThat(NodeClient.await(n1.find("printer", "a")).alive()).isFalse();
   }
 
-  @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "{\"token\":1}",
-        "{\"reason\":\"stuck\",\"token\":\"1\"}",
-        "{\"token\":1,\"token\":1}",
-        "{token: 1}",
-        "{'token': 1}",
-        "token=1",
-        "reason=stuck&token=1"
-      })
-  void tokenInTheBodyOfARevocationIsRejectedAndSparesTheSuccessor(String body) {
-    assertThat(acquired(n1, "a")).isEqualTo(1);
-    NodeClient.await(n1.release("printer", "a"));
-    long successor = acquired(n1, "b");
+  /** Returns bodies in JSON, malformed JSON and form encoding, with either field name. */
+  private static Stream<String> bodiesWith(Object token) {
+    return Stream.of(
+            "{\"NAME\":VALUE}",
+            "{\"reason\":\"stuck\",\"NAME\":\"VALUE\"}",
+            "{\"NAME\":VALUE,\"NAME\":VALUE}",
+            "{\"token\":VALUE,\"fencingToken\":VALUE}",
+            "{NAME: VALUE}",
+            "{'NAME': 'VALUE'}",
+            "{\\\"NAME\\\":VALUE}",
+            "NAME=VALUE\n",
+            "reason=stuck&NAME=VALUE&a=b")
+        .flatMap(body -> Stream.of("token", "fencingToken").map(it -> body.replace("NAME", it)))
+        .map(body -> body.replace("VALUE", token.toString()));
+  }
 
-    for (String query : List.of("", "?unsafe=true", "?token=" + successor)) {
-      assertThat(body(nodes.send("n2", "DELETE", "/leases/printer" + query, body)))
-          .startsWith("400 ")
-          .contains("\"field\":\"token\"", "query parameter", "?token=");
+  @Test
+  void revocationWithTheHoldersTokenInTheBodySucceeds() {
+    for (String body : bodiesWith("VALUE").toList()) {
+      long token = acquired(n1, "a");
+
+      assertThat(revoke("", body.replace("VALUE", Long.toString(token))))
+          .as(body)
+          .isEqualTo("200 {\"revoked\":true,\"fencingToken\":" + token + "}");
+      assertThat(NodeClient.await(n1.find("printer", "a")).alive()).isFalse();
+      NodeClient.await(n1.release("printer", "a"));
+    }
+  }
+
+  @Test
+  void revocationWithAFormerHoldersTokenInTheBodySparesTheSuccessor() {
+    long former = acquired(n1, "a");
+    NodeClient.await(n1.release("printer", "a"));
+    acquired(n1, "b");
+
+    for (String query : List.of("", "?unsafe=true", "?token=" + former)) {
+      for (String body : bodiesWith(former).toList()) {
+        assertThat(revoke(query, body))
+            .as(body)
+            .isEqualTo("200 {\"revoked\":false,\"fencingToken\":" + former + "}");
+      }
     }
     assertThat(NodeClient.await(n1.find("printer", "b")).alive()).isTrue();
+  }
+
+  @Test
+  void revocationWithAnInvalidTokenInTheBodyIsRejected() {
+    assertThat(acquired(n1, "a")).isEqualTo(1);
+
+    for (String token : List.of("", "0", "-1", "1.5", "1 2", "1x", "true", "9".repeat(19))) {
+      for (String body : bodiesWith(token).toList()) {
+        String field = body.contains("token") ? "token" : "fencingToken";
+        assertThat(revoke("", body))
+            .as(body)
+            .startsWith("400 ")
+            .contains("\"field\":\"" + field + "\"", field + " must be a positive number");
+      }
+    }
+    assertThat(NodeClient.await(n1.find("printer", "a")).alive()).isTrue();
+  }
+
+  @Test
+  void revocationWithTokensThatDisagreeIsRejected() {
+    assertThat(acquired(n1, "a")).isEqualTo(1);
+
+    assertThat(
+            List.of(
+                revoke("?token=1", "{\"token\":2}"),
+                revoke("?token=1", "{\"fencingToken\":2}"),
+                revoke("", "{\"token\":1,\"fencingToken\":2}"),
+                revoke("", "{\"token\":1,\"token\":2}"),
+                revoke("", "fencingToken=1&fencingToken=2")))
+        .allSatisfy(
+            response ->
+                assertThat(response)
+                    .startsWith("400 ")
+                    .contains("two different fencing tokens, 1 and 2"));
+    assertThat(NodeClient.await(n1.find("printer", "a")).alive()).isTrue();
+  }
+
+  private String revoke(String query, String body) {
+    return body(nodes.send("n2", "DELETE", "/leases/printer" + query, body));
   }
 
   @ParameterizedTest
@@ -306,6 +367,8 @@ final class LeasesOverHttpTest {
       strings = {
         "{}",
         "{\"token\":null}",
+        "{\"fencingToken\":null}",
+        "{token: null}",
         "{\"reason\":\"a, token: 7\",\"unsafe\":true}",
         "{\"a\":{\"token\":7}}",
         "[1]",
@@ -320,7 +383,7 @@ final class LeasesOverHttpTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"{\"token\":1}", "{\"token\":\"1\"}", "token=1"})
+  @ValueSource(strings = {"{\"token\":1}", "{\"token\":\"1\"}", "token=1", "fencingToken=01"})
   void bodyOfARevocationMayRepeatTheTokenOfTheQuery(String body) {
     assertThat(acquired(n1, "a")).isEqualTo(1);
 
