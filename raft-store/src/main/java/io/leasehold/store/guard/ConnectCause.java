@@ -2,8 +2,10 @@ package io.leasehold.store.guard;
 
 import io.leasehold.store.tls.RejectedCertificateException;
 import io.leasehold.text.Quoted;
+import java.io.IOException;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
+import java.net.SocketException;
 import java.net.UnknownHostException;
 import java.nio.channels.ClosedChannelException;
 import java.security.GeneralSecurityException;
@@ -12,6 +14,7 @@ import java.util.regex.Pattern;
 import javax.net.ssl.SSLException;
 import org.apache.ratis.thirdparty.com.google.common.base.Throwables;
 import org.apache.ratis.thirdparty.io.grpc.Status;
+import org.apache.ratis.thirdparty.io.netty.channel.ConnectTimeoutException;
 import org.apache.ratis.thirdparty.io.netty.channel.unix.Errors;
 import org.apache.ratis.thirdparty.io.netty.handler.codec.http2.Http2Exception;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.NotSslRecordException;
@@ -24,6 +27,8 @@ public enum ConnectCause {
   /** Nothing listens on the port. */
   REFUSED,
   UNREACHABLE,
+  /** Either of the two above. The system has given the reason only in another language. */
+  NOT_CONNECTED,
   /** The call timed out. */
   SILENT,
   /** The connection ended without a response, which is how a TLS port treats plaintext. */
@@ -62,6 +67,10 @@ public enum ConnectCause {
 
   private static final Pattern SYSTEM_CALL =
       Pattern.compile("\\w+\\(\\.\\.\\) failed( with error\\(-?\\d+\\))?: ");
+
+  /** Linux' ECONNREFUSED, as Netty's epoll transport reports it. */
+  private static final String REFUSED_ERRNO = "error(-111)";
+
   private static final Pattern CERTIFICATE_ALERT =
       Pattern.compile(ALERT + ": (\\w*certificate|unknown_ca|access_denied)");
 
@@ -88,7 +97,7 @@ public enum ConnectCause {
     String text = text(status);
     if (status.getCause() != null) {
       Throwable cause = Throwables.getRootCause(status.getCause());
-      return isClosed(cause) ? CLOSED : of(cause, text);
+      return isClosed(cause) || isSocketFailure(status) ? CLOSED : of(cause, text);
     } else if (text.startsWith("HTTP status code")) {
       return HTTP;
     } else if (status.getCode() == Status.Code.UNIMPLEMENTED || text.endsWith("is not offered")) {
@@ -110,11 +119,36 @@ public enum ConnectCause {
         || String.valueOf(cause.getMessage()).matches("Broken pipe|Connection reset.*");
   }
 
+  /**
+   * Whether a read or write failed without epoll, in any language. gRPC passes the JDK's exception
+   * on as it is, whereas Netty wraps one from an attempt to connect.
+   */
+  private static boolean isSocketFailure(Status status) {
+    Throwable cause = status.getCause();
+    return status.getCode() == Status.Code.UNAVAILABLE
+        && cause != null
+        && cause.getCause() == null
+        && (cause.getClass() == IOException.class || cause.getClass() == SocketException.class);
+  }
+
+  /**
+   * The system translates its text, so the type and the errno come first. Without epoll there is no
+   * errno, and the JDK has one exception for a refusal and a timeout.
+   */
+  private static ConnectCause ofConnect(Throwable cause, String text) {
+    if (cause instanceof NoRouteToHostException || cause instanceof ConnectTimeoutException) {
+      return UNREACHABLE;
+    } else if (text.contains(REFUSED_ERRNO) || text.contains("Connection refused")) {
+      return REFUSED;
+    }
+    return text.contains("error(-") || text.contains("timed out") ? UNREACHABLE : NOT_CONNECTED;
+  }
+
   private static ConnectCause of(Throwable cause, String text) {
     if (cause instanceof UnknownHostException) {
       return UNKNOWN_HOST;
     } else if (cause instanceof ConnectException || cause instanceof NoRouteToHostException) {
-      return text.contains("refused") ? REFUSED : UNREACHABLE;
+      return ofConnect(cause, text);
     } else if (cause instanceof NotSslRecordException || cause instanceof Http2Exception) {
       return ofFirstBytes(text);
     } else if (cause instanceof GeneralSecurityException) {

@@ -25,7 +25,7 @@ public final class MemberFailures {
     String detail = ConnectCause.detail(status);
     return Optional.ofNullable(
         switch (ConnectCause.of(status)) {
-          case UNREACHABLE, SILENT, OTHER -> null;
+          case UNREACHABLE, NOT_CONNECTED, SILENT, OTHER -> null;
           case UNKNOWN_HOST ->
               "its host name does not resolve: check that it is running, and the spelling";
           case REFUSED -> "nothing listens on its port: check that it is running and reachable";

@@ -7,6 +7,7 @@ import io.leasehold.store.tls.RejectedCertificateException;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
+import java.net.SocketException;
 import java.net.UnknownHostException;
 import java.nio.channels.ClosedChannelException;
 import java.security.cert.CertificateException;
@@ -14,6 +15,7 @@ import java.util.concurrent.CompletionException;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 import org.apache.ratis.thirdparty.io.grpc.Status;
+import org.apache.ratis.thirdparty.io.netty.channel.ConnectTimeoutException;
 import org.apache.ratis.thirdparty.io.netty.handler.codec.http2.Http2Error;
 import org.apache.ratis.thirdparty.io.netty.handler.codec.http2.Http2Exception;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.NotSslRecordException;
@@ -101,6 +103,40 @@ final class MemberFailuresTest {
   void timeoutOrUnknownFailureHasNoExplanation() {
     assertThat(MemberFailures.explain(Status.DEADLINE_EXCEEDED.asException())).isEmpty();
     assertThat(MemberFailures.explain(new IllegalStateException())).isEmpty();
+  }
+
+  static Stream<Arguments> translatedFailures() {
+    String epoll = "finishConnect(..) failed with error(-%s): %s";
+    String refused = "Verbindungsaufbau abgelehnt";
+    return Stream.of(
+        arguments(new ConnectException(epoll.formatted(111, refused)), ConnectCause.REFUSED),
+        arguments(
+            new ConnectException(epoll.formatted(110, "Die Wartezeit ist abgelaufen")),
+            ConnectCause.UNREACHABLE),
+        arguments(
+            new NoRouteToHostException("Keine Route zum Zielrechner"), ConnectCause.UNREACHABLE),
+        arguments(new ConnectTimeoutException("30000 ms"), ConnectCause.UNREACHABLE),
+        arguments(new ConnectException(refused), ConnectCause.NOT_CONNECTED),
+        arguments(
+            new ConnectException("Connection refused: no further information"),
+            ConnectCause.REFUSED),
+        arguments(new ConnectException("Operation timed out"), ConnectCause.UNREACHABLE),
+        arguments(new IOException("Daten\u00fcbergabe unterbrochen"), ConnectCause.CLOSED),
+        arguments(new SocketException("Die Verbindung wurde getrennt"), ConnectCause.CLOSED),
+        arguments(
+            new SocketException("connect").initCause(new SocketException("Kein Netzwerk")),
+            ConnectCause.OTHER));
+  }
+
+  @ParameterizedTest
+  @MethodSource("translatedFailures")
+  void systemsLanguageCausesNoWrongGuess(Throwable failure, ConnectCause expected) {
+    assertThat(ConnectCause.of(io(failure))).isEqualTo(expected);
+  }
+
+  @Test
+  void ioFailureOutsideGrpcIsNoClosedConnection() {
+    assertThat(MemberFailures.explain(new IOException("the log is closed"))).isEmpty();
   }
 
   @Test

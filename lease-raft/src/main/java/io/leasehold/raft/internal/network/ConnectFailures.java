@@ -77,6 +77,9 @@ final class ConnectFailures {
       case UNREACHABLE ->
           "the host cannot be reached (%s); check the address, the network and firewalls"
               .formatted(detail);
+      case NOT_CONNECTED ->
+          "cannot connect (%s); check the address, and that the member is running and reachable"
+              .formatted(detail);
       case BUSY -> StreamFailure.BUSY.reason();
       case SILENT -> StreamFailure.TIMEOUT.reason();
       case CLOSED -> closed(fromServer, tls);
