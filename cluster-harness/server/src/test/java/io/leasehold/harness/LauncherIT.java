@@ -244,6 +244,38 @@ final class LauncherIT {
         .containsExactlyInAnyOrderElementsOf(expected);
   }
 
+  @Test
+  void closedStandardStreamsActLikeDevNull() throws Exception {
+    HostPort http = new HostPort(HostPort.LOOPBACK, FreePorts.next());
+    int clientPort = FreePorts.next();
+    environment.put(OPTIONS, "-XX:TieredStopAtLevel=1");
+    start(
+        "node",
+        LAUNCHER,
+        "node",
+        "--id=n1",
+        "--members=n1=127.0.0.1:" + FreePorts.next(),
+        "--dir=data",
+        "--http=" + http,
+        "--client-port=" + clientPort);
+    await().atMost(Duration.ofMinutes(1)).until(NodeClient.of(http)::isHealthy);
+    String job =
+        "run --connect=127.0.0.1:%s --lease=job --wait=1m sh -ec '[ -z \"$(head -c 1 | od -An)\" ]; echo; echo >&2; exit 7'"
+            .formatted(clientPort);
+
+    for (String closed : List.of(">&-", "<&-", "2>&-", "<&- >&- 2>&-")) {
+      Result status = runInShell("status --http=" + http + " " + closed);
+      assertThat(status.code()).as(closed).isZero();
+      assertThat(status.err()).as(closed).isEmpty();
+      assertThat(runInShell(job + " " + closed).code()).as(closed).isEqualTo(7);
+    }
+  }
+
+  private Result runInShell(String arguments) throws Exception {
+    Files.writeString(directory.resolve("input"), "");
+    return run(Path.of("/bin/sh"), "-c", "exec \"$0\" " + arguments, LAUNCHER.toString());
+  }
+
   private Path copyLauncher() throws IOException {
     Path home = Files.createDirectory(directory.resolve("my home"));
     Files.copy(LAUNCHER, home.resolve("leasehold"), COPY_ATTRIBUTES);
