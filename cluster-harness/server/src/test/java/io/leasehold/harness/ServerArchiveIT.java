@@ -183,6 +183,13 @@ final class ServerArchiveIT {
   }
 
   @Test
+  void noTwoPathsDifferOnlyInCase() throws IOException {
+    try (Stream<Path> files = Files.walk(home)) {
+      assertThat(PathCase.clashes(files.map(file -> home.relativize(file).toString()))).isEmpty();
+    }
+  }
+
+  @Test
   void licencesCoverAllCodeInTheJar() throws IOException {
     Path licences = home.resolve("licenses");
     String index = Files.readString(licences.resolve("README.md"));

@@ -29,9 +29,17 @@ final class ServerJarIT {
       assertThat(jar.stream().map(JarEntry::getName))
           .contains(
               "META-INF/LICENSE",
+              "META-INF/licenses/netty-tcnative/LICENSE.boringssl.txt",
               "META-INF/maven/ch.qos.logback/logback-core/pom.properties",
               "META-INF/maven/io.netty/netty-handler/pom.properties",
               "META-INF/ratis-thirdparty/META-INF/maven/io.netty/netty-handler/pom.properties");
+    }
+  }
+
+  @Test
+  void noTwoPathsDifferOnlyInCase() throws IOException {
+    try (JarFile jar = new JarFile(JAR)) {
+      assertThat(PathCase.clashes(jar.stream().map(JarEntry::getName))).isEmpty();
     }
   }
 
