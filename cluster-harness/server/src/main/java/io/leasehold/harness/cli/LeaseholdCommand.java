@@ -84,6 +84,7 @@ public final class LeaseholdCommand implements Callable<Integer> {
 
   /** Call after adding the subcommands, because picocli applies a setting only to existing ones. */
   private static CommandLine configure(CommandLine commandLine) {
+    Colors.restrictToTerminal();
     CommandText.register(commandLine);
     // For compatibility, `node` skips the locale check of paths. Released versions start even if
     // the locale cannot decode the working directory's name, and keep their data under the garbled

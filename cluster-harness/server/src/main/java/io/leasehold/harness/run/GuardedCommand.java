@@ -167,6 +167,7 @@ public final class GuardedCommand {
 
   private int run(
       RemoteLeasesConfig config, LeaseSettings settings, Duration maxWait, Wrapper wrapper) {
+    ProcessTree.orphanWarning().ifPresent(messages);
     // Widen the margin by the grace period between SIGTERM and SIGKILL, so that the usual margin
     // stays reserved for clock drift. More frequent renewals make up for the earlier deadline.
     try (RemoteLeases leases =

@@ -20,6 +20,16 @@ final class ProcFs {
 
   private ProcFs() {}
 
+  /**
+   * Returns whether {@code /proc} shows the environments of this system's processes. One that was
+   * mounted in another PID namespace has other ids.
+   */
+  static boolean isAvailable() {
+    String pid = Long.toString(ProcessHandle.current().pid());
+    return field(read(Path.of("/proc/self/status")), "Pid").equals(pid)
+        && Files.exists(Path.of("/proc", pid, "environ"));
+  }
+
   /** Returns whether the process is alive and not a zombie, which Java reports as alive. */
   static boolean isRunning(ProcessHandle process) {
     String status = read(process, "status");

@@ -1,5 +1,6 @@
 package io.leasehold.harness.run;
 
+import io.leasehold.platform.OperatingSystem;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -51,6 +52,22 @@ final class ProcessTree implements Job, AutoCloseable {
     this.watchdog = watchdog;
     known.add(root.toHandle());
     watchdog.watch(known);
+  }
+
+  /** Returns a warning if the marker is unreadable here, so that orphans cannot be found. */
+  static Optional<String> orphanWarning() {
+    if (ProcFs.isAvailable()) {
+      return Optional.empty();
+    }
+    String remedy =
+        switch (OperatingSystem.current()) {
+          case LINUX -> "mount /proc for this PID namespace";
+          case WINDOWS -> "use WSL";
+          case MACOS, OTHER -> "use Linux";
+        };
+    return Optional.of(
+        "warning: cannot find background jobs without /proc, so one that the command leaves can keep running under the next holder; make the command wait for its jobs, or "
+            + remedy);
   }
 
   /**

@@ -2,6 +2,7 @@ package io.leasehold.harness.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.leasehold.harness.Main;
 import io.leasehold.harness.http.HttpNodes;
@@ -111,6 +112,42 @@ final class CommandProcessIT {
       assertThat(run.code()).isZero();
       assertThat(run.err()).isEmpty();
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"Linux", "Windows 11"})
+  void redirectedOutputHasColoursOnlyIfTheyAreForced(String system) throws Exception {
+    String help =
+        "unset NO_COLOR; java=$1; shift; TERM=xterm CLICOLOR_FORCE=%s \"$java\" '-Dos.name=%s' \"$@\" get --help";
+
+    assertThat(finish(startScript("C", help.formatted(0, system))).out())
+        .contains("Usage")
+        .doesNotContain("\u001b");
+    assertThat(finish(startScript("C", help.formatted(1, system))).out()).contains("\u001b");
+  }
+
+  @Test
+  void runWithoutProcWarnsAndStillRunsItsCommand() throws Exception {
+    assumeTrue(finish(startScript("C", "unshare -Urm true")).code() == 0, "needs user namespaces");
+    int port = FreePorts.next();
+    Path out = directory.resolve("node.out");
+    startScript(
+        "C",
+        "exec \"$@\" node --id=n1 --dir=n1 --http=0 --client-port=%s --members=n1=127.0.0.1:%s > node.out 2>&1"
+            .formatted(port, FreePorts.next()));
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .until(() -> Files.exists(out) && Files.readString(out).contains("n1 ready"));
+    String job = " \"$@\" run --connect=127.0.0.1:%s --lease=a --wait=1m echo ran".formatted(port);
+    // Without /proc, the java program cannot find its libraries.
+    String withoutProc =
+        "LD_LIBRARY_PATH=${1%/bin/java}/lib unshare -Urm sh -c 'mount -t tmpfs none /proc && exec \"$@\"' sh";
+
+    assertThat(finish(startScript("C", job))).isEqualTo(new Run(0, "ran\n", ""));
+    Run run = finish(startScript("C", withoutProc + job));
+    assertThat(run.err()).contains("warning: cannot find background jobs", "mount /proc");
+    assertThat(run.out()).isEqualTo("ran\n");
+    assertThat(run.code()).isZero();
   }
 
   @Test
