@@ -46,4 +46,12 @@ public final class Tasks {
         .interruptOnCancel(false)
         .start(new EventConsumer(kafka, handler));
   }
+
+  /** Starts this instance's consumer into the ledger. */
+  public static Partitions startLedger(
+      LeaseProvider leases, String id, DataSource dataSource, Map<String, Object> kafka) {
+    return Partitions.builder(leases, LeaseSettings.of("ledger", id, Duration.ofSeconds(10)), 6)
+        .interruptOnCancel(false)
+        .start(new LedgerConsumer(dataSource, kafka));
+  }
 }

@@ -7,11 +7,17 @@ import java.util.concurrent.CompletableFuture;
 /** The context of partition 0, which a test cancels at an exact record. */
 final class FakeContext implements PartitionContext {
 
+  private final String group;
   private final int count;
   private final CompletableFuture<Boolean> cancelled = new CompletableFuture<>();
   private boolean held = true;
 
   FakeContext(int count) {
+    this("events", count);
+  }
+
+  FakeContext(String group, int count) {
+    this.group = group;
     this.count = count;
   }
 
@@ -36,7 +42,7 @@ final class FakeContext implements PartitionContext {
 
   @Override
   public String leaseName() {
-    return "events/partitions/0";
+    return group + "/partitions/0";
   }
 
   @Override

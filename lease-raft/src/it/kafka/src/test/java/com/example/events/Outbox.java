@@ -63,6 +63,17 @@ final class Outbox implements AutoCloseable {
     connection.setAutoCommit(true);
   }
 
+  /** Loses the last events in the database only, as a failover after their publication would. */
+  void loseLast(int count) throws SQLException {
+    execute("delete from outbox where seq > " + (last - count));
+    execute("update outbox_counter set seq = " + (last - count));
+  }
+
+  /** Runs the manual's remedy for lost commits. */
+  void raiseCounter(long offset) throws IOException, SQLException {
+    execute(Manual.sql(PAGE, ":offset").replace(":offset", "" + offset));
+  }
+
   void execute(String sql) throws SQLException {
     try (Statement statement = connection.createStatement()) {
       statement.execute(sql);

@@ -7,13 +7,15 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 final class PageIT {
 
   @Test
   void theManualShowsTheTestedTasks() throws IOException {
-    for (String type : List.of("OutboxRelay", "EventConsumer")) {
+    for (String type : List.of("OutboxRelay", "EventConsumer", "LedgerConsumer")) {
       String source = source(type);
 
       assertThat(Manual.java("other-stores.md", "class " + type))
@@ -23,8 +25,26 @@ final class PageIT {
 
   @Test
   void theManualShowsTheTestedSetup() throws IOException {
-    for (String text : List.of("Admin.create", "new OutboxRelay", "new EventConsumer")) {
+    for (String text :
+        List.of("Admin.create", "new OutboxRelay", "new EventConsumer", "new LedgerConsumer")) {
       assertThat(source("Tasks")).containsIgnoringWhitespaces(Manual.java("other-stores.md", text));
+    }
+  }
+
+  @Test
+  void theManualShowsTheTestedDependencies() throws IOException {
+    String pom = Files.readString(Path.of("pom.xml"));
+    String kafka = pom.replaceFirst("(?s).*<kafka.version>(.*?)<.*", "$1");
+    List<String> printed =
+        Pattern.compile("(?s)<dependency>.*?</dependency>")
+            .matcher(Manual.page("other-stores.md"))
+            .results()
+            .map(MatchResult::group)
+            .toList();
+
+    assertThat(printed.toString()).contains("kafka-clients", "slf4j-api");
+    for (String dependency : printed) {
+      assertThat(pom.replace("${kafka.version}", kafka)).containsIgnoringWhitespaces(dependency);
     }
   }
 

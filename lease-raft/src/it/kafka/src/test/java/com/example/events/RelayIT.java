@@ -221,6 +221,17 @@ final class RelayIT {
     assertEachEventArrivesOnceAndInOrder();
   }
 
+  @Test
+  void raisingTheCounterAfterLostCommitsKeepsNewRowsFromBeingSkipped() throws Exception {
+    startRelay();
+    assertEachEventArrivesOnceAndInOrder();
+    outbox.loseLast(5);
+
+    outbox.raiseCounter(outbox.last());
+
+    assertEachEventArrivesOnceAndInOrder();
+  }
+
   /** Starts a relay, waits for its failure, and leaves it retrying. */
   private void assertRelayFails(String message) {
     OutboxRelay relay = new OutboxRelay(Outbox.dataSource(outbox.url()), broker.config());

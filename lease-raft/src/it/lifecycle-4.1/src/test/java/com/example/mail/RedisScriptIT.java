@@ -1,0 +1,234 @@
+package com.example.mail;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.abort;
+
+import com.example.mail.EventAppender.Event;
+import com.example.support.FreePorts;
+import com.example.support.JavaProcess;
+import com.example.support.Manual;
+import io.leasehold.LeaseProvider;
+import io.leasehold.LeaseSettings;
+import io.leasehold.memory.InMemoryLeases;
+import io.leasehold.singleton.Singleton;
+import io.lettuce.core.RedisClient;
+import io.lettuce.core.api.sync.RedisCommands;
+import io.lettuce.core.codec.StringCodec;
+import io.lettuce.core.output.StatusOutput;
+import io.lettuce.core.protocol.CommandArgs;
+import io.lettuce.core.protocol.CommandType;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongFunction;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs the script of other-stores.md in a real Redis that loses its last writes. */
+final class RedisScriptIT {
+
+  private static final String PAGE = "other-stores.md";
+
+  // These differ only in the 16th digit, which Lua's conversions to text would round away.
+  private static final String FORMER = "1799000000000001";
+  private static final String SUCCESSOR = "1799000000000002";
+
+  private static final String RELEASE_13 =
+      """
+      if tonumber(ARGV[1]) < tonumber(redis.call('hget', KEYS[1], 'token') or 0) then
+        return redis.error_reply('STALE fencing token ' .. ARGV[1])
+      end
+      redis.call('hset', KEYS[1], 'token', ARGV[1])
+      local position = redis.call('hget', KEYS[1], 'position') or '0'
+      if ARGV[2] and tonumber(ARGV[2]) > tonumber(position) then
+        redis.call('rpush', KEYS[2], ARGV[3])
+        position = ARGV[2]
+        redis.call('hset', KEYS[1], 'position', position)
+      end
+      return position
+      """;
+
+  private static Process server;
+  private static RedisClient client;
+  private static RedisCommands<String, String> redis;
+  private static String script;
+
+  @BeforeAll
+  static void start(@TempDir Path directory) throws IOException {
+    script = pageScript();
+    int port = FreePorts.next();
+    Path log = directory.resolve("redis.log");
+    Files.writeString(
+        directory.resolve("redis.conf"),
+        "bind 127.0.0.1\nport " + port + "\nsave \"\"\nenable-debug-command local\n");
+    try {
+      server =
+          new ProcessBuilder("redis-server", "./redis.conf")
+              .directory(directory.toFile())
+              .redirectErrorStream(true)
+              .redirectOutput(log.toFile())
+              .start();
+    } catch (IOException missing) {
+      abort("redis-server is not on the PATH: " + missing.getMessage());
+    }
+    await()
+        .atMost(JavaProcess.TIMEOUT)
+        .untilAsserted(() -> assertThat(Files.readString(log)).contains("Ready to accept"));
+    client = RedisClient.create("redis://127.0.0.1:" + port);
+    redis = client.connect().sync();
+  }
+
+  @BeforeEach
+  void deleteKeys() {
+    redis.flushall();
+  }
+
+  @AfterAll
+  static void stop() throws InterruptedException {
+    if (client != null) {
+      client.shutdown();
+    }
+    if (server != null) {
+      server.destroyForcibly().waitFor();
+    }
+  }
+
+  @Test
+  void theManualShowsTheTestedTask() throws IOException {
+    assertThat(Path.of("../lifecycle-4.1/src/test/java/com/example/mail/EventAppender.java"))
+        .content()
+        .containsIgnoringWhitespaces(Manual.java(PAGE, "redis.eval"));
+  }
+
+  @Test
+  void eventsThatAreLostBetweenTwoWritesAreWrittenAgain() throws Exception {
+    assertRedoesEventsAfter(20, 60, 100);
+  }
+
+  @Test
+  void eventsThatAreLostWhileTheTaskIsIdleAreWrittenAgain() throws Exception {
+    assertRedoesEventsAfter(20, 100, 100);
+  }
+
+  /** Runs the task, and sets the server back to one position once the task reaches another. */
+  private static void assertRedoesEventsAfter(long kept, long reached, long last) throws Exception {
+    AtomicBoolean lost = new AtomicBoolean();
+    AtomicLong positionAfterLoss = new AtomicLong();
+    LongFunction<Optional<Event>> source =
+        position -> {
+          if (lost.get()) {
+            positionAfterLoss.set(position);
+          } else if (position == kept) {
+            redis.save();
+          } else if (position == reached) {
+            setBack();
+            lost.set(true);
+          }
+          long number = position + 2; // numbers need not be consecutive
+          return number > last ? Optional.empty() : Optional.of(new Event(number, "e" + number));
+        };
+
+    try (LeaseProvider leases = InMemoryLeases.create()) {
+      Singleton task =
+          Singleton.builder(leases, LeaseSettings.of("events", "a", Duration.ofMinutes(2)))
+              .interruptOnCancel(false)
+              .start(new EventAppender(redis, script, source));
+      await().atMost(JavaProcess.TIMEOUT).until(() -> positionAfterLoss.get() == last);
+      task.shutdown().toCompletableFuture().get(JavaProcess.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+    }
+
+    assertThat(list())
+        .isEqualTo(LongStream.rangeClosed(1, last / 2).mapToObj(i -> "e" + 2 * i).toList());
+  }
+
+  @Test
+  void aRepeatedRequestAppendsNothing() {
+    assertThat(call(FORMER, "1", "e1", "0")).isEqualTo("1");
+    assertThat(call(FORMER, "1", "e1", "0")).isEqualTo("1");
+
+    assertThat(list()).containsExactly("e1");
+  }
+
+  @Test
+  void aFormerHolderIsRejected() {
+    call(FORMER, "1", "e1", "0");
+    assertThat(call(SUCCESSOR)).isEqualTo("1");
+
+    assertThatThrownBy(() -> call(FORMER, "2", "e2", "1")).hasMessageContaining("STALE");
+    assertThatThrownBy(() -> call(FORMER)).hasMessageContaining("STALE");
+    assertThat(list()).containsExactly("e1");
+  }
+
+  @Test
+  void aFormerHolderCausesNoGapOrRepeatWhenTheSuccessorsTokenIsLost() {
+    call(FORMER, "1", "e1", "0");
+    redis.save();
+    call(FORMER, "2", "e2", "1");
+    call(SUCCESSOR, "3", "e3", "2");
+    call(SUCCESSOR, "4", "e4", "3");
+    setBack();
+
+    assertThat(call(FORMER, "3", "e3", "2")).isEqualTo("1");
+    assertThat(call(FORMER, "2", "e2", "1")).isEqualTo("2");
+    assertThat(call(SUCCESSOR, "5", "e5", "4")).isEqualTo("2");
+    assertThatThrownBy(() -> call(FORMER, "3", "e3", "2")).hasMessageContaining("STALE");
+    assertThat(call(SUCCESSOR, "3", "e3", "2")).isEqualTo("3");
+    assertThat(list()).containsExactly("e1", "e2", "e3");
+  }
+
+  @Test
+  void theScriptContinuesTheDataOfRelease13AndFencesItsHolder() {
+    callScript(RELEASE_13, FORMER, "7", "e7");
+
+    assertThat(call(SUCCESSOR)).isEqualTo("7");
+    assertThat(call(SUCCESSOR, "9", "e9", "7")).isEqualTo("9");
+    assertThatThrownBy(() -> callScript(RELEASE_13, FORMER, "10", "e10"))
+        .hasMessageContaining("STALE");
+    assertThat(list()).containsExactly("e7", "e9");
+  }
+
+  /** Such a caller may ignore the result, and would otherwise lose every event. */
+  @Test
+  void aWriteWithTheArgumentsOfRelease13Fails() {
+    assertThatThrownBy(() -> call(FORMER, "1", "e1")).hasMessageContaining("pass the position");
+  }
+
+  private static String call(String... arguments) {
+    return callScript(script, arguments);
+  }
+
+  private static String callScript(String lua, String... arguments) {
+    return new EventAppender(redis, lua, position -> Optional.empty()).call(arguments);
+  }
+
+  private static List<String> list() {
+    return redis.lrange("{events}:list", 0, -1);
+  }
+
+  /** Loads the last saved state. The client sees no error, as after a silent reconnection. */
+  private static void setBack() {
+    redis.dispatch(
+        CommandType.DEBUG,
+        new StatusOutput<>(StringCodec.UTF8),
+        new CommandArgs<>(StringCodec.UTF8).add("RELOAD").add("NOSAVE"));
+  }
+
+  private static String pageScript() throws IOException {
+    String page = Manual.page(PAGE);
+    assertThat(page).containsOnlyOnce("```lua");
+    int start = page.indexOf('\n', page.indexOf("```lua"));
+    return page.substring(start, page.indexOf("```", start));
+  }
+}
