@@ -73,21 +73,24 @@ final class RedisScriptIT {
     Files.writeString(
         directory.resolve("redis.conf"),
         "bind 127.0.0.1\nport " + port + "\nsave \"\"\nenable-debug-command local\n");
-    try {
-      server =
-          new ProcessBuilder("redis-server", "./redis.conf")
-              .directory(directory.toFile())
-              .redirectErrorStream(true)
-              .redirectOutput(log.toFile())
-              .start();
-    } catch (IOException missing) {
-      abort("redis-server is not on the PATH: " + missing.getMessage());
-    }
+    server = startServer(directory, log);
     await()
         .atMost(JavaProcess.TIMEOUT)
         .untilAsserted(() -> assertThat(Files.readString(log)).contains("Ready to accept"));
     client = RedisClient.create("redis://127.0.0.1:" + port);
     redis = client.connect().sync();
+  }
+
+  private static Process startServer(Path directory, Path log) {
+    try {
+      return new ProcessBuilder("redis-server", "./redis.conf")
+          .directory(directory.toFile())
+          .redirectErrorStream(true)
+          .redirectOutput(log.toFile())
+          .start();
+    } catch (IOException missing) {
+      return abort("redis-server is not on the PATH: " + missing.getMessage());
+    }
   }
 
   @BeforeEach
