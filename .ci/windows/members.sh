@@ -76,7 +76,7 @@ form_cluster() {
 reject_second_process() {
   local output
   output=$(windows node --id n1 --cluster shop --members "${three/27101/27104}" --dir n1 --http 127.0.0.1:28084) && return 1
-  grep -q 'is in use by another node' <<< "$output"
+  grep -q 'is in use by another' <<< "$output"
 }
 
 install_snapshot() { # windows or linux

@@ -19,7 +19,8 @@ final class ReadmeTest {
 
   /**
    * The pages whose examples are compiled elsewhere, with the libraries that they need: in
-   * lease-api, and in the example applications. Of other-stores.md, they have only the Kafka code.
+   * lease-api, and in the example applications. Of other-stores.md, they have only the Kafka and
+   * Redis code.
    */
   private static final Set<String> ELSEWHERE =
       Set.of("backends.md", "other-stores.md", "quickstart.md");
