@@ -1,7 +1,7 @@
 # Three servers on Windows must keep every acknowledged lease. Sourced by .ci/windows-check.
 
 declare -A pids
-three=n1=127.0.0.1:27101,n2=127.0.0.1:27102,n3=127.0.0.1:27103
+three=n1=127.0.0.1:24611,n2=127.0.0.1:24612,n3=127.0.0.1:24613
 server=(-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -jar leasehold-server.jar)
 
 windows() { # arguments of the server's command line
@@ -12,7 +12,7 @@ start() { # windows or linux, number, optional cluster, members and directory
   local java=(java)
   [ "$1" = linux ] || java=("$wine" java)
   "${java[@]}" "${server[@]}" node --id "n$2" --cluster "${3:-shop}" --members "${4:-$three}" --dir "${5:-n$2}" \
-    --http "127.0.0.1:2808$2" --snapshot-log-bytes 4096 < /dev/null > >(cat >> "n$2.log") 2>&1 &
+    --http "127.0.0.1:2462$2" --snapshot-log-bytes 4096 < /dev/null > >(cat >> "n$2.log") 2>&1 &
   pids[$2]=$!
 }
 
@@ -25,7 +25,7 @@ crash() { # numbers
 }
 
 http() { # number, path, options of curl
-  curl --silent --fail --noproxy '*' --max-time 30 "${@:3}" "http://127.0.0.1:2808$1$2"
+  curl --silent --fail --noproxy '*' --max-time 30 "${@:3}" "http://127.0.0.1:2462$1$2"
 }
 
 serves() { # number
@@ -75,7 +75,7 @@ form_cluster() {
 
 reject_second_process() {
   local output
-  output=$(windows node --id n1 --cluster shop --members "${three/27101/27104}" --dir n1 --http 127.0.0.1:28084) && return 1
+  output=$(windows node --id n1 --cluster shop --members "${three/24611/24614}" --dir n1 --http 127.0.0.1:24624) && return 1
   grep -q 'is in use by another' <<< "$output"
 }
 
@@ -89,7 +89,7 @@ install_snapshot() { # windows or linux
   start "$1" 3
   eventually has_installed_more_than "$before"
   has_every_lease 3
-  windows compare --http 127.0.0.1:28081,127.0.0.1:28082,127.0.0.1:28083
+  windows compare --http 127.0.0.1:24621,127.0.0.1:24622,127.0.0.1:24623
 }
 
 crash_all() {
@@ -101,7 +101,7 @@ crash_all() {
 }
 
 start_alone_from() { # cluster, command that fills its data directory
-  local one=n1=127.0.0.1:27101
+  local one=n1=127.0.0.1:24611
   windows "${@:2}" --cluster "$1" --id n1 --members $one --dir "$1"
   start windows 1 "$1" $one "$1"
   has_every_lease 1
@@ -109,7 +109,7 @@ start_alone_from() { # cluster, command that fills its data directory
 }
 
 back_up_and_restore() {
-  windows snapshot save backup.zip --http 127.0.0.1:28081
+  windows snapshot save backup.zip --http 127.0.0.1:24621
   crash 1 2 3
   start_alone_from restored snapshot restore backup.zip
 }

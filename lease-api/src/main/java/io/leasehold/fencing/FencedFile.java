@@ -42,7 +42,8 @@ import java.util.stream.Stream;
  * <p>Thread-safe, even with several instances for one path. Writers within a process are serialized
  * before they open the lock file, because closing any of its channels releases the operating
  * system's lock. For the same reason, never open or copy {@code NAME.lock} in a process that writes
- * the file. Links to the directory are followed; links to the file are not.
+ * the file. Links to the directory are followed; links to the file are not. Where names ignore
+ * case, as on macOS, use one spelling of the file's name within a process.
  *
  * <p>A file is recognized as foreign if it is shorter than eight bytes, starts with text, or starts
  * with a byte above 127. In any other file, the first eight bytes count as a token: a read omits

@@ -75,8 +75,23 @@ public final class PlatformFiles {
     return retry(() -> Files.readAllBytes(file));
   }
 
+  /** Returns the size of a file that another thread or process may be replacing. */
+  public long size(Path file) throws IOException {
+    return retry(() -> Files.size(file));
+  }
+
+  /** Deletes a file, which must exist. */
+  public void delete(Path file) throws IOException {
+    var unused =
+        retry(
+            () -> {
+              Files.delete(file);
+              return file;
+            });
+  }
+
   /** Deletes a file or an empty directory if it exists. */
-  public void delete(Path path) throws IOException {
+  public void deleteIfExists(Path path) throws IOException {
     var unused = retry(() -> Files.deleteIfExists(path));
   }
 
@@ -90,7 +105,7 @@ public final class PlatformFiles {
    */
   public void deleteFrom(Path tree, Path file) throws IOException {
     if (!isWindows || file.equals(tree)) {
-      delete(file);
+      deleteIfExists(file);
       return;
     }
     Path hidden = tree.resolveSibling(".deleted-" + UUID.randomUUID());
@@ -99,7 +114,7 @@ public final class PlatformFiles {
     } catch (NoSuchFileException alreadyDeleted) {
       return;
     }
-    delete(hidden);
+    deleteIfExists(hidden);
   }
 
   /** Returns a relative path in the form that every system understands. */

@@ -1,6 +1,7 @@
 package io.leasehold.store.admin;
 
 import io.leasehold.concurrent.Threads;
+import io.leasehold.platform.PlatformFiles;
 import io.leasehold.store.BackupReport;
 import io.leasehold.store.codec.proto.AdminProtos.AdminResponse;
 import io.leasehold.store.codec.proto.ClientProtos.Failure;
@@ -124,7 +125,7 @@ public final class BackupSender {
         AdminResponse header = source.apply(file);
         return header.hasFailure() ? header : stream(header, file, client);
       } finally {
-        Files.deleteIfExists(file);
+        PlatformFiles.CURRENT.deleteIfExists(file);
       }
     } catch (IOException | InterruptedException e) {
       return AdminCodec.rejection(

@@ -1,5 +1,6 @@
 package io.leasehold.store.directory;
 
+import io.leasehold.platform.PlatformFiles;
 import io.leasehold.store.BackupContents;
 import io.leasehold.store.StoreConfig;
 import io.leasehold.store.StoreStartException;
@@ -76,7 +77,7 @@ public final class BackupFile {
       }
       throw new IOException(e.getMessage() + "; save the backup on another node", e);
     } finally {
-      Files.deleteIfExists(unfinished);
+      PlatformFiles.CURRENT.deleteIfExists(unfinished);
       DurableFiles.deleteTree(scratch);
     }
   }

@@ -1,5 +1,6 @@
 package io.leasehold.store.directory;
 
+import io.leasehold.platform.PlatformFiles;
 import io.leasehold.store.StoreConfig;
 import io.leasehold.store.StoreStartException;
 import io.leasehold.store.codec.RowCodec;
@@ -262,7 +263,7 @@ public final class DataDirectory implements AutoCloseable {
     try {
       StoreLocation.requireAlone(root);
     } catch (StoreStartException e) {
-      Files.delete(root.resolve(NodeIdentity.FILE));
+      PlatformFiles.CURRENT.delete(root.resolve(NodeIdentity.FILE));
       throw e;
     }
   }
@@ -390,7 +391,7 @@ public final class DataDirectory implements AutoCloseable {
       // Only a write reveals a failed device, an exceeded quota or a lack of inodes.
       Path probe = root.resolve(".write-check");
       DurableFiles.replace(probe, new byte[1]);
-      Files.delete(probe);
+      PlatformFiles.CURRENT.delete(probe);
       return isWritable(raft()) && isWritable(table());
     } catch (IOException | UncheckedIOException e) {
       return FileDescriptors.areExhausted(); // which a restart cures

@@ -1,6 +1,7 @@
 package io.leasehold.store.directory;
 
 import io.leasehold.concurrent.Threads;
+import io.leasehold.platform.PlatformFiles;
 import io.leasehold.store.codec.BatchCodec;
 import io.leasehold.store.codec.MalformedBatchException;
 import io.leasehold.store.core.Batch;
@@ -76,7 +77,7 @@ public final class ReleasesFile {
             "node {} has recorded its uncommitted releases; its next start frees those leases without waiting for their TTL",
             node);
       } else if (Files.exists(file)) {
-        Files.delete(file);
+        PlatformFiles.CURRENT.delete(file);
       }
     } catch (IOException e) {
       LOG.warn(

@@ -1,5 +1,6 @@
 package io.leasehold.store.directory;
 
+import io.leasehold.platform.PlatformFiles;
 import io.leasehold.store.disk.DurableFiles;
 import io.leasehold.store.disk.IndexRecord;
 import io.leasehold.store.disk.Layout;
@@ -168,7 +169,7 @@ final class Survivor implements AutoCloseable {
         long found = TableSalvage.copy(snapshot.getValue(), candidate, warnings::add);
         if (found > index) {
           DurableFiles.deleteTree(target);
-          Files.move(candidate, target);
+          PlatformFiles.CURRENT.rename(candidate, target);
           index = found;
         }
         DurableFiles.deleteTree(candidate);

@@ -92,7 +92,7 @@ public final class DurableFiles {
               if (failure != null) {
                 throw failure;
               }
-              PlatformFiles.CURRENT.delete(dir);
+              PlatformFiles.CURRENT.deleteIfExists(dir);
               return FileVisitResult.CONTINUE;
             }
           });

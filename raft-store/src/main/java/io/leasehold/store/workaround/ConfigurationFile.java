@@ -1,5 +1,6 @@
 package io.leasehold.store.workaround;
 
+import io.leasehold.platform.PlatformFiles;
 import io.leasehold.store.disk.DurableFiles;
 import io.leasehold.store.disk.SnapshotNames;
 import java.io.IOException;
@@ -41,7 +42,7 @@ public record ConfigurationFile(Path group) {
     long published = snapshots.isEmpty() ? -1 : snapshots.lastKey();
     for (Path staged : staged().headMap(published, true).values()) {
       require(LogEntryProto.parseFrom(Files.readAllBytes(staged)));
-      Files.delete(staged);
+      PlatformFiles.CURRENT.delete(staged);
     }
   }
 
@@ -49,7 +50,7 @@ public record ConfigurationFile(Path group) {
   public void repair() throws IOException {
     adoptStaged();
     for (Path unpublished : staged().values()) {
-      Files.delete(unpublished);
+      PlatformFiles.CURRENT.delete(unpublished);
       DurableFiles.force(unpublished.resolveSibling("."));
     }
   }

@@ -1,5 +1,6 @@
 package io.leasehold.store.workaround;
 
+import io.leasehold.platform.PlatformFiles;
 import io.leasehold.store.disk.DurableFiles;
 import io.leasehold.store.logging.QueuedLogger;
 import java.io.ByteArrayInputStream;
@@ -86,7 +87,7 @@ public final class LogTail {
   /** Deletes the whole log. */
   public static void delete(Path groupFolder) throws IOException {
     for (LogSegment segment : LogSegment.list(groupFolder)) {
-      Files.delete(segment.file());
+      PlatformFiles.CURRENT.delete(segment.file());
       DurableFiles.force(segment.file().resolveSibling("."));
     }
   }

@@ -111,7 +111,8 @@ public final class VoteFile {
     Optional<Vote> written = read(file);
     if (!joined) {
       if (written.isEmpty()) {
-        Files.deleteIfExists(file); // The node has never voted, so Ratis can start afresh.
+        // The node has never voted, so Ratis can start afresh.
+        PlatformFiles.CURRENT.deleteIfExists(file);
       }
       return;
     }
@@ -207,12 +208,12 @@ public final class VoteFile {
   }
 
   private boolean isEmpty() throws IOException {
-    return exists() && Files.size(file) == 0;
+    return exists() && PlatformFiles.CURRENT.size(file) == 0;
   }
 
   /** Parses a vote; empty if the file is missing or incomplete. */
   private static Optional<Vote> read(Path file) throws IOException {
-    if (!Files.isRegularFile(file) || Files.size(file) > BYTES_MAX) {
+    if (!Files.isRegularFile(file) || PlatformFiles.CURRENT.size(file) > BYTES_MAX) {
       return Optional.empty();
     }
     String text = new String(PlatformFiles.CURRENT.read(file), StandardCharsets.UTF_8);

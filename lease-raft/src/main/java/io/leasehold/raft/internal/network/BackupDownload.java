@@ -1,5 +1,6 @@
 package io.leasehold.raft.internal.network;
 
+import io.leasehold.platform.PlatformFiles;
 import io.leasehold.store.admin.AdminCodec;
 import io.leasehold.store.admin.AdminProtocol;
 import io.leasehold.store.codec.proto.AdminProtos.AdminRequest;
@@ -123,6 +124,6 @@ final class BackupDownload implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
-    Files.deleteIfExists(unfinished);
+    PlatformFiles.CURRENT.deleteIfExists(unfinished);
   }
 }
