@@ -262,18 +262,21 @@ final class LauncherIT {
     String job =
         "run --connect=127.0.0.1:%s --lease=job --wait=1m sh -ec '[ -z \"$(head -c 1 | od -An)\" ]; echo; echo >&2; exit 7'"
             .formatted(clientPort);
+    Files.writeString(directory.resolve("input"), "");
 
     for (String closed : List.of(">&-", "<&-", "2>&-", "<&- >&- 2>&-")) {
-      Result status = runInShell("status --http=" + http + " " + closed);
+      Result status = runWith("sh", "status --http=" + http + " " + closed);
       assertThat(status.code()).as(closed).isZero();
       assertThat(status.err()).as(closed).isEmpty();
-      assertThat(runInShell(job + " " + closed).code()).as(closed).isEqualTo(7);
+      assertThat(runWith("sh", job + " " + closed).code()).as(closed).isEqualTo(7);
+      assertThat(runWith("bash --posix", job + " " + closed).code()).as(closed).isEqualTo(7);
     }
   }
 
-  private Result runInShell(String arguments) throws Exception {
-    Files.writeString(directory.resolve("input"), "");
-    return run(Path.of("/bin/sh"), "-c", "exec \"$0\" " + arguments, LAUNCHER.toString());
+  /** Runs the launcher as a system would whose {@code /bin/sh} is this shell. */
+  private Result runWith(String shell, String arguments) throws Exception {
+    String script = "exec %s \"$0\" %s".formatted(shell, arguments);
+    return run(Path.of("/bin/sh"), "-c", script, LAUNCHER.toString());
   }
 
   private Path copyLauncher() throws IOException {
