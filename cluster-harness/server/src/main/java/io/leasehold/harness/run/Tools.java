@@ -17,6 +17,11 @@ final class Tools {
   private static final String USER_PATH = Objects.requireNonNullElse(System.getenv("PATH"), "");
   private static final String TOOL_PATH = "/usr/bin:/bin:" + USER_PATH;
 
+  private static final String SHELL = "/bin/sh";
+
+  /** Windows would look for the shell on the current drive, and garble the quotes of a script. */
+  private static final boolean MAY_HAVE_SHELL = new File(SHELL).isAbsolute();
+
   private static final long TIMEOUT_SECONDS = 5;
 
   /** Before Java 20, a child inherits a blocked SIGQUIT. */
@@ -41,15 +46,18 @@ final class Tools {
   /** Starts a script that ignores all signals that it does not trap itself. */
   static Process startScript(List<String> prefix, String script, List<String> arguments)
       throws IOException {
-    List<String> shell = List.of("/bin/sh", "-c", IGNORE_SIGNALS + script);
+    if (!MAY_HAVE_SHELL) {
+      throw new IOException("this system has no " + SHELL);
+    }
+    List<String> shell = List.of(SHELL, "-c", IGNORE_SIGNALS + script);
     return builder(concat(prefix, concat(shell, arguments))).start();
   }
 
   /** Sends a signal, given by number or name. Returns false if there is no shell to send it. */
   static boolean kill(String signal, Collection<ProcessHandle> processes) {
-    List<String> shell = List.of("/bin/sh", "-c", "kill -$0 \"$@\"; exit 0", signal);
-    return processes.isEmpty()
-        || succeeds(concat(shell, processes.stream().map(p -> Long.toString(p.pid())).toList()));
+    List<String> shell = List.of(SHELL, "-c", "kill -$0 \"$@\"; exit 0", signal);
+    List<String> ids = processes.stream().map(p -> Long.toString(p.pid())).toList();
+    return ids.isEmpty() || (MAY_HAVE_SHELL && succeeds(concat(shell, ids)));
   }
 
   /** Whether the user's command names an executable file. */
