@@ -38,6 +38,7 @@ final class WipedDiskScene {
             .formatted(stage.cluster().process(wiped).pid(), wiped, HeldLeases.LEASES));
     try (Load load = Load.on(stage)) {
       stage.cluster().launch(wiped);
+      stage.cluster().process(wiped).awaitReady(Stage.START_MAX);
       StatusView seen = awaitWaiting(wiped);
       stage.check(
           !stage.node(wiped).isHealthy(),
