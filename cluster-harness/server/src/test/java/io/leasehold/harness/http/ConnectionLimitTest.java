@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -72,6 +73,7 @@ final class ConnectionLimitTest {
   void connectionBurstKeepsOpenFilesNearTheConnectionLimit() throws IOException {
     assumeThat(ManagementFactory.getOperatingSystemMXBean())
         .isInstanceOf(UnixOperatingSystemMXBean.class);
+    assumeThat(Path.of("/dev/fd")).as("the list of open files").isDirectory();
     HostPort at = nodes.address("n1");
     int connections = Connections.OPEN_MAX + 1_800;
     long before = openFiles();
