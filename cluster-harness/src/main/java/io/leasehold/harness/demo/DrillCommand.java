@@ -31,7 +31,7 @@ import picocli.CommandLine.Spec;
       "random: run generated sequences of procedures and faults on members in this JVM,"
           + " and check the cluster after each step. On Windows, it needs WSL.",
       "neighbours: repeat every request as a faulty application would, and check that other"
-          + " callers keep their leases. Takes about five minutes."
+          + " callers keep their leases. Takes about five minutes. On Windows, it needs WSL."
     },
     footer = {
       "",

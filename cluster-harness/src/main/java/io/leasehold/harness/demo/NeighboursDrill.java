@@ -3,6 +3,7 @@ package io.leasehold.harness.demo;
 import io.leasehold.harness.DurationNotation;
 import io.leasehold.harness.neighbours.NeighboursRun;
 import io.leasehold.harness.neighbours.Round;
+import io.leasehold.harness.process.Requirement;
 import io.leasehold.harness.process.WorkFolder;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -51,6 +52,8 @@ final class NeighboursDrill {
   /** Returns whether all checks passed. */
   boolean play(CommandLine command, Narrator narrator, long seed, List<String> replays) {
     List<Round> rounds = rounds(command, seed, replays);
+    // The time bounds assume that the faulty application has a lower priority than the members.
+    Requirement.POSIX.check(command, "drill 'neighbours' needs POSIX process priorities");
     long start = System.nanoTime();
     WorkFolder folder = WorkFolder.create(NAME);
     narrator.say(

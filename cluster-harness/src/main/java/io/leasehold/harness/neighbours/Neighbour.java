@@ -46,8 +46,7 @@ final class Neighbour implements AutoCloseable {
   /** Starts the process at a lower priority, since a real neighbour has processors of its own. */
   Neighbour(Secrets secrets, long seed) throws IOException {
     List<String> command = new ArrayList<>();
-    // On Windows, the path would be relative to the current drive.
-    if (NICE.isAbsolute() && Files.isExecutable(NICE)) {
+    if (Files.isExecutable(NICE)) {
       command.addAll(List.of(NICE.toString(), "-n", "3"));
     }
     List<String> options = new ArrayList<>(JVM_OPTIONS);
