@@ -97,6 +97,11 @@ final class ConnectionLimitTest {
     List<CompletableFuture<AcquireAnswer>> waits = new ArrayList<>();
     for (int i = 0; i < LeaseRoutes.ACQUIRES_MAX + 20; i++) {
       waits.add(n1.acquire("printer", "a" + i, TTL, Duration.ofMinutes(1)));
+      // Without /proc, as on macOS, the accept queue holds only 128 connections.
+      if (waits.size() % 100 == 0 && waits.size() <= LeaseRoutes.ACQUIRES_MAX) {
+        await("the acquires so far are queued")
+            .until(() -> NodeClient.await(n1.find("printer")).waiters() == waits.size());
+      }
     }
 
     await("acquires beyond the limit are rejected")
