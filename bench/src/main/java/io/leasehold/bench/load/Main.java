@@ -1,6 +1,7 @@
 package io.leasehold.bench.load;
 
 import io.leasehold.bench.cluster.BenchLog;
+import io.leasehold.bench.process.SystemGuard;
 import picocli.CommandLine;
 
 /** The load generator's command line. */
@@ -12,6 +13,6 @@ public final class Main {
   public static void main(String[] args) {
     BenchLog.quiet();
     System.setProperty("java.awt.headless", "true");
-    System.exit(new CommandLine(new LoadCommand()).execute(args));
+    System.exit(SystemGuard.posix(new CommandLine(new LoadCommand())).execute(args));
   }
 }

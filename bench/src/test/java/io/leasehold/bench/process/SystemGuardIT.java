@@ -24,6 +24,7 @@ final class SystemGuardIT {
     "Windows 11, compare.Compare, 2, which Windows lacks; run it in WSL",
     "Windows 11, faults.Faults kill --round-trip=0ms, 2, which Windows lacks; run it in WSL",
     "Windows 11, release.Measure, 2, which Windows lacks; run it in WSL",
+    "Windows 11, load.Main, 2, which Windows lacks; run it in WSL",
     "Windows 11, faults.Faults kill --help, 0, --round-trip",
     "Mac OS X, clients.ManyClients, 2, which Mac OS X lacks; run it on Linux",
     "Mac OS X, clients.ManyPartitions --cold-start, 2, which Mac OS X lacks; run it on Linux",
