@@ -8,6 +8,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 final class ReportsTest {
@@ -38,6 +40,7 @@ final class ReportsTest {
   }
 
   @Test
+  @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs POSIX's unprivileged symbolic links")
   void filesOutsideTheReportDirectoryAreNotServed() throws IOException {
     Path outside = report(folder.resolve("outside"), 1_000);
     Path runs = Files.createDirectories(folder.resolve("runs"));
