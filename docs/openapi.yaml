@@ -169,7 +169,7 @@ paths:
         `token`, a revocation ends the grant that it finds when it runs, which can be a later one.
 
 
-        A `token` or `fencingToken` in a JSON or form body acts like the query's `token`, unless it is null. Tokens that are
+        A `token` or `fencingToken` in a JSON or URL-encoded body acts like the query's `token`, unless it is null. Tokens that are
         invalid or that disagree get 400. The rest of the body is ignored, including `reason` and `unsafe`.
       parameters:
         - {$ref: "#/components/parameters/reason"}
