@@ -83,7 +83,7 @@ public record ConfigReader(SettingValues values) {
   public RaftLeasesConfig readRecordWithoutTls() {
     checkRole(Role.MEMBER, Role.CLIENT);
     values.require(CLUSTER, ID, MEMBERS, DIR);
-    Path dir = read(DIR, Path::of);
+    Path dir = read(DIR, Syntax.DIRECTORY::parse);
     List<Member> members = read(MEMBERS, Member::parseAll);
     // Each step validates one more setting, so that an error names the setting that caused it.
     String first =

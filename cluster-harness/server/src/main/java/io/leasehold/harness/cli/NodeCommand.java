@@ -13,6 +13,7 @@ import io.leasehold.raft.Role;
 import io.leasehold.raft.RoleChoice;
 import io.leasehold.raft.Setting;
 import io.leasehold.raft.SettingValues;
+import io.leasehold.raft.Syntax;
 import io.leasehold.store.guard.HttpsCertificate;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -121,7 +122,10 @@ final class NodeCommand implements Callable<Integer> {
     }
     values.require(Setting.ID, Setting.DIR);
     String id = values.get(Setting.ID, text -> text).orElseThrow();
-    Path dir = values.get(Setting.DIR, store -> Path.of(store).resolveSibling("")).orElseThrow();
+    Path dir =
+        values
+            .get(Setting.DIR, store -> Syntax.DIRECTORY.parse(store).resolveSibling(""))
+            .orElseThrow();
     DirOption.warningIfEmpty(dir).ifPresent(this::warn);
     DirOption.requireNotOfUp(spec, dir);
     Optional<String> token = security.readToken(this::warn);
