@@ -35,6 +35,8 @@ final class ProcessControlIT {
     List<String> options = new ArrayList<>(NodePlan.SMALL_JVM);
     options.addAll(control.jvmOptions());
     List<String> command = Program.command(options, Echo.class);
+    // Under Maven, a program runs from the harness' jar, which lacks the tests.
+    command.set(command.indexOf("-cp") + 1, System.getProperty("java.class.path"));
     command.add(folder.resolve("hook").toString());
     jvm = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD).start();
   }
