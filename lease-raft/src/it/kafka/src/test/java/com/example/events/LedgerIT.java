@@ -9,6 +9,7 @@ import static org.awaitility.Awaitility.await;
 import com.example.support.FreePorts;
 import com.example.support.JavaProcess;
 import com.example.support.Postgres;
+import io.leasehold.LeaseSettings;
 import io.leasehold.fencing.StaleTokenException;
 import io.leasehold.partition.Partitions;
 import io.leasehold.raft.MemberConfig;
@@ -16,6 +17,7 @@ import io.leasehold.raft.RaftLeases;
 import io.leasehold.store.Member;
 import java.nio.file.Path;
 import java.sql.Connection;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -170,6 +172,34 @@ final class LedgerIT {
   }
 
   @Test
+  void itReplacesRelease13sConsumerInARollingDeploymentAndBack() throws Exception {
+    Partitions old = startRelease13sWorker();
+    appendToAll(10);
+    long marker;
+    try (var producer = beginTransaction()) {
+      EVENTS.get(0).add(++last);
+      var record = new ProducerRecord<>("events", 0, "key", Long.toString(last));
+      marker = producer.send(record).get().offset() + 1;
+      producer.commitTransaction();
+    }
+    assertEachEventOnceAndInOrder();
+    assertThat(ledger.checkpoint(0)).isEqualTo(marker);
+
+    Partitions upgraded = startWorker();
+    stop(old);
+    await().atMost(JavaProcess.TIMEOUT).until(() -> ledger.checkpoint(0) > marker);
+    appendToAll(10);
+    assertEachEventOnceAndInOrder();
+
+    startRelease13sWorker();
+    appendToAll(10);
+    stop(upgraded);
+    appendToAll(10);
+
+    assertEachEventOnceAndInOrder();
+  }
+
+  @Test
   void aFormerHolderIsRejected() throws Exception {
     Partitions successor = startWorker();
     append(0, 1);
@@ -186,13 +216,8 @@ final class LedgerIT {
     Partitions first = startWorker();
     append(0, 1);
     assertEachEventOnceAndInOrder();
-    Map<String, Object> config = broker.config();
-    config.put("transactional.id", "aborting");
     long marker;
-    try (var producer =
-        new KafkaProducer<>(config, new StringSerializer(), new StringSerializer())) {
-      producer.initTransactions();
-      producer.beginTransaction();
+    try (var producer = beginTransaction()) {
       marker = producer.send(new ProducerRecord<>("events", 0, "key", "-1")).get().offset() + 1;
       producer.abortTransaction();
     }
@@ -244,6 +269,25 @@ final class LedgerIT {
             broker.addressOnly());
     workers.add(worker);
     return worker;
+  }
+
+  private Partitions startRelease13sWorker() {
+    var settings = LeaseSettings.of("ledger", "worker-" + instances++, Duration.ofSeconds(10));
+    Partitions worker =
+        Partitions.builder(leases, settings, PARTITIONS)
+            .interruptOnCancel(false)
+            .start(new SeekingConsumer(Ledger.dataSource(postgres.url()), broker.config()));
+    workers.add(worker);
+    return worker;
+  }
+
+  private static KafkaProducer<String, String> beginTransaction() {
+    Map<String, Object> config = broker.config();
+    config.put("transactional.id", "producer");
+    var producer = new KafkaProducer<>(config, new StringSerializer(), new StringSerializer());
+    producer.initTransactions();
+    producer.beginTransaction();
+    return producer;
   }
 
   private static JavaProcess startProcess() throws Exception {
