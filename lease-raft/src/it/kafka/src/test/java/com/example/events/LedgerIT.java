@@ -186,16 +186,27 @@ final class LedgerIT {
     assertThat(ledger.checkpoint(0)).isEqualTo(marker);
 
     Partitions upgraded = startWorker();
+    appendWhileBothWork(old, upgraded);
     stop(old);
     await().atMost(JavaProcess.TIMEOUT).until(() -> ledger.checkpoint(0) > marker);
     appendToAll(10);
     assertEachEventOnceAndInOrder();
 
-    startRelease13sWorker();
-    appendToAll(10);
+    appendWhileBothWork(upgraded, startRelease13sWorker());
     stop(upgraded);
     appendToAll(10);
 
+    assertEachEventOnceAndInOrder();
+  }
+
+  /** Leaves partition 0 alone, so that its checkpoint stays at the marker until the upgrade. */
+  private static void appendWhileBothWork(Partitions one, Partitions other) throws Exception {
+    await()
+        .atMost(JavaProcess.TIMEOUT)
+        .until(() -> one.owned().size() == 3 && other.owned().size() == 3);
+    for (int part = 1; part < PARTITIONS; part++) {
+      append(part, 10);
+    }
     assertEachEventOnceAndInOrder();
   }
 
