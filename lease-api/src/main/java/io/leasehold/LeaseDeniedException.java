@@ -7,8 +7,6 @@ package io.leasehold;
  * <p>A listing is also denied if it is to continue after a name that matches its prefix but is not
  * permitted. A request that is retried through a member with other rules keeps its first result. If
  * the response to a denial was lost, the retry may throw a plain {@link LeaseUnavailableException}.
- *
- * @since release 4
  */
 public final class LeaseDeniedException extends LeaseUnavailableException {
 

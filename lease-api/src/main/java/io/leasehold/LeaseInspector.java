@@ -19,18 +19,10 @@ import java.util.function.Consumer;
  */
 public interface LeaseInspector {
 
-  /**
-   * The largest page that {@link #list(String, int)} returns.
-   *
-   * @since release 2
-   */
+  /** The largest page that {@link #list(String, int)} returns. */
   int PAGE_SIZE_MAX = 10_000;
 
-  /**
-   * The order of lease names across pages: by their UTF-8 bytes.
-   *
-   * @since release 2
-   */
+  /** The order of lease names across pages: by their UTF-8 bytes. */
   Comparator<String> NAME_ORDER =
       Comparator.comparing(name -> name.getBytes(StandardCharsets.UTF_8), Arrays::compareUnsigned);
 
@@ -46,7 +38,6 @@ public interface LeaseInspector {
    *
    * @param after the last name of the previous page, or the empty string for the first page
    * @param limit the page size, from 1 to {@link #PAGE_SIZE_MAX}; a shorter page is the last
-   * @since release 2
    */
   default CompletionStage<List<LeaseStatus>> list(String after, int limit) {
     return listPrefix("", after, limit);
@@ -57,7 +48,6 @@ public interface LeaseInspector {
    *
    * @param prefix literal, case-sensitive text; the empty string matches all names
    * @param after the last name of the previous page, or the empty string for the first page
-   * @since release 2
    */
   default CompletionStage<List<LeaseStatus>> listPrefix(String prefix, String after, int limit) {
     checkPrefix(prefix);
@@ -77,7 +67,6 @@ public interface LeaseInspector {
    * Validates the arguments of {@link #list(String, int)}, for implementations that override it.
    *
    * @throws InvalidLeaseArgumentException if one is invalid
-   * @since release 2
    */
   static void checkPage(String after, int limit) {
     if (after == null) {
@@ -112,7 +101,6 @@ public interface LeaseInspector {
    * Like {@link #watchAll}, for the leases whose names start with a prefix.
    *
    * @param prefix literal, case-sensitive text; the empty string matches all names
-   * @since release 2
    */
   default Subscription watchPrefix(String prefix, Consumer<LeaseEvent> observer) {
     checkPrefix(prefix);

@@ -19,11 +19,7 @@ public final class LeaseLimits {
   /** The maximum length of an owner, in UTF-8 bytes. */
   public static final int OWNER_BYTES_MAX = 256;
 
-  /**
-   * The maximum length of a holder's value, in UTF-8 bytes.
-   *
-   * @since release 2
-   */
+  /** The maximum length of a holder's value, in UTF-8 bytes. */
   public static final int VALUE_BYTES_MAX = 1_024;
 
   /** The minimum TTL. */
@@ -55,19 +51,13 @@ public final class LeaseLimits {
     return faultInText(owner, OWNER_BYTES_MAX);
   }
 
-  /**
-   * Returns the validation error for a holder's value, or empty if it is valid.
-   *
-   * @since release 2
-   */
+  /** Returns the validation error for a holder's value, or empty if it is valid. */
   public static Optional<String> faultInValue(@Nullable String value) {
     return faultInAnyText(value, VALUE_BYTES_MAX);
   }
 
   /**
    * Returns the validation error for a name prefix, which may be empty, or empty if it is valid.
-   *
-   * @since release 2
    */
   public static Optional<String> faultInPrefix(@Nullable String prefix) {
     return prefix == null

@@ -45,7 +45,6 @@ public interface LeaseProvider extends AutoCloseable {
    * @return empty if the store does not support timed leases, which is the default
    * @throws IllegalArgumentException if the name or owner is outside {@link LeaseLimits}
    * @throws IllegalStateException if this provider is closed
-   * @since release 2
    */
   default Optional<TimedLease> timedLease(String name, String owner) {
     return Optional.empty();

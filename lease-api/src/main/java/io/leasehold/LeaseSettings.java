@@ -43,7 +43,6 @@ public record LeaseSettings(
    * Validates the settings.
    *
    * @throws InvalidLeaseArgumentException if a value is outside its limits
-   * @since release 2
    */
   public LeaseSettings {
     refuse("name", LeaseLimits.faultInName(name));
@@ -144,7 +143,6 @@ public record LeaseSettings(
    *
    * @param newValue any text of at most {@value LeaseLimits#VALUE_BYTES_MAX} bytes of UTF-8; empty
    *     for no value
-   * @since release 2
    */
   public LeaseSettings withValue(String newValue) {
     refuse("value", LeaseLimits.faultInValue(newValue));

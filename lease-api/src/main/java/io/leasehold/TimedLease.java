@@ -16,8 +16,6 @@ import java.util.concurrent.CompletionStage;
  *
  * <p>Thread-safe; calls take effect in order. Stages fail with {@link LeaseUnavailableException} if
  * the request had no effect, and with {@link LeaseIndeterminateException} if it may have one.
- *
- * @since release 2
  */
 public interface TimedLease {
 

@@ -94,8 +94,6 @@ public final class BeforeClose {
   /**
    * Returns whether {@link #begin()} was called and all registered work has stopped. If not, a
    * closing provider must leave its leases to expire instead of releasing them.
-   *
-   * @since release 2
    */
   public boolean hasStopped() {
     synchronized (lock) {

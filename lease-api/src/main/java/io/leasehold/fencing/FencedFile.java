@@ -122,7 +122,6 @@ public final class FencedFile {
    *
    * @param change gets an empty array before the first write. It blocks other writers while it
    *     runs, and must not write a fenced file itself. If it throws, nothing is written
-   * @since release 5
    */
   public void update(long token, UnaryOperator<byte[]> change) throws IOException {
     Tokens.requireValid(token);

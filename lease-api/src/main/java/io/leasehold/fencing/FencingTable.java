@@ -57,7 +57,6 @@ public final class FencingTable {
    *
    * @param <T> the result, which may be null
    * @param <X> a further checked exception, if the work throws one
-   * @since release 10
    */
   @FunctionalInterface
   public interface Work<T extends @Nullable Object, X extends Exception> {
@@ -75,7 +74,6 @@ public final class FencingTable {
    * The reads and writes of one fenced transaction that has no result.
    *
    * @param <X> a further checked exception, if the work throws one
-   * @since release 12
    */
   @FunctionalInterface
   public interface VoidWork<X extends Exception> {
@@ -106,7 +104,6 @@ public final class FencingTable {
    *     a checkpoint or a unique operation id in the same transaction. {@link #admit} lists the
    *     errors that are always safe to retry
    * @throws X if the work throws it
-   * @since release 10
    */
   public <T extends @Nullable Object, X extends Exception> T inTransaction(
       DataSource database, String lease, long token, Work<T, X> work) throws SQLException, X {
@@ -134,7 +131,6 @@ public final class FencingTable {
    * @param lease the name of the lease that issued the token
    * @throws SQLException if the database fails; <b>the work may have been committed</b>
    * @throws X if the work throws it
-   * @since release 12
    */
   public <X extends Exception> void runInTransaction(
       DataSource database, String lease, long token, VoidWork<X> work) throws SQLException, X {

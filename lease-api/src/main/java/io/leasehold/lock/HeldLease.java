@@ -25,8 +25,6 @@ import java.util.function.Consumer;
  *
  * <p>If the provider closes first, the lease is left to expire, because the work that it guards may
  * still be running.
- *
- * @since release 3
  */
 public abstract sealed class HeldLease implements AutoCloseable permits LeaseScope, Permit {
 

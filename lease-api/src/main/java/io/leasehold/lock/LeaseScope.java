@@ -40,16 +40,10 @@ import org.jspecify.annotations.Nullable;
  * <p>Each scope has its own generated owner, so scopes exclude each other within one process too,
  * and are not reentrant. A timeout's message says so if another scope of the same provider holds
  * the lease. If the provider closes while a scope is open, the lease is left to expire.
- *
- * @since release 2
  */
 public final class LeaseScope extends HeldLease {
 
-  /**
-   * The maximum number of names in one scope.
-   *
-   * @since release 3
-   */
+  /** The maximum number of names in one scope. */
   public static final int NAMES_MAX = 100;
 
   private LeaseScope(List<Lease> leases) {
@@ -98,7 +92,6 @@ public final class LeaseScope extends HeldLease {
    * @return whether the block ran
    * @throws LockLostException if the lease was lost before the block ended
    * @throws LeaseException if the store is unavailable; the block has not run
-   * @since release 6
    */
   public static boolean tryAcquire(
       LeaseProvider leases, String name, Duration ttl, Consumer<? super LeaseScope> block) {
@@ -129,7 +122,6 @@ public final class LeaseScope extends HeldLease {
    * @param ttl how long the lease outlives its last renewal; renewal is automatic
    * @return empty if the lease is held, even by this thread, or if the grant was lost on arrival
    * @throws LeaseException if the store is unavailable; the lease is not held
-   * @since release 6
    */
   public static Optional<LeaseScope> tryAcquire(LeaseProvider leases, String name, Duration ttl) {
     Lease lease = newHandle(leases, name, ttl);
@@ -149,7 +141,6 @@ public final class LeaseScope extends HeldLease {
    * @throws TimeoutException if the leases were not acquired within {@code maxWait}
    * @throws LeaseException if the store is unavailable, or if one lease was lost while waiting for
    *     another
-   * @since release 3
    */
   public static LeaseScope acquireAll(
       LeaseProvider leases, Collection<String> names, Duration ttl, Duration maxWait)
@@ -161,8 +152,6 @@ public final class LeaseScope extends HeldLease {
    * Like {@link #acquireAll}, but does not block. The stage fails with the same exceptions.
    * Cancelling its {@linkplain CompletionStage#toCompletableFuture() future} withdraws the request,
    * but does not release a grant that has already arrived; pass the stage to {@link #use} instead.
-   *
-   * @since release 3
    */
   public static CompletionStage<LeaseScope> acquireAllAsync(
       LeaseProvider leases, Collection<String> names, Duration ttl, Duration maxWait) {
@@ -176,7 +165,6 @@ public final class LeaseScope extends HeldLease {
    * @param timer ends the wait
    * @param random chooses the owner's suffix. Do not seed two generators alike, because calls with
    *     the same suffix would share their grants
-   * @since release 3
    */
   public static CompletionStage<LeaseScope> acquireAllAsync(
       LeaseProvider leases,
@@ -211,7 +199,6 @@ public final class LeaseScope extends HeldLease {
    *     while the work is still running, as it would with {@code orTimeout}
    * @return completes after the release. Fails with the first of the acquisition's, the work's and
    *     {@link #close()}'s exceptions
-   * @since release 5
    */
   public static <H extends HeldLease, T extends @Nullable Object> CompletionStage<T> use(
       CompletionStage<H> acquisition, Function<? super H, ? extends CompletionStage<T>> work) {
@@ -223,7 +210,6 @@ public final class LeaseScope extends HeldLease {
    * release.
    *
    * @throws InvalidLeaseArgumentException if the scope has no such lease
-   * @since release 3
    */
   public long fencingToken(String name) {
     Arguments.checkNotNull("name", name);

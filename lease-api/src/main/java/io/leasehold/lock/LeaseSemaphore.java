@@ -65,8 +65,6 @@ import java.util.stream.IntStream;
  *   <li>If a permit is revoked while reads fail, the first waiter can wait for that permit for up
  *       to its TTL, although another is free.
  * </ul>
- *
- * @since release 3
  */
 public final class LeaseSemaphore {
 

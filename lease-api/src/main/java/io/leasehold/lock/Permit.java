@@ -8,8 +8,6 @@ import java.util.List;
  *
  * <p>Its {@linkplain #fencingToken() token} orders the holders of one {@linkplain #slot() slot}
  * only, so fence each slot's resource separately.
- *
- * @since release 3
  */
 public final class Permit extends HeldLease {
 

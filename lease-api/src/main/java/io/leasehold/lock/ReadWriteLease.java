@@ -52,8 +52,6 @@ import java.util.random.RandomGenerator;
  * <p>Each ticket causes two events for a waiting provider. A waiter whose watch stalls, as on a
  * member with a stalled disk, keeps its place until its wait ends, and so delays others like a
  * holder.
- *
- * @since release 3
  */
 public final class ReadWriteLease {
 

@@ -157,8 +157,6 @@ public final class InMemoryCluster implements AutoCloseable {
    *
    * <p>On virtual time, that time is also a job's default clock. On the system clock, all nodes'
    * timers share one thread, so close the recipes before the cluster stops that thread.
-   *
-   * @since release 10
    */
   public Timer timer(String node) {
     return node(node).client().timer();

@@ -2,11 +2,7 @@ package io.leasehold.partition;
 
 import java.util.concurrent.CompletionStage;
 
-/**
- * A partition's task that needs no dedicated thread.
- *
- * @since release 3
- */
+/** A partition's task that needs no dedicated thread. */
 @FunctionalInterface
 public interface AsyncPartitionTask {
 

@@ -2,11 +2,7 @@ package io.leasehold.partition;
 
 import io.leasehold.singleton.SingletonContext;
 
-/**
- * The context of one run of a partition's task, tied to one grant of its lease. Thread-safe.
- *
- * @since release 3
- */
+/** The context of one run of a partition's task, tied to one grant of its lease. Thread-safe. */
 public interface PartitionContext extends SingletonContext {
 
   /** Returns the partition's number, from 0 to {@code count() - 1}. */

@@ -6,6 +6,5 @@ package io.leasehold.partition;
  * @param owner the owner in that worker's settings
  * @param value the value in that worker's settings, such as its address; empty if it has none
  * @param fencingToken the token of the partition's grant
- * @since release 3
  */
 public record PartitionOwner(String owner, String value, long fencingToken) {}

@@ -2,11 +2,7 @@ package io.leasehold.partition;
 
 import java.util.List;
 
-/**
- * The live counters of one worker. Thread-safe.
- *
- * @since release 3
- */
+/** The live counters of one worker. Thread-safe. */
 public interface PartitionStatistics {
 
   /** Returns the number of workers that share the partitions, as this worker last saw it. */
@@ -21,11 +17,7 @@ public interface PartitionStatistics {
   /** Returns the number of local tasks that threw without being cancelled. */
   long taskFailures();
 
-  /**
-   * Returns the partitions whose task keeps failing on this worker, in ascending order.
-   *
-   * @since release 4
-   */
+  /** Returns the partitions whose task keeps failing on this worker, in ascending order. */
   default List<Integer> failing() {
     return List.of();
   }
@@ -33,18 +25,12 @@ public interface PartitionStatistics {
   /**
    * Returns the partitions whose local task is still running a TTL after its cancellation and its
    * grace, in ascending order.
-   *
-   * @since release 4
    */
   default List<Integer> stuck() {
     return List.of();
   }
 
-  /**
-   * Returns whether this worker has lowered its share because its tasks fail.
-   *
-   * @since release 4
-   */
+  /** Returns whether this worker has lowered its share because its tasks fail. */
   default boolean backingOff() {
     return false;
   }
@@ -53,8 +39,6 @@ public interface PartitionStatistics {
    * Returns the partitions that this worker has seen free for at least a TTL, in ascending order.
    * The retry interval after the end of a task does not count. Empty while the worker is not part
    * of the group.
-   *
-   * @since release 4
    */
   default List<Integer> unowned() {
     return List.of();

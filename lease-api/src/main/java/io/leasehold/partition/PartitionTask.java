@@ -1,10 +1,6 @@
 package io.leasehold.partition;
 
-/**
- * The blocking task of a partition.
- *
- * @since release 3
- */
+/** The blocking task of a partition. */
 @FunctionalInterface
 public interface PartitionTask {
 

@@ -58,8 +58,6 @@ import org.jspecify.annotations.Nullable;
  * <p>A task or process that lasts more than six TTLs before each failure does not count as failing
  * repeatedly. If the healthy workers' caps add up to less than the partition count, a failing
  * worker keeps the partitions that they cannot adopt.
- *
- * @since release 3
  */
 public final class Partitions implements AutoCloseable {
 
@@ -176,7 +174,6 @@ public final class Partitions implements AutoCloseable {
    *
    * @throws IllegalStateException if the provider is closed
    * @throws UnsupportedOperationException if the provider has no inspector
-   * @since release 4
    */
   public void start() {
     runs.start();
@@ -186,7 +183,6 @@ public final class Partitions implements AutoCloseable {
    * Like {@link #shutdown()}, but {@link #start()} can follow.
    *
    * @return completes when all partitions are released
-   * @since release 4
    */
   public CompletionStage<Void> stop() {
     return runs.stop();
@@ -195,8 +191,6 @@ public final class Partitions implements AutoCloseable {
   /**
    * Returns whether this worker was started, and has not been stopped or closed since. Closing only
    * the provider does not change the result.
-   *
-   * @since release 4
    */
   public boolean isStarted() {
     return runs.isStarted();
@@ -345,8 +339,6 @@ public final class Partitions implements AutoCloseable {
      * lease is lost.
      *
      * <p>The option has no effect on an {@link AsyncPartitionTask}, which is never interrupted.
-     *
-     * @since release 13
      */
     public Builder interruptOnCancel(boolean interrupt) {
       this.interruptOnCancel = interrupt;
@@ -399,8 +391,6 @@ public final class Partitions implements AutoCloseable {
     /**
      * Returns a worker that does nothing until {@link Partitions#start()}. Spring Boot starts such
      * a bean after the application's other beans.
-     *
-     * @since release 4
      */
     public Partitions build(PartitionTask task) {
       requireNonNull(task, "task");
@@ -428,11 +418,7 @@ public final class Partitions implements AutoCloseable {
                       }));
     }
 
-    /**
-     * Like {@link #build}, for tasks that need no dedicated threads.
-     *
-     * @since release 4
-     */
+    /** Like {@link #build}, for tasks that need no dedicated threads. */
     public Partitions buildAsync(AsyncPartitionTask task) {
       requireNonNull(task, "task");
       return build(

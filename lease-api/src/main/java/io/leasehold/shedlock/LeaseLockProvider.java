@@ -72,7 +72,6 @@ public final class LeaseLockProvider implements ExtensibleLockProvider, AutoClos
    *
    * @param leases stays open when this is closed
    * @param owner identifies this node to operators
-   * @since release 2
    */
   public LeaseLockProvider(LeaseProvider leases, String owner) {
     this(

@@ -158,20 +158,12 @@ public final class Singleton implements AutoCloseable {
     return new Builder(provider, settings);
   }
 
-  /**
-   * Returns the name of the singleton's lease.
-   *
-   * @since release 6
-   */
+  /** Returns the name of the singleton's lease. */
   public String name() {
     return settings.name();
   }
 
-  /**
-   * Returns a live view of this node's counters and problems.
-   *
-   * @since release 6
-   */
+  /** Returns a live view of this node's counters and problems. */
   public SingletonStatistics statistics() {
     return new LiveStatistics(counts, status, job, this::isStarted, latestStart);
   }
@@ -229,7 +221,6 @@ public final class Singleton implements AutoCloseable {
    * has stopped. Does not block. Has no effect if this singleton is started or closed.
    *
    * @throws IllegalStateException if the provider is closed
-   * @since release 4
    */
   public void start() {
     starts.start();
@@ -241,7 +232,6 @@ public final class Singleton implements AutoCloseable {
    *
    * @return completes when the task has stopped and the lease is released, or left to another
    *     singleton that shares its grant
-   * @since release 4
    */
   public CompletionStage<Void> stop() {
     return starts.stop();
@@ -250,8 +240,6 @@ public final class Singleton implements AutoCloseable {
   /**
    * Returns whether this singleton was started, and has not been stopped or closed since. Closing
    * only the provider does not change the result.
-   *
-   * @since release 4
    */
   public boolean isStarted() {
     return starts.isStarted();
@@ -350,7 +338,6 @@ public final class Singleton implements AutoCloseable {
      * @throws IllegalArgumentException if the period is under a second, the name or owner leaves no
      *     room for the suffix of a tick's claim, or the provider has no {@linkplain
      *     LeaseProvider#timedLease timed leases}
-     * @since release 7
      */
     public Builder every(Duration period) {
       return every(period, Duration.ZERO);
@@ -361,7 +348,6 @@ public final class Singleton implements AutoCloseable {
      * offset of three hours mean daily at 03:00 UTC. Weeks begin on Thursday, as 1970 did.
      *
      * @param offset at least zero, and less than the period
-     * @since release 7
      */
     public Builder every(Duration period, Duration offset) {
       job.every(requireNonNull(period, "period"), requireNonNull(offset, "offset"));
@@ -372,8 +358,6 @@ public final class Singleton implements AutoCloseable {
      * Runs the task once per local day, as a {@link #calendar}. If daylight saving skips the time,
      * the tick moves forward by the length of the gap. If it repeats the time, the first one
      * counts.
-     *
-     * @since release 8
      */
     public Builder daily(LocalTime time, ZoneId zone) {
       job.calendar(CalendarRule.daily(requireNonNull(time, "time"), requireNonNull(zone, "zone")));
@@ -397,7 +381,6 @@ public final class Singleton implements AutoCloseable {
      * @param next returns the first time after its argument, or null to end the schedule. Fractions
      *     of a second are dropped
      * @throws IllegalStateException if this builder already has a schedule
-     * @since release 8
      */
     public Builder calendar(ZoneId zone, UnaryOperator<ZonedDateTime> next) {
       job.calendar(new CalendarRule(requireNonNull(zone, "zone"), requireNonNull(next, "next")));
@@ -412,7 +395,6 @@ public final class Singleton implements AutoCloseable {
      * SingletonContext#onCancel}, because an abandoned call can still take effect.
      *
      * @throws IllegalArgumentException if the limit is null, zero or negative
-     * @since release 8
      */
     public Builder timeout(Duration limit) {
       job.timeout(limit);
@@ -443,7 +425,6 @@ public final class Singleton implements AutoCloseable {
      *
      * @throws IllegalArgumentException if the grace is null or negative, or over 24 h together with
      *     the TTL
-     * @since release 8
      */
     public Builder shutdownGrace(Duration grace) {
       this.grace = ShutdownGrace.checked(grace, settings.ttl());
@@ -454,8 +435,6 @@ public final class Singleton implements AutoCloseable {
      * Sets the wall clock of a periodic task. The default is the system's. If the {@link #timer} is
      * a {@link VirtualTime}, or a node's timer on one, the default is that time, counted from
      * 1970-01-01T00:00Z.
-     *
-     * @since release 7
      */
     public Builder clock(InstantSource source) {
       job.clock(requireNonNull(source, "source"));
@@ -486,8 +465,6 @@ public final class Singleton implements AutoCloseable {
      * }</pre>
      *
      * <p>The option has no effect on an {@link AsyncSingletonTask}, which is never interrupted.
-     *
-     * @since release 13
      */
     public Builder interruptOnCancel(boolean interrupt) {
       this.interruptOnCancel = interrupt;
@@ -549,7 +526,6 @@ public final class Singleton implements AutoCloseable {
      * @throws IllegalStateException if there is a timeout, but no schedule
      * @throws IllegalArgumentException if the calendar never had a time, such as 30 February, or
      *     does not advance. A calendar that has ended only causes a warning
-     * @since release 4
      */
     public Singleton build(SingletonTask task) {
       ThreadFactory factory =
@@ -561,11 +537,7 @@ public final class Singleton implements AutoCloseable {
       return build(onThreads, onThreads::isOnTaskThread);
     }
 
-    /**
-     * Like {@link #build}, for a task that needs no dedicated thread.
-     *
-     * @since release 4
-     */
+    /** Like {@link #build}, for a task that needs no dedicated thread. */
     public Singleton buildAsync(AsyncSingletonTask task) {
       requireNonNull(task, "task");
       return build(run -> task.start(new TaskView(run)), () -> false);

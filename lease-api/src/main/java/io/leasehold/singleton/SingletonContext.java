@@ -21,7 +21,6 @@ public interface SingletonContext {
    * periodic} task, even if it started late.
    *
    * @throws IllegalStateException if the task is not periodic
-   * @since release 7
    */
   default Instant tickTime() {
     throw new IllegalStateException(
@@ -38,8 +37,6 @@ public interface SingletonContext {
   /**
    * Returns whether this run's lease is still valid, even if the task is cancelled. During a
    * graceful stop it stays true until the task ends, so the task can save a last checkpoint.
-   *
-   * @since release 3
    */
   default boolean isHeld() {
     return checkAlive();

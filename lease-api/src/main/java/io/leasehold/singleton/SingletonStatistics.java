@@ -7,8 +7,6 @@ import java.util.Optional;
 /**
  * The live counters and problems of a {@link Singleton} on this node. Thread-safe; no method
  * blocks.
- *
- * @since release 6
  */
 public interface SingletonStatistics {
 
@@ -42,8 +40,6 @@ public interface SingletonStatistics {
   /**
    * Returns whether the singleton has a schedule. Otherwise it has no ticks, successes or run
    * times.
-   *
-   * @since release 8
    */
   default boolean scheduled() {
     return false;
@@ -52,8 +48,6 @@ public interface SingletonStatistics {
   /**
    * Returns when a tick last ended on this node without an exception or a cancellation. Other nodes
    * and earlier processes may have later successes.
-   *
-   * @since release 8
    */
   default Optional<Instant> lastSuccess() {
     return Optional.empty();
@@ -63,8 +57,6 @@ public interface SingletonStatistics {
    * Returns the next scheduled time, whether or not this node holds the lease. It is empty while
    * the singleton is not started, and if its calendar has given no further time. A calendar is not
    * called after the provider has closed.
-   *
-   * @since release 8
    */
   default Optional<Instant> nextTick() {
     return Optional.empty();
@@ -72,27 +64,17 @@ public interface SingletonStatistics {
 
   /**
    * Returns the scheduled time of the tick that is running on this node, even if it is cancelled.
-   *
-   * @since release 8
    */
   default Optional<Instant> runningTick() {
     return Optional.empty();
   }
 
-  /**
-   * Returns the number of ticks that have ended on this node, with any result.
-   *
-   * @since release 8
-   */
+  /** Returns the number of ticks that have ended on this node, with any result. */
   default long finishedRuns() {
     return 0;
   }
 
-  /**
-   * Returns the total duration of the {@link #finishedRuns}.
-   *
-   * @since release 8
-   */
+  /** Returns the total duration of the {@link #finishedRuns}. */
   default Duration totalRunTime() {
     return Duration.ZERO;
   }

@@ -12,8 +12,6 @@ import java.util.concurrent.locks.Lock;
 /**
  * A reentrant lock of a {@link BasicLeaseLockRegistry}. Each method has the contract of the same
  * method in {@link FencedLock}. Thread-safe.
- *
- * @since release 2
  */
 public final class BasicFencedLock implements Lock {
 

@@ -9,8 +9,6 @@ import org.springframework.integration.support.locks.RenewableLockRegistry;
 /**
  * The lock registry for Spring Integration 6. It behaves like {@link LeaseLockRegistry}, which
  * requires version 7, but has no TTL per lock. It also runs on version 7. Thread-safe.
- *
- * @since release 2
  */
 @SuppressWarnings({"rawtypes", "unchecked"}) // In version 6, type arguments would break reflection.
 public final class BasicLeaseLockRegistry implements RenewableLockRegistry, ExpirableLockRegistry {

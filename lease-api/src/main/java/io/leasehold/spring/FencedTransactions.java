@@ -56,8 +56,6 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * <p>JTA is not supported; call {@link FencingTable#admit} in the JTA transaction instead. Do not
  * declare a second, local manager for this class: work that uses the JTA manager can leave the
  * fenced transaction, and a former holder could commit it.
- *
- * @since release 11
  */
 public final class FencedTransactions {
 
@@ -103,7 +101,6 @@ public final class FencedTransactions {
    * The reads and writes of one fenced transaction that has no result.
    *
    * @param <X> a checked exception, if the work throws one
-   * @since release 12
    */
   @FunctionalInterface
   public interface VoidWork<X extends Exception> {
@@ -172,7 +169,6 @@ public final class FencedTransactions {
    *
    * @param lease the name of the lease that issued the token
    * @throws X if the work throws it
-   * @since release 12
    */
   public <X extends Exception> void runInTransaction(String lease, long token, VoidWork<X> work)
       throws X {

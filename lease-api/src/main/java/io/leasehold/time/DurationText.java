@@ -28,7 +28,6 @@ public final class DurationText {
    *
    * @throws IllegalArgumentException with a message that starts "must be", to follow the name of
    *     the setting
-   * @since release 2
    */
   public static Duration parse(String text) {
     String value = Padding.strip(text).toLowerCase(Locale.ROOT);

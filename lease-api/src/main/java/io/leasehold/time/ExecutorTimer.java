@@ -42,7 +42,6 @@ public final class ExecutorTimer implements Timer, AutoCloseable {
    * @param threadName the name of its thread
    * @param onError receives a task's {@link Error} and anything that ends the thread, which is then
    *     replaced. It should not allocate, since the heap may be exhausted
-   * @since release 2
    */
   public ExecutorTimer(String threadName, Consumer<Throwable> onError) {
     this(ThreadContext.capture().daemons(requireNonNull(threadName, "threadName")), onError);
@@ -68,7 +67,6 @@ public final class ExecutorTimer implements Timer, AutoCloseable {
    * recipes, which one thread may build and another start.
    *
    * @hidden
-   * @since release 8
    */
   public static Supplier<ExecutorTimer> supplier(String threadName) {
     ThreadFactory threads = ThreadContext.capture().daemons(threadName);

@@ -10,7 +10,6 @@ import java.util.Optional;
  * @param member the id of the connected member, if any
  * @param leader the id of the leader, if that member knows one
  * @param problem why the client cannot acquire or renew leases; empty if it can
- * @since release 2
  */
 public record ClientHealth(
     Optional<String> member, Optional<String> leader, Optional<String> problem) {

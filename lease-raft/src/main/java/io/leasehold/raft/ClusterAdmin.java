@@ -22,8 +22,6 @@ import java.util.concurrent.CompletionStage;
  * <p>A stage fails with {@link LeaseUnavailableException} if the request had no effect, which
  * includes a missing right; with {@link LeaseIndeterminateException} if it may still take effect;
  * and with {@link InvalidLeaseArgumentException} if an argument is invalid, such as an unknown id.
- *
- * @since release 3
  */
 public interface ClusterAdmin {
 

@@ -3,11 +3,7 @@ package io.leasehold.raft;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * The status of all members, as one of them collected it. Immutable.
- *
- * @since release 3
- */
+/** The status of all members, as one of them collected it. Immutable. */
 public final class ClusterStatus {
 
   private final String cluster;
@@ -59,8 +55,6 @@ public final class ClusterStatus {
    * <p>A voter counts only if it committed and applied an entry of this cluster for this status,
    * and the other serving voters reach it. Listeners never count. Three healthy voters tolerate one
    * failure, and five tolerate two.
-   *
-   * @since release 4
    */
   public int failureTolerance() {
     return failureTolerance;

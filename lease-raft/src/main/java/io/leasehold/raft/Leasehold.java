@@ -22,8 +22,6 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Settings are read as by {@link MemberConfig#fromProperties(Map)}. An unknown, missing or
  * invalid one causes an {@link IllegalArgumentException} that names it.
- *
- * @since release 3
  */
 public final class Leasehold {
 

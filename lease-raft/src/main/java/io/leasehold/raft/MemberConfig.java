@@ -25,8 +25,6 @@ import org.jspecify.annotations.Nullable;
  * The configuration of one member; docs/configuration.md has the defaults and limits. Immutable.
  * The {@code with} methods work in any order. An invalid value causes an {@link
  * IllegalArgumentException} that names it.
- *
- * @since release 3
  */
 public final class MemberConfig {
 
@@ -265,11 +263,7 @@ public final class MemberConfig {
     return with(options.withBootstrap(allow));
   }
 
-  /**
-   * Returns the value that new fencing tokens must exceed; 0, the default, for none.
-   *
-   * @since release 4
-   */
+  /** Returns the value that new fencing tokens must exceed; 0, the default, for none. */
   public long fencingTokenFloor() {
     return options.fencingTokenFloor();
   }
@@ -278,8 +272,6 @@ public final class MemberConfig {
    * Returns a copy with the given {@link #fencingTokenFloor()}, from 0 to 2^52. Use it when fenced
    * resources have seen greater tokens than this cluster would grant. It takes effect, permanently,
    * when this member leads, so give all members the same floor. Held leases keep their tokens.
-   *
-   * @since release 4
    */
   public MemberConfig withFencingTokenFloor(long floor) {
     return with(options.withFencingTokenFloor(floor));
@@ -416,18 +408,12 @@ public final class MemberConfig {
   /**
    * Returns the client identities that may call {@link ClusterAdmin#status} without being admins;
    * none by default. {@code *} permits all clients.
-   *
-   * @since release 4
    */
   public Set<String> clientMonitors() {
     return options.clientMonitors();
   }
 
-  /**
-   * Returns a copy with the given {@link #clientMonitors()}.
-   *
-   * @since release 4
-   */
+  /** Returns a copy with the given {@link #clientMonitors()}. */
   public MemberConfig withClientMonitors(Set<String> identities) {
     require("clientMonitors", identities);
     return with(options.withClientMonitors(identities));
@@ -436,8 +422,6 @@ public final class MemberConfig {
   /**
    * Returns the name prefixes that each client identity may use; empty, the default, if every
    * client may use every name.
-   *
-   * @since release 4
    */
   public Map<String, Set<String>> clientPrefixes() {
     return options.clientPrefixes();
@@ -451,18 +435,13 @@ public final class MemberConfig {
    * @param prefixes literal, case-sensitive prefixes by identity; not empty. The empty prefix
    *     matches every name. Those of the identity {@code *} apply to all clients, including
    *     plaintext ones
-   * @since release 4
    */
   public MemberConfig withClientPrefixes(Map<String, Set<String>> prefixes) {
     require("clientPrefixes", prefixes);
     return with(options.withClientPrefixes(prefixes));
   }
 
-  /**
-   * Returns the caps on client identities, by {@code ID.RESOURCE}; none by default.
-   *
-   * @since release 5
-   */
+  /** Returns the caps on client identities, by {@code ID.RESOURCE}; none by default. */
   public Map<String, Integer> clientQuotas() {
     return options.clientQuotas().limits();
   }
@@ -474,7 +453,6 @@ public final class MemberConfig {
    * without a rule of its own.
    *
    * @throws IllegalArgumentException if a key is malformed, or a limit is not positive
-   * @since release 5
    */
   public MemberConfig withClientQuotas(Map<String, Integer> quotas) {
     require("clientQuotas", quotas);
@@ -485,8 +463,6 @@ public final class MemberConfig {
    * Returns how much work of one kind the client port or the HTTP port has in progress before
    * further requests wait and are rejected; 4,096 by default. A command counts as one unit.
    * Renewals and probes are exempt. An overloaded member admits less.
-   *
-   * @since release 5
    */
   public int workMax() {
     return options.workMax();
@@ -496,7 +472,6 @@ public final class MemberConfig {
    * Returns a copy with the given {@link #workMax()}.
    *
    * @throws IllegalArgumentException unless it is positive
-   * @since release 5
    */
   public MemberConfig withWorkMax(int units) {
     return with(options.withWorkMax(units));

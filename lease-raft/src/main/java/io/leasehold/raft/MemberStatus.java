@@ -4,11 +4,7 @@ import io.leasehold.store.Member;
 import java.util.Optional;
 import java.util.OptionalInt;
 
-/**
- * One member in a {@link ClusterStatus}. Immutable.
- *
- * @since release 3
- */
+/** One member in a {@link ClusterStatus}. Immutable. */
 public final class MemberStatus {
 
   private final Member member;
@@ -58,11 +54,7 @@ public final class MemberStatus {
     return unreachable;
   }
 
-  /**
-   * Returns the release that the member runs; empty if it is unreachable or older than 4.
-   *
-   * @since release 4
-   */
+  /** Returns the release that the member runs; empty if it is unreachable or older than 4. */
   public OptionalInt release() {
     return release == 0 ? OptionalInt.empty() : OptionalInt.of(release);
   }

@@ -13,8 +13,6 @@ import java.util.function.Supplier;
  * <p>In a large new group, {@code unassigned} includes other workers' partitions until this worker
  * has read their owners. While a worker is stopped or not yet started, all its gauges except {@code
  * stopping} and {@code stuck} are 0.
- *
- * @since release 3
  */
 public final class PartitionMeters implements AutoCloseable {
 

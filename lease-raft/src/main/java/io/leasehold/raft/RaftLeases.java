@@ -121,7 +121,6 @@ public final class RaftLeases implements LeaseProvider {
    *
    * @throws io.leasehold.store.StoreStartException if the port is in use, or the data directory is
    *     in use, full, unreadable, unwritable or another node's; the message gives the remedy
-   * @since release 3
    */
   public static RaftLeases start(MemberConfig config) {
     return builder(config).start();
@@ -138,7 +137,6 @@ public final class RaftLeases implements LeaseProvider {
    *
    * @param dataDirectory created if missing; the next start continues from its contents
    * @throws io.leasehold.store.StoreStartException as {@link #start(MemberConfig)} does
-   * @since release 2
    */
   public static RaftLeases startSingleNode(Path dataDirectory) {
     requireServerLibraries();
@@ -153,18 +151,13 @@ public final class RaftLeases implements LeaseProvider {
    *
    * @param config the new member, with a new cluster name and an empty data directory
    * @throws io.leasehold.store.StoreStartException if the backup cannot be restored
-   * @since release 3
    */
   public static BackupContents restore(Path backup, MemberConfig config) {
     requireServerLibraries();
     return StoreNode.restore(backup, config.store());
   }
 
-  /**
-   * Like {@link #restore(Path, MemberConfig)}.
-   *
-   * @since release 2
-   */
+  /** Like {@link #restore(Path, MemberConfig)}. */
   public static BackupContents restore(Path backup, RaftLeasesConfig config) {
     return restore(backup, MemberConfig.from(config));
   }
@@ -173,19 +166,13 @@ public final class RaftLeases implements LeaseProvider {
    * Prepares the data directory of one member of a new cluster from a survivor's, after the
    * permanent loss of a majority. See {@link StoreNode#recover}, and follow {@link
    * RecoveryReport#advice} before starting the new members.
-   *
-   * @since release 3
    */
   public static RecoveryReport recover(Path survivor, MemberConfig config) {
     requireServerLibraries();
     return StoreNode.recover(survivor, config.store());
   }
 
-  /**
-   * Like {@link #recover(Path, MemberConfig)}.
-   *
-   * @since release 2
-   */
+  /** Like {@link #recover(Path, MemberConfig)}. */
   public static RecoveryReport recover(Path survivor, RaftLeasesConfig config) {
     return recover(survivor, MemberConfig.from(config));
   }
@@ -203,11 +190,7 @@ public final class RaftLeases implements LeaseProvider {
     }
   }
 
-  /**
-   * Returns a builder for setting metrics, a callback executor or a shutdown hook.
-   *
-   * @since release 3
-   */
+  /** Returns a builder for setting metrics, a callback executor or a shutdown hook. */
   public static Builder builder(MemberConfig config) {
     return new Builder(config);
   }
@@ -240,8 +223,6 @@ public final class RaftLeases implements LeaseProvider {
   /**
    * Returns the administration of the whole cluster, which reaches the other members through their
    * Raft ports. It needs no client port and no right.
-   *
-   * @since release 3
    */
   public ClusterAdmin admin() {
     return new EndpointAdmin(storeNode().adminEndpoint(), runtime);
@@ -372,8 +353,6 @@ public final class RaftLeases implements LeaseProvider {
    * Like {@link #backup}, but also reports the lease count and whether a majority confirmed it.
    *
    * <p>Prefer {@link ClusterAdmin#backup(Path)}, from {@link #admin()}.
-   *
-   * @since release 2
    */
   public CompletionStage<BackupReport> backupWithReport(Path file) {
     return onCallbacks(writeBackup(file).thenApply(index -> BackupReport.read(file).orElseThrow()));

@@ -71,17 +71,12 @@ public record RaftLeasesConfig(
    *
    * @throws IllegalArgumentException naming the unknown, missing or invalid keys, and those that
    *     only {@link MemberConfig} has
-   * @since release 2
    */
   public static RaftLeasesConfig fromProperties(Map<String, String> properties) {
     return new ConfigReader(TextSource.ofProperties(properties)).readRecord();
   }
 
-  /**
-   * Like {@link #fromProperties(Map)}, including the defaults and values that are not strings.
-   *
-   * @since release 2
-   */
+  /** Like {@link #fromProperties(Map)}, including the defaults and values that are not strings. */
   public static RaftLeasesConfig fromProperties(Properties properties) {
     return fromProperties(TextSource.asText(properties));
   }
@@ -92,17 +87,12 @@ public record RaftLeasesConfig(
    * LEASEHOLD_SERVICE_HOST}, are ignored.
    *
    * @throws IllegalArgumentException naming the unknown, missing or invalid variables
-   * @since release 2
    */
   public static RaftLeasesConfig fromEnvironment() {
     return fromEnvironment(System.getenv());
   }
 
-  /**
-   * Like {@link #fromEnvironment()}, with the given variables.
-   *
-   * @since release 2
-   */
+  /** Like {@link #fromEnvironment()}, with the given variables. */
   public static RaftLeasesConfig fromEnvironment(Map<String, String> variables) {
     return new ConfigReader(TextSource.ofVariables(variables)).readRecord();
   }

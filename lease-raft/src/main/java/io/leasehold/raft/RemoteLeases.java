@@ -47,8 +47,6 @@ import org.jspecify.annotations.Nullable;
  * RemoteLeases leases = RemoteLeases.connect(RemoteLeasesConfig.of("shop", "localhost:7201"));
  * Lease lease = leases.lease(LeaseSettings.of("invoices", leases.name(), Duration.ofSeconds(10)));
  * }</pre>
- *
- * @since release 2
  */
 public final class RemoteLeases implements LeaseProvider {
 
@@ -132,8 +130,6 @@ public final class RemoteLeases implements LeaseProvider {
    * intermediate or the CA is invalid, or has at most seven days and a quarter of its lifetime left
    * (an eighth for an issuer); its changed TLS files keep failing to load, or have a certificate
    * that no member accepts; or the members deny one of its watches. Does no I/O.
-   *
-   * @since release 3
    */
   public Optional<String> warning() {
     return Stream.concat(
@@ -152,8 +148,6 @@ public final class RemoteLeases implements LeaseProvider {
   /**
    * Returns the administration of the cluster. Its requests fail unless this client's identity is
    * in the members' {@code client-admins}.
-   *
-   * @since release 3
    */
   public ClusterAdmin admin() {
     return admin;

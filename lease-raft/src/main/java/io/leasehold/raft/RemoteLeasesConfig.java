@@ -17,8 +17,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * The configuration of a {@link RemoteLeases} client; see docs/clients.md. Immutable. An invalid
  * value causes an {@link IllegalArgumentException} that names it.
- *
- * @since release 2
  */
 public final class RemoteLeasesConfig {
 

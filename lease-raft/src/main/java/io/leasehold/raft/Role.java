@@ -7,8 +7,6 @@ import java.util.stream.Stream;
 /**
  * The values of {@code leasehold.role}. With a role, members and clients can share one set of
  * settings, and each ignores those of the other.
- *
- * @since release 3
  */
 public enum Role {
   /** Starts a member, and fails if its id is not in the member list. */

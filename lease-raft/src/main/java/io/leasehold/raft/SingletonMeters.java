@@ -17,8 +17,6 @@ import java.util.function.BooleanSupplier;
  *
  * <p>The gauge {@code waiting} includes the time in which the store is unavailable or the provider
  * is closed, but not a {@code stepDown} cooldown or the retry interval after a task.
- *
- * @since release 6
  */
 public final class SingletonMeters implements AutoCloseable {
 

@@ -18,7 +18,6 @@ import java.util.Optional;
  *     before it was requested. Otherwise it has one member's table and log, which may lack
  *     acknowledged changes and include uncommitted ones
  * @param longestTtl the longest TTL found in the data; missing leases may have a longer one
- * @since release 2
  */
 public record BackupReport(
     long index, long leases, boolean majorityConfirmed, Duration longestTtl) {

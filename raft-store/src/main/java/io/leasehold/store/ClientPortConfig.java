@@ -25,7 +25,6 @@ import java.util.Set;
  * @param maxConnections the clients connected to this member at a time; 2,000 by default
  * @param maxSessionsPerClient a client needs one session, plus one per timed lease; 256 by default
  * @param maxLeasesPerClient the leases that a client holds or waits for; 10,000 by default
- * @since release 2
  */
 public record ClientPortConfig(
     int port,

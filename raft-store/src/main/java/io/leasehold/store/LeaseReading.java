@@ -22,11 +22,7 @@ public record LeaseReading(HeldLease lease, long remainingNanos, int waiters) {
     this(lease, remainingNanos, lease.queue().size());
   }
 
-  /**
-   * Returns a copy with only the number of waiters, whose size does not depend on the queue.
-   *
-   * @since release 2
-   */
+  /** Returns a copy with only the number of waiters, whose size does not depend on the queue. */
   public LeaseReading withoutQueue() {
     return lease.queue().isEmpty()
         ? this

@@ -41,7 +41,6 @@ public interface LeaseStore {
    * Like {@link #propose}, but the batch may share its log entry with those of other sessions.
    *
    * @param maxDelay how long the batch may wait for others; zero sends it with the next entry
-   * @since release 2
    */
   default CompletionStage<BatchReply> proposeCombined(Batch batch, int attempt, Duration maxDelay) {
     return propose(batch, attempt);
@@ -64,11 +63,7 @@ public interface LeaseStore {
   /** Returns this replica's view of itself and the cluster. */
   StoreStatus status();
 
-  /**
-   * Returns {@link StoreStatus#appliedIndex()}, cheaply enough to call for each batch.
-   *
-   * @since release 5
-   */
+  /** Returns {@link StoreStatus#appliedIndex()}, cheaply enough to call for each batch. */
   default long appliedIndex() {
     return status().appliedIndex();
   }
@@ -84,29 +79,17 @@ public interface LeaseStore {
     return 0; // A store without a network port rejects no peers.
   }
 
-  /**
-   * Returns the number of remote clients connected to this node.
-   *
-   * @since release 2
-   */
+  /** Returns the number of remote clients connected to this node. */
   default int connectedClients() {
     return 0;
   }
 
-  /**
-   * Returns how many connections, requests and commands this node's client port has rejected.
-   *
-   * @since release 2
-   */
+  /** Returns how many connections, requests and commands this node's client port has rejected. */
   default long clientRejections() {
     return 0;
   }
 
-  /**
-   * Returns how often this node learned, as a follower, of a decision to replace a slow leader.
-   *
-   * @since release 6
-   */
+  /** Returns how often this node learned, as a follower, of a decision to replace a slow leader. */
   default long leaderReplacements() {
     return 0;
   }
@@ -114,8 +97,6 @@ public interface LeaseStore {
   /**
    * Returns the time until this node's certificate, an intermediate or its CA expires: negative
    * afterwards, and empty without TLS. Does no I/O.
-   *
-   * @since release 3
    */
   default Optional<Duration> timeToCertificateExpiry() {
     return Optional.empty();
@@ -124,8 +105,6 @@ public interface LeaseStore {
   /**
    * Returns whether this node's certificate, an intermediate or its CA is about to expire or
    * invalid. Does no I/O.
-   *
-   * @since release 4
    */
   default boolean hasCertificateWarning() {
     return false;
@@ -134,8 +113,6 @@ public interface LeaseStore {
   /**
    * Estimates how many more voters can fail, from this member's latest poll of the others, which
    * may be several seconds old. Returns -1 if it knows no leader or is not a member. Does no I/O.
-   *
-   * @since release 4
    */
   default int failureTolerance() {
     return status().leader().isPresent() ? 0 : -1;
@@ -207,8 +184,6 @@ public interface LeaseStore {
   /**
    * Like {@link #backup}, for a caller that has just committed a batch and seen this replica apply
    * it. Omits unapplied log entries and records that a majority confirmed the backup.
-   *
-   * @since release 2
    */
   default CompletionStage<Long> backupConfirmed(Path file) {
     return backup(file);
@@ -218,8 +193,6 @@ public interface LeaseStore {
    * Stops this replica permanently because a failure has left the node in an unknown state; {@link
    * #status} then reports it. Neither blocks nor allocates, so it works while the heap is
    * exhausted. The default does nothing.
-   *
-   * @since release 2
    */
   default void abort(Throwable cause) {}
 
@@ -261,17 +234,12 @@ public interface LeaseStore {
      *
      * @param after the last name of the previous page; empty for the first page
      * @param limit the page size, at least 1; a shorter page is the last
-     * @since release 2
      */
     default Moment page(String after, int limit) {
       return page("", after, limit);
     }
 
-    /**
-     * Like {@link #page(String, int)}, for the names that start with a prefix.
-     *
-     * @since release 2
-     */
+    /** Like {@link #page(String, int)}, for the names that start with a prefix. */
     default Moment page(String prefix, String after, int limit) {
       Moment all = all();
       return new Moment(
@@ -288,7 +256,6 @@ public interface LeaseStore {
      * Like {@link #page(String, String, int)}, for several prefixes at one index.
      *
      * @param prefixes in {@link LeaseInspector#NAME_ORDER}; none may start with another
-     * @since release 4
      */
     default Moment pageAcross(List<String> prefixes, String after, int limit) {
       if (prefixes.size() == 1) {
@@ -308,7 +275,6 @@ public interface LeaseStore {
      *
      * @param after the cursor of the previous page; empty for the first page
      * @param limit the page size, at least 1
-     * @since release 2
      */
     default ClaimPage claims(SessionId session, Optional<Claim> after, int limit) {
       List<HeldLease> leases = all().leases().stream().map(LeaseReading::lease).toList();

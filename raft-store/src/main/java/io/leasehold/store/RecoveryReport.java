@@ -15,7 +15,6 @@ import java.util.List;
  * @param leases the number of recovered leases
  * @param longestTtl the longest TTL found in the data; missing leases may have a longer one
  * @param warnings the damaged or missing parts of the survivor's data directory; empty if none
- * @since release 2
  */
 public record RecoveryReport(
     String cluster, long index, long leases, Duration longestTtl, List<String> warnings) {

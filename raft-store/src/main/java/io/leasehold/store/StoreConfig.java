@@ -70,7 +70,6 @@ public record StoreConfig(
 
   /**
    * @throws IllegalArgumentException if a value is outside its limits
-   * @since release 2
    */
   public StoreConfig {
     members = List.copyOf(requireMembers(members));
@@ -170,8 +169,6 @@ public record StoreConfig(
   /**
    * Returns a copy that listens on a port other than the advertised one, for example behind a
    * container's port mapping. Peers still connect to the address in the member list.
-   *
-   * @since release 2
    */
   public StoreConfig withBindPort(int newBindPort) {
     return with(builder -> builder.bindPort = newBindPort);
@@ -226,18 +223,12 @@ public record StoreConfig(
   /**
    * Returns a copy that may start with an unsupported version of Apache Ratis. Mutual exclusion
    * relies on Ratis internals and has not been verified with such a version.
-   *
-   * @since release 2
    */
   public StoreConfig withAllowUnsupportedRatis(boolean allow) {
     return with(builder -> builder.allowUnsupportedRatis = allow);
   }
 
-  /**
-   * Returns a copy that serves remote clients, with this node's TLS or plaintext setting.
-   *
-   * @since release 2
-   */
+  /** Returns a copy that serves remote clients, with this node's TLS or plaintext setting. */
   public StoreConfig withClientPort(ClientPortConfig port) {
     require("clientPort", port);
     return with(builder -> builder.clientPort = Optional.of(port));

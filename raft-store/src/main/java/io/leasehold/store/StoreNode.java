@@ -57,11 +57,7 @@ public final class StoreNode implements LeaseStore, AutoCloseable {
     return start(config, StoreOptions.DEFAULT);
   }
 
-  /**
-   * Like {@link #start(StoreConfig)}, with the settings that {@code MemberConfig} adds.
-   *
-   * @since release 3
-   */
+  /** Like {@link #start(StoreConfig)}, with the settings that {@code MemberConfig} adds. */
   public static StoreNode start(StoreConfig config, StoreOptions options) {
     Optional<String> unsupported = PlatformCheck.of(config);
     if (unsupported.isPresent()) {
@@ -207,7 +203,6 @@ public final class StoreNode implements LeaseStore, AutoCloseable {
    * Returns the endpoint behind {@code RaftLeases.admin()}.
    *
    * @hidden
-   * @since release 3
    */
   public AdminEndpoint adminEndpoint() {
     return admin;
@@ -266,7 +261,6 @@ public final class StoreNode implements LeaseStore, AutoCloseable {
    * @param survivor the data directory of a stopped member; it is not modified
    * @param config the new member, with a new cluster name and an empty data directory
    * @throws StoreStartException if recovery fails; the new data directory is left empty
-   * @since release 2
    */
   public static RecoveryReport recover(Path survivor, StoreConfig config) {
     return Recovery.run(survivor, prepare(config), Clock.systemUTC());

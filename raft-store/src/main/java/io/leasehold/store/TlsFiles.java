@@ -32,7 +32,6 @@ public record TlsFiles(
 
   /**
    * @throws IllegalArgumentException if a path is null
-   * @since release 2
    */
   public TlsFiles {
     require("key", key);
@@ -48,30 +47,18 @@ public record TlsFiles(
     this(key, certificates, trusted, Optional.empty(), Optional.empty(), Optional.empty());
   }
 
-  /**
-   * These files with a password for the key or key store.
-   *
-   * @since release 2
-   */
+  /** These files with a password for the key or key store. */
   public TlsFiles withPassword(TlsPassword newPassword) {
     return new TlsFiles(
         key, certificates, trusted, Optional.of(newPassword), trustedPassword, identity);
   }
 
-  /**
-   * These files with a separate password for the trust store.
-   *
-   * @since release 2
-   */
+  /** These files with a separate password for the trust store. */
   public TlsFiles withTrustedPassword(TlsPassword newPassword) {
     return new TlsFiles(key, certificates, trusted, password, Optional.of(newPassword), identity);
   }
 
-  /**
-   * These files with an identity mapping, which should be the same on all members.
-   *
-   * @since release 2
-   */
+  /** These files with an identity mapping, which should be the same on all members. */
   public TlsFiles withIdentity(TlsIdentity newIdentity) {
     return new TlsFiles(
         key, certificates, trusted, password, trustedPassword, Optional.of(newIdentity));

@@ -17,8 +17,6 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Every trusted certificate that matches a rule can take part in Raft, so a template must match
  * only names reserved for this cluster. A certificate that maps to several ids is rejected.
- *
- * @since release 2
  */
 public final class TlsIdentity {
 

@@ -10,8 +10,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * The password of an encrypted key or a key store. Immutable. It is not a record and has no
  * getters, so that {@code toString} and serializers do not reveal it.
- *
- * @since release 2
  */
 public final class TlsPassword {
 

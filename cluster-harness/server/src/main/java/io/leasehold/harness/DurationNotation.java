@@ -26,11 +26,7 @@ public final class DurationNotation {
     return duration;
   }
 
-  /**
-   * Like {@link #parse}, but rounds a fraction of a millisecond up.
-   *
-   * @since release 5
-   */
+  /** Like {@link #parse}, but rounds a fraction of a millisecond up. */
   public static Duration parseRoundingUp(String text) {
     return Duration.ofMillis(parseUpToMax(text).plusNanos(999_999).toMillis());
   }

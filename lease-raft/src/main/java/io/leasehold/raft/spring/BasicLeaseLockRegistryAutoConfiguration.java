@@ -12,11 +12,7 @@ import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Import;
 import org.springframework.integration.support.locks.LockRegistry;
 
-/**
- * Configures a lock registry for Spring Integration 6, which has no {@code DistributedLock}.
- *
- * @since release 2
- */
+/** Configures a lock registry for Spring Integration 6, which has no {@code DistributedLock}. */
 @AutoConfiguration(after = LeaseholdAutoConfiguration.class)
 @ConditionalOnClass(LockRegistry.class)
 @ConditionalOnMissingClass("org.springframework.integration.support.locks.DistributedLock")

@@ -12,11 +12,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandi
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Lazy;
 
-/**
- * Configures the {@link ClusterAdmin} of a node or a remote client.
- *
- * @since release 3
- */
+/** Configures the {@link ClusterAdmin} of a node or a remote client. */
 @AutoConfiguration(after = LeaseholdAutoConfiguration.class)
 public final class LeaseholdAdminAutoConfiguration {
 

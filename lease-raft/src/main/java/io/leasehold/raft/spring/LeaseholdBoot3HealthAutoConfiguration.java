@@ -14,11 +14,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandi
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
 
-/**
- * Configures the health indicator on Spring Boot 3, whose health API Boot 4 moved.
- *
- * @since release 2
- */
+/** Configures the health indicator on Spring Boot 3, whose health API Boot 4 moved. */
 @AutoConfiguration(after = LeaseholdAutoConfiguration.class)
 @ConditionalOnClass(HealthIndicator.class)
 @ConditionalOnMissingClass("org.springframework.boot.health.contributor.HealthIndicator")

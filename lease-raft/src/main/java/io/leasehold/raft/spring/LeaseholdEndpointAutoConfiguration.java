@@ -21,8 +21,6 @@ import org.springframework.core.type.AnnotatedTypeMetadata;
 /**
  * Configures the actuator endpoint, whose API is the same in Spring Boot 3 and 4. The actuator
  * applies the application's exposure and access settings when it discovers the bean.
- *
- * @since release 3
  */
 @AutoConfiguration(after = LeaseholdAutoConfiguration.class)
 @ConditionalOnClass(Endpoint.class)

@@ -12,11 +12,7 @@ import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.context.annotation.Conditional;
 
-/**
- * Registers the meters of the {@link Partitions} beans in the application's registry, if any.
- *
- * @since release 3
- */
+/** Registers the meters of the {@link Partitions} beans in the application's registry, if any. */
 @AutoConfiguration
 @Conditional(OnEnabledCondition.class)
 @ConditionalOnBean(Partitions.class)

@@ -16,8 +16,6 @@ import org.springframework.core.env.Environment;
 /**
  * Connects a remote client, instead of starting a node, if {@code leasehold.role} selects one or,
  * without a role, if {@code leasehold.connect} is set.
- *
- * @since release 2
  */
 @AutoConfiguration(before = LeaseholdAutoConfiguration.class)
 @Conditional({OnLeaseholdCondition.class, OnRemoteClientCondition.class})

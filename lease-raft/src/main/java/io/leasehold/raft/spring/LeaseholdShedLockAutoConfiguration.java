@@ -17,8 +17,6 @@ import org.springframework.core.Ordered;
 /**
  * Configures a ShedLock provider. Runs last, so that a provider from another auto-configuration is
  * kept: instances that lock in different stores would not exclude each other.
- *
- * @since release 2
  */
 @AutoConfiguration(after = LeaseholdAutoConfiguration.class)
 @AutoConfigureOrder(Ordered.LOWEST_PRECEDENCE)

@@ -12,7 +12,6 @@ import java.util.function.Function;
  *
  * @param held the grants and queue positions on this page, without revoked grants
  * @param next the cursor for the next page; empty on the last page
- * @since release 2
  */
 public record ClaimPage(Reply.Held held, Optional<Claim> next) {
 

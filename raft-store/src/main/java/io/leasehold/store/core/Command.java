@@ -26,8 +26,6 @@ public sealed interface Command {
   /**
    * Closes the batch's session in constant time. All its claims become due, and the leader ends
    * them in later entries. Must be the only command of its batch. Requires entry format 2.
-   *
-   * @since release 2
    */
   record AbandonSession() implements Command {}
 
@@ -70,11 +68,7 @@ public sealed interface Command {
       this(name, owner, ttlNanos, acquisitionId, queued, reclaim, "", "");
     }
 
-    /**
-     * Returns a copy with the given {@code reclaim} and {@code reclaimFrom}.
-     *
-     * @since release 2
-     */
+    /** Returns a copy with the given {@code reclaim} and {@code reclaimFrom}. */
     public Acquire withReclaim(boolean newReclaim, String from) {
       return new Acquire(name, owner, ttlNanos, acquisitionId, queued, newReclaim, value, from);
     }

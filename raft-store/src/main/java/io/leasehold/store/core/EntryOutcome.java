@@ -8,7 +8,6 @@ import java.util.List;
  * @param replies one reply per batch, in order
  * @param changes the changes to write atomically with the entry's index
  * @param events the events for watchers, in order
- * @since release 2
  */
 public record EntryOutcome(List<BatchReply> replies, List<Change> changes, List<Event> events) {
 

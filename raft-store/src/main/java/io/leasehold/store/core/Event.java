@@ -8,11 +8,7 @@ public sealed interface Event {
   /** Returns the new holder for a grant, and otherwise the former holder or waiter. */
   Holder holder();
 
-  /**
-   * Returns the lease name; empty for the start or end of a session.
-   *
-   * @since release 2
-   */
+  /** Returns the lease name; empty for the start or end of a session. */
   default String name() {
     return "";
   }

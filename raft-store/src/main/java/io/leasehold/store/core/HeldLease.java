@@ -58,11 +58,7 @@ public record HeldLease(
     return revokedExpiryNanos.orElse(renewedNanos + ttlNanos);
   }
 
-  /**
-   * Returns the total length of the holder's and the waiters' values.
-   *
-   * @since release 2
-   */
+  /** Returns the total length of the holder's and the waiters' values. */
   public int valueChars() {
     int chars = value.length();
     for (Waiter waiter : queue) {
@@ -100,11 +96,7 @@ public record HeldLease(
     return Optional.empty();
   }
 
-  /**
-   * Returns a copy with the given waiters.
-   *
-   * @since release 2
-   */
+  /** Returns a copy with the given waiters. */
   public HeldLease withQueue(List<Waiter> newQueue) {
     return new HeldLease(
         name, holder, token, ttlNanos, acquisitionId, revokedExpiryNanos, newQueue, value);

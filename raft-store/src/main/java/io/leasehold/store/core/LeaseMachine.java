@@ -41,7 +41,6 @@ public final class LeaseMachine {
    * effects of other batches on its session (correctness.md, P22).
    *
    * @throws IllegalArgumentException if a session has more than one batch
-   * @since release 2
    */
   public EntryOutcome applyAll(LeaseView table, List<Batch> batches, Entry entry) {
     Transaction transaction = new Transaction(table, entry);

@@ -24,8 +24,6 @@ public record Session(
   /**
    * Whether the session's node has sent {@link Command.AbandonSession}. A closed session is never
    * renewed.
-   *
-   * @since release 2
    */
   public boolean isClosed() {
     return renewedNanos < 0;

@@ -107,11 +107,7 @@ public final class LeaseholdCommand implements Callable<Integer> {
     return commandLine;
   }
 
-  /**
-   * Executes a command as the JVM's only task, and returns the exit code.
-   *
-   * @since release 3
-   */
+  /** Executes a command as the JVM's only task, and returns the exit code. */
   public static int executeAsMain(String... args) {
     CommandLine commandLine = commandLineFor(args);
     run(commandLine).ifPresent(run -> run.<RunCommand>getCommand().ownJvm());

@@ -39,11 +39,7 @@ public final class Digests {
     return atSameIndex(new HttpReplicas(nodes));
   }
 
-  /**
-   * Like {@link #afterTheSameEntry}, for any transport.
-   *
-   * @since release 3
-   */
+  /** Like {@link #afterTheSameEntry}, for any transport. */
   public static Optional<List<DigestView>> atSameIndex(Replicas replicas) {
     for (int ahead : AHEAD) {
       List<DigestView> digests = at(replicas, replicas.newestIndex() + ahead);

@@ -61,11 +61,7 @@ public final class NodeClient {
     return new NodeClient(new NodeTransport(http, "http", at, TIMEOUT, Optional.empty()));
   }
 
-  /**
-   * Creates an HTTPS client. The node's certificate must be trusted, and must name the host.
-   *
-   * @since release 4
-   */
+  /** Creates an HTTPS client. The node's certificate must be trusted, and must name the host. */
   public static NodeClient ofHttps(HostPort at, SSLContext trust) {
     HttpClient http = httpBuilder().sslContext(trust).build();
     return new NodeClient(new NodeTransport(http, "https", at, TIMEOUT, Optional.empty()));
@@ -113,11 +109,7 @@ public final class NodeClient {
     return acquire(name, owner, ttl, wait, Map.of("reclaim", reclaim));
   }
 
-  /**
-   * Acquires a lease that the node releases when it shuts down. An older node rejects this.
-   *
-   * @since release 4
-   */
+  /** Acquires a lease that the node releases when it shuts down. An older node rejects this. */
   public CompletableFuture<AcquireAnswer> acquireUntilShutdown(
       String name, String owner, Duration ttl, Duration wait) {
     return acquire(name, owner, ttl, wait, Map.of("releaseOnShutdown", true));
@@ -161,17 +153,12 @@ public final class NodeClient {
    * Lists one page of held leases in name order.
    *
    * @param after the last name of the previous page; empty for the first page
-   * @since release 2
    */
   public CompletableFuture<List<LeaseRow>> list(String after, int limit) {
     return new LeasePages(node).page("", after, limit);
   }
 
-  /**
-   * Lists the held leases whose names start with a prefix, page by page.
-   *
-   * @since release 2
-   */
+  /** Lists the held leases whose names start with a prefix, page by page. */
   public CompletableFuture<List<LeaseRow>> listPrefix(String prefix) {
     return new LeasePages(node).withPrefix(prefix);
   }
@@ -196,11 +183,7 @@ public final class NodeClient {
     return node.get("/status", StatusView.class);
   }
 
-  /**
-   * Checks how many more voters can fail: -1 without a quorum. An older node rejects this.
-   *
-   * @since release 4
-   */
+  /** Checks how many more voters can fail: -1 without a quorum. An older node rejects this. */
   public CompletableFuture<OptionalInt> failureTolerance() {
     return node.call(
             node.request("/status?tolerance=true"),
@@ -241,11 +224,7 @@ public final class NodeClient {
     return backup(file, (written, total) -> {});
   }
 
-  /**
-   * Like {@link #backup(Path)}, and reports the progress of the download.
-   *
-   * @since release 3
-   */
+  /** Like {@link #backup(Path)}, and reports the progress of the download. */
   public CompletableFuture<Path> backup(Path file, ClusterAdmin.Progress progress) {
     return backup(file, progress, BACKUP_SILENCE_MAX);
   }
@@ -287,20 +266,12 @@ public final class NodeClient {
     return events("", reader);
   }
 
-  /**
-   * Like {@link #events(Consumer)}, for leader changes and the leases with a name prefix.
-   *
-   * @since release 2
-   */
+  /** Like {@link #events(Consumer)}, for leader changes and the leases with a name prefix. */
   public CompletableFuture<Void> events(String prefix, Consumer<EventView> reader) {
     return events(prefix, reader, () -> {});
   }
 
-  /**
-   * Like {@link #events(String, Consumer)}, and reports the heartbeats of an idle stream.
-   *
-   * @since release 3
-   */
+  /** Like {@link #events(String, Consumer)}, and reports the heartbeats of an idle stream. */
   public CompletableFuture<Void> events(
       String prefix, Consumer<EventView> reader, Runnable onHeartbeat) {
     return new EventRequest(node, prefix).send(reader, onHeartbeat);

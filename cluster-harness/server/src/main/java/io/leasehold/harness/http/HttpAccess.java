@@ -107,17 +107,12 @@ public final class HttpAccess {
    *
    * @param served started and closed by the caller
    * @hidden
-   * @since release 4
    */
   public HttpAccess withHttps(HttpsCertificate served) {
     return new HttpAccess(at, token, open, Optional.of(served), identities);
   }
 
-  /**
-   * Returns {@code http} or {@code https}.
-   *
-   * @since release 4
-   */
+  /** Returns {@code http} or {@code https}. */
   public String scheme() {
     return certificate.isPresent() ? "https" : "http";
   }

@@ -22,11 +22,7 @@ public interface MemberControl {
   /** Checks whether the member can serve. The stage never fails. */
   CompletionStage<NodeHealth> health();
 
-  /**
-   * Checks how many more voters can fail: -1 without a quorum, and empty if unknown.
-   *
-   * @since release 4
-   */
+  /** Checks how many more voters can fail: -1 without a quorum, and empty if unknown. */
   default CompletionStage<OptionalInt> failureTolerance() {
     return CompletableFuture.completedFuture(OptionalInt.empty());
   }
@@ -50,11 +46,7 @@ public interface MemberControl {
    */
   CompletionStage<Long> backup(Path file);
 
-  /**
-   * Returns an existing directory in which backups are written before they are sent.
-   *
-   * @since release 3
-   */
+  /** Returns an existing directory in which backups are written before they are sent. */
   default Path spoolDirectory() throws IOException {
     return Path.of(System.getProperty("java.io.tmpdir"));
   }
@@ -66,7 +58,6 @@ public interface MemberControl {
    * Returns the audit log of this process.
    *
    * @hidden
-   * @since release 4
    */
   default AuditLog auditLog() {
     return AuditLog.ofProcess(status().node());
@@ -76,7 +67,6 @@ public interface MemberControl {
    * Returns a view of this member whose operations are logged for a caller.
    *
    * @hidden
-   * @since release 4
    */
   default MemberControl onBehalfOf(AuditLog caller) {
     return this;
@@ -86,7 +76,6 @@ public interface MemberControl {
    * Returns the sender that limits this member's backups. Called once, at the start.
    *
    * @hidden
-   * @since release 4
    */
   default BackupSender backupSender() {
     return new BackupSender(

@@ -90,11 +90,7 @@ public final class NodeHttp implements AutoCloseable {
     return new NodeHttp(node, leases, Optional.of(member), check, registry).listen(at, access);
   }
 
-  /**
-   * Like {@link #start}, for a remote client. Routes that need a replica respond with 409.
-   *
-   * @since release 3
-   */
+  /** Like {@link #start}, for a remote client. Routes that need a replica respond with 409. */
   public static NodeHttp startClient(
       HostPort at,
       HttpAccess access,

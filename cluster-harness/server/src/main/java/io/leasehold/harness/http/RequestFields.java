@@ -105,11 +105,7 @@ public final class RequestFields {
     return text;
   }
 
-  /**
-   * Returns an optional string.
-   *
-   * @since release 2
-   */
+  /** Returns an optional string. */
   public String text(String field, String otherwise) {
     return object.hasNonNull(field) ? text(field) : otherwise;
   }

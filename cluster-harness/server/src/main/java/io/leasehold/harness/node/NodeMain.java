@@ -45,7 +45,6 @@ public final class NodeMain {
    *
    * @param settings may throw {@link IllegalArgumentException}
    * @return the exit code: 2 if a setting is invalid, otherwise 1
-   * @since release 3
    */
   public static int run(
       ProcessSettings process, Supplier<NodeSettings> settings, PrintWriter out, PrintWriter err) {
@@ -58,7 +57,6 @@ public final class NodeMain {
    * @param settings may throw {@link IllegalArgumentException}
    * @param exitOnFailure whether the process exits with code 1 when its member needs a restart
    * @return the exit code: 2 if a setting is invalid, otherwise 1
-   * @since release 6
    */
   public static int run(
       ProcessSettings process,

@@ -29,11 +29,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
-/**
- * Acquires a lease, runs a command, and releases the lease once all its processes are gone.
- *
- * @since release 2
- */
+/** Acquires a lease, runs a command, and releases the lease once all its processes are gone. */
 public final class GuardedCommand {
 
   private static final int NOT_ACQUIRED = 75;
@@ -69,11 +65,7 @@ public final class GuardedCommand {
     this(command, killAfter, NOT_ACQUIRED, messages);
   }
 
-  /**
-   * Creates a command with a separate exit code for a lease that another owner holds.
-   *
-   * @since release 3
-   */
+  /** Creates a command with a separate exit code for a lease that another owner holds. */
   public GuardedCommand(
       List<String> command, Duration killAfter, int conflictExitCode, Consumer<String> messages) {
     this(
@@ -106,8 +98,6 @@ public final class GuardedCommand {
   /**
    * Returns a command that holds a permit of a {@link io.leasehold.lock.LeaseSemaphore} instead of
    * the lease. Running it throws if the semaphore rejects the count or the settings.
-   *
-   * @since release 3
    */
   public GuardedCommand withPermits(int count) {
     return new GuardedCommand(
@@ -119,7 +109,6 @@ public final class GuardedCommand {
    * its processes end. Running it blocks until then, and raises a shorter TTL to this duration.
    *
    * @param duration from zero, which has no effect, to the maximum TTL
-   * @since release 6
    */
   public GuardedCommand withAtLeast(Duration duration) {
     return new GuardedCommand(
@@ -132,7 +121,6 @@ public final class GuardedCommand {
    *
    * @param period from a second to the maximum TTL
    * @param started the wall clock at this run's start, which selects the period
-   * @since release 7
    */
   public GuardedCommand withOncePer(Duration period, Instant started) {
     return new GuardedCommand(
@@ -156,8 +144,6 @@ public final class GuardedCommand {
   /**
    * Like {@link #run}, but gives the JVM's signals, stdout and inherited descriptors to the
    * command. The caller must then exit with the returned code.
-   *
-   * @since release 3
    */
   public int runAsMain(RemoteLeasesConfig config, LeaseSettings settings, Duration maxWait) {
     Wrapper wrapper = Wrapper.takeOverJvm();

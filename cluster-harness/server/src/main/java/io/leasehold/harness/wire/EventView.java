@@ -95,20 +95,12 @@ public record EventView(
     return new EventView("leader", null, null, null, null, null, null, leader, term, null);
   }
 
-  /**
-   * A leader change whose term is unknown, as on the client port.
-   *
-   * @since release 3
-   */
+  /** A leader change whose term is unknown, as on the client port. */
   public static EventView leader(@Nullable String leader) {
     return new EventView("leader", null, null, null, null, null, null, leader, null, null);
   }
 
-  /**
-   * A watch has resumed from the current state, and may have missed events.
-   *
-   * @since release 3
-   */
+  /** A watch has resumed from the current state, and may have missed events. */
   public static EventView resumed() {
     return new EventView("resumed", null, null, null, null, null, null, null, null, null);
   }
