@@ -22,12 +22,6 @@ public record LeaseEvent(
     long fencingToken,
     String value) {
 
-  /** Creates an event without a value. */
-  public LeaseEvent(
-      Kind kind, String name, @Nullable String owner, @Nullable String node, long fencingToken) {
-    this(kind, name, owner, node, fencingToken, "");
-  }
-
   /** The event type. */
   public enum Kind {
     /** The lease was held when the watch started or resumed. */

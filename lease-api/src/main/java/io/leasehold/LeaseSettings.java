@@ -59,18 +59,6 @@ public record LeaseSettings(
     refuse("value", LeaseLimits.faultInValue(value));
   }
 
-  /** Creates settings without a value. */
-  public LeaseSettings(
-      String name,
-      String owner,
-      Duration ttl,
-      Duration renewalInterval,
-      int acquireRetries,
-      Duration acquireRetryDelay,
-      boolean reclaim) {
-    this(name, owner, ttl, renewalInterval, acquireRetries, acquireRetryDelay, reclaim, "");
-  }
-
   /**
    * Returns default settings: renewal every third of the TTL, 3 attempts 100 ms apart, no reclaim.
    */
@@ -83,7 +71,8 @@ public record LeaseSettings(
         ttl.dividedBy(3),
         DEFAULT_ACQUIRE_RETRIES,
         DEFAULT_ACQUIRE_RETRY_DELAY,
-        false);
+        false,
+        "");
   }
 
   /** Returns a copy with the given lease name. */

@@ -24,18 +24,4 @@ public record LeaseStatus(
     Duration remaining,
     int waiters,
     boolean revoked,
-    String value) {
-
-  /** Creates the status of a grant without a value. */
-  public LeaseStatus(
-      String name,
-      String owner,
-      String node,
-      long fencingToken,
-      Duration ttl,
-      Duration remaining,
-      int waiters,
-      boolean revoked) {
-    this(name, owner, node, fencingToken, ttl, remaining, waiters, revoked, "");
-  }
-}
+    String value) {}

@@ -23,7 +23,7 @@ final class LeaseSettingsTest {
     assertThat(BASE)
         .isEqualTo(
             new LeaseSettings(
-                "printer", "a", TTL, TTL.dividedBy(3), 3, Duration.ofMillis(100), false));
+                "printer", "a", TTL, TTL.dividedBy(3), 3, Duration.ofMillis(100), false, ""));
   }
 
   @Test
@@ -46,7 +46,8 @@ final class LeaseSettingsTest {
                 Duration.ofSeconds(2),
                 5,
                 Duration.ofMillis(7),
-                true));
+                true,
+                ""));
     assertThat(BASE).isEqualTo(LeaseSettings.of("printer", "a", TTL));
   }
 

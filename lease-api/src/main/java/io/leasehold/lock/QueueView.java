@@ -106,7 +106,8 @@ final class QueueView {
                 event.name(),
                 event.owner(),
                 event.node(),
-                event.fencingToken()))
+                event.fencingToken(),
+                ""))
         : List.of();
   }
 

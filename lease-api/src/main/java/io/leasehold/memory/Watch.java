@@ -53,7 +53,7 @@ final class Watch implements Subscription {
     }
     current.forEach(lease -> free.remove(lease.name()));
     held.clear();
-    free.forEach(it -> deliver(new LeaseEvent(LeaseEvent.Kind.FREE, it, null, null, 0)));
+    free.forEach(it -> deliver(new LeaseEvent(LeaseEvent.Kind.FREE, it, null, null, 0, "")));
     for (StoredLease lease : current) {
       held.add(lease.name());
       deliver(

@@ -165,7 +165,7 @@ final class GroupWatch implements Subscription {
   }
 
   private void reportFree(String name) {
-    deliver(new LeaseEvent(LeaseEvent.Kind.FREE, name, null, null, 0));
+    deliver(new LeaseEvent(LeaseEvent.Kind.FREE, name, null, null, 0, ""));
   }
 
   private void deliver(LeaseEvent event) {

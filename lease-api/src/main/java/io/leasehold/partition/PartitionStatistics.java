@@ -18,29 +18,21 @@ public interface PartitionStatistics {
   long taskFailures();
 
   /** Returns the partitions whose task keeps failing on this worker, in ascending order. */
-  default List<Integer> failing() {
-    return List.of();
-  }
+  List<Integer> failing();
 
   /**
    * Returns the partitions whose local task is still running a TTL after its cancellation and its
    * grace, in ascending order.
    */
-  default List<Integer> stuck() {
-    return List.of();
-  }
+  List<Integer> stuck();
 
   /** Returns whether this worker has lowered its share because its tasks fail. */
-  default boolean backingOff() {
-    return false;
-  }
+  boolean backingOff();
 
   /**
    * Returns the partitions that this worker has seen free for at least a TTL, in ascending order.
    * The retry interval after the end of a task does not count. Empty while the worker is not part
    * of the group.
    */
-  default List<Integer> unowned() {
-    return List.of();
-  }
+  List<Integer> unowned();
 }

@@ -38,9 +38,7 @@ public interface SingletonContext {
    * Returns whether this run's lease is still valid, even if the task is cancelled. During a
    * graceful stop it stays true until the task ends, so the task can save a last checkpoint.
    */
-  default boolean isHeld() {
-    return checkAlive();
-  }
+  boolean isHeld();
 
   /**
    * Returns the time until the local deadline, which grows with each renewal; zero once {@link

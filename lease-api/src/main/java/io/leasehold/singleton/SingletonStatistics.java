@@ -41,41 +41,29 @@ public interface SingletonStatistics {
    * Returns whether the singleton has a schedule. Otherwise it has no ticks, successes or run
    * times.
    */
-  default boolean scheduled() {
-    return false;
-  }
+  boolean scheduled();
 
   /**
    * Returns when a tick last ended on this node without an exception or a cancellation. Other nodes
    * and earlier processes may have later successes.
    */
-  default Optional<Instant> lastSuccess() {
-    return Optional.empty();
-  }
+  Optional<Instant> lastSuccess();
 
   /**
    * Returns the next scheduled time, whether or not this node holds the lease. It is empty while
    * the singleton is not started, and if its calendar has given no further time. A calendar is not
    * called after the provider has closed.
    */
-  default Optional<Instant> nextTick() {
-    return Optional.empty();
-  }
+  Optional<Instant> nextTick();
 
   /**
    * Returns the scheduled time of the tick that is running on this node, even if it is cancelled.
    */
-  default Optional<Instant> runningTick() {
-    return Optional.empty();
-  }
+  Optional<Instant> runningTick();
 
   /** Returns the number of ticks that have ended on this node, with any result. */
-  default long finishedRuns() {
-    return 0;
-  }
+  long finishedRuns();
 
   /** Returns the total duration of the {@link #finishedRuns}. */
-  default Duration totalRunTime() {
-    return Duration.ZERO;
-  }
+  Duration totalRunTime();
 }

@@ -69,7 +69,8 @@ public interface ElectionRules {
           .endsWith(
               new LeaseEvent(
                   Kind.GRANTED, name, "a", scene.cluster().reportedName(N1), token, value),
-              new LeaseEvent(Kind.RELEASED, name, "a", scene.cluster().reportedName(N1), token));
+              new LeaseEvent(
+                  Kind.RELEASED, name, "a", scene.cluster().reportedName(N1), token, ""));
     }
   }
 

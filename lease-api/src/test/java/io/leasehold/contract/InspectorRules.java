@@ -98,14 +98,15 @@ public interface InspectorRules {
 
       assertThat(events.seen().subList(0, 5))
           .containsExactly(
-              new LeaseEvent(Kind.FREE, name, null, null, 0),
-              new LeaseEvent(Kind.GRANTED, name, "a", scene.cluster().reportedName(N1), firstToken),
+              new LeaseEvent(Kind.FREE, name, null, null, 0, ""),
               new LeaseEvent(
-                  Kind.RELEASED, name, "a", scene.cluster().reportedName(N1), firstToken),
+                  Kind.GRANTED, name, "a", scene.cluster().reportedName(N1), firstToken, ""),
               new LeaseEvent(
-                  Kind.GRANTED, name, "b", scene.cluster().reportedName(N2), secondToken),
+                  Kind.RELEASED, name, "a", scene.cluster().reportedName(N1), firstToken, ""),
               new LeaseEvent(
-                  Kind.REVOKED, name, "b", scene.cluster().reportedName(N2), secondToken));
+                  Kind.GRANTED, name, "b", scene.cluster().reportedName(N2), secondToken, ""),
+              new LeaseEvent(
+                  Kind.REVOKED, name, "b", scene.cluster().reportedName(N2), secondToken, ""));
     }
   }
 
@@ -117,7 +118,7 @@ public interface InspectorRules {
     Lease lease = scene.held(N1, "a");
     LeaseEvent current =
         new LeaseEvent(
-            Kind.CURRENT, name, "a", scene.cluster().reportedName(N1), scene.token(lease));
+            Kind.CURRENT, name, "a", scene.cluster().reportedName(N1), scene.token(lease), "");
 
     try (Events one = Events.of(scene.inspector(N2), name);
         Events all = Events.ofAll(scene.inspector(N2))) {

@@ -140,7 +140,8 @@ public final class FakeCluster implements ContractCluster {
                           Duration.ofSeconds(10),
                           Duration.ofSeconds(10),
                           store.waiters(name),
-                          false)));
+                          false,
+                          "")));
     }
 
     @Override

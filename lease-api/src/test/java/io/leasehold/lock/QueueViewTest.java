@@ -14,7 +14,8 @@ final class QueueViewTest {
   private final List<String> actions = new ArrayList<>();
 
   private void report(Kind kind, String name, long token) {
-    view.apply(new LeaseEvent(kind, name, "owner-" + token, "n1", token)).forEach(Runnable::run);
+    view.apply(new LeaseEvent(kind, name, "owner-" + token, "n1", token, ""))
+        .forEach(Runnable::run);
   }
 
   private void register(long number) {
@@ -76,7 +77,7 @@ final class QueueViewTest {
 
   @Test
   void lateCheckOfASafeRevocationDoesNotUndoAnUnsafeOne() {
-    LeaseEvent safe = new LeaseEvent(Kind.REVOKED, "/0", "owner-9", "n1", 9);
+    LeaseEvent safe = new LeaseEvent(Kind.REVOKED, "/0", "owner-9", "n1", 9, "");
     view.apply(safe);
     report(Kind.REVOKED, "/0", 9);
 

@@ -2,7 +2,6 @@ package io.leasehold.raft;
 
 import io.leasehold.Subscription;
 import io.leasehold.raft.internal.lease.ClientDriver;
-import io.leasehold.store.LeaseStore;
 import io.leasehold.store.Member;
 import io.leasehold.store.ProposeException;
 import io.leasehold.store.StoreFigures;
@@ -36,7 +35,7 @@ import java.util.concurrent.CompletionStage;
  * applied, when its response is sent and when watchers are notified; by default all three happen
  * immediately. Lease time follows the ticker. Confined to one thread.
  */
-public final class ManualStore implements LeaseStore {
+public final class ManualStore implements MinimalStore {
 
   private static final int EXPIRIES_MAX = 1_000;
   private static final int SEEN_MAX = 10_000;

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * A store that can be silently partitioned from its client. A two-way partition drops requests and
  * responses in flight. A one-way partition only delays the responses.
  */
-final class PartitionableStore implements LeaseStore {
+final class PartitionableStore implements MinimalStore {
 
   private final LeaseStore store;
   private final List<Watcher> watchers = new CopyOnWriteArrayList<>();

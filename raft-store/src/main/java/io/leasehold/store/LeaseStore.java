@@ -42,9 +42,7 @@ public interface LeaseStore {
    *
    * @param maxDelay how long the batch may wait for others; zero sends it with the next entry
    */
-  default CompletionStage<BatchReply> proposeCombined(Batch batch, int attempt, Duration maxDelay) {
-    return propose(batch, attempt);
-  }
+  CompletionStage<BatchReply> proposeCombined(Batch batch, int attempt, Duration maxDelay);
 
   /**
    * Subscribes to the events that this replica applies from now on, in log order. The watcher runs
@@ -64,9 +62,7 @@ public interface LeaseStore {
   StoreStatus status();
 
   /** Returns {@link StoreStatus#appliedIndex()}, cheaply enough to call for each batch. */
-  default long appliedIndex() {
-    return status().appliedIndex();
-  }
+  long appliedIndex();
 
   /** Returns this replica's statistics without blocking on disk I/O. */
   StoreFigures figures();
@@ -75,48 +71,34 @@ public interface LeaseStore {
    * Returns the number of rejections of one kind since this node started. Counts incoming requests
    * from non-members, and outgoing connections to peers that failed to authenticate.
    */
-  default long refused(PeerRefusal kind) {
-    return 0; // A store without a network port rejects no peers.
-  }
+  long refused(PeerRefusal kind);
 
   /** Returns the number of remote clients connected to this node. */
-  default int connectedClients() {
-    return 0;
-  }
+  int connectedClients();
 
   /** Returns how many connections, requests and commands this node's client port has rejected. */
-  default long clientRejections() {
-    return 0;
-  }
+  long clientRejections();
 
   /** Returns how often this node learned, as a follower, of a decision to replace a slow leader. */
-  default long leaderReplacements() {
-    return 0;
-  }
+  long leaderReplacements();
 
   /**
    * Returns the time until this node's certificate, an intermediate or its CA expires: negative
    * afterwards, and empty without TLS. Does no I/O.
    */
-  default Optional<Duration> timeToCertificateExpiry() {
-    return Optional.empty();
-  }
+  Optional<Duration> timeToCertificateExpiry();
 
   /**
    * Returns whether this node's certificate, an intermediate or its CA is about to expire or
    * invalid. Does no I/O.
    */
-  default boolean hasCertificateWarning() {
-    return false;
-  }
+  boolean hasCertificateWarning();
 
   /**
    * Estimates how many more voters can fail, from this member's latest poll of the others, which
    * may be several seconds old. Returns -1 if it knows no leader or is not a member. Does no I/O.
    */
-  default int failureTolerance() {
-    return status().leader().isPresent() ? 0 : -1;
-  }
+  int failureTolerance();
 
   /**
    * Asks the leader to transfer leadership. Takes at most a few seconds, during which batches may
@@ -185,16 +167,14 @@ public interface LeaseStore {
    * Like {@link #backup}, for a caller that has just committed a batch and seen this replica apply
    * it. Omits unapplied log entries and records that a majority confirmed the backup.
    */
-  default CompletionStage<Long> backupConfirmed(Path file) {
-    return backup(file);
-  }
+  CompletionStage<Long> backupConfirmed(Path file);
 
   /**
    * Stops this replica permanently because a failure has left the node in an unknown state; {@link
    * #status} then reports it. Neither blocks nor allocates, so it works while the heap is
-   * exhausted. The default does nothing.
+   * exhausted.
    */
-  default void abort(Throwable cause) {}
+  void abort(Throwable cause);
 
   /** Receives a replica's events and state changes. */
   interface Watcher {

@@ -40,6 +40,11 @@ final class FakeHold implements SingletonContext {
   }
 
   @Override
+  public boolean isHeld() {
+    return !lost;
+  }
+
+  @Override
   public Duration remaining() {
     return lost ? Duration.ZERO : Duration.ofSeconds(1);
   }

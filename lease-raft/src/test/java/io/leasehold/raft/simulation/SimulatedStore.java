@@ -1,7 +1,7 @@
 package io.leasehold.raft.simulation;
 
 import io.leasehold.Subscription;
-import io.leasehold.store.LeaseStore;
+import io.leasehold.raft.MinimalStore;
 import io.leasehold.store.Member;
 import io.leasehold.store.ProposeException;
 import io.leasehold.store.StoreFigures;
@@ -26,7 +26,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /** The store as one process sees it: its own replica, and the others over the network. */
-final class SimulatedStore implements LeaseStore, Combiner.Log {
+final class SimulatedStore implements MinimalStore, Combiner.Log {
 
   private static final long READ_NANOS_MAX = 5_000_000_000L;
 

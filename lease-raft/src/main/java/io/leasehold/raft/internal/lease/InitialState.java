@@ -84,7 +84,7 @@ final class InitialState {
     }
     String gone = free.next();
     free.remove();
-    return new LeaseEvent(LeaseEvent.Kind.FREE, gone, null, null, 0);
+    return new LeaseEvent(LeaseEvent.Kind.FREE, gone, null, null, 0, "");
   }
 
   /** Whether a page must be read and added before {@link #next} is called. */

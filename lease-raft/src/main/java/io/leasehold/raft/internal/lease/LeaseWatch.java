@@ -351,6 +351,6 @@ final class LeaseWatch implements LeaseStore.Watcher {
   }
 
   private static LeaseEvent of(LeaseEvent.Kind kind, String name, Event event, long token) {
-    return new LeaseEvent(kind, name, event.holder().owner(), event.holder().node(), token);
+    return new LeaseEvent(kind, name, event.holder().owner(), event.holder().node(), token, "");
   }
 }
