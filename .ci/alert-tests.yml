@@ -287,23 +287,8 @@ tests:
           - exp_labels: {severity: warning, cluster: shop, node: n1}
             exp_annotations:
               summary: "A TLS certificate of n1 in shop is about to expire or invalid"
-              remedy: &CertificateExpiring "Renew the file that the log of this member or client names; no restart is needed (security.md, Renewal and rotation). After the expiry, new connections fail and leases are lost."
+              remedy: "Renew the file that the log of this member or client names; no restart is needed (security.md, Renewal and rotation). After the expiry, new connections fail and leases are lost."
       - {alertname: LeaseholdCertificateExpiring, eval_time: 51m, exp_alerts: []}
-
-  - name: an older version enters its last week
-    interval: 1m
-    input_series:
-      - series: 'leasehold_certificate_expiry_seconds{cluster="shop", node="n1"}'
-        values: 605100-60x10
-    alert_rule_test:
-      - {alertname: LeaseholdCertificateExpiring, eval_time: 5m, exp_alerts: []}
-      - alertname: LeaseholdCertificateExpiring
-        eval_time: 7m
-        exp_alerts:
-          - exp_labels: {severity: warning, cluster: shop, node: n1}
-            exp_annotations:
-              summary: "A TLS certificate of n1 in shop is about to expire or invalid"
-              remedy: *CertificateExpiring
 
   - name: partitions are unowned briefly, and then for minutes, beside a stopped worker
     interval: 1m

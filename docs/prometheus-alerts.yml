@@ -86,11 +86,8 @@ groups:
           summary: "{{ $labels.node }} of {{ $labels.cluster }} is low on disk space or is not compacting its Raft log"
           remedy: "A full disk stops the member. Free some space, but never delete files in the data directory. The Raft log grows while a member lags or snapshots fail: check this node's log output and try RaftLeases.snapshot."
 
-      # The second line covers older versions, which lack the warning gauge and warn seven days ahead.
       - alert: LeaseholdCertificateExpiring
-        expr: |
-          leasehold_certificate_warning == 1
-          or (leasehold_certificate_expiry_seconds < 7 * 24 * 3600 unless leasehold_certificate_warning)
+        expr: leasehold_certificate_warning == 1
         for: 1m
         labels:
           severity: warning
