@@ -105,7 +105,7 @@ final class DirectoryLayoutsIT {
           "two separate clusters named 'shop'");
       assertRejected(
           () -> leasesAfterStart("shop", path),
-          "(docs/upgrading-older.md, Two clusters in one data directory)");
+          "(docs/upgrading.md, Two clusters in one data directory)");
     }
     Files.move(second, root.resolve("aside"));
     assertThat(leasesAfterStart("shop", "dir/store")).containsExactly("nightly");

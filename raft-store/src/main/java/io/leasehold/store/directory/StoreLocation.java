@@ -105,7 +105,7 @@ public final class StoreLocation {
     for (Store other : own) {
       if (!other.groupId().equals(chosen.groupId())) {
         throw new StoreStartException(
-            "%s and %s hold the data of two separate clusters named '%s', which may have granted the same leases: keep one and move the other away (docs/upgrading-older.md, Two clusters in one data directory)"
+            "%s and %s hold the data of two separate clusters named '%s', which may have granted the same leases: keep one and move the other away (docs/upgrading.md, Two clusters in one data directory)"
                 .formatted(chosen.root(), other.root(), wanted.orElseThrow()),
             null);
       }
