@@ -11,8 +11,6 @@ import io.leasehold.concurrent.BeforeClose;
 import io.leasehold.concurrent.Futures;
 import io.leasehold.concurrent.LogQueue;
 import io.leasehold.time.ExecutorTimer;
-import io.leasehold.time.Ticker;
-import io.leasehold.time.Timer;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -34,24 +32,9 @@ public final class StoreLeases implements LeaseProvider {
   private final BeforeClose beforeClose = new BeforeClose();
 
   /**
-   * Creates a provider that calls the store on the current thread, for virtual time.
-   *
    * @param closeLimit how long {@link #close()} waits for releases
    * @param closeThreads runs as the last step of closing
    */
-  StoreLeases(
-      ClaimStore store,
-      Ticker ticker,
-      Timer timer,
-      Callbacks callbacks,
-      Duration closeLimit,
-      Runnable closeThreads) {
-    this(
-        new LeaseClient(store, ticker, timer, callbacks, Runnable::run, Runnable::run),
-        closeLimit,
-        closeThreads);
-  }
-
   StoreLeases(LeaseClient client, Duration closeLimit, Runnable closeThreads) {
     this.client = client;
     this.closeLimit = closeLimit;

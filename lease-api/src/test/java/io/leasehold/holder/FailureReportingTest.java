@@ -23,8 +23,7 @@ final class FailureReportingTest {
   private final RuntimeException failure = new LeaseUnavailableException(CAUSE);
   private final VirtualTime time = new VirtualTime();
   private final ScriptedStore store = new ScriptedStore();
-  private final StoreLeases leases =
-      new StoreLeases(store, time, time, new Callbacks(Runnable::run), Duration.ZERO, () -> {});
+  private final StoreLeases leases = VirtualLeases.on(store, time, time, Runnable::run, () -> {});
 
   @Test
   void waitersLogOneWarningPerOutage() {

@@ -37,13 +37,7 @@ final class FakeNode implements ClaimStore {
     this.store = store;
     this.time = time;
     this.leases =
-        new StoreLeases(
-            this,
-            time,
-            this::schedule,
-            new Callbacks(this::whenNotPaused),
-            Duration.ZERO,
-            () -> ended = true);
+        VirtualLeases.on(this, time, this::schedule, this::whenNotPaused, () -> ended = true);
   }
 
   StoreLeases leases() {

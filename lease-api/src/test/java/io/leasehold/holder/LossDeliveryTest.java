@@ -27,8 +27,7 @@ final class LossDeliveryTest {
   private final VirtualTime time = new VirtualTime();
   private final ScriptedStore store = new ScriptedStore();
   private final StoreLeases leases =
-      new StoreLeases(
-          store, time, this::schedule, new Callbacks(this::execute), Duration.ZERO, () -> {});
+      VirtualLeases.on(store, time, this::schedule, this::execute, () -> {});
   private final Lease lease = leases.lease(PRINTER);
   private final Losses losses = Losses.of(lease);
   private boolean noThreads;

@@ -35,8 +35,7 @@ final class StoreResponsesTest {
 
   private final VirtualTime time = new VirtualTime();
   private final ScriptedStore store = new ScriptedStore();
-  private final StoreLeases leases =
-      new StoreLeases(store, time, time, new Callbacks(Runnable::run), Duration.ZERO, () -> {});
+  private final StoreLeases leases = VirtualLeases.on(store, time, time, Runnable::run, () -> {});
   private final Lease lease = leases.lease(PRINTER);
   private final Queue<Runnable> callbacks = new ArrayDeque<>();
   private final Losses losses = Losses.of(lease);
@@ -184,9 +183,7 @@ final class StoreResponsesTest {
   }
 
   private Lease leaseWithSlowCallbacks() {
-    return new StoreLeases(
-            store, time, time, new Callbacks(callbacks::add), Duration.ZERO, () -> {})
-        .lease(PRINTER);
+    return VirtualLeases.on(store, time, time, callbacks::add, () -> {}).lease(PRINTER);
   }
 
   @Test
@@ -243,13 +240,7 @@ final class StoreResponsesTest {
   @Test
   void lateAcknowledgementDoesNotReviveAHoldWhoseTimerIsLate() {
     StoreLeases withoutTimer =
-        new StoreLeases(
-            store,
-            time,
-            (delay, task) -> () -> {},
-            new Callbacks(Runnable::run),
-            Duration.ZERO,
-            () -> {});
+        VirtualLeases.on(store, time, (delay, task) -> () -> {}, Runnable::run, () -> {});
     Lease paused = withoutTimer.lease(PRINTER);
     Losses pausedLosses = Losses.of(paused);
     CompletableFuture<Boolean> result = paused.acquire().toCompletableFuture();

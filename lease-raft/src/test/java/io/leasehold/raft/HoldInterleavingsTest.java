@@ -141,7 +141,10 @@ final class HoldInterleavingsTest {
     void acquire(Holds member) {
       long sentNanos = cluster.time.nanos();
       on(
-          member.acquire(ClientFixture.settings("a"), Duration.ofSeconds(4L * random.nextInt(3))),
+          member.acquire(
+              ClientFixture.settings("a"),
+              Duration.ofSeconds(4L * random.nextInt(3)),
+              Optional.empty()),
           result ->
               result.ifPresent(
                   hold -> {

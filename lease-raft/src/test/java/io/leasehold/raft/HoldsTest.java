@@ -42,7 +42,7 @@ final class HoldsTest {
     assertThat(done(restored.acquire(LEASE, Duration.ZERO, Optional.empty(), request))).isEmpty();
     members.advance(1_000);
 
-    Hold next = done(restored.acquire(LEASE, Duration.ZERO)).orElseThrow();
+    Hold next = done(restored.acquire(LEASE, Duration.ZERO, Optional.empty())).orElseThrow();
     assertThat(done(restored.renew(PRINTER, next.id()))).contains(next);
   }
 
@@ -85,10 +85,11 @@ final class HoldsTest {
   @Test
   void acquiresOfOneOwnerExcludeEachOtherUnlessTheyReclaim() {
     Hold first = acquire();
-    assertThat(done(n1.acquire(LEASE, Duration.ZERO))).isEmpty();
+    assertThat(done(n1.acquire(LEASE, Duration.ZERO, Optional.empty()))).isEmpty();
     assertThat(members.sessions()).isOne();
 
-    Hold second = done(n1.acquire(LEASE.withReclaim(true), Duration.ZERO)).orElseThrow();
+    Hold second =
+        done(n1.acquire(LEASE.withReclaim(true), Duration.ZERO, Optional.empty())).orElseThrow();
     assertThat(renew(first)).isEmpty();
     assertThat(done(n2.release(PRINTER, first.id()))).isFalse();
     assertThat(done(n2.release(PRINTER, second.id()))).isTrue();
@@ -154,7 +155,7 @@ final class HoldsTest {
   @Test
   void waiterKeepsItsPlaceBeyondItsTtlAndItsValidityCountsFromItsRequest() {
     Hold first = acquire();
-    var waiter = n2.acquire(LEASE, WAIT);
+    var waiter = n2.acquire(LEASE, WAIT, Optional.empty());
     for (int i = 0; i < 5; i++) {
       members.advance(1_500);
       assertThat(renew(first)).isPresent();
@@ -171,9 +172,9 @@ final class HoldsTest {
   @Test
   void waitersLeaveOnTimeoutCancellationAndClose() {
     acquire();
-    var timedOut = n1.acquire(LEASE, Duration.ofMillis(1_500));
-    var cancelled = n1.acquire(LEASE, WAIT);
-    var closed = n2.acquire(LEASE, WAIT);
+    var timedOut = n1.acquire(LEASE, Duration.ofMillis(1_500), Optional.empty());
+    var cancelled = n1.acquire(LEASE, WAIT, Optional.empty());
+    var closed = n2.acquire(LEASE, WAIT, Optional.empty());
     members.advance(1_499);
     assertThat(members.lease().orElseThrow().queue()).hasSize(3);
 
@@ -183,14 +184,14 @@ final class HoldsTest {
 
     assertThat(done(timedOut)).isEmpty();
     assertFails(closed, LeaseIndeterminateException.class);
-    assertFails(n2.acquire(LEASE, WAIT), LeaseUnavailableException.class);
+    assertFails(n2.acquire(LEASE, WAIT, Optional.empty()), LeaseUnavailableException.class);
     assertThat(members.sessions()).isOne();
   }
 
   @Test
   void acquireWithoutAResponseIsRolledBack() {
     store.holdProposals();
-    var attempt = n1.acquire(LeaseSettings.of(PRINTER, "a", WAIT), Duration.ZERO);
+    var attempt = n1.acquire(LeaseSettings.of(PRINTER, "a", WAIT), Duration.ZERO, Optional.empty());
     store.next().applyAndRespond();
     store.next().apply();
     members.advance(HoldMembers.REQUEST_TIMEOUT.toMillis());
@@ -236,10 +237,11 @@ final class HoldsTest {
   @Test
   void backlogOfClosesDelaysAcquiresButNotRenewals() {
     Hold hold = acquire();
-    var waiters = Stream.generate(() -> n1.acquire(LEASE, WAIT)).limit(900).toList();
+    var waiters =
+        Stream.generate(() -> n1.acquire(LEASE, WAIT, Optional.empty())).limit(900).toList();
     store.holdProposals();
     waiters.forEach(each -> each.cancel(false));
-    var newcomer = n1.acquire(LEASE, Duration.ZERO);
+    var newcomer = n1.acquire(LEASE, Duration.ZERO, Optional.empty());
     assertThat(store.arrived()).hasSize(32);
 
     var renewal = n1.renew(PRINTER, hold.id());
@@ -256,7 +258,8 @@ final class HoldsTest {
   @Test
   void stoppingMemberWithdrawsAllWaitersAtOnce() {
     acquire();
-    var waiters = Stream.generate(() -> n1.acquire(LEASE, WAIT)).limit(100).toList();
+    var waiters =
+        Stream.generate(() -> n1.acquire(LEASE, WAIT, Optional.empty())).limit(100).toList();
     store.holdProposals();
 
     assertThat(n1.stop("test")).isNotDone();
@@ -270,12 +273,12 @@ final class HoldsTest {
     }
     Hold last = acquire();
 
-    assertFails(n1.acquire(LEASE, WAIT), LeaseUnavailableException.class);
+    assertFails(n1.acquire(LEASE, WAIT, Optional.empty()), LeaseUnavailableException.class);
     assertThat(renew(last)).isPresent();
   }
 
   private Hold acquire() {
-    return done(n1.acquire(LEASE, Duration.ZERO)).orElseThrow();
+    return done(n1.acquire(LEASE, Duration.ZERO, Optional.empty())).orElseThrow();
   }
 
   private Optional<Hold> renew(Hold hold) {

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.leasehold.store.admin.MemberCalls;
 import io.leasehold.store.codec.proto.AdminProtos.AdminRequest;
 import io.leasehold.store.codec.proto.ClientProtos.Failure;
-import io.leasehold.store.members.MemberChannels;
+import io.leasehold.store.members.TestChannels;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -23,7 +23,7 @@ final class MemberCallsTest {
           .build();
 
   private final MemberCalls calls =
-      new MemberCalls(new MemberChannels("n1", Optional.empty()), member -> Optional.empty());
+      new MemberCalls(TestChannels.from("n1", Optional.empty()), member -> Optional.empty());
 
   @Test
   void unansweredSnapshotMayStillBeTaken() throws IOException {

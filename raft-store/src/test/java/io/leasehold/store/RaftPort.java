@@ -1,6 +1,6 @@
 package io.leasehold.store;
 
-import io.leasehold.store.members.MemberChannels;
+import io.leasehold.store.members.TestChannels;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.util.Optional;
@@ -32,7 +32,7 @@ final class RaftPort implements AutoCloseable {
   private final ManagedChannel channel;
 
   RaftPort(Member member) {
-    channel = new MemberChannels(CALLER, Optional.empty()).open(member);
+    channel = TestChannels.from(CALLER, Optional.empty()).open(member);
   }
 
   AppendEntriesReplyProto send(AppendEntriesRequestProto request) {

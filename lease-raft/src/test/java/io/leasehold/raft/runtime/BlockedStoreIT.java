@@ -38,6 +38,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -290,7 +291,10 @@ final class BlockedStoreIT {
     calls.put("timed expiry", timed.expireAfter(TTL));
     calls.put("timed release", timed.release());
     calls.put(
-        "hold", MemberHolds.of(member).orElseThrow().acquire(settings("c", TTL), Duration.ZERO));
+        "hold",
+        MemberHolds.of(member)
+            .orElseThrow()
+            .acquire(settings("c", TTL), Duration.ZERO, Optional.empty()));
     calls.put("find", inspector.find("a"));
     calls.put("list", inspector.list());
     calls.put("page", inspector.listPrefix("", "", 1));

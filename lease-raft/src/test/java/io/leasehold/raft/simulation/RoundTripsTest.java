@@ -110,12 +110,12 @@ final class RoundTripsTest {
     Holds holds = run.holds();
     RepeatableRequest request =
         new RepeatableRequest("a-long-request-id", () -> CompletableFuture.completedFuture(null));
-    Hold hold = run.await(holds.acquire(JOB, Duration.ZERO)).orElseThrow();
+    Hold hold = run.await(holds.acquire(JOB, Duration.ZERO, Optional.empty())).orElseThrow();
 
     assertThat(run.count(() -> holds.renew("job", hold.id()))).isOne();
     assertThat(run.count(() -> run.holds().renew("job", hold.id()))).as("another member").isOne();
     assertThat(run.count(() -> holds.release("job", hold.id()))).isOne();
-    assertThat(run.count(() -> holds.acquire(JOB, Duration.ZERO))).isEqualTo(2);
+    assertThat(run.count(() -> holds.acquire(JOB, Duration.ZERO, Optional.empty()))).isEqualTo(2);
     assertThat(
             run.count(() -> holds.acquire(JOB.withName("other"), TTL, Optional.empty(), request)))
         .as("with a request id")
@@ -126,8 +126,10 @@ final class RoundTripsTest {
   void httpRenewalDoesNotWaitForThoseInFlight() {
     Run run = Run.slowCommits();
     Holds holds = run.holds();
-    Hold first = run.await(holds.acquire(JOB, Duration.ZERO)).orElseThrow();
-    Hold second = run.await(holds.acquire(JOB.withName("other"), Duration.ZERO)).orElseThrow();
+    Hold first = run.await(holds.acquire(JOB, Duration.ZERO, Optional.empty())).orElseThrow();
+    Hold second =
+        run.await(holds.acquire(JOB.withName("other"), Duration.ZERO, Optional.empty()))
+            .orElseThrow();
     var unused = holds.renew("job", first.id());
     run.world.advance(UNIT.dividedBy(4));
 

@@ -14,10 +14,6 @@ public record StampedBatch(Stamp stamp, List<Batch> batches) {
     batches = List.copyOf(batches);
   }
 
-  public StampedBatch(Stamp stamp, Batch batch) {
-    this(stamp, List.of(batch));
-  }
-
   public Entry entryAt(long term, long index) {
     return new Entry(index, term, stamp.nanos(), stamp.term(), stamp.tokenFloor());
   }

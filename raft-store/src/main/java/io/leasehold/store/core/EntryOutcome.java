@@ -20,10 +20,17 @@ public record EntryOutcome(List<BatchReply> replies, List<Change> changes, List<
   /** Whether the entry affects a session in a way that none of its replies reports. */
   public boolean concernsOthers() {
     for (Change change : changes) {
-      if (Outcome.leavesEventsPending(change)) {
+      if (leavesEventsPending(change)) {
         return true;
       }
     }
     return false;
+  }
+
+  private static boolean leavesEventsPending(Change change) {
+    if (change instanceof Change.PutSession put) {
+      return put.session().newsLost();
+    }
+    return change instanceof Change.PutNews put && !put.news().isEmpty();
   }
 }

@@ -36,18 +36,6 @@ public record HeldLease(
     queue = List.copyOf(queue);
   }
 
-  /** Creates a lease without a value. */
-  public HeldLease(
-      String name,
-      Holder holder,
-      long token,
-      long ttlNanos,
-      long acquisitionId,
-      OptionalLong revokedExpiryNanos,
-      List<Waiter> queue) {
-    this(name, holder, token, ttlNanos, acquisitionId, revokedExpiryNanos, queue, "");
-  }
-
   /** Whether the grant is revoked and its holder has not released it yet. */
   public boolean isRevoked() {
     return revokedExpiryNanos.isPresent();

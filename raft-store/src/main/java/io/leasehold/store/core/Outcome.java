@@ -19,16 +19,4 @@ public record Outcome(BatchReply reply, List<Change> changes, List<Event> events
     changes = List.copyOf(changes);
     events = List.copyOf(events);
   }
-
-  /** Whether the entry affects a session other than the one that receives the reply. */
-  public boolean concernsOthers() {
-    return changes.stream().anyMatch(Outcome::leavesEventsPending);
-  }
-
-  static boolean leavesEventsPending(Change change) {
-    if (change instanceof Change.PutSession put) {
-      return put.session().newsLost();
-    }
-    return change instanceof Change.PutNews put && !put.news().isEmpty();
-  }
 }

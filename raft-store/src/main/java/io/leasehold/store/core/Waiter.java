@@ -17,11 +17,6 @@ public record Waiter(Holder holder, long ttlNanos, long acquisitionId, String va
     requireNonNull(value, "value");
   }
 
-  /** Creates a waiter without a value. */
-  public Waiter(Holder holder, long ttlNanos, long acquisitionId) {
-    this(holder, ttlNanos, acquisitionId, "");
-  }
-
   Claim claimOn(String name) {
     return new Claim(holder.session(), ttlNanos, name, acquisitionId);
   }

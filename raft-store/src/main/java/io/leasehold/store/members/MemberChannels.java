@@ -37,11 +37,6 @@ public record MemberChannels(
   /** The response size limit. A response can be larger than its batch, which is limited to 2 MB. */
   private static final int ANSWER_BYTES_MAX = 8 << 20;
 
-  /** Creates channels for a caller that is no member. */
-  public MemberChannels(String from, Optional<SslContext> tls) {
-    this(from, Optional.empty(), tls, new Routes(System::nanoTime));
-  }
-
   /** Returns a channel that connects on first use, by the member's current route. */
   public ManagedChannel open(Member member) {
     return open(member, routes.pin(member));

@@ -95,10 +95,6 @@ final class PeerInfoService {
     void called(PeerInfo caller, Member listed, InetAddress source);
   }
 
-  static ServerServiceDefinition service(Function<PeerQuestion, PeerInfo> self) {
-    return service(self, (caller, listed, source) -> {});
-  }
-
   static ServerServiceDefinition service(
       Function<PeerQuestion, PeerInfo> self, CallListener listener) {
     return ServerServiceDefinition.builder(SERVICE)

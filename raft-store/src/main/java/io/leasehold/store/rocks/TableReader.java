@@ -49,10 +49,6 @@ public final class TableReader implements ExpiryView, AutoCloseable {
     }
   }
 
-  public long appliedTerm() {
-    return applied.term();
-  }
-
   public long appliedIndex() {
     return applied.index();
   }

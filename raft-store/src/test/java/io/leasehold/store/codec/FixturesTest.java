@@ -45,7 +45,8 @@ final class FixturesTest {
   void formatTwoIsReadAndWritten() {
     Batch abandon = Batch.of(Samples.A, 300, List.of(new Command.AbandonSession()));
     checkEntries(
-        "entries-2.txt", Map.of("abandon-session", new StampedBatch(new Stamp(5, 12, 0), abandon)));
+        "entries-2.txt",
+        Map.of("abandon-session", new StampedBatch(new Stamp(5, 12, 0), List.of(abandon))));
     Fixtures.<Session>check(
         getClass(),
         "sessions-2.txt",

@@ -362,7 +362,7 @@ final class MalformedBytesTest {
 
   @Test
   void entryCombinesTheLogPositionWithTheStamp() {
-    StampedBatch stamped = new StampedBatch(new Stamp(5, 2, 9), Samples.ACQUIRE);
+    StampedBatch stamped = new StampedBatch(new Stamp(5, 2, 9), List.of(Samples.ACQUIRE));
 
     assertThat(stamped.entryAt(3, 17)).isEqualTo(new Entry(17, 3, 5, 2, 9));
   }

@@ -64,8 +64,9 @@ final class Samples {
 
   static Map<String, StampedBatch> entries() {
     Map<String, StampedBatch> samples = new LinkedHashMap<>();
-    samples.put("first", new StampedBatch(new Stamp(0, 0, 1L << 50), Batch.ofStore(List.of())));
-    samples.put("later", new StampedBatch(new Stamp(86_400_000_000_000L, 12, 0), ACQUIRE));
+    samples.put(
+        "first", new StampedBatch(new Stamp(0, 0, 1L << 50), List.of(Batch.ofStore(List.of()))));
+    samples.put("later", new StampedBatch(new Stamp(86_400_000_000_000L, 12, 0), List.of(ACQUIRE)));
     return samples;
   }
 
@@ -145,10 +146,12 @@ final class Samples {
     Map<String, HeldLease> samples = new LinkedHashMap<>();
     samples.put(
         "held",
-        new HeldLease("printer", HOLDER_A, 7, 10_000_000_000L, 3, OptionalLong.empty(), List.of()));
+        new HeldLease(
+            "printer", HOLDER_A, 7, 10_000_000_000L, 3, OptionalLong.empty(), List.of(), ""));
     samples.put(
         "revoked",
-        new HeldLease("printer", HOLDER_A, 7, 10_000_000_000L, 3, OptionalLong.of(0), List.of()));
+        new HeldLease(
+            "printer", HOLDER_A, 7, 10_000_000_000L, 3, OptionalLong.of(0), List.of(), ""));
     samples.put(
         "waited-for",
         new HeldLease(
@@ -159,7 +162,9 @@ final class Samples {
             3,
             OptionalLong.of(99_000_000_000L),
             List.of(
-                new Waiter(HOLDER_B, 1_000_000_000L, 4), new Waiter(HOLDER_A, 500_000_000L, 5))));
+                new Waiter(HOLDER_B, 1_000_000_000L, 4, ""),
+                new Waiter(HOLDER_A, 500_000_000L, 5, "")),
+            ""));
     return samples;
   }
 

@@ -285,7 +285,8 @@ final class AcquireRulesTest {
             held(B, "a", 2, 3)
                 .withQueue(
                     List.of(
-                        new Waiter(holder(C, "c"), TTL, 1), new Waiter(holder(B, "b"), TTL, 2))));
+                        new Waiter(holder(C, "c"), TTL, 1, ""),
+                        new Waiter(holder(B, "b"), TTL, 2, ""))));
     assertThat(scenario.table().news(A)).containsExactly(takenOver(A, "a", 1, B, "a"));
   }
 
@@ -297,7 +298,7 @@ final class AcquireRulesTest {
     scenario.with(B, new Command.Acquire(PRINTER, "a", TTL, 1, true, true));
 
     assertThat(scenario.table().lease(PRINTER))
-        .contains(held(B, "a", 2, 1).withQueue(List.of(new Waiter(holder(C, "c"), TTL, 1))));
+        .contains(held(B, "a", 2, 1).withQueue(List.of(new Waiter(holder(C, "c"), TTL, 1, ""))));
   }
 
   @Test

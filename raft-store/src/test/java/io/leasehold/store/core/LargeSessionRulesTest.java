@@ -96,7 +96,7 @@ final class LargeSessionRulesTest {
     Scenario narrow = new Scenario(new Limits(10, 10, 10, 10, 1)).opened(A, B);
     narrow.with(A, acquire("a", 1)).with(B, queue("b", 1));
 
-    assertThat(narrow.send(A, TestData.release(1), revoke(2)).concernsOthers()).isTrue();
+    assertThat(Scenario.concernsOthers(narrow.send(A, TestData.release(1), revoke(2)))).isTrue();
   }
 
   @Test

@@ -31,7 +31,7 @@ final class PendingEventsRulesTest {
 
     assertThat(acquired.reply().news()).isEmpty();
     assertThat(released.reply().news()).isEmpty();
-    assertThat(acquired.concernsOthers()).isFalse();
+    assertThat(Scenario.concernsOthers(acquired)).isFalse();
   }
 
   /** Clearing delivered events is also a change, but one that concerns no other session. */
@@ -39,8 +39,8 @@ final class PendingEventsRulesTest {
   void outcomeConcernsOthersOnlyIfItQueuesEventsForThem() {
     Scenario scenario = new Scenario().opened(A, B).with(A, acquire("a", 1));
 
-    assertThat(scenario.send(B, revoke(1)).concernsOthers()).isTrue();
-    assertThat(scenario.send(A).concernsOthers()).isFalse();
+    assertThat(Scenario.concernsOthers(scenario.send(B, revoke(1)))).isTrue();
+    assertThat(Scenario.concernsOthers(scenario.send(A))).isFalse();
   }
 
   @Test

@@ -138,7 +138,8 @@ final class QueueRulesTest {
 
     assertThat(outcome.reply().replies()).containsExactly(new Reply.Queued());
     assertThat(queueOf(scenario))
-        .containsExactly(new Waiter(holder(B, "b"), TTL, 1), new Waiter(holder(C, "c"), TTL, 1));
+        .containsExactly(
+            new Waiter(holder(B, "b"), TTL, 1, ""), new Waiter(holder(C, "c"), TTL, 1, ""));
   }
 
   @Test
@@ -149,7 +150,8 @@ final class QueueRulesTest {
     scenario.with(B, queue("b", 2));
 
     assertThat(queueOf(scenario))
-        .containsExactly(new Waiter(holder(C, "c"), TTL, 1), new Waiter(holder(B, "b"), TTL, 2));
+        .containsExactly(
+            new Waiter(holder(C, "c"), TTL, 1, ""), new Waiter(holder(B, "b"), TTL, 2, ""));
   }
 
   @Test
@@ -170,7 +172,7 @@ final class QueueRulesTest {
 
     assertThat(outcome.reply().replies())
         .containsExactly(new Reply.Refused("a later acquire of the same holder waits"));
-    assertThat(queueOf(scenario)).containsExactly(new Waiter(holder(B, "b"), TTL, 2));
+    assertThat(queueOf(scenario)).containsExactly(new Waiter(holder(B, "b"), TTL, 2, ""));
   }
 
   @Test
@@ -187,7 +189,7 @@ final class QueueRulesTest {
     assertThat(more.reply().replies())
         .containsExactly(new Reply.Refused("the lease has its limit of 1 waiters"));
     assertThat(again.reply().replies()).containsExactly(new Reply.Queued());
-    assertThat(queueOf(scenario)).containsExactly(new Waiter(holder(B, "b"), TTL, 2));
+    assertThat(queueOf(scenario)).containsExactly(new Waiter(holder(B, "b"), TTL, 2, ""));
   }
 
   @Test
@@ -198,7 +200,7 @@ final class QueueRulesTest {
 
     assertThat(outcome.reply().replies()).containsExactly(new Reply.Left());
     assertThat(outcome.events()).isEmpty();
-    assertThat(queueOf(scenario)).containsExactly(new Waiter(holder(B, "c"), TTL, 2));
+    assertThat(queueOf(scenario)).containsExactly(new Waiter(holder(B, "c"), TTL, 2, ""));
   }
 
   @Test
@@ -226,7 +228,7 @@ final class QueueRulesTest {
       assertThat(outcome.reply().replies()).containsExactly(new Reply.NotHeld());
       assertThat(outcome.events()).isEmpty();
     }
-    assertThat(queueOf(scenario)).containsExactly(new Waiter(holder(B, "b"), TTL, 1));
+    assertThat(queueOf(scenario)).containsExactly(new Waiter(holder(B, "b"), TTL, 1, ""));
   }
 
   private static List<Waiter> queueOf(Scenario scenario) {

@@ -76,6 +76,12 @@ final class Scenario {
     return apply(batch, nextEntry());
   }
 
+  /** Whether an entry with only this batch would concern other sessions. */
+  static boolean concernsOthers(Outcome outcome) {
+    return new EntryOutcome(List.of(outcome.reply()), outcome.changes(), outcome.events())
+        .concernsOthers();
+  }
+
   Entry nextEntry() {
     return new Entry(table.appliedIndex() + 1, TERM, timeNanos, TERM, 0);
   }

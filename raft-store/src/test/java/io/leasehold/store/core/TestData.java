@@ -79,7 +79,8 @@ final class TestData {
         TTL,
         acquisitionId,
         OptionalLong.empty(),
-        List.of());
+        List.of(),
+        "");
   }
 
   static Event granted(SessionId session, String owner, long token, long acquisitionId) {

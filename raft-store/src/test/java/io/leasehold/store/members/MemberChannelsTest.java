@@ -21,11 +21,11 @@ final class MemberChannelsTest {
     PeerInfo info = new PeerInfo(RaftPeerId.valueOf("n2"), 1, false, 0, Optional.empty());
     Server peer =
         NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
-            .addService(PeerInfoService.service(question -> info))
+            .addService(PeerInfoService.service(question -> info, (caller, listed, source) -> {}))
             .build()
             .start();
     ManagedChannel channel =
-        new MemberChannels("n1", Optional.empty())
+        TestChannels.from("n1", Optional.empty())
             .open(new Member("n2", "127.0.0.1", peer.getPort()));
     try (Context.CancellableContext incoming = Context.ROOT.withCancellation()) {
       incoming.cancel(null);

@@ -66,7 +66,8 @@ final class PeerInfoServiceTest {
                     asked -> {
                       received.set(asked);
                       return node;
-                    }))
+                    },
+                    (caller, listed, source) -> {}))
             .build()
             .start();
     ManagedChannel channel =

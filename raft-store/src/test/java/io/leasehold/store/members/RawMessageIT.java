@@ -62,7 +62,7 @@ final class RawMessageIT {
 
   private static MemberLink link(Member member, String from) {
     return new MemberLink(
-        member, new MemberChannels(from, Optional.empty()), System::nanoTime, Runnable::run);
+        member, TestChannels.from(from, Optional.empty()), System::nanoTime, Runnable::run);
   }
 
   @AfterEach

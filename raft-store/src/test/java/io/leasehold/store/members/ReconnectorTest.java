@@ -55,7 +55,7 @@ final class ReconnectorTest {
           peer -> peer.getId().toString().replace("n", "pod") + ":1",
           member ->
               new MemberLink(
-                  member, new MemberChannels("n1", Optional.empty()), time, Runnable::run));
+                  member, TestChannels.from("n1", Optional.empty()), time, Runnable::run));
   private final Reconnector reconnector =
       new Reconnector(roster, routes, net, net, timers, time, Runnable::run);
 

@@ -176,7 +176,7 @@ final class RefusedPeersIT {
   }
 
   private ManagedChannel channel(Optional<SslContext> tls) {
-    return new MemberChannels("n2", tls).open(member);
+    return TestChannels.from("n2", tls).open(member);
   }
 
   private static Optional<SslContext> tls(TlsFiles own) throws IOException {

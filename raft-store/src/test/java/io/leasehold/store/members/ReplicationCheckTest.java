@@ -27,7 +27,7 @@ final class ReplicationCheckTest {
           member ->
               new MemberLink(
                   member,
-                  new MemberChannels("n1", Optional.empty()),
+                  TestChannels.from("n1", Optional.empty()),
                   new VirtualTime(),
                   Runnable::run));
   private final ReplicationCheck check =

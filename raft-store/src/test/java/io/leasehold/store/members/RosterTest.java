@@ -34,7 +34,7 @@ final class RosterTest {
           RosterTest::addressOf,
           member ->
               new MemberLink(
-                  member, new MemberChannels("n1", Optional.empty()), time, Runnable::run));
+                  member, TestChannels.from("n1", Optional.empty()), time, Runnable::run));
 
   @AfterEach
   void close() {

@@ -128,7 +128,7 @@ final class SilentConnectionsIT {
   }
 
   private static boolean info(Member member, Optional<SslContext> tls) throws Exception {
-    ManagedChannel channel = new MemberChannels("n2", tls).open(member);
+    ManagedChannel channel = TestChannels.from("n2", tls).open(member);
     try {
       return PeerIdentity.of(
               PeerInfoService.ask(channel, PeerQuestion.PLAIN, Duration.ofSeconds(5))

@@ -26,7 +26,7 @@ final class AwaitedLeasesTest {
   private static final long TTL_NANOS = 1_000;
   private static final Duration LONG_ENOUGH = Duration.ofSeconds(5);
   private static final List<Waiter> QUEUE =
-      List.of(new Waiter(new Holder(new SessionId(9, 9), "n2", "b"), TTL_NANOS, 1));
+      List.of(new Waiter(new Holder(new SessionId(9, 9), "n2", "b"), TTL_NANOS, 1, ""));
 
   private final VirtualTime time = new VirtualTime();
   private final AwaitedLeases index = new AwaitedLeases(time);
@@ -104,7 +104,7 @@ final class AwaitedLeasesTest {
 
   private static HeldLease lease(int session, String name, List<Waiter> queue) {
     Holder holder = new Holder(new SessionId(1, session), "n1", "a");
-    return new HeldLease(name, holder, 1, TTL_NANOS, 1, OptionalLong.empty(), queue);
+    return new HeldLease(name, holder, 1, TTL_NANOS, 1, OptionalLong.empty(), queue, "");
   }
 
   private void write(HeldLease lease) {

@@ -117,7 +117,8 @@ final class LeaseTableTest {
                   random.nextBoolean() ? OptionalLong.of(random.nextLong()) : OptionalLong.empty(),
                   random.nextBoolean()
                       ? List.of()
-                      : List.of(new Waiter(holder, random.nextInt(100), random.nextLong()))));
+                      : List.of(new Waiter(holder, random.nextInt(100), random.nextLong(), "")),
+                  ""));
       case 1 -> new Change.RemoveLease(name);
       case 2 ->
           new Change.PutSession(
@@ -169,7 +170,7 @@ final class LeaseTableTest {
             new Change.PutState(new StoreState(2, 0, 0, 1, 1)),
             new Change.PutSession(new Session(IDS[0], "n", 9, 1, 2, 1, 0, false)),
             new Change.PutLease(
-                new HeldLease("a", holder, 1, 9, 1, OptionalLong.empty(), List.of()))),
+                new HeldLease("a", holder, 1, 9, 1, OptionalLong.empty(), List.of(), ""))),
         1,
         2);
 

@@ -85,7 +85,7 @@ final class PagedScanTest {
     for (int i = from; i < to; i++) {
       changes.add(
           new Change.PutLease(
-              new HeldLease("lease-" + i, holder, i, 1, i, OptionalLong.empty(), List.of())));
+              new HeldLease("lease-" + i, holder, i, 1, i, OptionalLong.empty(), List.of(), "")));
     }
     write(changes);
   }

@@ -43,7 +43,7 @@ final class RocksLeaseTableTest {
       try (TableReader reader = table.reader()) {
         assertThat(reader.leases()).isEmpty();
         assertThat(reader.find("printer")).isEmpty();
-        assertThat(reader.appliedTerm()).isZero();
+        assertThat(reader.appliedIndex()).isZero();
       }
     }
   }
@@ -193,10 +193,11 @@ final class RocksLeaseTableTest {
     List<Waiter> queue = new ArrayList<>();
     for (long ttl : new long[] {5, 300, 70_000, Long.MAX_VALUE}) {
       claims.add(new Claim(A, ttl, "printer", ttl));
-      queue.add(new Waiter(new Holder(A, "n1", "owner-" + ttl), ttl, ttl));
+      queue.add(new Waiter(new Holder(A, "n1", "owner-" + ttl), ttl, ttl, ""));
     }
     try (RocksLeaseTable table = RocksLeaseTable.open(folder)) {
-      HeldLease lease = new HeldLease("printer", neighbour, 7, 1, 1, OptionalLong.empty(), queue);
+      HeldLease lease =
+          new HeldLease("printer", neighbour, 7, 1, 1, OptionalLong.empty(), queue, "");
       table.write(List.of(new Change.PutLease(lease)), 1, 1);
 
       assertThat(table.claims(A)).isEqualTo(claims);
@@ -505,6 +506,6 @@ final class RocksLeaseTableTest {
 
   private static HeldLease lease(String name, long ttlNanos, OptionalLong revokedExpiryNanos) {
     return new HeldLease(
-        name, new Holder(A, "n1", "a"), 7, ttlNanos, 1, revokedExpiryNanos, List.of());
+        name, new Holder(A, "n1", "a"), 7, ttlNanos, 1, revokedExpiryNanos, List.of(), "");
   }
 }

@@ -83,7 +83,7 @@ final class RowBufferTest {
 
   @Test
   void handOverKeepsTheWaitersClaim() {
-    add(new Change.PutLease(lease("printer", 1, List.of(new Waiter(HOLDER, 1_000, 2)))));
+    add(new Change.PutLease(lease("printer", 1, List.of(new Waiter(HOLDER, 1_000, 2, "")))));
     writeOut();
     assertThat(claims()).extracting(Claim::acquisitionId).containsExactly(1L, 2L);
 
@@ -142,8 +142,10 @@ final class RowBufferTest {
 
   @Test
   void waiterThatTakesOverKeepsAllClaimsOfTheQueue() {
-    Waiter second = new Waiter(HOLDER, 1_000, 2);
-    add(new Change.PutLease(lease("printer", 1, List.of(second, new Waiter(HOLDER, 1_000, 3)))));
+    Waiter second = new Waiter(HOLDER, 1_000, 2, "");
+    add(
+        new Change.PutLease(
+            lease("printer", 1, List.of(second, new Waiter(HOLDER, 1_000, 3, "")))));
     writeOut();
 
     add(new Change.PutLease(lease("printer", 3, List.of(second))));
@@ -211,6 +213,6 @@ final class RowBufferTest {
   }
 
   private static HeldLease lease(String name, long acquisitionId, List<Waiter> queue) {
-    return new HeldLease(name, HOLDER, 7, 1_000, acquisitionId, OptionalLong.empty(), queue);
+    return new HeldLease(name, HOLDER, 7, 1_000, acquisitionId, OptionalLong.empty(), queue, "");
   }
 }

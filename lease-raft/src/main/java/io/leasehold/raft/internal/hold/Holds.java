@@ -88,16 +88,9 @@ public final class Holds implements AutoCloseable {
   /**
    * Requests a lease as a new holder. Cancelling the future withdraws the request.
    *
+   * @param identity if present, the hold counts towards that identity's limits, which the caller
+   *     must check, and a reclaim takes only a lease of that identity
    * @return empty if another holder has the lease after {@code maxWait}
-   */
-  public CompletableFuture<Optional<Hold>> acquire(LeaseSettings lease, Duration maxWait) {
-    return acquire(lease, maxWait, Optional.empty());
-  }
-
-  /**
-   * Like {@link #acquire(LeaseSettings, Duration)}, for a caller that may have an identity. The
-   * hold then counts towards that identity's limits, which the caller must check, and a reclaim
-   * takes only a lease of that identity.
    */
   public CompletableFuture<Optional<Hold>> acquire(
       LeaseSettings lease, Duration maxWait, Optional<String> identity) {
