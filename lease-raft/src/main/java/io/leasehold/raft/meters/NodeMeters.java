@@ -50,7 +50,7 @@ public final class NodeMeters implements AutoCloseable {
             NodeMeter.EVENTS, MicrometerClientMetrics.tag("kind", kind), () -> counts.count(kind));
       }
       registrations.counter(NodeMeter.LEADER_CHANGES, Tags.empty(), counts::leaderChanges);
-      ofStore(registrations, store);
+      new OfStore(registrations, store).register();
       long begunNanos = ticker.nanos();
       registrations.counter(
           NodeMeter.CLOCK_TIME,
@@ -63,98 +63,77 @@ public final class NodeMeters implements AutoCloseable {
     }
   }
 
-  private static void ofStore(MeterRegistrations registrations, LeaseStore store) {
-    for (StoreStatus.Role role : StoreStatus.Role.values()) {
+  /** The meters that poll the store. */
+  private record OfStore(MeterRegistrations registrations, LeaseStore store) {
+
+    void register() {
+      for (StoreStatus.Role role : StoreStatus.Role.values()) {
+        registrations.gauge(
+            NodeMeter.ROLE,
+            MicrometerClientMetrics.tag("role", role),
+            () -> status().role() == role ? 1 : 0);
+      }
+      fromStatus(NodeMeter.TERM, StoreStatus::term);
+      fromStatus(
+          NodeMeter.SERVING, now -> now.waitsFor().isEmpty() && now.failure().isEmpty() ? 1 : 0);
+      fromStatus(NodeMeter.LEADER_KNOWN, now -> now.leader().isPresent() ? 1 : 0);
+      fromStatus(NodeMeter.MEMBERS, now -> now.members().size());
+      fromStatus(NodeMeter.MEMBERS_AILING, now -> now.memberWarnings().size());
+      fromStatus(NodeMeter.VOTERS, now -> now.members().size() - now.listeners().size());
       registrations.gauge(
-          NodeMeter.ROLE,
-          MicrometerClientMetrics.tag("role", role),
-          () -> registrations.read(store::status).role() == role ? 1 : 0);
-    }
-    status(registrations, NodeMeter.TERM, store, StoreStatus::term);
-    status(
-        registrations,
-        NodeMeter.SERVING,
-        store,
-        now -> now.waitsFor().isEmpty() && now.failure().isEmpty() ? 1 : 0);
-    status(registrations, NodeMeter.LEADER_KNOWN, store, now -> now.leader().isPresent() ? 1 : 0);
-    status(registrations, NodeMeter.MEMBERS, store, now -> now.members().size());
-    status(registrations, NodeMeter.MEMBERS_AILING, store, now -> now.memberWarnings().size());
-    status(
-        registrations,
-        NodeMeter.VOTERS,
-        store,
-        now -> now.members().size() - now.listeners().size());
-    registrations.gauge(
-        NodeMeter.FAILURE_TOLERANCE,
-        Tags.empty(),
-        () -> registrations.read(store::failureTolerance));
-    for (PeerRefusal kind : PeerRefusal.values()) {
+          NodeMeter.FAILURE_TOLERANCE,
+          Tags.empty(),
+          () -> registrations.read(store::failureTolerance));
+      for (PeerRefusal kind : PeerRefusal.values()) {
+        registrations.counter(
+            NodeMeter.PEERS_REFUSED,
+            MicrometerClientMetrics.tag("kind", kind),
+            () -> store.refused(kind));
+      }
+      registrations.counter(NodeMeter.LEADER_REPLACEMENTS, Tags.empty(), store::leaderReplacements);
+      registrations.gauge(NodeMeter.CLIENTS, Tags.empty(), store::connectedClients);
+      registrations.counter(NodeMeter.CLIENTS_REJECTED, Tags.empty(), store::clientRejections);
+      fromStatus(NodeMeter.APPLIED, StoreStatus::appliedIndex);
       registrations.counter(
-          NodeMeter.PEERS_REFUSED,
-          MicrometerClientMetrics.tag("kind", kind),
-          () -> store.refused(kind));
+          NodeMeter.LEASE_TIME,
+          Tags.empty(),
+          () -> seconds(Duration.ofNanos(status().leaseTimeNanos())));
+      fromFigures(NodeMeter.LEASES, StoreFigures::leases);
+      fromFigures(NodeMeter.SESSIONS, StoreFigures::sessions);
+      fromFigures(NodeMeter.BEHIND, StoreFigures::entriesBehind);
+      fromFigures(NodeMeter.SNAPSHOT_AGE, now -> seconds(now.snapshotAge()));
+      registrations.timer(
+          NodeMeter.SNAPSHOTS,
+          () -> figures().snapshots(),
+          () -> seconds(figures().snapshotsTook()));
+      diskUsed("log", now -> now.disk().log());
+      diskUsed("table", now -> now.disk().table());
+      diskUsed("snapshots", now -> now.disk().snapshots());
+      fromFigures(NodeMeter.DISK_FREE, now -> now.disk().free());
+      fromFigures(NodeMeter.DISK_STALLED, now -> seconds(now.diskStoodStill()));
+      registrations.certificate(store::timeToCertificateExpiry, store::hasCertificateWarning);
     }
-    registrations.counter(NodeMeter.LEADER_REPLACEMENTS, Tags.empty(), store::leaderReplacements);
-    registrations.gauge(NodeMeter.CLIENTS, Tags.empty(), store::connectedClients);
-    registrations.counter(NodeMeter.CLIENTS_REJECTED, Tags.empty(), store::clientRejections);
-    status(registrations, NodeMeter.APPLIED, store, StoreStatus::appliedIndex);
-    registrations.counter(
-        NodeMeter.LEASE_TIME,
-        Tags.empty(),
-        () -> seconds(Duration.ofNanos(registrations.read(store::status).leaseTimeNanos())));
-    figure(registrations, NodeMeter.LEASES, Tags.empty(), store, StoreFigures::leases);
-    figure(registrations, NodeMeter.SESSIONS, Tags.empty(), store, StoreFigures::sessions);
-    figure(registrations, NodeMeter.BEHIND, Tags.empty(), store, StoreFigures::entriesBehind);
-    figure(
-        registrations,
-        NodeMeter.SNAPSHOT_AGE,
-        Tags.empty(),
-        store,
-        now -> seconds(now.snapshotAge()));
-    registrations.timer(
-        NodeMeter.SNAPSHOTS,
-        () -> registrations.read(store::figures).snapshots(),
-        () -> seconds(registrations.read(store::figures).snapshotsTook()));
-    figure(
-        registrations, NodeMeter.DISK_USED, Tags.of("part", "log"), store, now -> now.disk().log());
-    figure(
-        registrations,
-        NodeMeter.DISK_USED,
-        Tags.of("part", "table"),
-        store,
-        now -> now.disk().table());
-    figure(
-        registrations,
-        NodeMeter.DISK_USED,
-        Tags.of("part", "snapshots"),
-        store,
-        now -> now.disk().snapshots());
-    figure(registrations, NodeMeter.DISK_FREE, Tags.empty(), store, now -> now.disk().free());
-    figure(
-        registrations,
-        NodeMeter.DISK_STALLED,
-        Tags.empty(),
-        store,
-        now -> seconds(now.diskStoodStill()));
-    registrations.certificate(store::timeToCertificateExpiry, store::hasCertificateWarning);
-  }
 
-  private static void status(
-      MeterRegistrations registrations,
-      NodeMeter meter,
-      LeaseStore store,
-      ToDoubleFunction<StoreStatus> value) {
-    registrations.gauge(
-        meter, Tags.empty(), () -> value.applyAsDouble(registrations.read(store::status)));
-  }
+    private void fromStatus(NodeMeter meter, ToDoubleFunction<StoreStatus> value) {
+      registrations.gauge(meter, Tags.empty(), () -> value.applyAsDouble(status()));
+    }
 
-  private static void figure(
-      MeterRegistrations registrations,
-      NodeMeter meter,
-      Tags tags,
-      LeaseStore store,
-      ToDoubleFunction<StoreFigures> value) {
-    registrations.gauge(meter, tags, () -> value.applyAsDouble(registrations.read(store::figures)));
+    private StoreStatus status() {
+      return registrations.read(store::status);
+    }
+
+    private void fromFigures(NodeMeter meter, ToDoubleFunction<StoreFigures> value) {
+      registrations.gauge(meter, Tags.empty(), () -> value.applyAsDouble(figures()));
+    }
+
+    private void diskUsed(String part, ToDoubleFunction<StoreFigures> value) {
+      registrations.gauge(
+          NodeMeter.DISK_USED, Tags.of("part", part), () -> value.applyAsDouble(figures()));
+    }
+
+    private StoreFigures figures() {
+      return registrations.read(store::figures);
+    }
   }
 
   private static double seconds(Duration duration) {
