@@ -1,9 +1,9 @@
 package io.leasehold.store.clients;
 
+import io.leasehold.concurrent.Futures;
 import io.leasehold.store.ProposeException;
 import io.leasehold.store.codec.proto.ClientProtos.Failure;
 import io.leasehold.store.codec.proto.ClientProtos.Response;
-import java.util.concurrent.CompletionException;
 
 /** Builds the responses to failed requests. */
 final class Failures {
@@ -17,15 +17,13 @@ final class Failures {
 
   /** Returns the failure response for an exception from the store. */
   static Response.Builder of(Throwable failure) {
-    if (failure instanceof CompletionException && failure.getCause() != null) {
-      return of(failure.getCause());
-    }
-    return failure instanceof ProposeException known
+    Throwable cause = Futures.unwrap(failure);
+    return cause instanceof ProposeException known
         ? response(
             Failure.Code.UNAVAILABLE,
             String.valueOf(known.getMessage()),
             known.certainlyNotApplied())
-        : response(Failure.Code.UNAVAILABLE, "the member failed with " + failure, false);
+        : response(Failure.Code.UNAVAILABLE, "the member failed with " + cause, false);
   }
 
   private static Response.Builder response(Failure.Code code, String message, boolean notApplied) {

@@ -29,7 +29,7 @@ import org.apache.ratis.thirdparty.io.grpc.util.AdvancedTlsX509KeyManager;
 
 /**
  * The key and certificate of the server's HTTPS port. Reloads changed files in the background.
- * Thread-safe. It must stay in this package, because a released method of the server names it.
+ * Thread-safe.
  */
 public final class HttpsCertificate implements AutoCloseable {
 
@@ -43,7 +43,6 @@ public final class HttpsCertificate implements AutoCloseable {
   private final InstantSource wallClock;
   private final FileWatch watch;
   private final DailyWarning expiryLog = new DailyWarning();
-  private final DailyWarning reloadLog = new DailyWarning();
   private final ReloadFailure reloadFailure = new ReloadFailure("HTTPS");
   private volatile Loaded loaded;
   private volatile OptionalLong reloadFailedNanos = OptionalLong.empty();
@@ -106,9 +105,8 @@ public final class HttpsCertificate implements AutoCloseable {
       failure = Optional.of(Quoted.line(String.valueOf(e.getMessage())));
       reloadFailedNanos = OptionalLong.of(ticker.nanos());
     }
-    reloadFailure.record(failure, wallClock.instant());
-    reloadLog
-        .due(failure, wallClock.instant())
+    reloadFailure
+        .record(failure, wallClock.instant())
         .ifPresent(
             text -> LOG.warn("cannot reload the HTTPS files; keeping the previous ones: {}", text));
   }

@@ -35,7 +35,6 @@ public final class ClientTls {
   private final TlsFiles files;
   private final InstantSource wallClock;
   private final DailyWarning expiryLog = new DailyWarning();
-  private final DailyWarning reloadLog = new DailyWarning();
   private final ReloadFailure reloadFailure = new ReloadFailure("TLS");
   private volatile Loaded loaded;
   private volatile Optional<String> renewalDefect = Optional.empty();
@@ -80,9 +79,8 @@ public final class ClientTls {
             ? Optional.empty()
             : reload();
     Optional<String> failure = loadFailure.or(() -> CopiedFiles.failure(files));
-    reloadFailure.record(failure, wallClock.instant());
-    reloadLog
-        .due(failure, wallClock.instant())
+    reloadFailure
+        .record(failure, wallClock.instant())
         .ifPresent(
             text ->
                 LOG.warn(

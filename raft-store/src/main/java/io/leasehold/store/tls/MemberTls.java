@@ -48,7 +48,6 @@ public final class MemberTls implements AutoCloseable {
   private final Clock wallClock;
   private final FileWatch watch;
   private final DailyWarning expiryLog = new DailyWarning();
-  private final DailyWarning reloadLog = new DailyWarning();
   private final ReloadFailure reloadFailure = new ReloadFailure("TLS");
   private final ExpiringClients clients;
   private volatile PemFiles loaded;
@@ -154,9 +153,8 @@ public final class MemberTls implements AutoCloseable {
 
   private synchronized void reportReloadFailure() {
     Optional<String> failure = loadFailure.or(() -> CopiedFiles.failure(files));
-    reloadFailure.record(failure, wallClock.instant());
-    reloadLog
-        .due(failure, wallClock.instant())
+    reloadFailure
+        .record(failure, wallClock.instant())
         .ifPresent(
             text ->
                 LOG.warn(

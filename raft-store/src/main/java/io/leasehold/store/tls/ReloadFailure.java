@@ -12,6 +12,7 @@ public final class ReloadFailure {
   private static final Duration GRACE = Duration.ofSeconds(30);
 
   private final String protocol;
+  private final DailyWarning log = new DailyWarning();
   private Optional<Instant> failingSince = Optional.empty();
   private volatile Optional<String> warning = Optional.empty();
 
@@ -22,11 +23,16 @@ public final class ReloadFailure {
     this.protocol = protocol;
   }
 
-  /** Records the outcome of a reload; an empty failure is a success. */
-  public synchronized void record(Optional<String> failure, Instant now) {
+  /**
+   * Records the outcome of a reload; an empty failure is a success.
+   *
+   * @return the failure, if it is to be logged now
+   */
+  public synchronized Optional<String> record(Optional<String> failure, Instant now) {
     Instant since = failingSince.filter(now::isAfter).orElse(now);
     failingSince = failure.map(any -> since);
     warning = now.isBefore(since.plus(GRACE)) ? Optional.empty() : failure.map(this::describe);
+    return log.due(failure, now);
   }
 
   private String describe(String cause) {
