@@ -1,7 +1,6 @@
 package io.leasehold.time;
 
 import io.leasehold.text.ExactDuration;
-import io.leasehold.text.Padding;
 import io.leasehold.text.Quoted;
 import java.math.BigDecimal;
 import java.time.Duration;
@@ -30,7 +29,7 @@ public final class DurationText {
    *     the setting
    */
   public static Duration parse(String text) {
-    String value = Padding.strip(text).toLowerCase(Locale.ROOT);
+    String value = text.replaceAll("[\\h\\uFEFF]", " ").strip().toLowerCase(Locale.ROOT);
     if (value.isEmpty() || value.length() > LENGTH_MAX || value.contains("-")) {
       throw malformed(text);
     }

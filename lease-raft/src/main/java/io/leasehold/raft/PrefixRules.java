@@ -1,6 +1,6 @@
 package io.leasehold.raft;
 
-import io.leasehold.text.Padding;
+import io.leasehold.store.InputText;
 import io.leasehold.text.Quoted;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
@@ -30,18 +30,18 @@ final class PrefixRules {
   static Map<String, Set<String>> parse(String text) {
     Map<String, Set<String>> prefixes = new HashMap<>();
     for (String rule : text.split("[,\\r\\n]", -1)) {
-      if (Padding.strip(rule).isEmpty()) {
+      if (InputText.strip(rule).isEmpty()) {
         continue;
       }
       String[] sides = rule.split("=", 2);
-      if (sides.length < 2 || Padding.strip(sides[1]).isEmpty()) {
+      if (sides.length < 2 || InputText.strip(sides[1]).isEmpty()) {
         throw new IllegalArgumentException(
             "the rule %s lacks an identity or a prefix; write ID=PREFIX for each prefix, or ID=* for all names"
                 .formatted(Quoted.text(rule)));
       }
       prefixes
-          .computeIfAbsent(Padding.strip(sides[0]), identity -> new HashSet<>())
-          .add(decode(Padding.strip(sides[1])));
+          .computeIfAbsent(InputText.strip(sides[0]), identity -> new HashSet<>())
+          .add(decode(InputText.strip(sides[1])));
     }
     return prefixes;
   }

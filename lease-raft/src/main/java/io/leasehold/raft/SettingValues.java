@@ -2,9 +2,9 @@ package io.leasehold.raft;
 
 import io.leasehold.Internal;
 import io.leasehold.raft.SettingSource.Value;
+import io.leasehold.store.InputText;
 import io.leasehold.store.StoreStartException;
 import io.leasehold.store.logging.QueuedLogger;
-import io.leasehold.text.Padding;
 import io.leasehold.text.Quoted;
 import java.io.File;
 import java.util.ArrayList;
@@ -67,7 +67,7 @@ public final class SettingValues {
   }
 
   private static boolean isOff(String text) {
-    return OFF.contains(Padding.strip(text).toLowerCase(Locale.ROOT));
+    return OFF.contains(InputText.strip(text).toLowerCase(Locale.ROOT));
   }
 
   public boolean has(Setting setting) {

@@ -2,7 +2,7 @@ package io.leasehold.raft;
 
 import io.leasehold.Internal;
 import io.leasehold.raft.Setting.Scope;
-import io.leasehold.text.Padding;
+import io.leasehold.store.InputText;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
@@ -141,7 +141,7 @@ public final class TextSource implements SettingSource {
 
   /** Trims a value. Properties and env files keep quotes, which would make a path relative. */
   public static String unquoted(String text) {
-    String value = Padding.strip(text);
+    String value = InputText.strip(text);
     if (value.startsWith("\"") || value.startsWith("'")) {
       throw new IllegalArgumentException("the value includes quotes; remove them");
     }

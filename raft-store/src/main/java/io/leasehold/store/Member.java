@@ -1,6 +1,5 @@
 package io.leasehold.store;
 
-import io.leasehold.text.Padding;
 import io.leasehold.text.Quoted;
 import java.util.Collection;
 import java.util.List;
@@ -58,7 +57,7 @@ public record Member(String id, String host, int port) {
     List<Member> members =
         SEPARATOR
             .splitAsStream(text)
-            .map(Padding::strip)
+            .map(InputText::strip)
             .filter(entry -> !entry.isEmpty())
             .map(Member::parse)
             .toList();
@@ -74,13 +73,13 @@ public record Member(String id, String host, int port) {
    * @throws IllegalArgumentException if the text is malformed
    */
   public static Member parse(String text) {
-    Matcher matcher = FORM.matcher(Padding.strip(text));
+    Matcher matcher = FORM.matcher(InputText.strip(text));
     if (!matcher.matches()) {
       throw malformed(causeOfMismatch(text), text);
     }
     String host = matcher.group("host");
     return new Member(
-        Padding.strip(matcher.group("id")),
+        InputText.strip(matcher.group("id")),
         host.startsWith("[") ? host.substring(1, host.length() - 1) : host,
         Integer.parseInt(matcher.group("port")));
   }

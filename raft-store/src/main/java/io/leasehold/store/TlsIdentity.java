@@ -1,6 +1,5 @@
 package io.leasehold.store;
 
-import io.leasehold.text.Padding;
 import io.leasehold.text.Quoted;
 import java.util.List;
 import java.util.Locale;
@@ -48,7 +47,7 @@ public final class TlsIdentity {
   public static TlsIdentity parse(String text) {
     List<Rule> rules =
         Stream.of(text.split("[,\\v]"))
-            .map(Padding::strip)
+            .map(InputText::strip)
             .filter(rule -> !rule.isEmpty())
             .map(TlsIdentity::parseRule)
             .toList();

@@ -2,7 +2,7 @@ package io.leasehold.harness;
 
 import static java.util.Objects.requireNonNull;
 
-import io.leasehold.text.Padding;
+import io.leasehold.store.InputText;
 import io.leasehold.text.Quoted;
 import java.net.InetAddress;
 import java.net.URI;
@@ -40,7 +40,7 @@ public record HostPort(String host, int port) {
    * leading {@code http://} and a trailing slash.
    */
   public static HostPort parse(String text) {
-    String address = Padding.strip(text).replaceFirst("(?i)^http://", "");
+    String address = InputText.strip(text).replaceFirst("(?i)^http://", "");
     if (address.endsWith("/")) {
       address = address.substring(0, address.length() - 1);
     }

@@ -14,7 +14,7 @@ import io.leasehold.raft.Setting.Scope;
 import io.leasehold.raft.SettingNames;
 import io.leasehold.raft.SettingSource;
 import io.leasehold.raft.SettingSource.Value;
-import io.leasehold.text.Padding;
+import io.leasehold.store.InputText;
 import io.leasehold.time.DurationText;
 import java.io.File;
 import java.nio.file.Path;
@@ -194,7 +194,7 @@ final class SpringSource implements SettingSource {
   }
 
   private String normalize(Setting setting, String property, String raw) {
-    String text = Padding.strip(raw);
+    String text = InputText.strip(raw);
     if (setting == LOCKS_PREFIX || setting == LOCKS_OWNER) {
       return raw;
     }

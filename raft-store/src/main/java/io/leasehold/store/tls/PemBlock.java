@@ -1,6 +1,6 @@
 package io.leasehold.store.tls;
 
-import io.leasehold.text.Padding;
+import io.leasehold.store.InputText;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -36,7 +36,7 @@ record PemBlock(String label, List<String> lines) {
       }
       blocks.add(
           new PemBlock(
-              label, text.substring(begin.end(), end).lines().map(Padding::strip).toList()));
+              label, text.substring(begin.end(), end).lines().map(InputText::strip).toList()));
     }
     return blocks;
   }

@@ -1,8 +1,9 @@
 package io.leasehold.store.tls;
 
-import io.leasehold.text.ByteOrderMark;
+import io.leasehold.store.InputText;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.nio.charset.CodingErrorAction;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.NoSuchAlgorithmException;
@@ -29,7 +30,7 @@ final class PemCredentials implements Credentials {
   PemCredentials(byte[] bytes, char[] password) throws IOException {
     this.bytes = bytes;
     this.password = password;
-    this.blocks = PemBlock.split(new String(bytes, ByteOrderMark.charsetOf(bytes)));
+    this.blocks = PemBlock.split(InputText.decode(bytes, CodingErrorAction.REPLACE));
   }
 
   @Override

@@ -1,11 +1,12 @@
 package io.leasehold.store.tls;
 
+import io.leasehold.store.InputText;
 import io.leasehold.store.TlsFiles;
 import io.leasehold.store.TlsPassword;
-import io.leasehold.text.ByteOrderMark;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.CharacterCodingException;
+import java.nio.charset.CodingErrorAction;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -127,7 +128,8 @@ public record PemFiles(PrivateKey key, List<X509Certificate> chain, X509TrustMan
       return password.map(TlsPassword::literal).orElse(new char[0]);
     }
     try {
-      return ByteOrderMark.decode(content(file.get())).lines().findFirst().orElse("").toCharArray();
+      String text = InputText.decode(content(file.get()), CodingErrorAction.REPORT);
+      return text.lines().findFirst().orElse("").toCharArray();
     } catch (CharacterCodingException e) {
       throw new IOException("the password in " + file.get() + " is not text; save it as UTF-8", e);
     }

@@ -3,7 +3,7 @@ package io.leasehold.harness.cli;
 import io.leasehold.raft.Setting;
 import io.leasehold.raft.SettingNames;
 import io.leasehold.raft.TextSource;
-import io.leasehold.text.Padding;
+import io.leasehold.store.InputText;
 import io.leasehold.text.Quoted;
 import java.io.IOException;
 import java.io.StringReader;
@@ -32,7 +32,7 @@ final class ConfigFile {
   static TextSource read(Path file, Consumer<String> onIgnored) {
     List<String> lines;
     try {
-      lines = TextFile.read(file).lines().map(Padding::strip).toList();
+      lines = TextFile.read(file).lines().map(InputText::strip).toList();
     } catch (IOException e) {
       throw new IllegalArgumentException(
           "--config %s cannot be read: %s".formatted(file, e.getMessage()), e);

@@ -1,7 +1,7 @@
 package io.leasehold.harness.cli;
 
 import io.leasehold.harness.HostPort;
-import io.leasehold.text.Padding;
+import io.leasehold.store.InputText;
 import java.net.URL;
 import java.util.Locale;
 import java.util.regex.Matcher;
@@ -17,7 +17,7 @@ record HttpAddress(String scheme, HostPort at) {
   private static final Pattern URL = Pattern.compile("(?i)(https?)://([^/]*/?)");
 
   static HttpAddress parse(String text) {
-    Matcher url = URL.matcher(Padding.strip(text));
+    Matcher url = URL.matcher(InputText.strip(text));
     return url.matches()
         ? new HttpAddress(url.group(1).toLowerCase(Locale.ROOT), HostPort.parse(url.group(2)))
         : new HttpAddress("", HostPort.parse(text));

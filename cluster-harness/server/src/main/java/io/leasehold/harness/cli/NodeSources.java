@@ -20,7 +20,7 @@ import io.leasehold.raft.Setting.Scope;
 import io.leasehold.raft.SettingSource.Value;
 import io.leasehold.raft.SettingValues;
 import io.leasehold.raft.TextSource;
-import io.leasehold.text.Padding;
+import io.leasehold.store.InputText;
 import io.leasehold.text.Quoted;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -152,7 +152,7 @@ final class NodeSources {
   private static String normalize(Setting setting, String text) {
     return setting == BOOTSTRAP && text.isEmpty()
         ? "false"
-        : setting.syntax().isPath() ? text : Padding.strip(text);
+        : setting.syntax().isPath() ? text : InputText.strip(text);
   }
 
   private static void addElectionTimeout(Duration min, TextSource given, TextSource all) {

@@ -1,6 +1,6 @@
 package io.leasehold.harness.cli;
 
-import io.leasehold.text.Padding;
+import io.leasehold.store.InputText;
 import java.io.IOException;
 import java.nio.file.Path;
 
@@ -13,7 +13,7 @@ final class TokenFile {
   static String read(Path file) {
     String token;
     try {
-      token = Padding.strip(TextFile.read(file));
+      token = InputText.strip(TextFile.read(file));
     } catch (IOException e) {
       throw new CommandFailedException(
           "the token in " + file + " cannot be read: " + e.getMessage());

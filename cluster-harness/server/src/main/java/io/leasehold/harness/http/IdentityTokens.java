@@ -1,10 +1,10 @@
 package io.leasehold.harness.http;
 
 import io.leasehold.Internal;
+import io.leasehold.store.InputText;
 import io.leasehold.store.clients.ClientProtocol;
 import io.leasehold.store.logging.QueuedLogger;
 import io.leasehold.store.tls.FileWatch;
-import io.leasehold.text.Padding;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -96,14 +96,14 @@ public final class IdentityTokens implements AutoCloseable {
     }
     Map<String, String> parsed = new HashMap<>();
     int number = 0;
-    for (String line : text.lines().map(Padding::strip).toList()) {
+    for (String line : text.lines().map(InputText::strip).toList()) {
       number++;
       if (line.isEmpty() || line.startsWith("#")) {
         continue;
       }
       int separator = line.indexOf('=');
-      String identity = Padding.strip(line.substring(0, Math.max(0, separator)));
-      String token = Padding.strip(line.substring(separator + 1));
+      String identity = InputText.strip(line.substring(0, Math.max(0, separator)));
+      String token = InputText.strip(line.substring(separator + 1));
       Optional<String> fault = faultIn(identity, token);
       if (fault.isPresent()) {
         throw new IOException("line %s %s".formatted(number, fault.get()));

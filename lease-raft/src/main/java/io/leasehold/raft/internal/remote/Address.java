@@ -1,6 +1,6 @@
 package io.leasehold.raft.internal.remote;
 
-import io.leasehold.text.Padding;
+import io.leasehold.store.InputText;
 import io.leasehold.text.Quoted;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -25,7 +25,7 @@ public record Address(String host, int port) {
     List<Address> addresses =
         SEPARATOR
             .splitAsStream(text)
-            .map(Padding::strip)
+            .map(InputText::strip)
             .filter(entry -> !entry.isEmpty())
             .map(Address::parse)
             .distinct()
