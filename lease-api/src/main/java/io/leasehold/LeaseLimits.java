@@ -1,6 +1,6 @@
 package io.leasehold;
 
-import io.leasehold.text.ExactDuration;
+import io.leasehold.text.DurationFormat;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Locale;
@@ -74,7 +74,9 @@ public final class LeaseLimits {
       return Optional.of(
           "must be between %s and %s: %s"
               .formatted(
-                  ExactDuration.of(TTL_MIN), ExactDuration.of(TTL_MAX), ExactDuration.of(ttl)));
+                  DurationFormat.exact(TTL_MIN),
+                  DurationFormat.exact(TTL_MAX),
+                  DurationFormat.exact(ttl)));
     }
     return Optional.empty();
   }
@@ -85,7 +87,7 @@ public final class LeaseLimits {
       return Optional.of("must not be null");
     }
     return maxWait.isNegative()
-        ? Optional.of("must not be negative: " + ExactDuration.of(maxWait))
+        ? Optional.of("must not be negative: " + DurationFormat.exact(maxWait))
         : Optional.empty();
   }
 

@@ -1,6 +1,6 @@
 package io.leasehold;
 
-import io.leasehold.text.ExactDuration;
+import io.leasehold.text.DurationFormat;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
@@ -155,9 +155,9 @@ public record LeaseSettings(
       return Optional.of(
           "must be at least %s and at most half the ttl of %s: %s"
               .formatted(
-                  ExactDuration.of(LeaseLimits.RENEWAL_INTERVAL_MIN),
-                  ExactDuration.of(ttl),
-                  ExactDuration.of(interval)));
+                  DurationFormat.exact(LeaseLimits.RENEWAL_INTERVAL_MIN),
+                  DurationFormat.exact(ttl),
+                  DurationFormat.exact(interval)));
     }
     return Optional.empty();
   }
@@ -170,7 +170,8 @@ public record LeaseSettings(
       return Optional.of(
           "must be between 0 and %s: %s"
               .formatted(
-                  ExactDuration.of(LeaseLimits.ACQUIRE_RETRY_DELAY_MAX), ExactDuration.of(delay)));
+                  DurationFormat.exact(LeaseLimits.ACQUIRE_RETRY_DELAY_MAX),
+                  DurationFormat.exact(delay)));
     }
     return Optional.empty();
   }

@@ -3,7 +3,7 @@ package io.leasehold.concurrent;
 import static java.util.Objects.requireNonNull;
 
 import io.leasehold.Subscription;
-import io.leasehold.text.ExactDuration;
+import io.leasehold.text.DurationFormat;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -86,7 +86,7 @@ public final class BeforeClose {
       LOGGER.log(
           System.Logger.Level.WARNING,
           "Work under a lease has not stopped within "
-              + ExactDuration.of(limit())
+              + DurationFormat.exact(limit())
               + "; the provider is closed, and its leases are left to expire");
     }
   }

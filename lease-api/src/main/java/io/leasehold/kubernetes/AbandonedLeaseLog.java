@@ -2,8 +2,8 @@ package io.leasehold.kubernetes;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.leasehold.concurrent.ShutdownSafeLogger;
+import io.leasehold.text.DurationFormat;
 import io.leasehold.text.Quoted;
-import io.leasehold.text.ShortDuration;
 import io.leasehold.time.Ticker;
 import java.time.Duration;
 import java.time.Instant;
@@ -47,8 +47,8 @@ final class AbandonedLeaseLog {
                   + " with twice the TTL. See docs/backends.md")
               .formatted(
                   Quoted.text(lease),
-                  ShortDuration.of(age),
-                  ShortDuration.of(ttl),
+                  DurationFormat.rounded(age),
+                  DurationFormat.rounded(ttl),
                   Quoted.text(found.holder().orElse(""))));
     }
   }

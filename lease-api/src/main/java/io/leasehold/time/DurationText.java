@@ -1,6 +1,6 @@
 package io.leasehold.time;
 
-import io.leasehold.text.ExactDuration;
+import io.leasehold.text.DurationFormat;
 import io.leasehold.text.Quoted;
 import java.math.BigDecimal;
 import java.time.Duration;
@@ -47,6 +47,25 @@ public final class DurationText {
     }
   }
 
+  /** Like {@link #parse}, for a flag: only whole milliseconds, and at most 366 days. */
+  public static Duration parseMillis(String text) {
+    Duration duration = parseRoundingUp(text);
+    if (!duration.equals(parse(text))) {
+      throw new IllegalArgumentException(
+          "must be a whole number of milliseconds: " + Quoted.text(text));
+    }
+    return duration;
+  }
+
+  /** Like {@link #parseMillis}, but rounds a fraction of a millisecond up. */
+  public static Duration parseRoundingUp(String text) {
+    Duration duration = parse(text);
+    if (duration.compareTo(Duration.ofDays(366)) > 0) { // Deadlines must not overflow.
+      throw new IllegalArgumentException("must be at most 366 days: " + Quoted.text(text));
+    }
+    return Duration.ofMillis(duration.plusNanos(999_999).toMillis());
+  }
+
   private static Duration sumOfTerms(String value, String text) {
     BigDecimal seconds = BigDecimal.ZERO;
     ChronoUnit previous = ChronoUnit.FOREVER;
@@ -88,6 +107,6 @@ public final class DurationText {
 
   /** Formats a duration exactly, in the largest unit that divides it. */
   public static String of(Duration duration) {
-    return ExactDuration.of(duration);
+    return DurationFormat.exact(duration);
   }
 }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.coordination.v1.LeaseBuilder;
 import io.leasehold.servers.Warnings;
-import io.leasehold.text.ShortDuration;
+import io.leasehold.text.DurationFormat;
 import io.leasehold.time.VirtualTime;
 import java.time.Duration;
 import java.time.ZonedDateTime;
@@ -41,7 +41,8 @@ final class AbandonedLeaseLogTest {
     assertThat(warnings.messages())
         .singleElement()
         .asString()
-        .contains("is " + ShortDuration.of(Duration.ofSeconds(71)) + " old", "TTL of 10s", "pod-7")
+        .contains(
+            "is " + DurationFormat.rounded(Duration.ofSeconds(71)) + " old", "TTL of 10s", "pod-7")
         .doesNotContain("\n");
 
     time.advance(Duration.ofSeconds(1));

@@ -84,4 +84,47 @@ final class DurationTextTest {
       assertThat(DurationText.parse(duration.toString())).isEqualTo(duration);
     }
   }
+
+  @ParameterizedTest
+  @CsvSource({
+    "0s, 0",
+    "0, 0",
+    "10S, 10000",
+    "PT10S, 10000",
+    "10 s, 10000",
+    "1.5s, 1500",
+    "1m30s, 90000",
+    "250ms, 250",
+    "3s, 3000",
+    "1m, 60000",
+    "24h, 86400000",
+    "8784h, 31622400000"
+  })
+  void parsesWholeMilliseconds(String text, long millis) {
+    assertThat(DurationText.parseMillis(text)).isEqualTo(Duration.ofMillis(millis));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "",
+        " ",
+        "3",
+        "s",
+        "-3s",
+        "+3s",
+        "0.5ms",
+        "٣s",
+        "8785h",
+        "999999999999h",
+        "9999999999999ms",
+        "99999999999999999999s",
+        "3\ns"
+      })
+  void invalidMillisecondsAreRejectedInOneLine(String text) {
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> DurationText.parseMillis(text))
+        .withMessageNotContaining("\n")
+        .withMessageStartingWith("must be");
+  }
 }

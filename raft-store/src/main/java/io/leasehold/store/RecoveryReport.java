@@ -2,7 +2,7 @@ package io.leasehold.store;
 
 import static java.util.Objects.requireNonNull;
 
-import io.leasehold.text.ShortDuration;
+import io.leasehold.text.DurationFormat;
 import java.time.Duration;
 import java.util.List;
 
@@ -33,7 +33,7 @@ public record RecoveryReport(
         + " Stop every node of "
         + (cluster.isEmpty() ? "the old cluster" : "cluster " + cluster)
         + ", then wait for the longest TTL that your applications use"
-        + (longestTtl.isZero() ? "" : " (at least " + ShortDuration.roundedUp(longestTtl) + ")")
+        + (longestTtl.isZero() ? "" : " (at least " + DurationFormat.roundedUp(longestTtl) + ")")
         + " before you start the new cluster: until then, old holders may still be working.";
   }
 }

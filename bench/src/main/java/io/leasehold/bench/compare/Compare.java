@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.leasehold.bench.load.DiskProbe;
 import io.leasehold.bench.process.SystemGuard;
-import io.leasehold.harness.DurationNotation;
+import io.leasehold.time.DurationText;
 import java.io.File;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -148,7 +148,7 @@ public final class Compare implements Callable<Integer> {
 
   static CommandLine commandLine() {
     return new CommandLine(new Compare())
-        .registerConverter(Duration.class, DurationNotation::parse);
+        .registerConverter(Duration.class, DurationText::parseMillis);
   }
 
   @Override

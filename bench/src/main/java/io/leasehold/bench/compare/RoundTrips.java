@@ -4,9 +4,9 @@ import static java.util.Objects.requireNonNull;
 
 import io.leasehold.bench.process.SystemGuard;
 import io.leasehold.bench.stats.Median;
-import io.leasehold.harness.DurationNotation;
 import io.leasehold.harness.node.NodeLog;
 import io.leasehold.harness.process.WorkFolder;
+import io.leasehold.time.DurationText;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import java.io.IOException;
@@ -139,7 +139,7 @@ public final class RoundTrips implements Callable<Integer> {
     System.exit(
         SystemGuard.linux(new CommandLine(new RoundTrips()))
             .setCaseInsensitiveEnumValuesAllowed(true)
-            .registerConverter(Duration.class, DurationNotation::parse)
+            .registerConverter(Duration.class, DurationText::parseMillis)
             .execute(args));
   }
 

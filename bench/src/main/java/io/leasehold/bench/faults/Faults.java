@@ -1,7 +1,7 @@
 package io.leasehold.bench.faults;
 
 import io.leasehold.bench.process.SystemGuard;
-import io.leasehold.harness.DurationNotation;
+import io.leasehold.time.DurationText;
 import java.time.Duration;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -31,6 +31,6 @@ public final class Faults {
   static CommandLine commandLine() {
     return new CommandLine(new Faults())
         .setCaseInsensitiveEnumValuesAllowed(true)
-        .registerConverter(Duration.class, DurationNotation::parse);
+        .registerConverter(Duration.class, DurationText::parseMillis);
   }
 }

@@ -1,8 +1,8 @@
 package io.leasehold.bench.load;
 
 import io.leasehold.bench.cluster.Place;
-import io.leasehold.harness.DurationNotation;
 import io.leasehold.harness.process.WorkFolder;
+import io.leasehold.time.DurationText;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -346,7 +346,7 @@ final class LoadCommand implements Callable<Integer> {
     @Override
     public Duration convert(String text) {
       try {
-        return DurationNotation.parse(text);
+        return DurationText.parseMillis(text);
       } catch (IllegalArgumentException e) {
         throw new TypeConversionException(e.getMessage());
       }

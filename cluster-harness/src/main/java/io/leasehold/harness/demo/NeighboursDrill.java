@@ -1,10 +1,10 @@
 package io.leasehold.harness.demo;
 
-import io.leasehold.harness.DurationNotation;
 import io.leasehold.harness.neighbours.NeighboursRun;
 import io.leasehold.harness.neighbours.Round;
 import io.leasehold.harness.process.Requirement;
 import io.leasehold.harness.process.WorkFolder;
+import io.leasehold.text.DurationFormat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -106,7 +106,7 @@ final class NeighboursDrill {
 
   private String options() {
     return (tls ? " --tls" : "")
-        + (roundTime.equals(ROUND_TIME) ? "" : " --round-time " + DurationNotation.of(roundTime))
+        + (roundTime.equals(ROUND_TIME) ? "" : " --round-time " + DurationFormat.compact(roundTime))
         + (jar == null ? "" : " --jar '" + jar + "'");
   }
 
@@ -118,7 +118,7 @@ final class NeighboursDrill {
     if (roundTime.toSeconds() < 1 || roundTime.compareTo(Duration.ofMinutes(2)) > 0) {
       throw new ParameterException(
           command,
-          "--round-time is out of range: " + DurationNotation.of(roundTime) + "; use 1s to 2m");
+          "--round-time is out of range: " + DurationFormat.compact(roundTime) + "; use 1s to 2m");
     }
     if (jar != null && !Files.isRegularFile(jar)) {
       throw new ParameterException(command, "--jar is not a file: " + jar);

@@ -1,9 +1,9 @@
 package io.leasehold.harness.process;
 
-import io.leasehold.harness.DurationNotation;
 import io.leasehold.harness.HostPort;
 import io.leasehold.harness.node.NodeOptions;
 import io.leasehold.store.Member;
+import io.leasehold.text.DurationFormat;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -89,7 +89,7 @@ public record NodePlan(
     arguments.addAll(List.of("--members", Member.textOf(members)));
     arguments.addAll(List.of("--dir", folder.toString()));
     arguments.addAll(List.of("--http", http.toString()));
-    arguments.addAll(List.of("--election-timeout", DurationNotation.of(electionTimeout)));
+    arguments.addAll(List.of("--election-timeout", DurationFormat.compact(electionTimeout)));
     return arguments;
   }
 }

@@ -2,13 +2,13 @@ package io.leasehold.harness.shards;
 
 import static java.util.stream.Collectors.toMap;
 
-import io.leasehold.harness.DurationNotation;
 import io.leasehold.harness.HostPort;
 import io.leasehold.harness.MemberList;
 import io.leasehold.harness.node.NodeLog;
 import io.leasehold.raft.RaftLeases;
 import io.leasehold.raft.RaftLeasesConfig;
 import io.leasehold.store.Member;
+import io.leasehold.time.DurationText;
 import io.leasehold.time.ExecutorTimer;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -61,7 +61,7 @@ public final class ShardMain implements Callable<Integer> {
     NodeLog.toFile(folder.resolve(NodeLog.FILE), "INFO");
     List<Member> all = MemberList.parse(members);
     ShardSettings settings =
-        new ShardSettings(all.stream().map(Member::id).toList(), DurationNotation.parse(ttl));
+        new ShardSettings(all.stream().map(Member::id).toList(), DurationText.parseMillis(ttl));
     HttpPeers peers = new HttpPeers(addresses(), settings.ttl());
     ShardLog log = new ShardLog(id, System::nanoTime, new ShardEventFile(events));
     try (RaftLeases leases =

@@ -1,6 +1,5 @@
 package io.leasehold.harness.up;
 
-import io.leasehold.harness.DurationNotation;
 import io.leasehold.harness.client.NodeCallException;
 import io.leasehold.harness.client.NodeClient;
 import io.leasehold.harness.http.Exchange;
@@ -8,6 +7,7 @@ import io.leasehold.harness.http.Refusal;
 import io.leasehold.harness.http.RequestFields;
 import io.leasehold.harness.up.ClusterView.Claim;
 import io.leasehold.harness.wire.AcquireAnswer;
+import io.leasehold.text.DurationFormat;
 import io.leasehold.text.Quoted;
 import io.leasehold.time.Timer;
 import java.time.Duration;
@@ -86,7 +86,7 @@ final class PageActions {
     Claim claim = new Claim(fields.text("name"), fields.text("owner"), id);
     Duration wait = fields.duration("wait", Duration.ZERO);
     if (wait.compareTo(WAIT_MAX) > 0) {
-      throw Refusal.invalid("wait", "wait must be at most 1h: " + DurationNotation.of(wait));
+      throw Refusal.invalid("wait", "wait must be at most 1h: " + DurationFormat.compact(wait));
     }
     if (waits.isFull()) {
       throw Refusal.unavailable(Waits.MAX + " acquires are already waiting");

@@ -1,7 +1,7 @@
 package io.leasehold.harness.cli;
 
 import io.leasehold.store.BackupReport;
-import io.leasehold.text.ShortDuration;
+import io.leasehold.text.DurationFormat;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -45,7 +45,7 @@ record BackupText(Optional<BackupReport> report) {
         + report
             .map(BackupReport::longestTtl)
             .filter(ttl -> !ttl.isZero())
-            .map(ttl -> " (at least " + ShortDuration.roundedUp(ttl) + ")")
+            .map(ttl -> " (at least " + DurationFormat.roundedUp(ttl) + ")")
             .orElse("")
         + " before you start the new cluster.";
   }

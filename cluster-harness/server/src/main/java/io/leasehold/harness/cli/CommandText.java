@@ -1,9 +1,9 @@
 package io.leasehold.harness.cli;
 
-import io.leasehold.harness.DurationNotation;
 import io.leasehold.harness.HostPort;
 import io.leasehold.harness.MemberList;
 import io.leasehold.store.Member;
+import io.leasehold.time.DurationText;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -21,7 +21,7 @@ final class CommandText {
 
   /** Registers the converters for the option types of this project. */
   static void register(CommandLine commandLine) {
-    commandLine.registerConverter(Duration.class, validating(DurationNotation::parse));
+    commandLine.registerConverter(Duration.class, validating(DurationText::parseMillis));
     commandLine.registerConverter(Path.class, validating(LocaleInput::checkedPath));
 
     commandLine.registerConverter(HostPort.class, validating(HostPort::parse));

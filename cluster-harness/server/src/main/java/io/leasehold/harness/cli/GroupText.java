@@ -5,9 +5,9 @@ import io.leasehold.partition.GroupStatus;
 import io.leasehold.partition.GroupStatus.Held;
 import io.leasehold.partition.GroupStatus.Participant;
 import io.leasehold.partition.GroupStatus.State;
+import io.leasehold.text.DurationFormat;
 import io.leasehold.text.Quoted;
 import io.leasehold.text.Ranges;
-import io.leasehold.text.ShortDuration;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -68,7 +68,7 @@ final class GroupText {
             cell(held.partition()),
             cell(held.worker()),
             cell(held.fencingToken()),
-            cell(ShortDuration.of(Duration.ofMillis(held.remainingMillis()))),
+            cell(DurationFormat.rounded(Duration.ofMillis(held.remainingMillis()))),
             cell(held.waiters()),
             new Cell(held.revoked() ? "revoked, still held" : "", Style.fg_yellow)
           });

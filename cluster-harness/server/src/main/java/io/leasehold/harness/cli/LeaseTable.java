@@ -1,8 +1,8 @@
 package io.leasehold.harness.cli;
 
 import io.leasehold.harness.wire.LeaseRow;
+import io.leasehold.text.DurationFormat;
 import io.leasehold.text.Quoted;
-import io.leasehold.text.ShortDuration;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +32,7 @@ final class LeaseTable {
   }
 
   private static Table.Cell duration(@Nullable Long millis) {
-    return Table.Cell.plain(millis == null ? "-" : ShortDuration.of(Duration.ofMillis(millis)));
+    return Table.Cell.plain(
+        millis == null ? "-" : DurationFormat.rounded(Duration.ofMillis(millis)));
   }
 }

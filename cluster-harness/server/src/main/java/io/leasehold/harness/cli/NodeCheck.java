@@ -15,7 +15,6 @@ import static io.leasehold.raft.Setting.TLS_KEY;
 import static io.leasehold.raft.Setting.TLS_PASSWORD;
 import static io.leasehold.raft.Setting.TLS_PASSWORD_FILE;
 
-import io.leasehold.harness.DurationNotation;
 import io.leasehold.harness.HostPort;
 import io.leasehold.raft.ConfigReader;
 import io.leasehold.raft.MemberConfig;
@@ -31,6 +30,7 @@ import io.leasehold.store.replica.PlatformCheck;
 import io.leasehold.store.tls.ClientTls;
 import io.leasehold.store.tls.PlaintextCheck;
 import io.leasehold.store.tls.TlsCheck;
+import io.leasehold.text.DurationFormat;
 import io.leasehold.text.Quoted;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -101,7 +101,7 @@ record NodeCheck(
             BIND_PORT,
             store.bindPort(),
             ELECTION_TIMEOUT_MAX,
-            DurationNotation.of(store.electionTimeoutMax())));
+            DurationFormat.compact(store.electionTimeoutMax())));
     store
         .clientPort()
         .ifPresent(

@@ -10,7 +10,6 @@ import static io.leasehold.raft.Setting.TLS_PASSWORD_FILE;
 import static io.leasehold.raft.Setting.TLS_TRUSTED_PASSWORD;
 import static io.leasehold.raft.Setting.TLS_TRUSTED_PASSWORD_FILE;
 
-import io.leasehold.harness.DurationNotation;
 import io.leasehold.harness.node.NodeOptions;
 import io.leasehold.raft.ConfigReader;
 import io.leasehold.raft.ElectionTimeouts;
@@ -21,6 +20,7 @@ import io.leasehold.raft.SettingSource.Value;
 import io.leasehold.raft.SettingValues;
 import io.leasehold.raft.TextSource;
 import io.leasehold.store.InputText;
+import io.leasehold.text.DurationFormat;
 import io.leasehold.text.Quoted;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -172,7 +172,7 @@ final class NodeSources {
     return new Value(
         setting,
         "--election-timeout",
-        DurationNotation.of(value),
+        DurationFormat.compact(value),
         SettingFlags.ORIGIN,
         text -> text);
   }

@@ -1,6 +1,6 @@
 package io.leasehold.harness.cli;
 
-import io.leasehold.text.ShortDuration;
+import io.leasehold.text.DurationFormat;
 import io.leasehold.time.ExecutorTimer;
 import io.leasehold.time.Timer;
 import java.io.IOException;
@@ -69,7 +69,7 @@ final class Progress implements AutoCloseable {
       return;
     }
     elapsed = elapsed.plus(period);
-    String line = activity + transferred + " (" + ShortDuration.of(elapsed) + ")";
+    String line = activity + transferred + " (" + DurationFormat.rounded(elapsed) + ")";
     err.print(terminal ? ERASE_LINE + line : line + "\n");
     err.flush();
     scheduleReport();

@@ -4,8 +4,8 @@ import io.leasehold.LeaseException;
 import io.leasehold.harness.client.NodeCallException;
 import io.leasehold.harness.wire.LeaseRow;
 import io.leasehold.harness.wire.RevokeAnswer;
+import io.leasehold.text.DurationFormat;
 import io.leasehold.text.Quoted;
-import io.leasehold.text.ShortDuration;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -104,7 +104,7 @@ final class RevokeCommand implements Callable<Integer> {
       if (!Objects.equals(after.fencingToken(), token) || after.remainingMillis() == null) {
         return "That hold has ended.";
       }
-      expiry = " in " + ShortDuration.roundedUp(Duration.ofMillis(after.remainingMillis()));
+      expiry = " in " + DurationFormat.roundedUp(Duration.ofMillis(after.remainingMillis()));
     } catch (LeaseException | NodeCallException e) {
       // The revocation has succeeded, so report it without the time until expiry.
     }

@@ -1,8 +1,8 @@
 package io.leasehold.harness.cli;
 
 import io.leasehold.store.directory.BackupFile;
+import io.leasehold.text.DurationFormat;
 import io.leasehold.text.Quoted;
-import io.leasehold.text.ShortDuration;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -94,7 +94,7 @@ final class SnapshotStatusCommand implements Callable<Integer> {
             .add("leases", summary.leases())
             .add(
                 "longest TTL",
-                ShortDuration.roundedUp(Duration.ofMillis(summary.longestTtlMillis())))
+                DurationFormat.roundedUp(Duration.ofMillis(summary.longestTtlMillis())))
             .add("size", ByteSize.of(summary.sizeBytes()))
             .text()
         + BackupText.confirmation(Optional.ofNullable(summary.majorityConfirmed()))

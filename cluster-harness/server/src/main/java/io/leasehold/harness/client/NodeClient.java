@@ -3,7 +3,6 @@ package io.leasehold.harness.client;
 import static io.leasehold.harness.client.NodeTransport.encoded;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.leasehold.harness.DurationNotation;
 import io.leasehold.harness.HostPort;
 import io.leasehold.harness.wire.AcquireAnswer;
 import io.leasehold.harness.wire.DigestView;
@@ -18,6 +17,7 @@ import io.leasehold.harness.wire.StatusView;
 import io.leasehold.harness.wire.TransferAnswer;
 import io.leasehold.harness.wire.Wire;
 import io.leasehold.raft.ClusterAdmin;
+import io.leasehold.text.DurationFormat;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.nio.file.Path;
@@ -119,8 +119,8 @@ public final class NodeClient {
       String name, String owner, Duration ttl, Duration wait, Map<String, Boolean> flags) {
     Map<String, Object> body = new LinkedHashMap<>();
     body.put("owner", owner);
-    body.put("ttl", DurationNotation.of(ttl));
-    body.put("wait", DurationNotation.of(wait));
+    body.put("ttl", DurationFormat.compact(ttl));
+    body.put("wait", DurationFormat.compact(wait));
     body.put("renewal", "node");
     body.putAll(flags);
     return node.call(

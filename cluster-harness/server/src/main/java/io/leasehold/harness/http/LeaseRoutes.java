@@ -4,7 +4,6 @@ import io.leasehold.LeaseInspector;
 import io.leasehold.LeaseLimits;
 import io.leasehold.LeaseSettings;
 import io.leasehold.LeaseStatus;
-import io.leasehold.harness.DurationNotation;
 import io.leasehold.harness.wire.AcquireAnswer;
 import io.leasehold.harness.wire.HandleView;
 import io.leasehold.harness.wire.HolderView;
@@ -16,6 +15,7 @@ import io.leasehold.store.admin.AuditLog;
 import io.leasehold.store.admission.Work;
 import io.leasehold.store.admission.WorkBudget;
 import io.leasehold.store.core.Command;
+import io.leasehold.text.DurationFormat;
 import io.leasehold.text.Quoted;
 import java.time.Duration;
 import java.util.Map;
@@ -87,9 +87,9 @@ final class LeaseRoutes {
       throw Refusal.invalid(
           "wait",
           "wait must be at most "
-              + DurationNotation.of(WAIT_MAX)
+              + DurationFormat.compact(WAIT_MAX)
               + ": "
-              + DurationNotation.of(wait));
+              + DurationFormat.compact(wait));
     }
 
     boolean callerRenews = callerRenews(fields);

@@ -3,8 +3,8 @@ package io.leasehold.harness.http;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.leasehold.harness.DurationNotation;
 import io.leasehold.harness.wire.Wire;
+import io.leasehold.time.DurationText;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -115,7 +115,7 @@ public final class RequestFields {
     JsonNode value = object.path(field);
     String text = value.isNumber() ? value.asText() : text(field); // 0 needs no unit
     try {
-      return DurationNotation.parseRoundingUp(text);
+      return DurationText.parseRoundingUp(text);
     } catch (IllegalArgumentException e) {
       throw Refusal.invalid(field, field + " " + e.getMessage());
     }

@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.LeaseSettings;
-import io.leasehold.harness.DurationNotation;
 import io.leasehold.memory.InMemoryCluster;
 import io.leasehold.testing.RecordedClaims;
+import io.leasehold.time.DurationText;
 import io.leasehold.time.VirtualTime;
 import java.io.IOException;
 import java.io.InputStream;
@@ -37,7 +37,7 @@ final class ReleasedTickClaimTest {
     for (String period : List.of("1s", "1m", "7m", "1h", "24h")) {
       for (String started : List.of("2026-01-01T00:00:00Z", "2026-01-01T23:59:59.999Z")) {
         lines.add("# --once-per %s, started at %s".formatted(period, started));
-        recordClaim(new TickClaim.Period(DurationNotation.parse(period), Instant.parse(started)));
+        recordClaim(new TickClaim.Period(DurationText.parseMillis(period), Instant.parse(started)));
       }
     }
     return lines;

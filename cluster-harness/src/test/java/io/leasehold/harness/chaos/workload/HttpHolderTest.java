@@ -3,7 +3,6 @@ package io.leasehold.harness.chaos.workload;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.leasehold.harness.DurationNotation;
 import io.leasehold.harness.check.HistoryChecker;
 import io.leasehold.harness.check.Rule;
 import io.leasehold.harness.check.Violation;
@@ -11,6 +10,7 @@ import io.leasehold.harness.check.history.HistoryEvent.Mark;
 import io.leasehold.harness.check.history.HistoryHeader;
 import io.leasehold.harness.check.history.HistoryWriter;
 import io.leasehold.harness.wire.Wire;
+import io.leasehold.time.DurationText;
 import io.leasehold.time.VirtualTime;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -135,7 +135,7 @@ final class HttpHolderTest {
             case "acquire" ->
                 acquire(
                     sent,
-                    DurationNotation.parse(body.get("wait")),
+                    DurationText.parseMillis(body.get("wait")),
                     body.getOrDefault("requestId", ""));
             case "renew" -> delay().thenApply(arrived -> renew(sent, body.get("holdId")));
             default -> delay().thenApply(arrived -> release());

@@ -7,7 +7,7 @@ import java.time.Duration;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-final class ShortDurationTest {
+final class DurationFormatTest {
   @ParameterizedTest
   @CsvSource({
     "0, 0s, 0s",
@@ -24,8 +24,15 @@ final class ShortDurationTest {
   void durationIsRoundedToAShortReadableForm(long millis, String nearest, String up) {
     Duration duration = Duration.ofMillis(millis);
 
-    assertThat(ShortDuration.of(duration)).isEqualTo(nearest);
-    assertThat(ShortDuration.roundedUp(duration)).isEqualTo(up);
+    assertThat(DurationFormat.rounded(duration)).isEqualTo(nearest);
+    assertThat(DurationFormat.roundedUp(duration)).isEqualTo(up);
     assertThat(DurationText.parse(up)).isGreaterThanOrEqualTo(duration);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, 0ms", "250, 250ms", "1500, 1500ms", "3000, 3s", "60000, 1m", "7200000, 2h"})
+  void compactFormRoundTrips(long millis, String text) {
+    assertThat(DurationFormat.compact(Duration.ofMillis(millis))).isEqualTo(text);
+    assertThat(DurationText.parseMillis(text)).isEqualTo(Duration.ofMillis(millis));
   }
 }
