@@ -88,7 +88,7 @@ final class RoleTest {
         "role=auto id=shop-2 members= | missing required settings: leasehold.members",
         "role=auto id=shop-0 client-port= client-admins= | missing required settings: leasehold.client-port",
         "role=auto id=shop-2 client-port= | missing required settings: leasehold.client-port",
-        "role=auto id=shop-2 client-port=0 | leasehold.client-port: the seed's port",
+        "role=auto id=shop-2 client-port=0 | leasehold.client-port: the seed has an invalid port",
         "role=auto id=shop-2 bootstarp=false | unknown settings: leasehold.bootstarp",
         "role=auto id=$(POD) | invalid leasehold.id",
         "role=client members= | missing required settings: leasehold.connect",

@@ -7,9 +7,11 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
 import java.nio.charset.CodingErrorAction;
 import java.nio.charset.StandardCharsets;
+import java.util.function.Function;
 import org.apache.commons.io.ByteOrderMark;
 import org.apache.commons.io.input.BOMInputStream;
 import org.apache.ratis.thirdparty.com.google.common.base.CharMatcher;
+import org.apache.ratis.thirdparty.com.google.common.net.HostAndPort;
 
 /**
  * Reads text that a person has saved or pasted.
@@ -44,5 +46,36 @@ public final class InputText {
   /** Removes leading and trailing whitespace, no-break spaces and byte order marks. */
   public static String strip(String text) {
     return PADDING.trimFrom(text);
+  }
+
+  /**
+   * Splits {@code host:port} or {@code [host]:port}. The caller checks the host's characters.
+   *
+   * @param lowestPort 0 or 1
+   * @param failure makes the exception from a cause that lacks its subject, such as "has no port"
+   */
+  public static HostAndPort address(
+      String text, int lowestPort, Function<String, IllegalArgumentException> failure) {
+    if (text.contains("://")) {
+      throw failure.apply("must be written without a URL scheme");
+    }
+    if (text.lastIndexOf(':') <= text.lastIndexOf(']')) {
+      throw failure.apply("has no port");
+    }
+    String badPort = "has an invalid port, which must be " + lowestPort + " to 65535";
+    HostAndPort address;
+    try {
+      // Guava allows brackets only around IPv6, but a template for both families always has them.
+      address = HostAndPort.fromString(text.replaceFirst("^\\[([^:\\]]+)]:", "$1:"));
+    } catch (IllegalArgumentException e) {
+      throw failure.apply(text.matches(".*:\\d{5,}") ? badPort : "is malformed");
+    }
+    if (!address.hasPort() || !address.getHost().matches("[^\\[\\]]+")) {
+      throw failure.apply("is malformed");
+    }
+    if (address.getPort() < lowestPort) {
+      throw failure.apply(badPort);
+    }
+    return address;
   }
 }

@@ -3,9 +3,9 @@ package io.leasehold.store;
 import io.leasehold.text.Quoted;
 import java.util.Collection;
 import java.util.List;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.apache.ratis.thirdparty.com.google.common.net.HostAndPort;
 
 /**
  * A cluster member's id and advertised address.
@@ -18,9 +18,6 @@ import java.util.stream.Collectors;
 public record Member(String id, String host, int port) {
 
   private static final Pattern ID = Pattern.compile("[A-Za-z0-9._-]{1,64}");
-
-  private static final Pattern FORM =
-      Pattern.compile("(?<id>[^=]+)=\\h*+(?<host>\\[[^\\]]+]|[^:\\[\\]]+):(?<port>\\d{1,5})");
 
   /** A comma, a semicolon, a line break, or a space after a port. */
   private static final Pattern SEPARATOR = Pattern.compile("[,;\\v]|\\h(?<=:\\d{1,5}\\h)");
@@ -73,32 +70,19 @@ public record Member(String id, String host, int port) {
    * @throws IllegalArgumentException if the text is malformed
    */
   public static Member parse(String text) {
-    Matcher matcher = FORM.matcher(InputText.strip(text));
-    if (!matcher.matches()) {
-      throw malformed(causeOfMismatch(text), text);
+    String[] sides = text.split("=", 2);
+    // The id is not derived from the address or the list position, because both can change.
+    if (sides.length < 2 || sides[0].isEmpty()) {
+      throw malformed(
+          text.contains("://")
+              ? "a member needs an id, and an address without a URL scheme"
+              : "the member has no id",
+          text);
     }
-    String host = matcher.group("host");
-    return new Member(
-        InputText.strip(matcher.group("id")),
-        host.startsWith("[") ? host.substring(1, host.length() - 1) : host,
-        Integer.parseInt(matcher.group("port")));
-  }
-
-  /**
-   * Explains why the text is not {@code id=host:port}. A missing id is not derived from the address
-   * or list position, because both can change and an id cannot.
-   */
-  private static String causeOfMismatch(String text) {
-    if (text.contains("://")) {
-      return "a member address is a Raft host and port, without a URL scheme such as http://";
-    }
-    if (text.indexOf('=') < 1) {
-      return "the member has no id";
-    }
-    if (text.lastIndexOf(':') <= text.lastIndexOf(']')) {
-      return "the member has no port";
-    }
-    return "the member address is malformed";
+    HostAndPort address =
+        InputText.address(
+            InputText.strip(sides[1]), 1, cause -> malformed("the member address " + cause, text));
+    return new Member(InputText.strip(sides[0]), address.getHost(), address.getPort());
   }
 
   private static IllegalArgumentException malformed(String cause, String text) {

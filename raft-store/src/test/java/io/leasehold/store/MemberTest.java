@@ -15,6 +15,7 @@ final class MemberTest {
   void parsingPreservesTheAddress() {
     assertThat(Member.parse("n1=host.example:7101").address()).isEqualTo("host.example:7101");
     assertThat(Member.parse("n1=[::1]:7101").address()).isEqualTo("[::1]:7101");
+    assertThat(Member.parse("n1=[10.0.0.1]:7101").address()).isEqualTo("10.0.0.1:7101");
   }
 
   @ParameterizedTest
@@ -48,6 +49,10 @@ final class MemberTest {
     "https://a:1, without a URL scheme",
     "n1=a, has no port",
     "n1=[::1], has no port",
+    "n1=a:0, must be 1 to 65535",
+    "n1=a:65536, must be 1 to 65535",
+    "n1=a:+1, address is malformed",
+    "n1=:1, address is malformed",
     "n1=::1:2, address is malformed",
     "' , ', list is empty"
   })

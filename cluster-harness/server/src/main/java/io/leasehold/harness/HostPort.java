@@ -7,8 +7,7 @@ import io.leasehold.text.Quoted;
 import java.net.InetAddress;
 import java.net.URI;
 import java.net.UnknownHostException;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import org.apache.ratis.thirdparty.com.google.common.net.HostAndPort;
 
 /**
  * A network address.
@@ -20,10 +19,6 @@ public record HostPort(String host, int port) {
 
   /** The default host, so that a port is never exposed by accident. */
   public static final String LOOPBACK = "127.0.0.1";
-
-  private static final Pattern FORM =
-      Pattern.compile(
-          "(?:(?:\\[([0-9A-Fa-f:.]+(?:%[A-Za-z0-9._-]+)?)]|([^:/\\[\\]\\s]+)):)?([0-9]{1,5})");
 
   public HostPort {
     requireNonNull(host, "host");
@@ -40,17 +35,22 @@ public record HostPort(String host, int port) {
    * leading {@code http://} and a trailing slash.
    */
   public static HostPort parse(String text) {
-    String address = InputText.strip(text).replaceFirst("(?i)^http://", "");
-    if (address.endsWith("/")) {
-      address = address.substring(0, address.length() - 1);
+    String bare = InputText.strip(text).replaceAll("(?i)^http://|/$", "");
+    HostAndPort address =
+        InputText.address(
+            bare.matches("\\d+") ? LOOPBACK + ":" + bare : bare,
+            0,
+            cause -> malformed(cause, text));
+    String host = address.getHost();
+    if (!host.matches("[^:/\\s]+|[\\p{XDigit}:.]+(%[\\w.-]+)?")) {
+      throw malformed("is malformed", text);
     }
-    Matcher matcher = FORM.matcher(address);
-    if (!matcher.matches()) {
-      throw new IllegalArgumentException(
-          "must be written host:port, with IPv6 in brackets: " + Quoted.text(text));
-    }
-    String host = matcher.group(1) != null ? matcher.group(1) : matcher.group(2);
-    return new HostPort(host == null ? LOOPBACK : host, Integer.parseInt(matcher.group(3)));
+    return new HostPort(host, address.getPort());
+  }
+
+  private static IllegalArgumentException malformed(String cause, String text) {
+    return new IllegalArgumentException(
+        "%s: %s; write host:port, with IPv6 in brackets".formatted(cause, Quoted.text(text)));
   }
 
   /**

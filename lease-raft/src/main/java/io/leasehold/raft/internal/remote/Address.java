@@ -5,15 +5,13 @@ import io.leasehold.text.Quoted;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.StringJoiner;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.apache.ratis.thirdparty.com.google.common.net.HostAndPort;
 import org.jspecify.annotations.Nullable;
 
 /** The address of a client port: a host name or IP address, and a port number. */
 public record Address(String host, int port) {
 
-  private static final Pattern FORM =
-      Pattern.compile("(?:\\[(?<ipv6>[\\w:.%-]+)]|(?<host>[\\w.-]+)):(?<port>\\d{1,5})");
   private static final Pattern SEPARATOR = Pattern.compile("[,;\\v\\h]");
 
   /**
@@ -37,15 +35,14 @@ public record Address(String host, int port) {
   }
 
   static Address parse(String text) {
-    Matcher matcher = FORM.matcher(text);
-    if (!matcher.matches()) {
-      throw malformed(causeOfMismatch(text), text);
+    if (text.contains("=")) {
+      throw malformed("a seed takes no member id", text);
     }
-    int port = Integer.parseInt(matcher.group("port"));
-    if (port < 1 || port > 65_535) {
-      throw malformed("the seed's port must be 1 to 65535", text);
+    HostAndPort address = InputText.address(text, 1, cause -> malformed("the seed " + cause, text));
+    if (!address.getHost().matches(text.startsWith("[") ? "[\\w:.%-]+" : "[\\w.-]+")) {
+      throw malformed("the seed is malformed", text);
     }
-    return new Address(matcher.group(text.startsWith("[") ? "ipv6" : "host"), port);
+    return new Address(address.getHost(), address.getPort());
   }
 
   /**
@@ -63,18 +60,6 @@ public record Address(String host, int port) {
       text.add(v4 ? Integer.toString(bytes.get() & 0xff) : Integer.toHexString(bytes.getChar()));
     }
     return new Address(text.toString(), port);
-  }
-
-  private static String causeOfMismatch(String text) {
-    if (text.contains("://")) {
-      return "a seed takes no URL scheme";
-    }
-    if (text.contains("=")) {
-      return "a seed takes no member id";
-    }
-    return text.lastIndexOf(':') <= text.lastIndexOf(']')
-        ? "the seed has no port"
-        : "the seed is malformed";
   }
 
   private static IllegalArgumentException malformed(String cause, String text) {
