@@ -15,6 +15,7 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -123,16 +124,26 @@ public final class PlatformFiles {
   }
 
   /**
-   * Rejects what remains of {@code C:\data\leases} after a properties file has dropped the
-   * backslashes. Windows would resolve it against the drive's current directory.
+   * Returns the cause and remedy if the path is what remains of {@code C:\data\leases} after a
+   * properties file has dropped the backslashes.
+   */
+  public static Optional<String> lostBackslashes(String path) {
+    return DRIVE_WITHOUT_SEPARATOR.matcher(path).lookingAt()
+        ? Optional.of(
+            "has no separator after its drive, as when a properties file drops single backslashes: %s; write slashes, as in C:/data/leases, or double each backslash"
+                .formatted(Quoted.line(path)))
+        : Optional.empty();
+  }
+
+  /**
+   * Rejects a path that Windows would resolve against the drive's current directory.
    *
    * @throws IllegalArgumentException on Windows, if no separator follows the path's drive
    */
   public void requireSeparatorAfterDrive(String path) {
-    if (isWindows && DRIVE_WITHOUT_SEPARATOR.matcher(path).lookingAt()) {
-      throw new IllegalArgumentException(
-          "the path has no separator after its drive, as when a properties file drops single backslashes: %s; write slashes, as in C:/data/leases, or double each backslash"
-              .formatted(Quoted.line(path)));
+    Optional<String> problem = lostBackslashes(path);
+    if (isWindows && problem.isPresent()) {
+      throw new IllegalArgumentException("the path " + problem.get());
     }
   }
 

@@ -1,5 +1,6 @@
 package io.leasehold.store.replica;
 
+import io.leasehold.platform.PlatformFiles;
 import io.leasehold.store.Member;
 import io.leasehold.store.StoreConfig;
 import io.leasehold.store.TlsFiles;
@@ -35,9 +36,6 @@ public final class ConfigWarnings {
 
   /** The key of a second setting on the value's line. */
   private static final Pattern SETTING = Pattern.compile("(?i)(?<=\\s)leasehold[._][\\w.-]+(?==)");
-
-  /** What remains of {@code C:\data} after a properties file has dropped the backslash. */
-  private static final Pattern DRIVE_WITHOUT_ROOT = Pattern.compile("[A-Za-z]:[^/\\\\]");
 
   private ConfigWarnings() {}
 
@@ -131,11 +129,8 @@ public final class ConfigWarnings {
           "%s contains ~, which only a shell expands to a home directory, so it is %s; write an absolute path"
               .formatted(setting, Quoted.line(path.toAbsolutePath().toString())));
     }
-    if (DRIVE_WITHOUT_ROOT.matcher(path.toString()).lookingAt()) {
-      warnings.add(
-          "%s has no separator after its drive, so it is the relative path %s; in a properties file, double each backslash to get the intended path"
-              .formatted(setting, Quoted.line(path.toString())));
-    }
+    PlatformFiles.lostBackslashes(path.toString())
+        .ifPresent(it -> warnings.add(setting + " " + it));
     checkVariables(setting, path.toString(), warnings);
     checkRestOfLine(setting, path.toString(), warnings);
   }
