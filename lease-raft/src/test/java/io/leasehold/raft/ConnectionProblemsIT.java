@@ -236,9 +236,9 @@ final class ConnectionProblemsIT {
     try (ServerSocket http = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
       new Thread(() -> respondUntilClosed(http)).start();
 
-      assertExplains(at(http.getLocalPort()), "this is an HTTP port");
-      assertExplains(at(http.getLocalPort()).withTls(valid), "this is an HTTP port");
-      assertMemberExplains(http.getLocalPort(), "its address is an HTTP port");
+      assertExplains(at(http.getLocalPort()), "another protocol, such as HTTP/1.1");
+      assertExplains(at(http.getLocalPort()).withTls(valid), "not its Raft or HTTP port");
+      assertMemberExplains(http.getLocalPort(), "another protocol, such as HTTP/1.1");
     }
   }
 

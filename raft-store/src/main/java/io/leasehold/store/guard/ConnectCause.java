@@ -14,42 +14,36 @@ import java.util.regex.Pattern;
 import javax.net.ssl.SSLException;
 import org.apache.ratis.thirdparty.com.google.common.base.Throwables;
 import org.apache.ratis.thirdparty.io.grpc.Status;
-import org.apache.ratis.thirdparty.io.netty.channel.ConnectTimeoutException;
 import org.apache.ratis.thirdparty.io.netty.channel.unix.Errors;
 import org.apache.ratis.thirdparty.io.netty.handler.codec.http2.Http2Exception;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.NotSslRecordException;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslClosedEngineException;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslHandshakeTimeoutException;
 
-/** Why an outgoing gRPC call failed. gRPC and Netty tell most of these apart only in their text. */
+/**
+ * Why an outgoing gRPC call failed, by exception type and status code. An errno and a TLS alert are
+ * codes too, but Netty and the JDK give them only in their text.
+ */
 public enum ConnectCause {
   UNKNOWN_HOST,
   /** Nothing listens on the port. */
   REFUSED,
-  UNREACHABLE,
-  /** Either of the two above. The system has given the reason only in another language. */
+  /** Connecting failed, and the failure is not known to be a refusal. */
   NOT_CONNECTED,
   /** The call timed out. */
   SILENT,
   /** The connection ended without a response, which is how a TLS port treats plaintext. */
   CLOSED,
-  /** An HTTP server or proxy responded. */
-  HTTP,
-  /** A plaintext HTTP/2 server responded to a TLS handshake. */
-  PLAINTEXT,
-  /** A TLS server responded to plaintext. */
-  TLS,
+  /** The response to a TLS handshake is not TLS. */
+  NOT_TLS,
+  /** The response is not HTTP/2. */
   OTHER_PROTOCOL,
-  /** A gRPC server without the requested method responded. */
+  /** A server without the requested method responded. */
   OTHER_SERVICE,
   OWN_CERTIFICATE,
   PEER_CERTIFICATE,
-  /** The TLS handshake failed for a reason other than a certificate, a limit or a timeout. */
+  /** The TLS handshake failed for a reason other than a certificate or a timeout. */
   HANDSHAKE,
-  /** The peer's part of the TLS handshake exceeds a limit of this JDK. */
-  HANDSHAKE_LIMIT,
-  /** The peer aborted the TLS handshake with an alert that gives no reason. */
-  HANDSHAKE_ABORTED,
   HANDSHAKE_TIMEOUT,
   /** A client port has too many TLS handshakes waiting. */
   BUSY,
@@ -68,17 +62,14 @@ public enum ConnectCause {
   private static final Pattern SYSTEM_CALL =
       Pattern.compile("\\w+\\(\\.\\.\\) failed( with error\\(-?\\d+\\))?: ");
 
-  /** Linux' ECONNREFUSED, as Netty's epoll transport reports it. */
-  private static final String REFUSED_ERRNO = "error(-111)";
+  /**
+   * Linux' ECONNREFUSED from Netty's epoll transport, or the system's text. Without epoll there is
+   * no errno, and the JDK has one exception for a refusal and a timeout.
+   */
+  private static final Pattern REFUSAL = Pattern.compile("error\\(-111\\)|Connection refused");
 
   private static final Pattern CERTIFICATE_ALERT =
       Pattern.compile(ALERT + ": (\\w*certificate|unknown_ca|access_denied)");
-
-  /** Depending on its version, the JDK sends one of these alerts if a peer exceeds its limits. */
-  private static final Pattern ABORT_ALERT =
-      Pattern.compile(ALERT + ": (handshake_failure|internal_error|unexpected_message)");
-
-  private static final Pattern LIMIT = Pattern.compile("exceeds the maximum allowed (size|length)");
 
   /**
    * Matches a fatal {@code user_canceled} alert. The JDK misnames it a fatal {@code close_notify},
@@ -87,36 +78,24 @@ public enum ConnectCause {
   private static final Pattern BUSY_ALERT =
       Pattern.compile("Received fatal (close_notify alert|.*user_canceled)");
 
-  /** Netty dumps the first bytes in hex: "HTTP", an HTTP/2 SETTINGS frame, or a TLS alert. */
-  private static final Pattern HTTP_BYTES = Pattern.compile(": 48545450");
-
-  private static final Pattern SETTINGS_BYTES = Pattern.compile(": 0000\\p{XDigit}{2}04");
-  private static final Pattern ALERT_BYTES = Pattern.compile(": 1503");
-
   public static ConnectCause of(Status status) {
     String text = text(status);
     if (status.getCause() != null) {
       Throwable cause = Throwables.getRootCause(status.getCause());
       return isClosed(cause) || isSocketFailure(status) ? CLOSED : of(cause, text);
-    } else if (text.startsWith("HTTP status code")) {
-      return HTTP;
     } else if (status.getCode() == Status.Code.UNIMPLEMENTED || text.endsWith("is not offered")) {
       return OTHER_SERVICE;
     } else if (status.getCode() == Status.Code.DEADLINE_EXCEEDED) {
       return SILENT;
     }
+    // gRPC gives a closed connection the same code as a member's own errors, and no cause.
     return text.matches("(Network|Connection) closed.*") ? CLOSED : OTHER;
   }
 
-  /**
-   * Whether the connection was closed. Also checks the message, because NIO reports a broken pipe
-   * as a plain I/O exception.
-   */
   private static boolean isClosed(Throwable cause) {
     return cause instanceof ClosedChannelException
         || cause instanceof SslClosedEngineException
-        || cause instanceof Errors.NativeIoException
-        || String.valueOf(cause.getMessage()).matches("Broken pipe|Connection reset.*");
+        || cause instanceof Errors.NativeIoException;
   }
 
   /**
@@ -131,67 +110,25 @@ public enum ConnectCause {
         && (cause.getClass() == IOException.class || cause.getClass() == SocketException.class);
   }
 
-  /**
-   * The system translates its text, so the type and the errno come first. Without epoll there is no
-   * errno, and the JDK has one exception for a refusal and a timeout.
-   */
-  private static ConnectCause ofConnect(Throwable cause, String text) {
-    if (cause instanceof NoRouteToHostException || cause instanceof ConnectTimeoutException) {
-      return UNREACHABLE;
-    } else if (text.contains(REFUSED_ERRNO) || text.contains("Connection refused")) {
-      return REFUSED;
-    }
-    return text.contains("error(-") || text.contains("timed out") ? UNREACHABLE : NOT_CONNECTED;
-  }
-
   private static ConnectCause of(Throwable cause, String text) {
     if (cause instanceof UnknownHostException) {
       return UNKNOWN_HOST;
     } else if (cause instanceof ConnectException || cause instanceof NoRouteToHostException) {
-      return ofConnect(cause, text);
-    } else if (cause instanceof NotSslRecordException || cause instanceof Http2Exception) {
-      return ofFirstBytes(text);
+      return REFUSAL.matcher(text).find() ? REFUSED : NOT_CONNECTED;
+    } else if (cause instanceof NotSslRecordException) {
+      return NOT_TLS;
+    } else if (cause instanceof Http2Exception) {
+      return OTHER_PROTOCOL;
     } else if (cause instanceof GeneralSecurityException) {
       return PEER_CERTIFICATE;
     } else if (cause instanceof SslHandshakeTimeoutException) {
       return HANDSHAKE_TIMEOUT;
     } else if (BUSY_ALERT.matcher(text).find()) {
       return BUSY;
-    } else if (exceedsLimit(cause)) {
-      return HANDSHAKE_LIMIT;
-    } else if (ABORT_ALERT.matcher(text).find()) {
-      return HANDSHAKE_ABORTED;
     } else if (cause instanceof SSLException) {
       return CERTIFICATE_ALERT.matcher(text).find() ? OWN_CERTIFICATE : HANDSHAKE;
     }
     return OTHER;
-  }
-
-  /** Whether the JDK rejected the size of a handshake message or the length of a chain. */
-  static boolean exceedsLimit(Throwable cause) {
-    return cause instanceof SSLException
-        && LIMIT.matcher(String.valueOf(cause.getMessage())).find();
-  }
-
-  /** Explains a {@link #HANDSHAKE_LIMIT} with the remedy, for either side. */
-  public static String limitProblem(String detail) {
-    return "the peer's TLS handshake exceeds a limit of the JDK (%s): remove unneeded certificates from the peer's certificate file and trusted file"
-        .formatted(detail);
-  }
-
-  /** Explains a {@link #HANDSHAKE_ABORTED} with the remedy. */
-  public static String abortProblem(String detail) {
-    return "the peer aborted the TLS handshake (%s), and its log says why: check that the peer is a member, and that the local certificate chain is within the limits of its JDK"
-        .formatted(detail);
-  }
-
-  private static ConnectCause ofFirstBytes(String text) {
-    if (HTTP_BYTES.matcher(text).find()) {
-      return HTTP;
-    } else if (SETTINGS_BYTES.matcher(text).find()) {
-      return PLAINTEXT;
-    }
-    return ALERT_BYTES.matcher(text).find() ? TLS : OTHER_PROTOCOL;
   }
 
   /** Returns the first line of the root cause, escaped, and without system call and errno. */

@@ -66,7 +66,8 @@ final class HandshakeWatch extends ChannelInboundHandlerAdapter {
     Optional<PeerRefusal> kind = kind(failure, cause);
     if (kind.isPresent() && !reported && !connection.isEvicted()) {
       reported = true;
-      if (ConnectCause.exceedsLimit(cause)) {
+      // The JDK has no type for a handshake message or a chain that is too long.
+      if (cause instanceof SSLException && text(cause).contains("exceeds the maximum allowed")) {
         connection.handshakeExceededLimit(text(cause));
       } else {
         connection.refused(kind.get(), text(cause));

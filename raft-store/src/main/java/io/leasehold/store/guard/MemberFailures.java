@@ -7,6 +7,8 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
 public final class MemberFailures {
 
   private static final String CHECK_PORT = "check that its address names its Raft port";
+  private static final String CHECK_PORT_AND_TLS =
+      CHECK_PORT + ", and that both nodes use TLS or neither";
 
   private MemberFailures() {}
 
@@ -25,21 +27,19 @@ public final class MemberFailures {
     String detail = ConnectCause.detail(status);
     return Optional.ofNullable(
         switch (ConnectCause.of(status)) {
-          case UNREACHABLE, NOT_CONNECTED, SILENT, OTHER -> null;
+          case NOT_CONNECTED, SILENT, OTHER -> null;
           case UNKNOWN_HOST ->
               "its host name does not resolve: check that it is running, and the spelling";
           case REFUSED -> "nothing listens on its port: check that it is running and reachable";
           case CLOSED ->
               "it closes the connection without a response: check that it is running, that its address names its Raft port, and that both nodes use TLS or neither";
-          case HTTP -> "its address is an HTTP port: " + CHECK_PORT;
-          case OTHER_PROTOCOL -> "its port uses another protocol: " + CHECK_PORT;
+          case OTHER_PROTOCOL ->
+              "its port uses another protocol, such as HTTP/1.1 or TLS: " + CHECK_PORT_AND_TLS;
           case OTHER_SERVICE, BUSY ->
               "its address is a client port or another service: " + CHECK_PORT;
-          case PLAINTEXT -> "it uses plaintext: configure its TLS files";
-          case TLS -> "its port uses TLS and this node does not: " + CHECK_PORT;
-          case HANDSHAKE -> "the TLS handshake fails (%s): %s".formatted(detail, CHECK_PORT);
-          case HANDSHAKE_LIMIT -> ConnectCause.limitProblem(detail);
-          case HANDSHAKE_ABORTED -> ConnectCause.abortProblem(detail);
+          case NOT_TLS -> "it uses plaintext: " + CHECK_PORT_AND_TLS;
+          case HANDSHAKE ->
+              "the TLS handshake fails (%s): read its log, and %s".formatted(detail, CHECK_PORT);
           case HANDSHAKE_TIMEOUT -> ConnectCause.SLOW_HANDSHAKE;
           case OWN_CERTIFICATE ->
               "it rejects this node's certificate, and its log says why: check the TLS files of both nodes, and that its address is not a client port";

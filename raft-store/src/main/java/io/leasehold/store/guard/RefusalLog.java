@@ -94,7 +94,11 @@ public final class RefusalLog {
   /** Counts as {@link PeerRefusal#UNREADABLE}, like a timeout. */
   void handshakeExceededLimit(@Nullable SocketAddress from, String detail) {
     record(
-        PeerRefusal.UNREADABLE, host(from), () -> ConnectCause.limitProblem(Quoted.line(detail)));
+        PeerRefusal.UNREADABLE,
+        host(from),
+        () ->
+            "the peer's TLS handshake exceeds a limit of the JDK (%s): remove unneeded certificates from the peer's certificate file and trusted file"
+                .formatted(Quoted.line(detail)));
   }
 
   /**

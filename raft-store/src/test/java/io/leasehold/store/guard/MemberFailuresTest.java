@@ -51,11 +51,11 @@ final class MemberFailuresTest {
                     "finishConnect(..) failed with error(-111): Connection refused")),
             "nothing listens"),
         arguments(io(new UnknownHostException("n2")), "does not resolve"),
-        arguments(notSettings("485454502f"), "is an HTTP port"),
-        arguments(notTls("485454502f312e31"), "is an HTTP port"),
-        arguments(Status.UNIMPLEMENTED.withDescription("HTTP status code 404"), "is an HTTP port"),
+        arguments(notSettings("485454502f"), "such as HTTP/1.1"),
+        arguments(notTls("485454502f312e31"), "names its Raft port"),
+        arguments(Status.UNIMPLEMENTED.withDescription("HTTP status code 404"), "another service"),
         arguments(notSettings("5353482d32"), "another protocol"),
-        arguments(notSettings("1503030002"), "its port uses TLS"),
+        arguments(notSettings("1503030002"), "both nodes use TLS or neither"),
         arguments(notTls("000012040000000000"), "it uses plaintext"),
         arguments(
             Status.UNAVAILABLE.withDescription("Network closed for unknown reason"),
@@ -72,18 +72,18 @@ final class MemberFailuresTest {
             io(
                 new SSLException(
                     "The certificate chain length (11) exceeds the maximum allowed length (10)")),
-            "exceeds a limit of the JDK"),
+            "exceeds the maximum allowed length (10)): read its log"),
         arguments(
             io(
                 new SSLException(
                     "The size of the handshake message (35017) exceeds the maximum allowed size (32768)")),
-            "exceeds a limit of the JDK"),
+            "exceeds the maximum allowed size (32768)): read its log"),
         arguments(
             io(new SSLException("Received fatal alert: handshake_failure")),
-            "within the limits of its JDK"),
+            "handshake_failure): read its log"),
         arguments(
             io(new SSLException("(internal_error) Received fatal alert: internal_error")),
-            "within the limits of its JDK"),
+            "internal_error): read its log"),
         arguments(
             io(new SslHandshakeTimeoutException("handshake timed out after 10000ms")),
             "the TLS handshake timed out"),
@@ -112,15 +112,15 @@ final class MemberFailuresTest {
         arguments(new ConnectException(epoll.formatted(111, refused)), ConnectCause.REFUSED),
         arguments(
             new ConnectException(epoll.formatted(110, "Die Wartezeit ist abgelaufen")),
-            ConnectCause.UNREACHABLE),
+            ConnectCause.NOT_CONNECTED),
         arguments(
-            new NoRouteToHostException("Keine Route zum Zielrechner"), ConnectCause.UNREACHABLE),
-        arguments(new ConnectTimeoutException("30000 ms"), ConnectCause.UNREACHABLE),
+            new NoRouteToHostException("Keine Route zum Zielrechner"), ConnectCause.NOT_CONNECTED),
+        arguments(new ConnectTimeoutException("30000 ms"), ConnectCause.NOT_CONNECTED),
         arguments(new ConnectException(refused), ConnectCause.NOT_CONNECTED),
         arguments(
             new ConnectException("Connection refused: no further information"),
             ConnectCause.REFUSED),
-        arguments(new ConnectException("Operation timed out"), ConnectCause.UNREACHABLE),
+        arguments(new ConnectException("Operation timed out"), ConnectCause.NOT_CONNECTED),
         arguments(new IOException("Daten\u00fcbergabe unterbrochen"), ConnectCause.CLOSED),
         arguments(new SocketException("Die Verbindung wurde getrennt"), ConnectCause.CLOSED),
         arguments(
@@ -144,7 +144,7 @@ final class MemberFailuresTest {
     Status status =
         io(new NoRouteToHostException("connect(..) failed with error(-113): No route to host"));
 
-    assertThat(ConnectCause.of(status)).isEqualTo(ConnectCause.UNREACHABLE);
+    assertThat(ConnectCause.of(status)).isEqualTo(ConnectCause.NOT_CONNECTED);
     assertThat(ConnectCause.detail(status)).isEqualTo("No route to host");
   }
 }

@@ -104,7 +104,8 @@ final class MemberWatchTest {
             "n3",
             "has not responded for 11 s: the server's certificate is not trusted (no path\\u202e): check that the trusted file contains the members' CA")
         .containsEntry(
-            "n4", "has not responded for 11 s: it uses plaintext: configure its TLS files")
+            "n4",
+            "has not responded for 11 s: it uses plaintext: check that its address names its Raft port, and that both nodes use TLS or neither")
         .containsEntry("n5", "has not responded for 11 s: check that it is running and reachable");
     respond("n2");
     time.advance(MemberWatch.SILENCE_MAX);

@@ -21,7 +21,7 @@ final class ConnectFailures {
 
   /** How a member's rejection of this client's certificate can appear. */
   private static final Set<ConnectCause> MAY_BE_REJECTION =
-      Set.of(ConnectCause.OWN_CERTIFICATE, ConnectCause.HANDSHAKE_ABORTED, ConnectCause.CLOSED);
+      Set.of(ConnectCause.OWN_CERTIFICATE, ConnectCause.HANDSHAKE, ConnectCause.CLOSED);
 
   private ConnectFailures() {}
 
@@ -74,34 +74,27 @@ final class ConnectFailures {
       case UNKNOWN_HOST -> Network.UNKNOWN_HOST;
       case REFUSED ->
           "nothing listens on this port; check that the member is running with a client port at this address";
-      case UNREACHABLE ->
-          "the host cannot be reached (%s); check the address, the network and firewalls"
-              .formatted(detail);
       case NOT_CONNECTED ->
-          "cannot connect (%s); check the address, and that the member is running and reachable"
+          "cannot connect (%s); check the address, the network and firewalls, and that the member is running"
               .formatted(detail);
       case BUSY -> StreamFailure.BUSY.reason();
       case SILENT -> StreamFailure.TIMEOUT.reason();
       case CLOSED -> closed(fromServer, tls);
-      case HTTP ->
-          (detail.startsWith("HTTP")
-                  ? "a web server or proxy responded with " + detail
-                  : "this is an HTTP port")
-              + "; "
-              + CHECK_PORT;
-      case PLAINTEXT ->
-          "this port uses plaintext, but the client uses TLS; configure TLS on the members, or remove the client's TLS files";
-      case TLS -> "this port uses TLS, but the client uses plaintext; " + GIVE_TLS;
-      case OTHER_PROTOCOL -> "this port uses another protocol; " + CHECK_PORT;
-      case OTHER_SERVICE ->
-          "this port does not offer the request; %s, and that the member's version supports it"
+      case NOT_TLS ->
+          "this port uses plaintext, but the client uses TLS; %s, and configure TLS on both sides or neither"
               .formatted(CHECK_PORT);
+      case OTHER_PROTOCOL ->
+          "this port uses another protocol, such as HTTP/1.1 or TLS; %s, and configure TLS on both sides or neither"
+              .formatted(CHECK_PORT);
+      case OTHER_SERVICE ->
+          "this port does not offer the request (%s); %s, and that the member's version supports it"
+              .formatted(detail, CHECK_PORT);
       case OWN_CERTIFICATE ->
           "the server rejected this client's certificate, and its log says why; check that this is a client port, not a Raft port, and that the certificate names a client of this cluster and comes from a CA that the members trust";
       case PEER_CERTIFICATE -> ConnectCause.certificateProblem(status);
-      case HANDSHAKE -> "the TLS handshake failed (%s); %s".formatted(detail, CHECK_PORT);
-      case HANDSHAKE_LIMIT -> ConnectCause.limitProblem(detail);
-      case HANDSHAKE_ABORTED -> ConnectCause.abortProblem(detail);
+      case HANDSHAKE ->
+          "the TLS handshake failed (%s); read the member's log, and %s"
+              .formatted(detail, CHECK_PORT);
       case HANDSHAKE_TIMEOUT -> ConnectCause.SLOW_HANDSHAKE;
       // A member's own error message already includes the remedy.
       case OTHER -> fromServer ? detail : detail + "; " + CHECK_PORT;
