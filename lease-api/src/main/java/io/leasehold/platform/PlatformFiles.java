@@ -8,25 +8,34 @@ import static java.nio.file.StandardOpenOption.WRITE;
 import io.leasehold.text.Quoted;
 import java.io.File;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryNotEmptyException;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
+import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.SimpleFileVisitor;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The file operations that differ on Windows. Thread-safe.
+ * Synced writes, renames and deletions, with their differences on Windows. Thread-safe.
  *
- * <p>On other systems, each method makes the plain call once. Windows rejects an operation on a
- * file that a reader or a virus scanner has open, so there a rejection is retried for about two
- * seconds, also on an interrupted thread, which stays interrupted. A failed sync is never retried.
+ * <p>On other systems, each file operation is tried once. Windows rejects an operation on a file
+ * that a reader or a virus scanner has open, so there a rejection is retried for about two seconds,
+ * also on an interrupted thread, which stays interrupted. A failed sync is never retried.
  */
 public final class PlatformFiles {
 
@@ -116,6 +125,82 @@ public final class PlatformFiles {
       return;
     }
     deleteIfExists(hidden);
+  }
+
+  /** Replaces a file atomically and durably. */
+  public void replace(Path file, List<String> lines) throws IOException {
+    replace(file, String.join("\n", lines).getBytes(StandardCharsets.UTF_8));
+  }
+
+  /** Replaces a file atomically and durably. */
+  public void replace(Path file, byte[] content) throws IOException {
+    Path temporary = file.resolveSibling(file.getFileName() + ".new");
+    try (FileChannel out =
+        FileChannel.open(
+            temporary,
+            StandardOpenOption.CREATE,
+            StandardOpenOption.TRUNCATE_EXISTING,
+            StandardOpenOption.WRITE)) {
+      ByteBuffer bytes = ByteBuffer.wrap(content);
+      while (bytes.hasRemaining()) {
+        out.write(bytes);
+      }
+      out.force(true);
+    }
+    rename(temporary, file);
+    force(file.resolveSibling("."));
+  }
+
+  /** Creates a hidden file, which only its owner can read, for {@link #publish}. */
+  public Path createBeside(Path file) throws IOException {
+    return Files.createTempFile(
+        file.toAbsolutePath().resolveSibling("."), ".leases-", ".unfinished");
+  }
+
+  /**
+   * Gives a synced file its final name, under which only its owner can read it. The caller must
+   * delete the old name, which may remain.
+   *
+   * @throws FileAlreadyExistsException if the name is taken, even by a concurrent writer
+   */
+  public void publish(Path unfinished, Path file) throws IOException {
+    PrivateFiles.restrict(unfinished);
+    try {
+      Files.createLink(file, unfinished);
+    } catch (FileAlreadyExistsException e) {
+      throw e;
+    } catch (UnsupportedOperationException | FileSystemException e) {
+      Files.move(unfinished, file); // The file system has no hard links.
+    }
+    force(file.toAbsolutePath().resolveSibling("."));
+  }
+
+  /** Deletes a directory recursively if it exists. */
+  public void deleteTree(Path root) throws IOException {
+    try {
+      Files.walkFileTree(
+          root,
+          new SimpleFileVisitor<Path>() {
+            @Override
+            public FileVisitResult visitFile(Path file, BasicFileAttributes attributes)
+                throws IOException {
+              deleteFrom(root, file);
+              return FileVisitResult.CONTINUE;
+            }
+
+            @Override
+            public FileVisitResult postVisitDirectory(Path dir, @Nullable IOException failure)
+                throws IOException {
+              if (failure != null) {
+                throw failure;
+              }
+              deleteIfExists(dir);
+              return FileVisitResult.CONTINUE;
+            }
+          });
+    } catch (NoSuchFileException e) {
+      // Already deleted.
+    }
   }
 
   /** Returns a relative path in the form that every system understands. */

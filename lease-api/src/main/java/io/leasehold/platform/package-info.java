@@ -1,4 +1,4 @@
-/** Internal handling of the differences between operating systems. */
+/** Internal: durable file operations, and the differences between operating systems. */
 @Internal
 @NullMarked
 package io.leasehold.platform;

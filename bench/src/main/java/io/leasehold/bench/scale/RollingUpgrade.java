@@ -9,8 +9,8 @@ import io.leasehold.bench.scale.ScaleProcess.LoadResult;
 import io.leasehold.harness.process.FreePorts;
 import io.leasehold.harness.process.Patience;
 import io.leasehold.harness.process.WorkFolder;
+import io.leasehold.platform.PlatformFiles;
 import io.leasehold.store.Member;
-import io.leasehold.store.disk.DurableFiles;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -145,7 +145,7 @@ public final class RollingUpgrade implements Callable<Integer> {
     Member wiped = plan.members().get(2);
     List<ScaleProcess> others = loadAllBut(nodes.get(2));
     nodes.get(2).kill();
-    DurableFiles.deleteTree(plan.folder().resolve(wiped.id()));
+    PlatformFiles.CURRENT.deleteTree(plan.folder().resolve(wiped.id()));
     nodes.set(2, start(plan, 2, ClassPaths.OWN));
     nodes.get(0).add(wiped, nodes.get(2));
     nodes.get(2).requireServing(TTL);

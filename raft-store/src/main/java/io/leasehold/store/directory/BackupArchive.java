@@ -1,6 +1,6 @@
 package io.leasehold.store.directory;
 
-import io.leasehold.store.disk.DurableFiles;
+import io.leasehold.platform.PlatformFiles;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -91,7 +91,7 @@ final class BackupArchive implements AutoCloseable {
         Files.copy(each, zip);
       }
     }
-    DurableFiles.force(file);
+    PlatformFiles.CURRENT.force(file);
   }
 
   BackupManifest manifest() throws IOException {
@@ -117,10 +117,10 @@ final class BackupArchive implements AutoCloseable {
         try (OutputStream out = Files.newOutputStream(target, StandardOpenOption.CREATE_NEW)) {
           copy(entry, out);
         }
-        DurableFiles.force(target);
+        PlatformFiles.CURRENT.force(target);
       }
     }
-    DurableFiles.force(table);
+    PlatformFiles.CURRENT.force(table);
   }
 
   /** Lists the entries after checking their number, names and declared sizes. */

@@ -7,7 +7,6 @@ import io.leasehold.store.StoreStartException;
 import io.leasehold.store.codec.RowCodec;
 import io.leasehold.store.codec.UnreadableEntryException;
 import io.leasehold.store.codec.UnsafeAccess;
-import io.leasehold.store.disk.DurableFiles;
 import io.leasehold.store.rocks.RocksLeaseTable;
 import io.leasehold.store.rocks.TableException;
 import java.io.IOException;
@@ -57,12 +56,12 @@ public final class BackupFile {
     if (Files.exists(file)) {
       throw alreadyExists(null);
     }
-    Path unfinished = DurableFiles.createBeside(file);
+    Path unfinished = PlatformFiles.CURRENT.createBeside(file);
     try {
       Path copy = Files.createDirectory(scratch).resolve("table");
       BackupManifest manifest = copy(source, copy, wallClock);
       BackupArchive.write(unfinished, manifest, copy);
-      DurableFiles.publish(unfinished, file);
+      PlatformFiles.CURRENT.publish(unfinished, file);
       return manifest.at().getIndex();
     } catch (FileAlreadyExistsException e) {
       throw alreadyExists(e);
@@ -78,7 +77,7 @@ public final class BackupFile {
       throw new IOException(e.getMessage() + "; save the backup on another node", e);
     } finally {
       PlatformFiles.CURRENT.deleteIfExists(unfinished);
-      DurableFiles.deleteTree(scratch);
+      PlatformFiles.CURRENT.deleteTree(scratch);
     }
   }
 
@@ -153,7 +152,7 @@ public final class BackupFile {
       } catch (TableException e) {
         throw new IOException(e.getMessage(), e);
       } finally {
-        DurableFiles.deleteTree(directory);
+        PlatformFiles.CURRENT.deleteTree(directory);
       }
     }
   }

@@ -6,7 +6,6 @@ import io.leasehold.store.StoreConfig;
 import io.leasehold.store.StoreStartException;
 import io.leasehold.store.codec.RowCodec;
 import io.leasehold.store.codec.UnreadableEntryException;
-import io.leasehold.store.disk.DurableFiles;
 import io.leasehold.store.disk.Layout;
 import io.leasehold.store.disk.Remedies;
 import io.leasehold.store.rocks.RocksLeaseTable;
@@ -223,7 +222,7 @@ public final class DataDirectory implements AutoCloseable {
     }
     applied = AppliedIndexFile.open(root);
     flushed = new FlushedIndexFile(root);
-    DurableFiles.deleteTree(backups());
+    PlatformFiles.CURRENT.deleteTree(backups());
     Files.createDirectories(raft());
     if (!identity().hasGroup()) {
       discardInterruptedEntry();
@@ -259,7 +258,7 @@ public final class DataDirectory implements AutoCloseable {
                   .formatted(root, NodeIdentity.FILE, Remedies.lostState(root)),
               null);
         }
-        DurableFiles.deleteTree(group);
+        PlatformFiles.CURRENT.deleteTree(group);
       }
     }
   }
@@ -301,7 +300,7 @@ public final class DataDirectory implements AutoCloseable {
       snapshots.publish(TermIndex.valueOf(at.term(), at.index()));
       votes.make(at.term());
     } else {
-      DurableFiles.deleteTree(table());
+      PlatformFiles.CURRENT.deleteTree(table());
     }
     identity().enter(group, founds);
     vote = votes;
@@ -311,7 +310,7 @@ public final class DataDirectory implements AutoCloseable {
   void clear() throws IOException {
     for (Path entry : DirectoryEntries.list(root)) {
       if (!entry.endsWith(StoreLocation.SUBDIRECTORY)) { // created by another node in the meantime
-        DurableFiles.deleteTree(entry);
+        PlatformFiles.CURRENT.deleteTree(entry);
       }
     }
   }
@@ -397,7 +396,7 @@ public final class DataDirectory implements AutoCloseable {
     try {
       // Only a write reveals a failed device, an exceeded quota or a lack of inodes.
       Path probe = root.resolve(".write-check");
-      DurableFiles.replace(probe, new byte[1]);
+      PlatformFiles.CURRENT.replace(probe, new byte[1]);
       PlatformFiles.CURRENT.delete(probe);
       return isWritable(raft()) && isWritable(table());
     } catch (IOException | UncheckedIOException e) {

@@ -1,7 +1,7 @@
 package io.leasehold.store.directory;
 
 import io.leasehold.concurrent.Threads;
-import io.leasehold.store.disk.DurableFiles;
+import io.leasehold.platform.PlatformFiles;
 import io.leasehold.store.logging.QueuedLogger;
 import java.io.IOException;
 import java.io.InputStream;
@@ -65,7 +65,7 @@ public final class FormatsFile {
 
   private void write(Map<String, Integer> formats) {
     try {
-      DurableFiles.replace(
+      PlatformFiles.CURRENT.replace(
           file,
           formats.entrySet().stream()
               .map(each -> each.getValue() + " " + each.getKey())

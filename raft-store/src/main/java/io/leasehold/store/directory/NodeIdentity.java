@@ -1,9 +1,9 @@
 package io.leasehold.store.directory;
 
+import io.leasehold.platform.PlatformFiles;
 import io.leasehold.store.Member;
 import io.leasehold.store.StoreConfig;
 import io.leasehold.store.StoreStartException;
-import io.leasehold.store.disk.DurableFiles;
 import io.leasehold.store.disk.Layout;
 import io.leasehold.store.disk.Remedies;
 import io.leasehold.store.workaround.RatisInternals;
@@ -544,7 +544,7 @@ public final class NodeIdentity {
   }
 
   private synchronized void write(Optional<RaftGroupId> proposal) throws IOException {
-    DurableFiles.replace(
+    PlatformFiles.CURRENT.replace(
         root.resolve(FILE),
         List.of(
             "# Whose folder this is. Do not edit, and do not copy the folder to another node.",

@@ -6,7 +6,6 @@ import io.leasehold.store.codec.BatchCodec;
 import io.leasehold.store.codec.MalformedBatchException;
 import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.Limits;
-import io.leasehold.store.disk.DurableFiles;
 import io.leasehold.store.logging.QueuedLogger;
 import java.io.IOException;
 import java.io.InputStream;
@@ -72,7 +71,7 @@ public final class ReleasesFile {
   private void write(List<Batch> batches) {
     try {
       if (!batches.isEmpty()) {
-        DurableFiles.replace(file, encode(batches));
+        PlatformFiles.CURRENT.replace(file, encode(batches));
         LOG.info(
             "node {} has recorded its uncommitted releases; its next start frees those leases without waiting for their TTL",
             node);

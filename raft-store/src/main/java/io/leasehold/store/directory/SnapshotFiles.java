@@ -3,7 +3,6 @@ package io.leasehold.store.directory;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.leasehold.platform.PlatformFiles;
 import io.leasehold.store.StoreStartException;
-import io.leasehold.store.disk.DurableFiles;
 import io.leasehold.store.disk.Remedies;
 import io.leasehold.store.disk.SnapshotNames;
 import io.leasehold.store.rocks.TableException;
@@ -90,8 +89,8 @@ public final class SnapshotFiles implements StateMachineStorage {
   /** Opens the snapshot directory, creating it if necessary. */
   synchronized void open(Path dir) throws IOException {
     Files.createDirectories(dir);
-    DurableFiles.deleteTree(unfinished);
-    DurableFiles.deleteTree(outdated());
+    PlatformFiles.CURRENT.deleteTree(unfinished);
+    PlatformFiles.CURRENT.deleteTree(outdated());
     SnapshotNames.normalize(dir);
     folder = dir;
     isBeingReplaced = false;
@@ -145,7 +144,7 @@ public final class SnapshotFiles implements StateMachineStorage {
 
   /** Clears and returns the staging path. */
   Path begin() throws IOException {
-    DurableFiles.deleteTree(unfinished);
+    PlatformFiles.CURRENT.deleteTree(unfinished);
     return unfinished;
   }
 
@@ -162,9 +161,9 @@ public final class SnapshotFiles implements StateMachineStorage {
    */
   boolean publish(TermIndex at) throws IOException {
     for (Path file : files(unfinished)) {
-      DurableFiles.force(file);
+      PlatformFiles.CURRENT.force(file);
     }
-    DurableFiles.force(unfinished);
+    PlatformFiles.CURRENT.force(unfinished);
     synchronized (this) {
       if (isBeingReplaced) {
         return false;
@@ -175,9 +174,9 @@ public final class SnapshotFiles implements StateMachineStorage {
         PlatformFiles.CURRENT.rename(target, outdated());
       }
       PlatformFiles.CURRENT.rename(unfinished, target);
-      DurableFiles.force(dir);
+      PlatformFiles.CURRENT.force(dir);
       refresh();
-      DurableFiles.deleteTree(outdated());
+      PlatformFiles.CURRENT.deleteTree(outdated());
       return true;
     }
   }
@@ -231,12 +230,12 @@ public final class SnapshotFiles implements StateMachineStorage {
     Path dir = folder();
     for (Snapshot snapshot : all()) {
       for (Path file : files(snapshot.folder())) {
-        DurableFiles.force(file);
+        PlatformFiles.CURRENT.force(file);
       }
-      DurableFiles.force(snapshot.folder());
+      PlatformFiles.CURRENT.force(snapshot.folder());
     }
-    DurableFiles.force(dir);
-    DurableFiles.force(dir.resolve(".."));
+    PlatformFiles.CURRENT.force(dir);
+    PlatformFiles.CURRENT.force(dir.resolve(".."));
     refresh();
   }
 
@@ -258,8 +257,8 @@ public final class SnapshotFiles implements StateMachineStorage {
     }
     Path replaced = table.resolveSibling(table.getFileName() + ".old");
     Path incoming = table.resolveSibling(table.getFileName() + ".new");
-    DurableFiles.deleteTree(replaced);
-    DurableFiles.deleteTree(incoming);
+    PlatformFiles.CURRENT.deleteTree(replaced);
+    PlatformFiles.CURRENT.deleteTree(incoming);
     Files.createDirectories(incoming);
     for (Path file : files(from.folder())) {
       Path target = incoming.resolve(from.folder().relativize(file).toString());
@@ -269,16 +268,16 @@ public final class SnapshotFiles implements StateMachineStorage {
       } else {
         Files.copy(file, target);
       }
-      DurableFiles.force(target);
+      PlatformFiles.CURRENT.force(target);
     }
-    DurableFiles.force(incoming);
+    PlatformFiles.CURRENT.force(incoming);
     requireIntact(incoming, from.at());
     if (Files.exists(table)) {
       PlatformFiles.CURRENT.rename(table, replaced);
     }
     PlatformFiles.CURRENT.rename(incoming, table);
-    DurableFiles.force(table.resolveSibling("."));
-    DurableFiles.deleteTree(replaced);
+    PlatformFiles.CURRENT.force(table.resolveSibling("."));
+    PlatformFiles.CURRENT.deleteTree(replaced);
   }
 
   private static void linkOrCopy(Path file, Path target) throws IOException {
@@ -319,7 +318,7 @@ public final class SnapshotFiles implements StateMachineStorage {
     boolean isNeeded = sharedIndex < all.get(RETAINED - 1).at().getIndex();
     int count = Math.min(isNeeded ? RETAINED_MAX : RETAINED, all.size());
     for (Snapshot old : all.subList(count, all.size())) {
-      DurableFiles.deleteTree(old.folder());
+      PlatformFiles.CURRENT.deleteTree(old.folder());
     }
     return OptionalLong.of(all.get(count - 1).at().getIndex());
   }

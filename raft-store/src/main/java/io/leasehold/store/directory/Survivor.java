@@ -1,7 +1,6 @@
 package io.leasehold.store.directory;
 
 import io.leasehold.platform.PlatformFiles;
-import io.leasehold.store.disk.DurableFiles;
 import io.leasehold.store.disk.IndexRecord;
 import io.leasehold.store.disk.Layout;
 import io.leasehold.store.disk.SnapshotNames;
@@ -185,11 +184,11 @@ final class Survivor implements AutoCloseable {
         Path candidate = target.resolveSibling("table.new");
         long found = TableSalvage.copy(snapshot.getValue(), candidate, warnings::add);
         if (found > index) {
-          DurableFiles.deleteTree(target);
+          PlatformFiles.CURRENT.deleteTree(target);
           PlatformFiles.CURRENT.rename(candidate, target);
           index = found;
         }
-        DurableFiles.deleteTree(candidate);
+        PlatformFiles.CURRENT.deleteTree(candidate);
       }
     }
   }

@@ -1,6 +1,6 @@
 package io.leasehold.store.directory;
 
-import io.leasehold.store.disk.DurableFiles;
+import io.leasehold.platform.PlatformFiles;
 import io.leasehold.store.rocks.RocksLeaseTable;
 import io.leasehold.store.rocks.TableException;
 import java.io.IOException;
@@ -38,7 +38,7 @@ final class TableSalvage {
         }
       }
       warnings.accept(from + " is unreadable and was skipped: " + e.getMessage());
-      DurableFiles.deleteTree(to);
+      PlatformFiles.CURRENT.deleteTree(to);
       return UNREADABLE;
     }
   }
@@ -51,10 +51,10 @@ final class TableSalvage {
         try (var in = Files.newInputStream(file)) {
           Files.copy(in, copy); // Unlike a copy by path, does not inherit read-only permissions.
         }
-        DurableFiles.force(copy);
+        PlatformFiles.CURRENT.force(copy);
       }
     }
-    DurableFiles.force(to);
+    PlatformFiles.CURRENT.force(to);
   }
 
   private static boolean isTableFile(Path file) {
@@ -80,7 +80,7 @@ final class TableSalvage {
    * the table at an earlier entry, or names files that are gone.
    */
   private static long verifyWith(String manifest, Path table) throws IOException {
-    DurableFiles.replace(table.resolve("CURRENT"), List.of(manifest, ""));
+    PlatformFiles.CURRENT.replace(table.resolve("CURRENT"), List.of(manifest, ""));
     try {
       return RocksLeaseTable.verifyCopy(table).index();
     } catch (TableException e) {

@@ -1,6 +1,6 @@
 package io.leasehold.store.directory;
 
-import io.leasehold.store.disk.DurableFiles;
+import io.leasehold.platform.PlatformFiles;
 import io.leasehold.store.rocks.CheckpointProbe;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
@@ -40,7 +40,7 @@ final class Volume {
   /** Rejects a directory whose entries cannot be made durable. */
   static void requireSync(Path directory) throws IOException {
     try {
-      DurableFiles.force(directory);
+      PlatformFiles.CURRENT.force(directory);
     } catch (FileSystemException cannotOpen) {
       throw cannotOpen;
     } catch (IOException e) {
@@ -54,7 +54,7 @@ final class Volume {
    */
   static void requireSnapshots(Path directory) throws IOException {
     Path scratch = directory.resolve(".link-check");
-    DurableFiles.deleteTree(scratch);
+    PlatformFiles.CURRENT.deleteTree(scratch);
     Path file = Files.createFile(Files.createDirectory(scratch).resolve("file"));
     try {
       Files.createLink(scratch.resolve("link"), file);
@@ -63,7 +63,7 @@ final class Volume {
         throw new UnsupportedException(directory, "create the hard links of a snapshot", e);
       }
     } finally {
-      DurableFiles.deleteTree(scratch);
+      PlatformFiles.CURRENT.deleteTree(scratch);
     }
   }
 

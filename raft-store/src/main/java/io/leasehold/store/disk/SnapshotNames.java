@@ -67,10 +67,10 @@ public final class SnapshotNames {
       Path ascii = dir.resolve(of(snapshot.getValue()));
       if (!Files.exists(ascii)) {
         PlatformFiles.CURRENT.rename(snapshot.getKey(), ascii);
-        DurableFiles.force(dir);
+        PlatformFiles.CURRENT.force(dir);
       } else if (!ascii.equals(snapshot.getKey())) {
         // The same snapshot already exists under its ASCII name.
-        DurableFiles.deleteTree(snapshot.getKey());
+        PlatformFiles.CURRENT.deleteTree(snapshot.getKey());
       }
     }
   }

@@ -1,6 +1,4 @@
-/**
- * File names, formats and durable writes shared by the data directory and the Ratis workarounds.
- */
+/** File names and formats shared by the data directory and the Ratis workarounds. */
 @Internal
 @NullMarked
 package io.leasehold.store.disk;

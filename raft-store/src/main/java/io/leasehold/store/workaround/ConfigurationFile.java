@@ -1,7 +1,6 @@
 package io.leasehold.store.workaround;
 
 import io.leasehold.platform.PlatformFiles;
-import io.leasehold.store.disk.DurableFiles;
 import io.leasehold.store.disk.SnapshotNames;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -32,7 +31,7 @@ public record ConfigurationFile(Path group) {
 
   /** Saves the configuration of a snapshot that is about to be published, under its index. */
   void stage(LogEntryProto configuration) throws IOException {
-    DurableFiles.replace(
+    PlatformFiles.CURRENT.replace(
         file().resolveSibling(STAGED + configuration.getIndex()), configuration.toByteArray());
   }
 
@@ -51,7 +50,7 @@ public record ConfigurationFile(Path group) {
     adoptStaged();
     for (Path unpublished : staged().values()) {
       PlatformFiles.CURRENT.delete(unpublished);
-      DurableFiles.force(unpublished.resolveSibling("."));
+      PlatformFiles.CURRENT.force(unpublished.resolveSibling("."));
     }
   }
 
@@ -61,7 +60,7 @@ public record ConfigurationFile(Path group) {
    */
   public void require(LogEntryProto configuration) throws IOException {
     if (savedIndex() < configuration.getIndex()) {
-      DurableFiles.replace(file(), configuration.toByteArray());
+      PlatformFiles.CURRENT.replace(file(), configuration.toByteArray());
     }
   }
 

@@ -1,6 +1,6 @@
 package io.leasehold.store.workaround;
 
-import io.leasehold.store.disk.DurableFiles;
+import io.leasehold.platform.PlatformFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -88,7 +88,7 @@ public final class ConfigurationHistory {
       if (chunk.getSnapshotChunk().getDone()) {
         // Ratis has renamed the snapshot into place. No later entry may be acknowledged before that
         // is durable.
-        DurableFiles.force(group());
+        PlatformFiles.CURRENT.force(group());
       }
     } catch (IOException e) {
       throw new UncheckedIOException("cannot sync the installed snapshot", e);

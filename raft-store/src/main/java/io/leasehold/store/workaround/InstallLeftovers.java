@@ -1,7 +1,6 @@
 package io.leasehold.store.workaround;
 
 import io.leasehold.platform.PlatformFiles;
-import io.leasehold.store.disk.DurableFiles;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -44,20 +43,20 @@ public final class InstallLeftovers {
     if (!Files.exists(snapshots) && !replaced.isEmpty()) {
       Path last = Collections.max(replaced); // names end with a timestamp
       PlatformFiles.CURRENT.rename(last, snapshots);
-      DurableFiles.force(group);
+      PlatformFiles.CURRENT.force(group);
       replaced.remove(last);
     }
     for (Path old : replaced) {
-      DurableFiles.deleteTree(old);
+      PlatformFiles.CURRENT.deleteTree(old);
     }
-    DurableFiles.deleteTree(snapshots.resolveSibling(INCOMING));
+    PlatformFiles.CURRENT.deleteTree(snapshots.resolveSibling(INCOMING));
   }
 
   /** Syncs a download. Ratis deletes the old snapshots and the log as soon as it has renamed it. */
   static void syncDownload(Path group, String transfer) throws IOException {
     try (Stream<Path> all = Files.walk(group.resolve(INCOMING).resolve("snapshot-" + transfer))) {
       for (Path each : all.toList()) {
-        DurableFiles.force(each);
+        PlatformFiles.CURRENT.force(each);
       }
     }
   }
@@ -73,7 +72,7 @@ public final class InstallLeftovers {
       stale = all.filter(InstallLeftovers::isStale).toList();
     }
     for (Path each : stale) {
-      DurableFiles.deleteTree(each);
+      PlatformFiles.CURRENT.deleteTree(each);
     }
   }
 

@@ -1,7 +1,6 @@
 package io.leasehold.store.workaround;
 
 import io.leasehold.platform.PlatformFiles;
-import io.leasehold.store.disk.DurableFiles;
 import io.leasehold.store.logging.QueuedLogger;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -79,7 +78,7 @@ public final class LogTail {
           truncate(segment.file(), torn.getAsLong());
         }
         tail.writeAgain(segment.file());
-        DurableFiles.force(segment.file().resolveSibling("."));
+        PlatformFiles.CURRENT.force(segment.file().resolveSibling("."));
       }
     }
   }
@@ -88,7 +87,7 @@ public final class LogTail {
   public static void delete(Path groupFolder) throws IOException {
     for (LogSegment segment : LogSegment.list(groupFolder)) {
       PlatformFiles.CURRENT.delete(segment.file());
-      DurableFiles.force(segment.file().resolveSibling("."));
+      PlatformFiles.CURRENT.force(segment.file().resolveSibling("."));
     }
   }
 

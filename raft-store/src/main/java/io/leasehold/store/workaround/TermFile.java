@@ -1,6 +1,6 @@
 package io.leasehold.store.workaround;
 
-import io.leasehold.store.disk.DurableFiles;
+import io.leasehold.platform.PlatformFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -34,7 +34,7 @@ public final class TermFile {
     TermFile note = new TermFile(root.resolve(FILE));
     if (!Files.exists(note.file)) {
       note.write(Noted.NOTHING);
-      DurableFiles.force(root);
+      PlatformFiles.CURRENT.force(root);
     }
     return note;
   }

@@ -2,7 +2,6 @@ package io.leasehold.store.workaround;
 
 import io.leasehold.platform.PlatformFiles;
 import io.leasehold.store.StoreStartException;
-import io.leasehold.store.disk.DurableFiles;
 import io.leasehold.store.disk.Remedies;
 import io.leasehold.store.logging.QueuedLogger;
 import io.leasehold.store.workaround.TermFile.Noted;
@@ -263,7 +262,7 @@ public final class VoteFile {
   }
 
   private void write(Vote vote) throws IOException {
-    DurableFiles.replace(file, encode(vote));
+    PlatformFiles.CURRENT.replace(file, encode(vote));
   }
 
   private static byte[] encode(Vote vote) throws IOException {

@@ -3,13 +3,13 @@ package io.leasehold.store.directory;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leasehold.platform.PlatformFiles;
 import io.leasehold.store.FileTree;
 import io.leasehold.store.Member;
 import io.leasehold.store.StoreConfig;
 import io.leasehold.store.StoreStartException;
 import io.leasehold.store.core.Change;
 import io.leasehold.store.core.StoreState;
-import io.leasehold.store.disk.DurableFiles;
 import io.leasehold.store.disk.IndexRecord;
 import io.leasehold.store.disk.Layout;
 import io.leasehold.store.disk.SnapshotNames;
@@ -74,7 +74,7 @@ enum FuzzTarget {
     @Override
     void check(Path dir, byte[] input) throws IOException {
       Path target = dir.resolve("target");
-      DurableFiles.deleteTree(target);
+      PlatformFiles.CURRENT.deleteTree(target);
       try {
         new BackupFile(Files.write(dir.resolve("backup.zip"), input))
             .restore(config(target), CLOCK);

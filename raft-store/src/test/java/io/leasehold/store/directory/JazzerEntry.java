@@ -1,6 +1,6 @@
 package io.leasehold.store.directory;
 
-import io.leasehold.store.disk.DurableFiles;
+import io.leasehold.platform.PlatformFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,6 +34,6 @@ public final class JazzerEntry {
   }
 
   public static void fuzzerTearDown() throws IOException {
-    DurableFiles.deleteTree(dir);
+    PlatformFiles.CURRENT.deleteTree(dir);
   }
 }

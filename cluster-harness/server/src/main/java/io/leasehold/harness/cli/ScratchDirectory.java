@@ -1,7 +1,7 @@
 package io.leasehold.harness.cli;
 
 import io.leasehold.concurrent.LogQueue;
-import io.leasehold.store.disk.DurableFiles;
+import io.leasehold.platform.PlatformFiles;
 import io.leasehold.store.logging.QueuedLogger;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -35,7 +35,7 @@ final class ScratchDirectory implements AutoCloseable {
         attempt <= DELETE_ATTEMPTS && directory != null && Files.exists(directory);
         attempt++) {
       try {
-        DurableFiles.deleteTree(directory);
+        PlatformFiles.CURRENT.deleteTree(directory);
       } catch (IOException e) {
         if (attempt == DELETE_ATTEMPTS) {
           QueuedLogger.of(ScratchDirectory.class)

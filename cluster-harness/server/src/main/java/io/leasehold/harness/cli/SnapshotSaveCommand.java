@@ -1,7 +1,7 @@
 package io.leasehold.harness.cli;
 
 import io.leasehold.harness.node.Journal;
-import io.leasehold.store.disk.DurableFiles;
+import io.leasehold.platform.PlatformFiles;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.FileAlreadyExistsException;
@@ -73,8 +73,8 @@ final class SnapshotSaveCommand implements Callable<Integer> {
               spec,
               "Saving a backup",
               progress -> connection.backup(download, progress::transferred));
-      DurableFiles.force(download);
-      DurableFiles.publish(download, file);
+      PlatformFiles.CURRENT.force(download);
+      PlatformFiles.CURRENT.publish(download, file);
       return source;
     } catch (FileAlreadyExistsException e) {
       throw alreadyExists();

@@ -6,7 +6,6 @@ import io.leasehold.store.admin.AdminProtocol;
 import io.leasehold.store.codec.proto.AdminProtos.AdminRequest;
 import io.leasehold.store.codec.proto.AdminProtos.AdminResponse;
 import io.leasehold.store.codec.proto.ClientProtos.Failure;
-import io.leasehold.store.disk.DurableFiles;
 import io.leasehold.time.DurationText;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -44,7 +43,7 @@ final class BackupDownload implements AutoCloseable {
       throw new IOException(file + " already exists; choose a new file");
     }
     try {
-      this.unfinished = DurableFiles.createBeside(file);
+      this.unfinished = PlatformFiles.CURRENT.createBeside(file);
     } catch (IOException e) {
       throw unwritable(e);
     }
@@ -72,8 +71,8 @@ final class BackupDownload implements AutoCloseable {
         }
       }
       progress.accept(total, total);
-      DurableFiles.force(unfinished);
-      DurableFiles.publish(unfinished, file);
+      PlatformFiles.CURRENT.force(unfinished);
+      PlatformFiles.CURRENT.publish(unfinished, file);
     } catch (IOException e) {
       throw unwritable(e);
     }
