@@ -7,6 +7,7 @@ import io.leasehold.store.ProposeException;
 import io.leasehold.store.StoreFigures;
 import io.leasehold.store.StoreStatus;
 import io.leasehold.store.TableDigest;
+import io.leasehold.store.WholeTableReading;
 import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.BatchReply;
 import io.leasehold.store.core.Change;
@@ -217,7 +218,7 @@ public final class ManualStore implements MinimalStore {
   @Override
   public CompletionStage<Reading> readAt(long upTo) {
     return CompletableFuture.completedFuture(
-        new Reading() {
+        new WholeTableReading() {
           @Override
           public Moment all() {
             return new Moment(index, table.leases());

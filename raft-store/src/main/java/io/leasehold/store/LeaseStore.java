@@ -7,7 +7,6 @@ import io.leasehold.store.core.BatchReply;
 import io.leasehold.store.core.Claim;
 import io.leasehold.store.core.ClaimPage;
 import io.leasehold.store.core.Event;
-import io.leasehold.store.core.HeldLease;
 import io.leasehold.store.core.SessionId;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -212,43 +211,18 @@ public interface LeaseStore {
      * Returns one page of leases in {@link LeaseInspector#NAME_ORDER}, {@linkplain
      * LeaseReading#withoutQueue without their queues}.
      *
+     * @param prefix the start of the names; empty for all
      * @param after the last name of the previous page; empty for the first page
      * @param limit the page size, at least 1; a shorter page is the last
      */
-    default Moment page(String after, int limit) {
-      return page("", after, limit);
-    }
-
-    /** Like {@link #page(String, int)}, for the names that start with a prefix. */
-    default Moment page(String prefix, String after, int limit) {
-      Moment all = all();
-      return new Moment(
-          all.index(),
-          all.leases().stream()
-              .filter(each -> each.lease().name().startsWith(prefix))
-              .filter(each -> LeaseInspector.NAME_ORDER.compare(each.lease().name(), after) > 0)
-              .limit(limit)
-              .map(LeaseReading::withoutQueue)
-              .toList());
-    }
+    Moment page(String prefix, String after, int limit);
 
     /**
-     * Like {@link #page(String, String, int)}, for several prefixes at one index.
+     * Like {@link #page}, for several prefixes at one index.
      *
      * @param prefixes in {@link LeaseInspector#NAME_ORDER}; none may start with another
      */
-    default Moment pageAcross(List<String> prefixes, String after, int limit) {
-      if (prefixes.size() == 1) {
-        return page(prefixes.get(0), after, limit);
-      }
-      Moment rest = page(after, Integer.MAX_VALUE);
-      return new Moment(
-          rest.index(),
-          rest.leases().stream()
-              .filter(each -> prefixes.stream().anyMatch(each.lease().name()::startsWith))
-              .limit(limit)
-              .toList());
-    }
+    Moment pageAcross(List<String> prefixes, String after, int limit);
 
     /**
      * Returns one page of a session's claims.
@@ -256,10 +230,7 @@ public interface LeaseStore {
      * @param after the cursor of the previous page; empty for the first page
      * @param limit the page size, at least 1
      */
-    default ClaimPage claims(SessionId session, Optional<Claim> after, int limit) {
-      List<HeldLease> leases = all().leases().stream().map(LeaseReading::lease).toList();
-      return ClaimPage.select(leases, session, after, limit);
-    }
+    ClaimPage claims(SessionId session, Optional<Claim> after, int limit);
   }
 
   /**

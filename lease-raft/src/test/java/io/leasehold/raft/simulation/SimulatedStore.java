@@ -7,6 +7,7 @@ import io.leasehold.store.ProposeException;
 import io.leasehold.store.StoreFigures;
 import io.leasehold.store.StoreStatus;
 import io.leasehold.store.TableDigest;
+import io.leasehold.store.WholeTableReading;
 import io.leasehold.store.codec.BatchCodec;
 import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.BatchReply;
@@ -207,7 +208,7 @@ final class SimulatedStore implements MinimalStore, Combiner.Log {
   }
 
   /** Reads the current table on each call, like the production implementation. */
-  private final class TableReading implements Reading {
+  private final class TableReading implements WholeTableReading {
 
     @Override
     public Moment all() {
@@ -222,7 +223,7 @@ final class SimulatedStore implements MinimalStore, Combiner.Log {
     @Override
     public ClaimPage claims(SessionId session, Optional<Claim> after, int limit) {
       after.ifPresent(cursor -> group.world().count(Occurrence.LARGE_SESSION_CLAIMS_PAGED));
-      return Reading.super.claims(session, after, limit);
+      return WholeTableReading.super.claims(session, after, limit);
     }
   }
 }

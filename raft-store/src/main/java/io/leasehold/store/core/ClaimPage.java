@@ -1,9 +1,7 @@
 package io.leasehold.store.core;
 
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 
@@ -26,24 +24,6 @@ public record ClaimPage(Reply.Held held, Optional<Claim> next) {
     return new ClaimPage(
         resolve(claims, leases),
         claims.size() < limit ? Optional.empty() : Optional.of(claims.get(claims.size() - 1)));
-  }
-
-  /** Selects a page from all leases of a table that has no index of claims. */
-  public static ClaimPage select(
-      List<HeldLease> leases, SessionId session, Optional<Claim> after, int limit) {
-    Map<String, HeldLease> byName = new HashMap<>();
-    List<Claim> claims = new ArrayList<>();
-    for (HeldLease lease : leases) {
-      byName.put(lease.name(), lease);
-      claims.add(lease.claim());
-      lease.queue().forEach(waiter -> claims.add(waiter.claimOn(lease.name())));
-    }
-    claims.removeIf(claim -> !claim.session().equals(session));
-    after.ifPresent(cursor -> claims.removeIf(claim -> claim.compareTo(cursor) <= 0));
-    return of(
-        claims.stream().sorted().limit(limit).toList(),
-        limit,
-        name -> Optional.ofNullable(byName.get(name)));
   }
 
   static Reply.Held resolve(List<Claim> claims, Function<String, Optional<HeldLease>> leases) {

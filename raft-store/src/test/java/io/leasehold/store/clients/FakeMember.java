@@ -7,6 +7,7 @@ import io.leasehold.store.Member;
 import io.leasehold.store.StoreConfig;
 import io.leasehold.store.StoreOptions;
 import io.leasehold.store.StoreStatus;
+import io.leasehold.store.WholeTableReading;
 import io.leasehold.store.admission.Accounts;
 import io.leasehold.store.admission.Overload;
 import io.leasehold.store.core.Batch;
@@ -33,7 +34,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
 
 /** A client port without a network, on the real rules, a table in memory and virtual time. */
-final class FakeMember implements Backend, LeaseStore.Reading {
+final class FakeMember implements Backend, WholeTableReading {
 
   final VirtualTime time = new VirtualTime();
 

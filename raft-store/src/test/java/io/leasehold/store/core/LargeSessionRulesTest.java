@@ -104,8 +104,8 @@ final class LargeSessionRulesTest {
     scenario.with(B, named("first", 1), queue("b", 2), named("third", 3));
     List<HeldLease> leases = List.copyOf(scenario.table().view().leases().values());
 
-    ClaimPage first = ClaimPage.select(leases, B, Optional.empty(), 2);
-    ClaimPage last = ClaimPage.select(leases, B, first.next(), 2);
+    ClaimPage first = ClaimPages.select(leases, B, Optional.empty(), 2);
+    ClaimPage last = ClaimPages.select(leases, B, first.next(), 2);
 
     assertThat(first.held())
         .isEqualTo(new Reply.Held(List.of(new Reply.Hold("first", "x", 2, 1)), List.of(2L)));

@@ -1,0 +1,48 @@
+package io.leasehold.store;
+
+import io.leasehold.LeaseInspector;
+import io.leasehold.store.LeaseStore.Moment;
+import io.leasehold.store.core.Claim;
+import io.leasehold.store.core.ClaimPage;
+import io.leasehold.store.core.ClaimPages;
+import io.leasehold.store.core.HeldLease;
+import io.leasehold.store.core.SessionId;
+import java.util.List;
+import java.util.Optional;
+
+/** A test's view of a table, which selects every page from {@link #all}. */
+public interface WholeTableReading extends LeaseStore.Reading {
+
+  @Override
+  default Moment page(String prefix, String after, int limit) {
+    Moment all = all();
+    return new Moment(
+        all.index(),
+        all.leases().stream()
+            .filter(each -> each.lease().name().startsWith(prefix))
+            .filter(each -> LeaseInspector.NAME_ORDER.compare(each.lease().name(), after) > 0)
+            .limit(limit)
+            .map(LeaseReading::withoutQueue)
+            .toList());
+  }
+
+  @Override
+  default Moment pageAcross(List<String> prefixes, String after, int limit) {
+    if (prefixes.size() == 1) {
+      return page(prefixes.get(0), after, limit);
+    }
+    Moment rest = page("", after, Integer.MAX_VALUE);
+    return new Moment(
+        rest.index(),
+        rest.leases().stream()
+            .filter(each -> prefixes.stream().anyMatch(each.lease().name()::startsWith))
+            .limit(limit)
+            .toList());
+  }
+
+  @Override
+  default ClaimPage claims(SessionId session, Optional<Claim> after, int limit) {
+    List<HeldLease> leases = all().leases().stream().map(LeaseReading::lease).toList();
+    return ClaimPages.select(leases, session, after, limit);
+  }
+}
