@@ -56,7 +56,7 @@ import java.util.stream.Stream;
  *       not recognized if their first byte is below 128.
  *   <li>A write with a token of 2^56 or more does not recognize text that starts with an ASCII
  *       character. Neither does a read if the eight bytes are not UTF-8, or if {@code NAME.lock}
- *       exists, as after a failed write by an earlier release.
+ *       exists.
  *   <li>If your own token of 2^56 or more looks like UTF-8 text, a read needs {@code NAME.lock},
  *       which every successful write leaves. Copy both files, from another process.
  *   <li>If such a token looks like text in any encoding, a stale token below 2^56 is rejected with

@@ -8,8 +8,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Excludes other processes that write a {@link FencedFile}. Releases 1 to 5 lock the whole lock
- * file, which conflicts with both bytes that are locked here.
+ * Excludes other processes that write a {@link FencedFile}.
  *
  * <p>It polls, because the kernel's deadlock detection for blocking locks treats all threads of a
  * process as one owner, and so fails threads that wait for unrelated files.

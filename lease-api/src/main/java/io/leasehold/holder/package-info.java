@@ -20,8 +20,7 @@
  *
  * <p>The Raft client has its own handles and state, but also uses {@code AcquireAndList}, {@code
  * Arguments}, {@code DenialObserver}, {@code Lockable}, {@code NameFilter}, {@code TimedOwner} and
- * {@code WaitMeters}. Do not move these types: the fixtures with the recipes of earlier releases
- * link to this package.
+ * {@code WaitMeters}.
  */
 @NullMarked
 package io.leasehold.holder;

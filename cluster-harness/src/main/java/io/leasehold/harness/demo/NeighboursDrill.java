@@ -43,7 +43,7 @@ final class NeighboursDrill {
   @Option(
       names = "--jar",
       paramLabel = "FILE",
-      description = "Run the members from this server or harness jar, of release 4 or later.")
+      description = "Run the members from this server or harness jar.")
   private @Nullable Path jar;
 
   private int passed;

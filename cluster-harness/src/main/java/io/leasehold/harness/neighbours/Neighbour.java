@@ -22,8 +22,7 @@ import java.util.List;
  * part of its handshakes.
  *
  * <p>It has its own identity, and an admin's for administrative requests, which leave the leader
- * and the members unchanged. Without TLS, all remote clients share one identity. Release 4 has none
- * for HTTP callers.
+ * and the members unchanged. Without TLS, all remote clients share one identity.
  */
 final class Neighbour implements AutoCloseable {
 

@@ -32,8 +32,8 @@ public final class Round {
   }
 
   /**
-   * Returns two rounds that release 4 fails, and then rounds that have every request once. The four
-   * seeds from a multiple of four on give each request every habit.
+   * Returns two fixed rounds in which many clients poll or list, and then rounds that have every
+   * request once. The four seeds from a multiple of four on give each request every habit.
    */
   public static List<Round> generate(long seed) {
     List<Round> rounds = new ArrayList<>();

@@ -18,7 +18,7 @@ import org.apache.ratis.server.protocol.TermIndex;
  * @param name unique to this backup
  * @param at the last log entry in the table
  * @param tokenFloor the token floor of a cluster that was itself restored, or 0
- * @param summary empty in backups of earlier versions
+ * @param summary empty if the backup has none
  */
 record BackupManifest(
     String name,

@@ -40,7 +40,7 @@ public final class NodeIdentity {
   /** The format that this version writes, and the newest that it reads. */
   static final int FORMAT = 2;
 
-  /** The legacy format: peer ids are member names, and the group id derives from them. */
+  /** Node identity 1: peer ids are member names, and the group id derives from them. */
   private static final String FORMAT_OF_NAMES = "1";
 
   static final String FILE = Layout.IDENTITY_FILE;
@@ -439,7 +439,7 @@ public final class NodeIdentity {
         backup, Long.parseLong(floor), Long.parseLong(restoredAt), Long.parseLong(token));
   }
 
-  /** Reads the legacy format. */
+  /** Reads node identity 1. */
   private void readNames(String found) {
     List<String> listed = config.members().stream().map(Member::id).toList();
     List<String> names = List.of(found.split(",", -1));
@@ -461,7 +461,7 @@ public final class NodeIdentity {
   }
 
   /**
-   * Derives a legacy group id.
+   * Derives the group id of node identity 1.
    *
    * @param names the initial members
    * @param backup the backup's name; empty for a fresh cluster

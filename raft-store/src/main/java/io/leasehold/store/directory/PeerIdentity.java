@@ -14,7 +14,7 @@ import org.apache.ratis.protocol.RaftPeerId;
 /**
  * A Raft peer id: the member's name, {@code @} and a suffix unique to its data directory. A member
  * that loses its data forgets its votes and acknowledgements, so it must be added again as a new
- * peer (Ongaro's dissertation, section 3.8). Legacy ids have no suffix.
+ * peer (Ongaro's dissertation, section 3.8). The ids of node identity 1 have no suffix.
  *
  * @param name the member's name
  * @param cluster a hash of the cluster name; empty if unknown
@@ -75,7 +75,7 @@ public record PeerIdentity(String name, String cluster, String beginning, String
     return cluster.isEmpty() || other.cluster.isEmpty() || cluster.equals(other.cluster);
   }
 
-  /** Whether the id may be of a cluster with this name, as a legacy id always may. */
+  /** Whether the id may be of a cluster with this name, as an id without a suffix always may. */
   boolean fitsCluster(String clusterName) {
     return cluster.isEmpty() || cluster.equals(shortOf(clusterName));
   }

@@ -15,8 +15,8 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.RaftStorageDirectory;
 
 /**
- * Names snapshot directories {@code snapshot.<term>_<index>}, in ASCII digits. Also reads the
- * digits of other scripts, which an earlier version wrote under locales such as {@code ar_EG}.
+ * Names snapshot directories {@code snapshot.<term>_<index>}, in ASCII digits. Also reads localized
+ * names, which have the digits of a locale such as {@code ar_EG}.
  */
 public final class SnapshotNames {
 
@@ -61,7 +61,7 @@ public final class SnapshotNames {
     return found;
   }
 
-  /** Renames localized snapshots, which members on the earlier version could not install. */
+  /** Gives localized snapshots their names in ASCII digits. */
   public static void normalize(Path dir) throws IOException {
     for (Map.Entry<Path, TermIndex> snapshot : list(dir).entrySet()) {
       Path ascii = dir.resolve(of(snapshot.getValue()));

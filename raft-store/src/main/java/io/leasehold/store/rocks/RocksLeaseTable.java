@@ -37,10 +37,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RocksLeaseTable implements LeaseView, AutoCloseable {
 
-  /**
-   * The newest table format. A table has format 1 until it stores its first value, so older
-   * versions either read all of it or ask for an upgrade.
-   */
+  /** The newest table format. A table has format 1 until it stores its first value. */
   public static final int FORMAT = 2;
 
   private static final QueuedLogger LOG = QueuedLogger.of(RocksLeaseTable.class);
