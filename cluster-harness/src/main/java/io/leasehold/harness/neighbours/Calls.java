@@ -152,9 +152,8 @@ final class Calls {
                 request.setDigest(AdminRequest.DigestAt.newBuilder().setMember(leader.id()))),
         admin("backup", (request, leader) -> request.setBackup(EMPTY)),
         admin("ping", (request, leader) -> request.setPing(EMPTY)),
-        // Release 4 does not know these two.
-        admin("clients", (request, leader) -> request.setClients(EMPTY), INVALID),
-        admin("usage", (request, leader) -> request.setUsage(EMPTY), INVALID));
+        admin("clients", (request, leader) -> request.setClients(EMPTY)),
+        admin("usage", (request, leader) -> request.setUsage(EMPTY)));
   }
 
   static Request.Builder hello(byte[] secret) {
