@@ -1,8 +1,7 @@
 package io.leasehold.harness.demo;
 
+import io.leasehold.store.StoreConfig;
 import io.leasehold.harness.client.NodeClient;
-import io.leasehold.harness.node.NodeOptions;
-import io.leasehold.harness.node.NodeSecurity;
 import io.leasehold.harness.process.LocalCluster;
 import io.leasehold.harness.process.NodePlan;
 import io.leasehold.harness.wire.AcquireAnswer;
@@ -98,17 +97,7 @@ final class BackupScene {
             .map(plan -> plan.withCluster("restored"))
             .toList();
     for (NodePlan plan : plans) {
-      NodeOptions node =
-          new NodeOptions(
-              plan.cluster(),
-              plan.id(),
-              plan.members(),
-              plan.folder(),
-              plan.http(),
-              plan.electionTimeout(),
-              false,
-              NodeSecurity.LOOPBACK);
-      StoreNode.restore(file, node.store());
+      StoreNode.restore(file, StoreConfig.of(plan.cluster(), plan.id(), plan.members(), plan.store()));
     }
     return plans;
   }

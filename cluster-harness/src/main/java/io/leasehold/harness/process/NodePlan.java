@@ -1,7 +1,7 @@
 package io.leasehold.harness.process;
 
+import io.leasehold.store.directory.StoreLocation;
 import io.leasehold.harness.HostPort;
-import io.leasehold.harness.node.NodeOptions;
 import io.leasehold.store.Member;
 import io.leasehold.text.DurationFormat;
 import java.nio.file.Path;
@@ -67,7 +67,7 @@ public record NodePlan(
 
   /** Returns the directory of the node's replica. */
   public Path store() {
-    return NodeOptions.storeIn(folder);
+    return StoreLocation.storeIn(folder);
   }
 
   /** Returns a copy with another cluster name. */

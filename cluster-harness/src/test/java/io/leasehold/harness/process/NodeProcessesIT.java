@@ -67,7 +67,7 @@ final class NodeProcessesIT {
   void releaseAndRevocationHandTheLeaseToWaitersInOrder() {
     long first = token(acquire("n1", "life", "a", LONG, NO_WAIT));
     assertThat(NodeClient.await(acquire("n2", "life", "b", LONG, NO_WAIT)))
-        .isEqualTo(new AcquireAnswer(false, null, new HolderView("a", "n1")));
+        .isEqualTo(new AcquireAnswer(false, null, new HolderView("a", "n1"), null));
     CompletableFuture<AcquireAnswer> b = acquire("n2", "life", "b", LONG, WAIT);
     awaitWaiters("life", 1);
     CompletableFuture<AcquireAnswer> c = acquire("n3", "life", "c", LONG, WAIT);

@@ -111,11 +111,11 @@ final class HistoryTest {
   }
 
   private static EventView event(String kind, String lease, String owner, long token) {
-    return new EventView(kind, lease, owner, "n2", token, null, null, null, null, null);
+    return new EventView(kind, lease, owner, "n2", token, null, null, null, null, null, null);
   }
 
   private static EventView event(String kind, @Nullable Long token) {
-    return new EventView(kind, "printer", "a", "n1", token, null, null, null, null, null);
+    return new EventView(kind, "printer", "a", "n1", token, null, null, null, null, null, null);
   }
 
   private static EventView event(String kind, long token) {

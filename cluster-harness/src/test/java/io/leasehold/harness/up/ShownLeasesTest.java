@@ -60,6 +60,6 @@ final class ShownLeasesTest {
   }
 
   private static LeaseRow row(String name, HolderView holder, long token) {
-    return new LeaseRow(name, holder, token, 3000L, 2000L, 0, false);
+    return new LeaseRow(name, holder, token, 3000L, 2000L, 0, false, null);
   }
 }

@@ -29,6 +29,11 @@ public final class StoreLocation {
 
   private StoreLocation() {}
 
+  /** Returns where the server creates its store, unless {@link #find} finds an existing one. */
+  public static Path storeIn(Path dataDirectory) {
+    return dataDirectory.resolve(SUBDIRECTORY);
+  }
+
   /**
    * An existing store.
    *

@@ -1,6 +1,6 @@
 package io.leasehold.harness.cli;
 
-import io.leasehold.harness.node.NodeOptions;
+import io.leasehold.store.directory.StoreLocation;
 import io.leasehold.store.StoreConfig;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -58,7 +58,7 @@ final class NewMemberOptions {
         .ifPresent(warning -> err.printf("warning: %s%n", warning).flush());
     DirOption.requireNotOfUp(spec, dir);
     try {
-      return StoreConfig.of(cluster, id, members.list(), NodeOptions.storeIn(dir));
+      return StoreConfig.of(cluster, id, members.list(), StoreLocation.storeIn(dir));
     } catch (IllegalArgumentException e) {
       throw new ParameterException(spec.commandLine(), e.getMessage(), e);
     }

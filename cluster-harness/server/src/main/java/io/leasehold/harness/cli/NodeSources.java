@@ -1,5 +1,6 @@
 package io.leasehold.harness.cli;
 
+import io.leasehold.store.directory.StoreLocation;
 import static io.leasehold.raft.Setting.BOOTSTRAP;
 import static io.leasehold.raft.Setting.CLUSTER;
 import static io.leasehold.raft.Setting.DIR;
@@ -10,7 +11,6 @@ import static io.leasehold.raft.Setting.TLS_PASSWORD_FILE;
 import static io.leasehold.raft.Setting.TLS_TRUSTED_PASSWORD;
 import static io.leasehold.raft.Setting.TLS_TRUSTED_PASSWORD_FILE;
 
-import io.leasehold.harness.node.NodeOptions;
 import io.leasehold.raft.ConfigReader;
 import io.leasehold.raft.ElectionTimeouts;
 import io.leasehold.raft.Role;
@@ -120,7 +120,7 @@ final class NodeSources {
                         dir.text(),
                         dir.origin(),
                         text ->
-                            NodeOptions.storeIn(Path.of(dir.normalizer().apply(text)))
+                            StoreLocation.storeIn(Path.of(dir.normalizer().apply(text)))
                                 .toString())));
 
     SettingValues values = new SettingValues(all, warnings);

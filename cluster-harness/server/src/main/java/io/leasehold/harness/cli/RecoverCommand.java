@@ -1,6 +1,6 @@
 package io.leasehold.harness.cli;
 
-import io.leasehold.harness.node.NodeOptions;
+import io.leasehold.store.directory.StoreLocation;
 import io.leasehold.store.RecoveryReport;
 import io.leasehold.store.StoreConfig;
 import io.leasehold.store.StoreNode;
@@ -45,7 +45,7 @@ final class RecoverCommand implements Callable<Integer> {
   public Integer call() {
     StoreConfig config = member.store(spec);
     // With two stores in the directory, prefer the one that the node command would use.
-    Path store = NodeOptions.storeIn(survivor);
+    Path store = StoreLocation.storeIn(survivor);
     RecoveryReport report;
     try {
       report = StoreNode.recover(Files.isDirectory(store) ? store : survivor, config);

@@ -138,6 +138,6 @@ final class AcquireRequest {
                 new AcquireAnswer(
                     false,
                     null,
-                    found == null ? null : found.map(LeaseRoutes::holderOf).orElse(null))));
+                    found == null ? null : found.map(LeaseRoutes::holderOf).orElse(null), null)));
   }
 }

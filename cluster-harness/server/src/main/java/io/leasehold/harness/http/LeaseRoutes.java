@@ -133,7 +133,7 @@ final class LeaseRoutes {
   /** Responds as to a waiter that a release takes out of the queue. A 503 would invite a retry. */
   private void cancelledByRelease(Exchange acquire) {
     meters.acquireEnded("refused");
-    acquire.answer(new AcquireAnswer(false, null, null));
+    acquire.answer(new AcquireAnswer(false, null, null, null));
   }
 
   private static Optional<String> requestIdOf(RequestFields fields, boolean callerRenews) {

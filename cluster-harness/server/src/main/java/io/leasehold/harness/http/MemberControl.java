@@ -23,9 +23,7 @@ public interface MemberControl {
   CompletionStage<NodeHealth> health();
 
   /** Checks how many more voters can fail: -1 without a quorum, and empty if unknown. */
-  default CompletionStage<OptionalInt> failureTolerance() {
-    return CompletableFuture.completedFuture(OptionalInt.empty());
-  }
+  CompletionStage<OptionalInt> failureTolerance();
 
   /** Transfers leadership, and completes with whether that member is now the leader. */
   CompletionStage<Boolean> transferLeadership(String to);
@@ -46,39 +44,15 @@ public interface MemberControl {
    */
   CompletionStage<Long> backup(Path file);
 
-  /** Returns an existing directory in which backups are written before they are sent. */
-  default Path spoolDirectory() throws IOException {
-    return Path.of(System.getProperty("java.io.tmpdir"));
-  }
-
   /** Computes the table's digest at a log index, or at the applied index if that is later. */
   CompletionStage<TableDigest> digestAt(long index);
 
-  /**
-   * Returns the audit log of this process.
-   *
-   * @hidden
-   */
-  default AuditLog auditLog() {
-    return AuditLog.ofProcess(status().node());
-  }
+  /** Returns the audit log of this process. */
+  AuditLog auditLog();
 
-  /**
-   * Returns a view of this member whose operations are logged for a caller.
-   *
-   * @hidden
-   */
-  default MemberControl onBehalfOf(AuditLog caller) {
-    return this;
-  }
+  /** Returns a view of this member whose operations are logged for a caller. */
+  MemberControl onBehalfOf(AuditLog caller);
 
-  /**
-   * Returns the sender that limits this member's backups. Called once, at the start.
-   *
-   * @hidden
-   */
-  default BackupSender backupSender() {
-    return new BackupSender(
-        status().node(), () -> spoolDirectory().resolve("leasehold-backup-" + UUID.randomUUID()));
-  }
+  /** Returns the sender that limits this member's backups. Called once, at the start. */
+  BackupSender backupSender();
 }

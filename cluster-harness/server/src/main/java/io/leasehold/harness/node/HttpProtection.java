@@ -28,17 +28,20 @@ public record HttpProtection(
   /**
    * Returns the rules for a port.
    *
+   * @param token the admin token
+   * @param hasTls whether the node uses mutual TLS towards the members
+   * @param insecureNetwork whether plaintext is allowed on an address other than loopback
    * @throws HttpStartException if they would expose the cluster or a token to the network
    */
-  HttpAccess access(HostPort at, NodeSecurity node) {
-    HttpAccess plain = plainAccess(at, node);
+  HttpAccess access(HostPort at, Optional<String> token, boolean hasTls, boolean insecureNetwork) {
+    HttpAccess plain = plainAccess(at, token, hasTls);
     HttpAccess access = certificate.map(plain::withHttps).orElse(plain);
-    if (access.exposesTokens() && !node.insecureNetwork()) {
+    if (access.exposesTokens() && !insecureNetwork) {
       throw new HttpStartException(
           "callers would send their tokens in plaintext to %s, which is not a loopback address; turn on HTTPS with --http-tls-key, %sor allow plaintext with --insecure-network"
               .formatted(
                   at,
-                  node.tls().isPresent()
+                  hasTls
                       ? "remove --http-token-file and --http-identities-file if only probes and metrics use this port, "
                       : ""),
           null);
@@ -46,14 +49,14 @@ public record HttpProtection(
     return access;
   }
 
-  private HttpAccess plainAccess(HostPort at, NodeSecurity node) {
+  private HttpAccess plainAccess(HostPort at, Optional<String> token, boolean hasTls) {
     if (identities.isPresent()) {
-      return HttpAccess.of(at, node.httpToken(), identities.get());
+      return HttpAccess.of(at, token, identities.get());
     }
     HttpAccess access =
-        node.tls().isPresent() && node.httpToken().isEmpty()
+        hasTls && token.isEmpty()
             ? HttpAccess.monitoringOnly(at)
-            : HttpAccess.of(at, node.httpToken());
+            : HttpAccess.of(at, token);
     return protectsReads ? access : access.withOpenReads();
   }
 

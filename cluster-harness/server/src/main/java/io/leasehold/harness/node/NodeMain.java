@@ -25,33 +25,6 @@ public final class NodeMain {
   private NodeMain() {}
 
   /**
-   * Runs a member that logs to its data directory. Returns only if it cannot start.
-   *
-   * @return the exit code: 2 if a setting is invalid, otherwise 1
-   */
-  public static int run(
-      NodeOptions options,
-      String logLevel,
-      boolean endWithStdin,
-      PrintWriter out,
-      PrintWriter err) {
-    ProcessSettings process =
-        new ProcessSettings(options.id(), options.folder(), logLevel, false, endWithStdin);
-    return run(process, options::settings, out, err);
-  }
-
-  /**
-   * Runs a node. Returns only if it cannot start.
-   *
-   * @param settings may throw {@link IllegalArgumentException}
-   * @return the exit code: 2 if a setting is invalid, otherwise 1
-   */
-  public static int run(
-      ProcessSettings process, Supplier<NodeSettings> settings, PrintWriter out, PrintWriter err) {
-    return run(process, settings, false, out, err);
-  }
-
-  /**
    * Runs a node. Returns only if it cannot start.
    *
    * @param settings may throw {@link IllegalArgumentException}

@@ -20,17 +20,17 @@ public final class NodeSettings {
 
   private final Function<MeterRegistry, Backend> backend;
   private final HostPort http;
-  private final NodeSecurity security;
+  private final Function<HttpProtection, HttpAccess> access;
   private final HttpProtection protection;
 
   private NodeSettings(
       Function<MeterRegistry, Backend> backend,
       HostPort http,
-      NodeSecurity security,
+      Function<HttpProtection, HttpAccess> access,
       HttpProtection protection) {
     this.backend = backend;
     this.http = http;
-    this.security = security;
+    this.access = access;
     this.protection = protection;
   }
 
@@ -44,7 +44,7 @@ public final class NodeSettings {
     return new NodeSettings(
         meters -> new LocalMember(config, meters),
         http,
-        new NodeSecurity(config.tls(), config.insecureNetwork(), httpToken),
+        it -> it.access(http, httpToken, config.tls().isPresent(), config.insecureNetwork()),
         HttpProtection.DEFAULT);
   }
 
@@ -54,19 +54,19 @@ public final class NodeSettings {
     return new NodeSettings(
         meters -> new RemoteClient(config, meters),
         http,
-        new NodeSecurity(config.tls(), config.insecureNetwork(), httpToken),
+        it -> it.access(http, httpToken, config.tls().isPresent(), config.insecureNetwork()),
         HttpProtection.DEFAULT);
   }
 
   /** Returns a copy whose start failures name the origin of the settings involved. */
   public NodeSettings explainedBy(SettingValues values) {
     return new NodeSettings(
-        meters -> values.explaining(() -> backend.apply(meters)), http, security, protection);
+        meters -> values.explaining(() -> backend.apply(meters)), http, access, protection);
   }
 
   /** Returns a copy with HTTPS, identities or open reads. */
   public NodeSettings protectedBy(HttpProtection newProtection) {
-    return new NodeSettings(backend, http, security, newProtection);
+    return new NodeSettings(backend, http, access, newProtection);
   }
 
   Backend startBackend(MeterRegistry meters) {
@@ -83,7 +83,7 @@ public final class NodeSettings {
    * @throws io.leasehold.harness.http.HttpStartException if they are unsafe on its address
    */
   public HttpAccess access() {
-    return protection.access(http, security);
+    return access.apply(protection);
   }
 
   HttpProtection protection() {

@@ -17,10 +17,4 @@ public record AcquireAnswer(
     boolean acquired,
     @Nullable Long fencingToken,
     @Nullable HolderView holder,
-    @Nullable Long ttlMillis) {
-
-  /** A response without a TTL. */
-  public AcquireAnswer(boolean acquired, @Nullable Long fencingToken, @Nullable HolderView holder) {
-    this(acquired, fencingToken, holder, null);
-  }
-}
+    @Nullable Long ttlMillis) {}

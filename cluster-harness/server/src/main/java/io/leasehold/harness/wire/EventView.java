@@ -44,21 +44,6 @@ public record EventView(
     requireNonNull(event, "event");
   }
 
-  /** An event without a value. */
-  public EventView(
-      String event,
-      @Nullable String name,
-      @Nullable String owner,
-      @Nullable String node,
-      @Nullable Long fencingToken,
-      @Nullable String reason,
-      @Nullable String message,
-      @Nullable String leader,
-      @Nullable Long term,
-      @Nullable Long missed) {
-    this(event, name, owner, node, fencingToken, reason, message, leader, term, missed, null);
-  }
-
   /** Converts the library's event. */
   public static EventView of(LeaseEvent event) {
     return new EventView(
@@ -87,26 +72,27 @@ public record EventView(
         lost.message(),
         null,
         null,
+        null,
         null);
   }
 
   /** A leader change; null means that no leader is known. */
   public static EventView leader(@Nullable String leader, long term) {
-    return new EventView("leader", null, null, null, null, null, null, leader, term, null);
+    return new EventView("leader", null, null, null, null, null, null, leader, term, null, null);
   }
 
   /** A leader change whose term is unknown, as on the client port. */
   public static EventView leader(@Nullable String leader) {
-    return new EventView("leader", null, null, null, null, null, null, leader, null, null);
+    return new EventView("leader", null, null, null, null, null, null, leader, null, null, null);
   }
 
   /** A watch has resumed from the current state, and may have missed events. */
   public static EventView resumed() {
-    return new EventView("resumed", null, null, null, null, null, null, null, null, null);
+    return new EventView("resumed", null, null, null, null, null, null, null, null, null, null);
   }
 
   /** A slow reader has missed events. */
   public static EventView behind(long missed) {
-    return new EventView("behind", null, null, null, null, null, null, null, null, missed);
+    return new EventView("behind", null, null, null, null, null, null, null, null, missed, null);
   }
 }

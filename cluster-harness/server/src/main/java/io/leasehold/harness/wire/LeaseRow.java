@@ -28,21 +28,9 @@ public record LeaseRow(
     requireNonNull(name, "name");
   }
 
-  /** A row without a value. */
-  public LeaseRow(
-      String name,
-      @Nullable HolderView holder,
-      @Nullable Long fencingToken,
-      @Nullable Long ttlMillis,
-      @Nullable Long remainingMillis,
-      int waiters,
-      boolean revoked) {
-    this(name, holder, fencingToken, ttlMillis, remainingMillis, waiters, revoked, null);
-  }
-
   /** The row of a free lease. */
   public static LeaseRow free(String name) {
-    return new LeaseRow(name, null, null, null, null, 0, false);
+    return new LeaseRow(name, null, null, null, null, 0, false, null);
   }
 
   /** The row of a held lease. */

@@ -81,7 +81,7 @@ final class LeasesCommandTest {
   @Test
   void textRoundsDurationsAndJsonDoesNot() {
     LeaseRow lease =
-        new LeaseRow("job", new HolderView("a", "n1"), 1L, 1_799_991L, 1_797_100L, 0, false);
+        new LeaseRow("job", new HolderView("a", "n1"), 1L, 1_799_991L, 1_797_100L, 0, false, null);
 
     assertThat(LeaseTable.of(List.of(lease), new Colors(false))).contains(" 30m  29m57s ");
     assertThat(Wire.text(lease)).contains("\"ttlMillis\":1799991,\"remainingMillis\":1797100");

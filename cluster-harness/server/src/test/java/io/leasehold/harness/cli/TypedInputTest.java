@@ -1,9 +1,12 @@
 package io.leasehold.harness.cli;
 
+import io.leasehold.harness.HostPort;
+import java.util.Map;
+import io.leasehold.raft.RemoteLeasesConfig;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.harness.http.HttpNodes;
-import io.leasehold.harness.node.NodeSecurity;
+import io.leasehold.harness.node.NodeSettings;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
@@ -79,7 +82,10 @@ final class TypedInputTest {
 
   @Test
   void tokenStaysOutOfToString() {
-    assertThat(new NodeSecurity(Optional.empty(), false, Optional.of("hunter2")).toString())
+    RemoteLeasesConfig config = RemoteLeasesConfig.fromProperties(Map.of("leasehold.cluster", "test", "leasehold.connect", "127.0.0.1:1"));
+    NodeSettings settings = NodeSettings.client(config, HostPort.parse("127.0.0.1:1"), Optional.of("hunter2"));
+
+    assertThat(settings + " " + settings.access())
         .doesNotContain("hunter2");
   }
 

@@ -1,5 +1,6 @@
 package io.leasehold.harness.http;
 
+import io.leasehold.store.admin.AuditLog;
 import io.leasehold.InvalidLeaseArgumentException;
 import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseUnavailableException;
@@ -299,7 +300,19 @@ public final class HttpNodes implements AutoCloseable {
 
     @Override
     public BackupSender backupSender() {
-      return backupSender.orElseGet(MemberControl.super::backupSender);
+      Path spool = Path.of(System.getProperty("java.io.tmpdir"));
+      return backupSender.orElseGet(
+          () -> new BackupSender(node, () -> spool.resolve("leasehold-backup-" + UUID.randomUUID())));
+    }
+
+    @Override
+    public AuditLog auditLog() {
+      return AuditLog.ofProcess(node);
+    }
+
+    @Override
+    public MemberControl onBehalfOf(AuditLog caller) {
+      return this;
     }
 
     @Override

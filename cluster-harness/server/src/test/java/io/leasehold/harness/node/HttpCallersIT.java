@@ -1,5 +1,6 @@
 package io.leasehold.harness.node;
 
+import io.leasehold.store.directory.StoreLocation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -47,7 +48,7 @@ final class HttpCallersIT {
   void start() throws IOException {
     Member n1 = new Member("n1", HostPort.LOOPBACK, FreePorts.next());
     MemberConfig config =
-        MemberConfig.of("test", "n1", List.of(n1), NodeOptions.storeIn(directory))
+        MemberConfig.of("test", "n1", List.of(n1), StoreLocation.storeIn(directory))
             .withClientPort(FreePorts.next())
             .withClientAdmins(Set.of("ops"))
             .withClientPrefixes(Map.of("a", Set.of("a."), "b", Set.of("b."), "*", Set.of("c.")))

@@ -1,5 +1,6 @@
 package io.leasehold.harness.node;
 
+import io.leasehold.store.directory.StoreLocation;
 import static io.leasehold.harness.client.NodeClient.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -55,7 +56,7 @@ final class ServerNodeIT {
   void configure() {
     Member n1 = new Member("n1", HostPort.LOOPBACK, FreePorts.next());
     config =
-        MemberConfig.of("test", "n1", List.of(n1), NodeOptions.storeIn(directory))
+        MemberConfig.of("test", "n1", List.of(n1), StoreLocation.storeIn(directory))
             .withClientPort(FreePorts.next());
   }
 
