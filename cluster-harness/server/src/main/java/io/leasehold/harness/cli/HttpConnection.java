@@ -44,8 +44,7 @@ final class HttpConnection implements Connection {
   @Override
   public StatusReport status(boolean needsTolerance) {
     StatusView status = await(node.status());
-    // Ignore a failed tolerance request, which an older node rejects. The rest of the status is
-    // still useful.
+    // The rest of the status is useful even if the tolerance request fails.
     CompletableFuture<OptionalInt> tolerance =
         node.failureTolerance().exceptionally(failure -> OptionalInt.empty());
     // The tolerance check waits for unresponsive members, which must not delay this node's status.
@@ -65,7 +64,7 @@ final class HttpConnection implements Connection {
 
   @Override
   public List<LeaseRow> leases(String prefix) {
-    return await(prefix.isEmpty() ? node.list() : node.listPrefix(prefix));
+    return await(node.listPrefix(prefix));
   }
 
   @Override
@@ -80,9 +79,9 @@ final class HttpConnection implements Connection {
 
   @Override
   public EventSource watch(@Nullable String name, String prefix, Consumer<String> warnings) {
-    return name == null
-        ? new HttpEvents(node, prefix, warnings, HttpEvents.SILENCE_MAX)
-        : HttpEvents.including(name, node, warnings);
+    // A name serves as the prefix, because the node drops events if a stream starts with thousands
+    // of leases.
+    return new HttpEvents(node, name == null ? prefix : name, warnings, HttpEvents.SILENCE_MAX);
   }
 
   @Override

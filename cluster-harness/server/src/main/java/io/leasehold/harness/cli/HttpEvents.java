@@ -19,13 +19,11 @@ final class HttpEvents implements EventSource {
   static final Duration SILENCE_MAX = Duration.ofSeconds(30);
 
   private static final Duration RETRY_DELAY = Duration.ofMillis(500);
-  private static final int BAD_REQUEST = 400;
 
   private final NodeClient node;
   private final Consumer<String> warnings;
   private final Duration silenceMax;
-  private String prefix;
-  private boolean prefixIsOptional;
+  private final String prefix;
   private Attempt attempt;
   private boolean hasConnected;
   private boolean reconnecting;
@@ -37,16 +35,6 @@ final class HttpEvents implements EventSource {
     this.warnings = warnings;
     this.silenceMax = silenceMax;
     this.attempt = connect(false);
-  }
-
-  /**
-   * Returns a source with the events of one lease, and possibly of others. Uses the name as a
-   * prefix, because the node drops events if a stream starts with thousands of leases.
-   */
-  static HttpEvents including(String name, NodeClient node, Consumer<String> warnings) {
-    HttpEvents events = new HttpEvents(node, name, warnings, SILENCE_MAX);
-    events.prefixIsOptional = true;
-    return events;
   }
 
   private record Attempt(
@@ -105,12 +93,6 @@ final class HttpEvents implements EventSource {
   }
 
   private void reconnect() {
-    if (prefixIsOptional && wasPrefixRejected()) {
-      prefixIsOptional = false;
-      prefix = "";
-      attempt = connect(hasConnected);
-      return;
-    }
     if (!hasConnected) {
       if (attempt.ended().isDone()) {
         Responses.await(attempt.ended());
@@ -125,13 +107,6 @@ final class HttpEvents implements EventSource {
     reportAccessProblem(attempt.ended().handle((done, failure) -> failure).join());
     LockSupport.parkNanos(RETRY_DELAY.toNanos());
     attempt = connect(true);
-  }
-
-  /** A node of release 1 rejects every prefix. */
-  private boolean wasPrefixRejected() {
-    return attempt.ended().handle((done, failure) -> failure).getNow(null)
-            instanceof NodeCallException call
-        && call.status() == BAD_REQUEST;
   }
 
   /**

@@ -74,7 +74,7 @@ final class StatusCommand implements Callable<Integer> {
         reported.orElseThrow(
             () ->
                 new CommandFailedException(
-                    "the node did not report the failure tolerance; if it runs an older version, ask an upgraded node or use --connect"));
+                    "the node did not report the failure tolerance; retry, ask another node, or use --connect"));
     if (tolerance < 0) {
       throw new CommandFailedException(
           "there is no quorum; check that a majority of the voters is running and reachable");

@@ -44,7 +44,7 @@ record EventRequest(NodeTransport node, String prefix) {
                   response.statusCode(), response.headers(), NodeResponses.EVENTS)) {
                 ended.complete(null);
               } else {
-                ended.completeExceptionally(streamRejection(response));
+                ended.completeExceptionally(NodeResponses.rejection(node.at(), response));
               }
             });
     var unusedCancel =
@@ -56,15 +56,5 @@ record EventRequest(NodeTransport node, String prefix) {
               }
             });
     return ended;
-  }
-
-  private NodeCallException streamRejection(HttpResponse<String> response) {
-    NodeCallException rejection = NodeResponses.rejection(node.at(), response);
-    if (prefix.isEmpty() || rejection.status() != 400 || !rejection.error().equals("invalid")) {
-      return rejection;
-    }
-    String message =
-        node.at() + " did not return an event stream; upgrade that node to watch a prefix";
-    return NodeCallException.rejected(400, new ErrorView("unavailable", null, message));
   }
 }

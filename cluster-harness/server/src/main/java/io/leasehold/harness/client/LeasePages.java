@@ -13,24 +13,14 @@ record LeasePages(NodeTransport node) {
 
   private static final int PAGE_SIZE = 1_000;
 
-  /** Lists all leases. Falls back to a single request if an older node rejects paging. */
-  CompletableFuture<List<LeaseRow>> all() {
-    return withPrefix("")
-        .exceptionallyCompose(
-            failure ->
-                NodeResponses.failure(node.at(), failure).status() == 400
-                    ? rows("/leases")
-                    : CompletableFuture.failedFuture(failure));
-  }
-
   CompletableFuture<List<LeaseRow>> withPrefix(String prefix) {
     return page(prefix, "", PAGE_SIZE)
         .thenCompose(first -> collect(prefix, first, new ArrayList<>()));
   }
 
   CompletableFuture<List<LeaseRow>> page(String prefix, String after, int limit) {
-    return rows(
-        "/leases?limit=" + limit + optional("&after=", after) + optional("&prefix=", prefix));
+    String path = "/leases?limit=" + limit + optional("&after=", after) + optional("&prefix=", prefix);
+    return node.call(node.request(path), text -> List.of(Wire.read(text, LeaseRow[].class)));
   }
 
   private CompletableFuture<List<LeaseRow>> collect(
@@ -40,9 +30,5 @@ record LeasePages(NodeTransport node) {
         ? CompletableFuture.completedFuture(List.copyOf(all))
         : page(prefix, page.get(page.size() - 1).name(), PAGE_SIZE)
             .thenCompose(next -> collect(prefix, next, all));
-  }
-
-  private CompletableFuture<List<LeaseRow>> rows(String path) {
-    return node.call(node.request(path), text -> List.of(Wire.read(text, LeaseRow[].class)));
   }
 }

@@ -109,7 +109,7 @@ public final class NodeClient {
     return acquire(name, owner, ttl, wait, Map.of("reclaim", reclaim));
   }
 
-  /** Acquires a lease that the node releases when it shuts down. An older node rejects this. */
+  /** Acquires a lease that the node releases when it shuts down. */
   public CompletableFuture<AcquireAnswer> acquireUntilShutdown(
       String name, String owner, Duration ttl, Duration wait) {
     return acquire(name, owner, ttl, wait, Map.of("releaseOnShutdown", true));
@@ -146,7 +146,7 @@ public final class NodeClient {
 
   /** Lists all held leases. Each page is read at a separate moment. */
   public CompletableFuture<List<LeaseRow>> list() {
-    return new LeasePages(node).all();
+    return listPrefix("");
   }
 
   /**
@@ -183,7 +183,7 @@ public final class NodeClient {
     return node.get("/status", StatusView.class);
   }
 
-  /** Checks how many more voters can fail: -1 without a quorum. An older node rejects this. */
+  /** Checks how many more voters can fail: -1 without a quorum. */
   public CompletableFuture<OptionalInt> failureTolerance() {
     return node.call(
             node.request("/status?tolerance=true"),

@@ -16,7 +16,6 @@ import java.util.function.Supplier;
  */
 final class ReadyFile {
 
-  /** Not a flag, so that the unit also starts an older jar. */
   static final String VARIABLE = "READY_FILE_LEASEHOLD";
 
   private static final QueuedLogger LOG = QueuedLogger.of(ReadyFile.class);

@@ -24,8 +24,8 @@ final class PermitClaim implements Claim {
 
   /**
    * Passes the permit's slot number to the command. The name starts with {@code LEASEHOLD_LOCKS_}
-   * because the command may itself use Leasehold, whose released versions reject other unknown
-   * {@code LEASEHOLD_} variables.
+   * because the command may itself use Leasehold, which rejects other unknown {@code LEASEHOLD_}
+   * variables.
    */
   private static final String SLOT_VARIABLE = "LEASEHOLD_LOCKS_SLOT";
 

@@ -160,33 +160,6 @@ final class WatchCommandTest {
   }
 
   @Test
-  void watchesANameOnANodeThatKnowsNoPrefixes() throws IOException {
-    List<String> requests = new CopyOnWriteArrayList<>();
-    HttpHandler firstRelease =
-        exchange -> {
-          requests.add(exchange.getRequestURI().toString());
-          if (exchange.getRequestURI().getQuery() == null) {
-            sendLeader(exchange, 1);
-            return;
-          }
-          exchange.sendResponseHeaders(400, 0);
-          String error = Wire.text(new ErrorView("invalid", "prefix", "unknown query parameter"));
-          exchange.getResponseBody().write(error.getBytes(StandardCharsets.UTF_8));
-          exchange.close();
-        };
-    try (FakeServer server = new FakeServer(firstRelease);
-        Watching watch = new Watching("--http=" + server.address(), "printer")) {
-      watch.awaitOutput("term 1");
-
-      assertThat(requests).containsExactly("/events?prefix=printer", "/events");
-      assertThat(watch.out()).hasLineCount(1);
-      assertThat(watch.err()).isEmpty();
-      assertThat(Run.of("watch", "--http=" + server.address(), "--prefix=p").err())
-          .contains("upgrade that node");
-    }
-  }
-
-  @Test
   void reportsOnceThatTheNodeNowRejectsTheToken() throws IOException {
     AtomicLong requests = new AtomicLong();
     HttpHandler restarting =
