@@ -153,11 +153,6 @@ final class ClientOptions {
             (setting, text) ->
                 TextSource.unquoted(
                     setting.syntax().isPath() ? LocaleInput.checkedPath(text).toString() : text));
-    // For compatibility, treat --insecure=false as if the option were absent.
-    options
-        .find(INSECURE_NETWORK)
-        .filter(it -> it.text().equals("false"))
-        .ifPresent(it -> options.remove(INSECURE_NETWORK));
     if (noDiscovery) {
       options.put(
           new Value(DISCOVERY, "--no-discovery", "false", SettingFlags.ORIGIN, text -> text));

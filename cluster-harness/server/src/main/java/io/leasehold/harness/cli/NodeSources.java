@@ -97,7 +97,7 @@ final class NodeSources {
       unreadVariables(ClientOptions.VARIABLES.asMatchPredicate()).ifPresent(warnings);
       unreadVariables(ClientOptions.VARIABLES.asMatchPredicate().negate()).ifPresent(ignored::add);
     }
-    TextSource given = flags.given(NodeSources::normalize);
+    TextSource given = flags.given((setting, text) -> setting.syntax().isPath() ? text : InputText.strip(text));
     explicit.override(given);
     Optional<Value> blankCluster = explicit.findBlank(CLUSTER);
     if (blankCluster.isPresent()) {
@@ -124,35 +124,9 @@ final class NodeSources {
                                 .toString())));
 
     SettingValues values = new SettingValues(all, warnings);
-    ConfigReader reader = new ConfigReader(values);
     ignored.forEach(values::reportIgnored);
     values.checkSyntax(it -> given.find(it).isPresent());
-    // For compatibility, a process that runs as a remote client opens its trust store with
-    // --tls-password-file, if its client key comes from a flag and no trust store password is set.
-    if (given.find(TLS_CLIENT_KEY).isPresent()
-        && !values.has(TLS_TRUSTED_PASSWORD)
-        && !values.has(TLS_TRUSTED_PASSWORD_FILE)
-        && reader.readRole().filter(it -> it.chosen() == Role.CLIENT).isPresent()) {
-      given
-          .find(TLS_PASSWORD_FILE)
-          .ifPresent(
-              it ->
-                  all.put(
-                      new Value(
-                          TLS_TRUSTED_PASSWORD_FILE,
-                          it.name(),
-                          it.text(),
-                          it.origin(),
-                          it.normalizer())));
-    }
-    return reader;
-  }
-
-  /** Paths are taken verbatim, and an empty --bootstrap means false. */
-  private static String normalize(Setting setting, String text) {
-    return setting == BOOTSTRAP && text.isEmpty()
-        ? "false"
-        : setting.syntax().isPath() ? text : InputText.strip(text);
+    return new ConfigReader(values);
   }
 
   private static void addElectionTimeout(Duration min, TextSource given, TextSource all) {

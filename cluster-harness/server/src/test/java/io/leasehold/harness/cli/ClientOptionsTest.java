@@ -67,6 +67,14 @@ final class ClientOptionsTest {
     assertThat(tls.identity().orElseThrow()).hasToString("dns:{id}.example,n1=dns:alpha.example");
   }
 
+  @Test
+  void insecureFalseOverridesTheVariable() {
+    Map<String, String> insecure = Map.of("LEASEHOLD_INSECURE_NETWORK", "true");
+
+    assertThat(config(insecure, "--connect=a:1").insecureNetwork()).isTrue();
+    assertThat(config(insecure, "--connect=a:1", "--insecure=false").insecureNetwork()).isFalse();
+  }
+
   @ParameterizedTest
   @ValueSource(
       strings = {"MEMBERS", "DIR", "ID", "ROLE", "MARGIN", "CLIENT_PORT", "TLS_BUNDLE", "X"})
