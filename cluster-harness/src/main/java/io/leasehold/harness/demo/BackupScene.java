@@ -1,11 +1,11 @@
 package io.leasehold.harness.demo;
 
-import io.leasehold.store.StoreConfig;
 import io.leasehold.harness.client.NodeClient;
 import io.leasehold.harness.process.LocalCluster;
 import io.leasehold.harness.process.NodePlan;
 import io.leasehold.harness.wire.AcquireAnswer;
 import io.leasehold.harness.wire.LeaseRow;
+import io.leasehold.store.StoreConfig;
 import io.leasehold.store.StoreNode;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -97,7 +97,8 @@ final class BackupScene {
             .map(plan -> plan.withCluster("restored"))
             .toList();
     for (NodePlan plan : plans) {
-      StoreNode.restore(file, StoreConfig.of(plan.cluster(), plan.id(), plan.members(), plan.store()));
+      StoreNode.restore(
+          file, StoreConfig.of(plan.cluster(), plan.id(), plan.members(), plan.store()));
     }
     return plans;
   }

@@ -1,9 +1,9 @@
 package io.leasehold.harness.process;
 
-import io.leasehold.store.directory.StoreLocation;
 import io.leasehold.harness.HostPort;
 import io.leasehold.store.Member;
 import io.leasehold.text.DurationFormat;
+import io.leasehold.store.directory.StoreLocation;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,5 +1,6 @@
 package io.leasehold.harness.cli;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
 import io.leasehold.harness.client.NodeCallException;
@@ -84,11 +85,9 @@ public final class LeaseholdCommand implements Callable<Integer> {
 
   /** Call after adding the subcommands, because picocli applies a setting only to existing ones. */
   private static CommandLine configure(CommandLine commandLine) {
-    Colors.restrictToTerminal();
     CommandText.register(commandLine);
-    // For compatibility, `node` skips the locale check of paths. Released versions start even if
-    // the locale cannot decode the working directory's name, and keep their data under the garbled
-    // name.
+    // `node` skips the locale check of paths. If the locale cannot decode the working directory's
+    // name, a node may have its data under the garbled name.
     Optional.ofNullable(commandLine.getSubcommands().get("node"))
         .ifPresent(node -> node.registerConverter(Path.class, Path::of));
     commandLine
@@ -111,7 +110,8 @@ public final class LeaseholdCommand implements Callable<Integer> {
   public static int executeAsMain(String... args) {
     CommandLine commandLine = commandLineFor(args);
     run(commandLine).ifPresent(run -> run.<RunCommand>getCommand().ownJvm());
-    LocaleOutput.install(commandLine);
+    commandLine.setOut(new PrintWriter(System.out, true, UTF_8));
+    commandLine.setErr(new PrintWriter(System.err, true, UTF_8));
     return LostOutput.check(commandLine, commandLine.execute(args));
   }
 

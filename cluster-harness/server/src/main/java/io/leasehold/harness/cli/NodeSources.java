@@ -1,19 +1,12 @@
 package io.leasehold.harness.cli;
 
-import io.leasehold.store.directory.StoreLocation;
-import static io.leasehold.raft.Setting.BOOTSTRAP;
 import static io.leasehold.raft.Setting.CLUSTER;
 import static io.leasehold.raft.Setting.DIR;
 import static io.leasehold.raft.Setting.ELECTION_TIMEOUT_MAX;
 import static io.leasehold.raft.Setting.ELECTION_TIMEOUT_MIN;
-import static io.leasehold.raft.Setting.TLS_CLIENT_KEY;
-import static io.leasehold.raft.Setting.TLS_PASSWORD_FILE;
-import static io.leasehold.raft.Setting.TLS_TRUSTED_PASSWORD;
-import static io.leasehold.raft.Setting.TLS_TRUSTED_PASSWORD_FILE;
 
 import io.leasehold.raft.ConfigReader;
 import io.leasehold.raft.ElectionTimeouts;
-import io.leasehold.raft.Role;
 import io.leasehold.raft.Setting;
 import io.leasehold.raft.Setting.Scope;
 import io.leasehold.raft.SettingSource.Value;
@@ -21,6 +14,7 @@ import io.leasehold.raft.SettingValues;
 import io.leasehold.raft.TextSource;
 import io.leasehold.store.InputText;
 import io.leasehold.text.DurationFormat;
+import io.leasehold.store.directory.StoreLocation;
 import io.leasehold.text.Quoted;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -97,7 +91,8 @@ final class NodeSources {
       unreadVariables(ClientOptions.VARIABLES.asMatchPredicate()).ifPresent(warnings);
       unreadVariables(ClientOptions.VARIABLES.asMatchPredicate().negate()).ifPresent(ignored::add);
     }
-    TextSource given = flags.given((setting, text) -> setting.syntax().isPath() ? text : InputText.strip(text));
+    TextSource given =
+        flags.given((setting, text) -> setting.syntax().isPath() ? text : InputText.strip(text));
     explicit.override(given);
     Optional<Value> blankCluster = explicit.findBlank(CLUSTER);
     if (blankCluster.isPresent()) {

@@ -62,8 +62,8 @@ final class WatchCommand implements Callable<Integer> {
     try (Connection connection = target.open(spec);
         EventSource events = connection.watch(name, start, this::warn)) {
       PrintWriter out = spec.commandLine().getOut();
-      // Stdout closes in `watch | head -1`. The writer does not see the errors of System.out.
-      while (!out.checkError() && !System.out.checkError()) {
+      // Stdout closes in `watch | head -1`.
+      while (!out.checkError()) {
         EventView event = events.next();
         if (!json.enabled() && endsTimedGrant(event)) {
           // Look ahead to the grant that always follows a takeover.

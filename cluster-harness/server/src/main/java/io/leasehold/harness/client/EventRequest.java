@@ -2,7 +2,6 @@ package io.leasehold.harness.client;
 
 import static io.leasehold.harness.client.NodeTransport.optional;
 
-import io.leasehold.harness.wire.ErrorView;
 import io.leasehold.harness.wire.EventView;
 import io.leasehold.harness.wire.Wire;
 import java.net.http.HttpRequest;

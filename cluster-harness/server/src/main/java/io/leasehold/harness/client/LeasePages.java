@@ -19,7 +19,8 @@ record LeasePages(NodeTransport node) {
   }
 
   CompletableFuture<List<LeaseRow>> page(String prefix, String after, int limit) {
-    String path = "/leases?limit=" + limit + optional("&after=", after) + optional("&prefix=", prefix);
+    String path =
+        "/leases?limit=" + limit + optional("&after=", after) + optional("&prefix=", prefix);
     return node.call(node.request(path), text -> List.of(Wire.read(text, LeaseRow[].class)));
   }
 

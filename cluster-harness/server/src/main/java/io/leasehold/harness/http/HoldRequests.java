@@ -52,7 +52,8 @@ final class HoldRequests {
             failed(exchange, failure);
           } else if (found.isPresent() && isUnavailable(found.get())) {
             meters.acquireEnded("refused");
-            exchange.answer(new AcquireAnswer(false, null, LeaseRoutes.holderOf(found.get()), null));
+            exchange.answer(
+                new AcquireAnswer(false, null, LeaseRoutes.holderOf(found.get()), null));
           } else {
             contended.remove(settings.name());
             attempt(exchange, settings, wait);

@@ -6,11 +6,8 @@ import io.leasehold.store.StoreStatus;
 import io.leasehold.store.TableDigest;
 import io.leasehold.store.admin.AuditLog;
 import io.leasehold.store.admin.BackupSender;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.OptionalInt;
-import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** The operations of the local member that the HTTP API exposes. Thread-safe. */

@@ -1,9 +1,11 @@
 package io.leasehold.harness.http;
 
-import java.io.ByteArrayOutputStream;
-import java.nio.ByteBuffer;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.netty.handler.codec.http.QueryStringDecoder;
+import java.nio.CharBuffer;
 import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -11,19 +13,22 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Decodes paths and queries, and rejects anything that is not valid UTF-8. */
-public final class UrlText {
+final class UrlText {
 
   private UrlText() {}
 
   /** Splits and decodes a path. An encoded slash does not separate segments. */
-  public static List<String> path(String raw) {
+  static List<String> path(String raw) {
     return Arrays.stream(raw.substring(raw.startsWith("/") ? 1 : 0).split("/", -1))
-        .map(segment -> decoded(segment, "path"))
+        .map(segment -> decoded(segment.replace("+", "%2B"), "path"))
         .toList();
   }
 
-  /** Splits and decodes a query. */
-  public static Map<String, String> query(@Nullable String raw) {
+  /**
+   * Splits and decodes a query or a form. Netty's own splitting stops at a {@code #}, so a
+   * revocation with one in its reason would lose the token that follows.
+   */
+  static Map<String, String> query(@Nullable String raw) {
     Map<String, String> fields = new LinkedHashMap<>();
     if (raw == null || raw.isEmpty()) {
       return fields;
@@ -31,7 +36,7 @@ public final class UrlText {
     for (String part : raw.split("&", -1)) {
       int equals = part.indexOf('=');
       String name = decoded(equals < 0 ? part : part.substring(0, equals), "query");
-      String value = equals < 0 ? "" : part.substring(equals + 1).replace("+", "%20");
+      String value = equals < 0 ? "" : part.substring(equals + 1);
       if (fields.put(name, decoded(value, name)) != null) {
         throw Refusal.invalid(name, name + " is given twice");
       }
@@ -40,29 +45,16 @@ public final class UrlText {
   }
 
   private static String decoded(String raw, String field) {
-    ByteArrayOutputStream bytes = new ByteArrayOutputStream(raw.length());
-    for (int i = 0; i < raw.length(); i++) {
-      char c = raw.charAt(i);
-      if (c == '%') {
-        int high = i + 2 <= raw.length() - 1 ? Character.digit(raw.charAt(i + 1), 16) : -1;
-        int low = i + 2 <= raw.length() - 1 ? Character.digit(raw.charAt(i + 2), 16) : -1;
-        if (high < 0 || low < 0) {
-          throw Refusal.invalid(field, field + " has a % that is not followed by two hex digits");
-        }
-        bytes.write(high * 16 + low);
-        i += 2;
-      } else if (c <= 0xFF) {
-        // Bytes that the client did not percent-encode arrive as one char each.
-        bytes.write(c);
-      } else {
-        throw Refusal.invalid(field, field + " has a character that is not allowed in a URL");
-      }
-    }
     try {
-      return StandardCharsets.UTF_8
+      // One char per byte, like the bytes that the client did not percent-encode. Netty's UTF-8
+      // would replace invalid bytes, and so turn two names into one.
+      String bytes = QueryStringDecoder.decodeComponent(raw, ISO_8859_1);
+      return UTF_8
           .newDecoder()
-          .decode(ByteBuffer.wrap(bytes.toByteArray()))
+          .decode(ISO_8859_1.newEncoder().encode(CharBuffer.wrap(bytes)))
           .toString();
+    } catch (IllegalArgumentException e) {
+      throw Refusal.invalid(field, field + " has a % that is not followed by two hex digits");
     } catch (CharacterCodingException e) {
       throw Refusal.invalid(field, field + " is not UTF-8 once decoded");
     }

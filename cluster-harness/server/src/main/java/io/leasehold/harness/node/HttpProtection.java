@@ -54,9 +54,7 @@ public record HttpProtection(
       return HttpAccess.of(at, token, identities.get());
     }
     HttpAccess access =
-        hasTls && token.isEmpty()
-            ? HttpAccess.monitoringOnly(at)
-            : HttpAccess.of(at, token);
+        hasTls && token.isEmpty() ? HttpAccess.monitoringOnly(at) : HttpAccess.of(at, token);
     return protectsReads ? access : access.withOpenReads();
   }
 

@@ -48,8 +48,7 @@ final class CommandProcessIT {
       assertThat(get.err()).contains("locale", "LC_ALL=C.UTF-8");
       assertThat(get.code()).isEqualTo(2);
       assertThat(run("C", "leases --json" + http).out()).contains("\"name\":\"請求\"");
-      // From Java 18, the default charset is UTF-8 in every locale.
-      assertThat(run("C", "leases" + http).out()).containsAnyOf("\\u8acb\\u6c42", "請求");
+      assertThat(run("C", "leases" + http).out()).contains("請求");
     }
   }
 
@@ -114,16 +113,14 @@ final class CommandProcessIT {
     }
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"Linux", "Windows 11"})
-  void redirectedOutputHasColoursOnlyIfTheyAreForced(String system) throws Exception {
-    String help =
-        "unset NO_COLOR; java=$1; shift; TERM=xterm CLICOLOR_FORCE=%s \"$java\" '-Dos.name=%s' \"$@\" get --help";
+  @Test
+  void redirectedOutputHasColoursOnlyIfTheyAreForced() throws Exception {
+    String help = "unset NO_COLOR; TERM=xterm CLICOLOR_FORCE=%s \"$@\" get --help";
 
-    assertThat(finish(startScript("C", help.formatted(0, system))).out())
+    assertThat(finish(startScript("C", help.formatted(0))).out())
         .contains("Usage")
         .doesNotContain("\u001b");
-    assertThat(finish(startScript("C", help.formatted(1, system))).out()).contains("\u001b");
+    assertThat(finish(startScript("C", help.formatted(1))).out()).contains("\u001b");
   }
 
   @Test

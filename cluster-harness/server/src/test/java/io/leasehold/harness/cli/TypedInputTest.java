@@ -1,16 +1,16 @@
 package io.leasehold.harness.cli;
 
-import io.leasehold.harness.HostPort;
-import java.util.Map;
-import io.leasehold.raft.RemoteLeasesConfig;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leasehold.harness.HostPort;
 import io.leasehold.harness.http.HttpNodes;
 import io.leasehold.harness.node.NodeSettings;
+import io.leasehold.raft.RemoteLeasesConfig;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -82,11 +82,13 @@ final class TypedInputTest {
 
   @Test
   void tokenStaysOutOfToString() {
-    RemoteLeasesConfig config = RemoteLeasesConfig.fromProperties(Map.of("leasehold.cluster", "test", "leasehold.connect", "127.0.0.1:1"));
-    NodeSettings settings = NodeSettings.client(config, HostPort.parse("127.0.0.1:1"), Optional.of("hunter2"));
+    RemoteLeasesConfig config =
+        RemoteLeasesConfig.fromProperties(
+            Map.of("leasehold.cluster", "test", "leasehold.connect", "127.0.0.1:1"));
+    NodeSettings settings =
+        NodeSettings.client(config, HostPort.parse("127.0.0.1:1"), Optional.of("hunter2"));
 
-    assertThat(settings + " " + settings.access())
-        .doesNotContain("hunter2");
+    assertThat(settings + " " + settings.access()).doesNotContain("hunter2");
   }
 
   private static String acquire(HttpNodes nodes, String ttl, String wait) {

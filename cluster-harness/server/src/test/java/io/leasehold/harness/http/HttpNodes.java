@@ -1,6 +1,5 @@
 package io.leasehold.harness.http;
 
-import io.leasehold.store.admin.AuditLog;
 import io.leasehold.InvalidLeaseArgumentException;
 import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseUnavailableException;
@@ -11,6 +10,7 @@ import io.leasehold.raft.NodeHealth;
 import io.leasehold.store.Member;
 import io.leasehold.store.StoreStatus;
 import io.leasehold.store.TableDigest;
+import io.leasehold.store.admin.AuditLog;
 import io.leasehold.store.admin.BackupSender;
 import io.leasehold.time.VirtualTime;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
@@ -302,7 +302,8 @@ public final class HttpNodes implements AutoCloseable {
     public BackupSender backupSender() {
       Path spool = Path.of(System.getProperty("java.io.tmpdir"));
       return backupSender.orElseGet(
-          () -> new BackupSender(node, () -> spool.resolve("leasehold-backup-" + UUID.randomUUID())));
+          () ->
+              new BackupSender(node, () -> spool.resolve("leasehold-backup-" + UUID.randomUUID())));
     }
 
     @Override

@@ -1,6 +1,5 @@
 package io.leasehold.harness.node;
 
-import io.leasehold.store.directory.StoreLocation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -11,6 +10,7 @@ import io.leasehold.harness.http.IdentityTokens;
 import io.leasehold.harness.wire.Wire;
 import io.leasehold.raft.MemberConfig;
 import io.leasehold.store.Member;
+import io.leasehold.store.directory.StoreLocation;
 import io.leasehold.testing.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;

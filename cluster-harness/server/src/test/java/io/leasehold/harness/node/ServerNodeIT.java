@@ -1,6 +1,5 @@
 package io.leasehold.harness.node;
 
-import io.leasehold.store.directory.StoreLocation;
 import static io.leasehold.harness.client.NodeClient.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -17,6 +16,7 @@ import io.leasehold.raft.RemoteLeases;
 import io.leasehold.raft.RemoteLeasesConfig;
 import io.leasehold.store.Member;
 import io.leasehold.store.admin.BackupSender;
+import io.leasehold.store.directory.StoreLocation;
 import io.leasehold.store.guard.HttpsCertificate;
 import io.leasehold.store.ratis.LocalServer;
 import io.leasehold.testing.FreePorts;
