@@ -19,8 +19,9 @@ import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
 /**
- * Reads a properties file, and rejects what {@link Properties} would silently misread. Errors here
- * give a line number and no value, which might be a password.
+ * Reads a properties file, and rejects what {@link Properties} would silently misread. Loads one
+ * entry at a time, because a whole file's result shows neither line numbers, nor repeated keys, nor
+ * dropped backslashes. Errors give a line number and no value, which might be a password.
  */
 final class ConfigFile {
 

@@ -1,12 +1,6 @@
 package io.leasehold.harness.cli;
 
-import io.leasehold.Internal;
 import java.util.concurrent.Callable;
 
-/**
- * A picocli command that another jar adds through {@link java.util.ServiceLoader}.
- *
- * @hidden
- */
-@Internal
+/** A picocli command that another jar adds through {@link java.util.ServiceLoader}. */
 public interface ExtraCommand extends Callable<Integer> {}

@@ -57,8 +57,8 @@ final class LocaleInput {
   }
 
   /**
-   * Returns whether the JVM failed to decode the text. The user may really have typed U+FFFD, so
-   * the text is compared with the process' original bytes in {@code /proc}.
+   * Returns whether the JVM failed to decode the text. A lease or directory may really have U+FFFD
+   * in its name, so the text is compared with the process' original bytes in {@code /proc}.
    */
   private static boolean isGarbled(String text, String procFile) {
     if (text.indexOf('\uFFFD') < 0) {

@@ -1,6 +1,5 @@
 package io.leasehold.harness.client;
 
-import io.leasehold.Internal;
 import io.leasehold.harness.wire.DigestView;
 import java.util.List;
 import java.util.Optional;
@@ -18,7 +17,6 @@ public final class Digests {
   private Digests() {}
 
   /** The replicas to compare. */
-  @Internal
   public interface Replicas {
     /** Returns the highest applied index of any replica. */
     long newestIndex();

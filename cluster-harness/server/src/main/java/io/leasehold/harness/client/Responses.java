@@ -1,17 +1,11 @@
 package io.leasehold.harness.client;
 
-import io.leasehold.Internal;
 import io.leasehold.LeaseException;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 
-/**
- * Waits for responses on either transport.
- *
- * @hidden
- */
-@Internal
+/** Waits for responses on either transport. */
 public final class Responses {
   private Responses() {}
 

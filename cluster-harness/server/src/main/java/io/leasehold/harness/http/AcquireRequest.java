@@ -138,6 +138,7 @@ final class AcquireRequest {
                 new AcquireAnswer(
                     false,
                     null,
-                    found == null ? null : found.map(LeaseRoutes::holderOf).orElse(null), null)));
+                    found == null ? null : found.map(LeaseRoutes::holderOf).orElse(null),
+                    null)));
   }
 }

@@ -80,7 +80,6 @@ public final class HttpAccess {
    * Returns rules that also accept the tokens of identities.
    *
    * @param identities started and closed by the caller
-   * @hidden
    */
   public static HttpAccess of(HostPort at, Optional<String> token, IdentityTokens identities) {
     return new HttpAccess(at, token, Open.MONITORING, Optional.empty(), Optional.of(identities));
@@ -106,7 +105,6 @@ public final class HttpAccess {
    * Returns rules for a port that serves only HTTPS.
    *
    * @param served started and closed by the caller
-   * @hidden
    */
   public HttpAccess withHttps(HttpsCertificate served) {
     return new HttpAccess(at, token, open, Optional.of(served), identities);

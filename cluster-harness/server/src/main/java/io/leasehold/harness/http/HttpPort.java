@@ -119,8 +119,6 @@ public final class HttpPort implements Executor, AutoCloseable {
      * Returns a key if the request must be served after the earlier ones with an equal key. Called
      * only after {@link #admit} has passed, so that nobody can delay others by using their keys.
      * May throw a {@link Refusal} for a request that {@link #serve} will reject.
-     *
-     * @hidden
      */
     default Optional<?> orderingKeyOf(HttpServerRequest request, Supplier<byte[]> body) {
       return Optional.empty();

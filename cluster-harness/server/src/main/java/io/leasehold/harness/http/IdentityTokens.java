@@ -1,6 +1,5 @@
 package io.leasehold.harness.http;
 
-import io.leasehold.Internal;
 import io.leasehold.store.InputText;
 import io.leasehold.store.clients.ClientProtocol;
 import io.leasehold.store.logging.QueuedLogger;
@@ -19,10 +18,7 @@ import java.util.Optional;
 /**
  * Maps bearer tokens to identities, from a file that is reloaded when it changes. No message quotes
  * the file, because any part of a malformed line may be a token. Thread-safe.
- *
- * @hidden
  */
-@Internal
 public final class IdentityTokens implements AutoCloseable {
 
   private static final QueuedLogger LOG = QueuedLogger.of(IdentityTokens.class);

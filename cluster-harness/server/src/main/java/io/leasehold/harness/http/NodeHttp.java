@@ -6,7 +6,6 @@ import io.leasehold.harness.wire.HealthView;
 import io.leasehold.raft.ClientHealth;
 import io.leasehold.raft.MemberHolds;
 import io.leasehold.raft.NodeHealth;
-import io.leasehold.raft.RemoteLeases;
 import io.leasehold.store.admin.AuditLog;
 import io.leasehold.store.admission.Accounts;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
@@ -92,18 +91,6 @@ public final class NodeHttp implements AutoCloseable {
 
   /** Like {@link #start}, for a remote client. Routes that need a replica respond with 409. */
   public static NodeHttp startClient(
-      HostPort at,
-      HttpAccess access,
-      String node,
-      LeaseProvider leases,
-      Supplier<CompletionStage<ClientHealth>> health,
-      PrometheusMeterRegistry registry) {
-    Supplier<Optional<String>> warning =
-        leases instanceof RemoteLeases client ? client::warning : Optional::empty;
-    return startClient(at, access, node, leases, health, warning, registry);
-  }
-
-  static NodeHttp startClient(
       HostPort at,
       HttpAccess access,
       String node,

@@ -1,6 +1,5 @@
 package io.leasehold.harness.node;
 
-import io.leasehold.Internal;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.ILoggerFactory;
 import org.slf4j.IMarkerFactory;
@@ -16,10 +15,7 @@ import org.slf4j.spi.SLF4JServiceProvider;
 /**
  * Logs only errors, to stderr. The launcher selects this provider for every command but {@code
  * node}, because starting Logback would be a large part of a short command's time.
- *
- * @hidden
  */
-@Internal
 public final class ErrorLogProvider implements SLF4JServiceProvider {
 
   private final IMarkerFactory markers = new BasicMarkerFactory();

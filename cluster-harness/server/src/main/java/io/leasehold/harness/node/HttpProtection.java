@@ -1,6 +1,5 @@
 package io.leasehold.harness.node;
 
-import io.leasehold.Internal;
 import io.leasehold.harness.HostPort;
 import io.leasehold.harness.http.HttpAccess;
 import io.leasehold.harness.http.HttpStartException;
@@ -14,9 +13,7 @@ import java.util.Optional;
  * @param protectsReads whether reads also need the token; with identities they always do
  * @param certificate empty for plaintext; the node starts and closes it
  * @param identities started and closed likewise
- * @hidden
  */
-@Internal
 public record HttpProtection(
     boolean protectsReads,
     Optional<HttpsCertificate> certificate,

@@ -1,18 +1,12 @@
 package io.leasehold.harness.node;
 
-import io.leasehold.Internal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Adds the priority prefixes of sd-daemon(3) to text for systemd's journal. Immutable.
- *
- * @hidden
- */
-@Internal
+/** Adds the priority prefixes of sd-daemon(3) to text for systemd's journal. Immutable. */
 public final class Journal {
 
   private static final int ERROR = 3;

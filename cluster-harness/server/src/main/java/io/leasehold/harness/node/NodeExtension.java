@@ -1,14 +1,8 @@
 package io.leasehold.harness.node;
 
-import io.leasehold.Internal;
 import io.leasehold.LeaseProvider;
 
-/**
- * Code that another jar runs inside a member, found through {@link java.util.ServiceLoader}.
- *
- * @hidden
- */
-@Internal
+/** Code that another jar runs inside a member, found through {@link java.util.ServiceLoader}. */
 public interface NodeExtension {
 
   /** Starts without blocking, possibly before the member serves. Must stop when it closes. */

@@ -1,6 +1,5 @@
 package io.leasehold.harness.node;
 
-import io.leasehold.Internal;
 import io.leasehold.harness.HostPort;
 import io.leasehold.harness.http.HttpAccess;
 import io.leasehold.raft.MemberConfig;
@@ -10,12 +9,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import java.util.Optional;
 import java.util.function.Function;
 
-/**
- * A node's provider settings and HTTP address. Immutable.
- *
- * @hidden
- */
-@Internal
+/** A node's provider settings and HTTP address. Immutable. */
 public final class NodeSettings {
 
   private final Function<MeterRegistry, Backend> backend;

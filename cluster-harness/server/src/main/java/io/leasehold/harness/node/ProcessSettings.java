@@ -1,6 +1,5 @@
 package io.leasehold.harness.node;
 
-import io.leasehold.Internal;
 import java.nio.file.Path;
 
 /**
@@ -11,8 +10,6 @@ import java.nio.file.Path;
  * @param logLevel the level of Leasehold's own loggers
  * @param logToStderr whether to log to stderr instead of the file
  * @param endWithStdin whether to shut down when stdin closes
- * @hidden
  */
-@Internal
 public record ProcessSettings(
     String id, Path directory, String logLevel, boolean logToStderr, boolean endWithStdin) {}

@@ -24,7 +24,8 @@ final class RemoteClient implements Backend {
 
   @Override
   public NodeHttp startHttp(HostPort address, HttpAccess access, PrometheusMeterRegistry registry) {
-    return NodeHttp.startClient(address, access, leases.name(), leases, leases::health, registry);
+    return NodeHttp.startClient(
+        address, access, leases.name(), leases, leases::health, leases::warning, registry);
   }
 
   @Override

@@ -1,15 +1,11 @@
 package io.leasehold.harness.wire;
 
-import io.leasehold.Internal;
-
 /**
  * The response to a successful acquire with caller renewal.
  *
  * @param holdId the secret with which to renew and release the lease
  * @param validMillis counted from when the caller sent the request
- * @hidden
  */
-@Internal
 public record HoldAnswer(
     boolean acquired, long fencingToken, long ttlMillis, String holdId, long validMillis) {
 

@@ -1,7 +1,6 @@
 package io.leasehold.harness.wire;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.leasehold.Internal;
 import io.leasehold.raft.MemberStatus;
 import io.leasehold.raft.NodeHealth;
 import io.leasehold.store.StoreStatus;
@@ -14,9 +13,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param address the Raft address
  * @param state READY, DEGRADED with a warning, or NOT_SERVING or UNREACHABLE with a reason
- * @hidden
  */
-@Internal
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record MemberReport(
     String node,

@@ -1,7 +1,6 @@
 package io.leasehold.harness.wire;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.leasehold.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -9,8 +8,6 @@ import org.jspecify.annotations.Nullable;
  *
  * @param fencingToken omitted unless alive
  * @param validMillis counted from when the caller sent the request; omitted unless alive
- * @hidden
  */
-@Internal
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record RenewAnswer(boolean alive, @Nullable Long fencingToken, @Nullable Long validMillis) {}

@@ -2,7 +2,6 @@ package io.leasehold.harness.wire;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
-import io.leasehold.Internal;
 import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
@@ -10,9 +9,7 @@ import org.jspecify.annotations.Nullable;
  * Adds the cluster's failure tolerance to the fields of a status. Serialized, but never parsed.
  *
  * @param failureTolerance -1 without a quorum; omitted if unknown
- * @hidden
  */
-@Internal
 public record ToleranceView(
     @JsonUnwrapped Object status,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Integer failureTolerance) {

@@ -133,7 +133,7 @@ final class NodeCommandTest {
     "--connect=127.0.0.1:7201, --role",
     "--role=member --tls-client-key=k, --tls-key",
     "--bootstrap=flase, --bootstrap",
-    "--bootstrap= --check, is blank",
+    "--bootstrap= --check, must be true or false",
     "--fencing-token-floor=2e15, --fencing-token-floor",
     "--auto-replace-after=soon, --auto-replace-after",
     "--log-to=syslog, --log-to"

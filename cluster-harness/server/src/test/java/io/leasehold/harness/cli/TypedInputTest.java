@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -88,7 +89,7 @@ final class TypedInputTest {
     NodeSettings settings =
         NodeSettings.client(config, HostPort.parse("127.0.0.1:1"), Optional.of("hunter2"));
 
-    assertThat(settings + " " + settings.access()).doesNotContain("hunter2");
+    assertThat(List.of(settings, settings.access()).toString()).doesNotContain("hunter2");
   }
 
   private static String acquire(HttpNodes nodes, String ttl, String wait) {
