@@ -10,6 +10,7 @@ import io.leasehold.LeaseInspector;
 import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
 import io.leasehold.LeaseStatus;
+import io.leasehold.LeaseUnavailableException;
 import io.leasehold.Subscription;
 import io.leasehold.holder.AcquireAndList;
 import io.leasehold.holder.DenialObserver;
@@ -78,8 +79,8 @@ public final class ReadWriteLease {
 
   /**
    * A marker that replaces the last hexadecimal digit in the owner of the writer's lease. It shows
-   * readers that this writer does not wait for readers with greater tokens. A writer of release 3
-   * has no marker, and waits for every reader that it finds.
+   * readers that this writer does not wait for readers with greater tokens. A reader fails behind a
+   * writer without the marker, because each could wait for the other.
    */
   private static final String TOKEN_ORDER = "t";
 
@@ -237,7 +238,7 @@ public final class ReadWriteLease {
   private enum Next {
     ENTER,
     LOOK_AGAIN,
-    PASS_THROUGH_THE_WRITERS_LEASE,
+    REJECT_UNMARKED_WRITER,
     START_OVER
   }
 
@@ -274,12 +275,11 @@ public final class ReadWriteLease {
               yield keep(call, reader);
             }
             case LOOK_AGAIN -> watchWriter(call, reader, served);
-            case PASS_THROUGH_THE_WRITERS_LEASE -> {
-              // Release the reader's lease first: the writer may be waiting for it.
-              call.discard(reader);
-              served.complete(false);
-              yield readBehindOlderWriter(call);
-            }
+            case REJECT_UNMARKED_WRITER ->
+                failedFuture(
+                    new LeaseUnavailableException(
+                        "Lease %s is held by a plain lease or by a release that is too old; give that lease another name, or stop all users of the read-write lease and upgrade them together"
+                            .formatted(Quoted.text(name + WRITER))));
             case START_OVER -> {
               call.discard(reader);
               served.complete(false);
@@ -300,32 +300,23 @@ public final class ReadWriteLease {
         }
         yield Objects.requireNonNull(writer.owner()).endsWith(TOKEN_ORDER)
             ? Optional.empty()
-            : Optional.of(Next.PASS_THROUGH_THE_WRITERS_LEASE);
+            : Optional.of(Next.REJECT_UNMARKED_WRITER);
       }
     };
-  }
-
-  /** Registers as a reader while holding the writer's lease, as the readers of release 3 do. */
-  private CompletionStage<LeaseScope> readBehindOlderWriter(Acquisition<LeaseScope> call) {
-    Lease turn = writersLease(call, "");
-    return call.take(turn)
-        .thenCompose(taken -> call.take(newReader(call)))
-        .thenCompose(
-            reader -> turn.checkAlive() ? keep(call, reader) : failedFuture(call.lost(turn)));
   }
 
   private Lease newReader(Acquisition<LeaseScope> call) {
     return call.lease(name + READERS + contender.newId());
   }
 
-  private Lease writersLease(Acquisition<LeaseScope> call, String value) {
+  private Lease writersLease(Acquisition<LeaseScope> call) {
     String owner = call.settings().owner();
     String marked = owner.substring(0, owner.length() - 1) + TOKEN_ORDER;
-    return call.handle(call.settings().withName(name + WRITER).withOwner(marked).withValue(value));
+    return call.handle(call.settings().withName(name + WRITER).withOwner(marked));
   }
 
   private CompletionStage<LeaseScope> write(Acquisition<LeaseScope> call) {
-    Lease writer = writersLease(call, call.settings().value());
+    Lease writer = writersLease(call);
     if (call.waits() && queue.divertsNewcomers()) {
       return writeInTurn(call, writer);
     }

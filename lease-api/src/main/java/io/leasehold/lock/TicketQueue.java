@@ -16,8 +16,7 @@ import java.util.function.Supplier;
  * A FIFO queue from which several waiters can proceed at once. Each waiter holds a lease with a
  * unique name, its ticket, and the tickets' fencing tokens give the order. Thread-safe.
  *
- * @param prefix the start of the tickets' names, which are a stored format. Tickets have no value,
- *     because members of release 1 reject values
+ * @param prefix the start of the tickets' names, which are a stored format
  * @param watched the start of all names that the {@link Turns} need, including the tickets
  */
 record TicketQueue(Contender contender, String prefix, String watched, Supplier<Turns> turns) {

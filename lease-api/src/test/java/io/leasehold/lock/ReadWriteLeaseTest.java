@@ -92,19 +92,16 @@ final class ReadWriteLeaseTest {
   }
 
   @Test
-  void readerBehindARelease3WriterFailsIfItLosesTheWritersLeaseWhileRegistering() {
-    Lease first = n1.lease(settings("catalog/writer"));
-    assertThat(granted(first.acquire())).isTrue();
-    var reader = fixture.read(fixture.slowNode("n2"), FOREVER);
-    fixture.time.advance(Duration.ofSeconds(1));
-    var second = fixture.write(n1, FOREVER);
+  void readerBehindAWriterWithoutTheMarkerFailsAndHoldsNothing() {
+    Lease writer = n1.lease(settings("catalog/writer"));
+    assertThat(granted(writer.acquire())).isTrue();
 
-    granted(first.release()); // the reader gets the writer's lease, and has not registered yet
-    fixture.revoke("catalog/writer");
+    var reader = fixture.read(n2, FOREVER);
     fixture.time.advance(Duration.ofSeconds(1));
 
-    assertThat(granted(second).checkAlive()).isTrue();
-    assertThat(failure(reader)).isInstanceOf(LeaseUnavailableException.class);
+    assertThat(failure(reader))
+        .isInstanceOf(LeaseUnavailableException.class)
+        .hasMessageContaining("upgrade them together");
     assertThat(fixture.storedNames()).containsExactly("catalog/writer");
   }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.leasehold.Lease;
 import io.leasehold.LeaseSettings;
 import io.leasehold.raft.FakeMembers.Fault;
+import io.leasehold.store.Release;
 import io.leasehold.time.VirtualTime;
 import java.time.Duration;
 import java.util.List;
@@ -52,19 +53,21 @@ final class ClusterIdentityTest {
   }
 
   @Test
-  void failoverAmongMembersWithoutAClusterIdStaysInTheClientsCluster() {
-    members.withoutClusterId.addAll(List.of("n2", "other"));
-    RemoteLeases client = members.connect("n1:1,other:1");
-    Lease lease = held(client);
-    members.foreign.add("other");
+  void memberWithoutAClusterIdIsRejectedAsTooOld() {
+    members.withoutClusterId.addAll(FakeMembers.IDS);
+    RemoteLeases client = members.connect("n1:1");
 
-    members.set("n3", Fault.DOWN);
-    members.set("n1", Fault.DOWN);
-    time.advance(Duration.ofSeconds(5));
+    var acquired =
+        client
+            .lease(LeaseSettings.of("printer", "a", Duration.ofSeconds(10)))
+            .acquire()
+            .toCompletableFuture();
+    time.advance(Duration.ofMinutes(1));
 
-    assertThat(members.stream().member).isEqualTo("n2");
-    assertThat(lease.checkAlive()).isTrue();
-    assertNothingReachedTheOtherCluster();
+    assertThat(acquired)
+        .failsWithin(Duration.ZERO)
+        .withThrowableThat()
+        .withMessageContaining(Release.COLD_UPGRADE);
   }
 
   @Test
@@ -100,12 +103,8 @@ final class ClusterIdentityTest {
     assertNothingReachedTheOtherCluster();
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void followsAClusterThatWasRecreatedAtTheSameAddresses(boolean reportsClusterId) {
-    if (!reportsClusterId) {
-      members.withoutClusterId.addAll(FakeMembers.IDS);
-    }
+  @Test
+  void followsAClusterThatWasRecreatedAtTheSameAddresses() {
     RemoteLeases client = members.connect("n1:1");
     for (int i = 0; i < 20; i++) {
       members.result(held(client).release());

@@ -161,10 +161,6 @@ final class StandbyTest {
 
     assertThat(members.stream().member).isEqualTo("n2");
     assertThat(members.streams).hasSizeBetween(5, 25);
-    assertThat(members.requests)
-        .filteredOn(request -> request.hasHello() && request.getStandby())
-        .extracting(request -> request.getHello().getMember())
-        .containsOnly("/");
   }
 
   @Test

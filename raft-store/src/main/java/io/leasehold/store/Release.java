@@ -12,5 +12,9 @@ public final class Release {
 
   public static final int NUMBER = 15;
 
+  /** The remedy for a member or client that is too old to run beside this release. */
+  public static final String COLD_UPGRADE =
+      "stop all members and clients, and upgrade them together (docs/upgrading.md)";
+
   private Release() {}
 }

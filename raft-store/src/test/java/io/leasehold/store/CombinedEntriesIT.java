@@ -34,7 +34,7 @@ final class CombinedEntriesIT {
     try (StoreCluster cluster = StoreCluster.start(root)) {
       long index = 0;
       for (StoreNode node : cluster.nodes()) {
-        // Retry: batches are not combined until the members have exchanged their entry formats.
+        // Retry: a member may not know the leader yet.
         List<BatchReply> replies =
             await()
                 .atMost(LIMIT)

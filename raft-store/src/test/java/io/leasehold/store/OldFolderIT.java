@@ -92,10 +92,6 @@ final class OldFolderIT {
   }
 
   private static void fill(StoreCluster cluster, Path backup) throws Exception {
-    for (String id : List.of("n1", "n2")) {
-      Path formats = cluster.folder(id).resolve("node.formats");
-      await().until(() -> Files.exists(formats) && Files.readAllLines(formats).size() == 2);
-    }
     StoreNode node = cluster.node("n1");
     HOLDER.open(node, TTL);
     WAITER.open(node, TTL);
@@ -172,7 +168,7 @@ final class OldFolderIT {
 
     try (StoreNode n1 = StoreNode.start(fixtureMember("n1", members));
         StoreNode n2 = StoreNode.start(fixtureMember("n2", members))) {
-      // A new value is accepted only because node.formats says that n3 can read it.
+      // The directories contain node.formats, which this release ignores.
       assertHoldsTheValues(n1, new Client(11));
       assertHoldsTheValues(n2, new Client(12));
 

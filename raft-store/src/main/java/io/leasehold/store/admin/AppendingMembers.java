@@ -29,10 +29,6 @@ final class AppendingMembers {
     serving.stream()
         .filter(AppendingMembers::findsItselfHealthy)
         .forEach(report -> appending.add(report.getNode()));
-    // A version without the admin protocol can show only that it responds.
-    cluster.getMembersList().stream()
-        .filter(entry -> entry.getUnreachable().endsWith(MemberCalls.UNSUPPORTED))
-        .forEach(entry -> appending.add(entry.getMember().getId()));
   }
 
   private static boolean findsItselfHealthy(MemberReport report) {

@@ -8,8 +8,7 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Derives a cluster's failure tolerance from its members' reports. The caller of a status request
- * does this, so the members may run an older version.
+ * Derives a cluster's failure tolerance from its members' reports.
  *
  * <p>A serving member has just committed and applied an entry. That shows that it is caught up,
  * that its disk works and that it has the configured data directory: a member applies only what it
@@ -53,7 +52,8 @@ public final class FailureTolerance {
   }
 
   private static boolean serves(MemberReport report) {
-    return report.hasLeader()
+    return report.hasQuorum()
+        && report.hasLeader()
         && !report.hasNoQuorum()
         && !report.hasWaitsFor()
         && !report.hasFailure();
@@ -61,14 +61,12 @@ public final class FailureTolerance {
 
   /**
    * Whether a report comes from the same cluster as the member that collected the reports. Compares
-   * the Raft group ids, or the member lists if either id is missing.
+   * the Raft group ids, or the member lists if the collector has no group yet.
    */
   private static boolean belongsTo(ClusterReport cluster, MemberReport report) {
     for (ClusterReport.Entry entry : cluster.getMembersList()) {
       MemberReport collector = entry.getReport();
-      if (collector.getNode().equals(cluster.getReportedBy())
-          && collector.hasQuorum()
-          && report.hasQuorum()) {
+      if (collector.getNode().equals(cluster.getReportedBy()) && collector.hasQuorum()) {
         return collector.getQuorum().getGroup().equals(report.getQuorum().getGroup());
       }
     }
@@ -78,20 +76,12 @@ public final class FailureTolerance {
   }
 
   static QuorumView view(MemberReport report) {
-    if (report.hasQuorum()) {
-      MemberReport.Quorum quorum = report.getQuorum();
-      return new QuorumView(
-          quorum.getGroup(),
-          Set.copyOf(quorum.getVotersList()),
-          Set.copyOf(quorum.getPreviousVotersList()),
-          Set.copyOf(quorum.getHealthyList()));
-    }
-    // Older versions report no quorum view, so derive one from their members and warnings.
-    Set<String> voters = new HashSet<>();
-    report.getMembersList().forEach(member -> voters.add(member.getId()));
-    report.getListenersList().forEach(voters::remove);
-    Set<String> healthy = new HashSet<>(voters);
-    report.getMemberWarningsList().forEach(warning -> healthy.remove(warning.getMember()));
-    return new QuorumView("", voters, Set.of(), healthy);
+
+    MemberReport.Quorum quorum = report.getQuorum();
+    return new QuorumView(
+        quorum.getGroup(),
+        Set.copyOf(quorum.getVotersList()),
+        Set.copyOf(quorum.getPreviousVotersList()),
+        Set.copyOf(quorum.getHealthyList()));
   }
 }

@@ -1,6 +1,7 @@
 package io.leasehold.store.admin;
 
 import io.leasehold.store.Member;
+import io.leasehold.store.Release;
 import io.leasehold.store.codec.proto.AdminProtos.AdminRequest;
 import io.leasehold.store.codec.proto.AdminProtos.AdminResponse;
 import io.leasehold.store.codec.proto.ClientProtos.Failure;
@@ -17,8 +18,6 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
 
 /** Sends administrative requests to other members, each on a connection of its own. Thread-safe. */
 public final class MemberCalls implements Administration.Peers {
-
-  static final String UNSUPPORTED = "does not support administration; upgrade it";
 
   private final MemberChannels channels;
   private final Function<String, Optional<String>> clientAddresses;
@@ -66,7 +65,8 @@ public final class MemberCalls implements Administration.Peers {
       case UNIMPLEMENTED, PERMISSION_DENIED ->
           detail.contains(CallerGuard.MEMBERS_ONLY)
               ? "does not accept this node as a member"
-              : UNSUPPORTED;
+              : "does not support administration; if its release is too old, "
+                  + Release.COLD_UPGRADE;
       default -> "cannot be reached; check that it is running and reachable";
     };
   }

@@ -62,9 +62,7 @@ public final class ServingCheck {
 
   private static Optional<String> problem(AdminResponse response) {
     if (response.hasFailure()) {
-      // A member too old to support the admin protocol passes the check.
-      return Optional.of(response.getFailure().getMessage())
-          .filter(message -> !message.endsWith(MemberCalls.UNSUPPORTED));
+      return Optional.of(response.getFailure().getMessage());
     }
     return response.getReport().hasNoQuorum()
         ? Optional.of(response.getReport().getNoQuorum())

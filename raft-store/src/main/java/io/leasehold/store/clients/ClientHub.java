@@ -101,11 +101,10 @@ final class ClientHub implements LeaseStore.Watcher {
       return Optional.empty();
     }
     if (rejection.isPresent()) {
-      // Released clients back off only if the description contains NO_ROOM.
       out.rejectAsFull(
           port.store().nodeId(),
-          "member %s has no room: %s; %s"
-              .formatted(port.store().nodeId(), rejection.get(), ClientProtocol.NO_ROOM));
+          "member %s has no room: %s; use another member, or raise the client port's maxConnections"
+              .formatted(port.store().nodeId(), rejection.get()));
       return Optional.empty();
     }
     if (full && !standbys.isEmpty()) {
@@ -132,7 +131,7 @@ final class ClientHub implements LeaseStore.Watcher {
   }
 
   private void closeStandby(Outbound out) {
-    out.closeAsFull(port.store().nodeId(), ClientProtocol.NO_ROOM_FOR_STANDBY);
+    out.closeAsFull(port.store().nodeId(), "the member has no room for a standby");
   }
 
   /** Marks a registered stream as a standby, which drops its watches, or as active. */
@@ -311,7 +310,7 @@ final class ClientHub implements LeaseStore.Watcher {
                   .allMatch(member -> member.id().equals(port.store().nodeId()))) {
                 done.complete(null);
               } else {
-                drain = new Drain(port.timer(), clients.values(), topology, status, done);
+                drain = new Drain(port.timer(), clients.values(), topology, done);
                 drain.proceed();
               }
             });

@@ -7,7 +7,6 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
-import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.apache.ratis.thirdparty.io.grpc.protobuf.lite.ProtoLiteUtils;
 
 /** The gRPC method and the fixed limits of {@code client.proto}. */
@@ -15,16 +14,6 @@ public final class ClientProtocol {
 
   /** The identity of every client without TLS. */
   public static final String PLAINTEXT_IDENTITY = "client";
-
-  /** The description with which a full member ends a standby. Release 4 matches this text. */
-  public static final String NO_ROOM_FOR_STANDBY = "the member has no room for a standby";
-
-  /**
-   * The suffix of the status description with which a member at its connection limit rejects a
-   * client. It is the same in every release, and release 4 matches it.
-   */
-  public static final String NO_ROOM =
-      "use another member, or raise the client port's maxConnections";
 
   public static final int SECRET_BYTES = 32;
 
@@ -51,7 +40,7 @@ public final class ClientProtocol {
           .setFullMethodName(SERVICE + "/Connect")
           .build();
 
-  /** The trailer in which a member without room names itself. Absent up to release 4. */
+  /** The trailer in which a member without room names itself. */
   static final Metadata.Key<String> FULL_MEMBER =
       Metadata.Key.of("leasehold-full-member", Metadata.ASCII_STRING_MARSHALLER);
 
@@ -59,15 +48,9 @@ public final class ClientProtocol {
 
   private ClientProtocol() {}
 
-  /**
-   * Returns the member that has ended a stream for lack of room, if that is the cause. The id of an
-   * older member is empty.
-   */
-  public static Optional<String> fullMember(Status status, Metadata trailers) {
-    String text = String.valueOf(status.getDescription());
-    boolean released = text.endsWith(NO_ROOM) || text.equals(NO_ROOM_FOR_STANDBY);
-    return Optional.ofNullable(trailers.get(FULL_MEMBER))
-        .or(() -> released ? Optional.of("") : Optional.empty());
+  /** Returns the member that has ended a stream for lack of room, if that is the cause. */
+  public static Optional<String> fullMember(Metadata trailers) {
+    return Optional.ofNullable(trailers.get(FULL_MEMBER));
   }
 
   /** Returns an error message if the text cannot be a client's name. */

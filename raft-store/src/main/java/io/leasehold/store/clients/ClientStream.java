@@ -108,7 +108,7 @@ final class ClientStream extends ServerCall.Listener<Request> {
       CommandPolicy policy = policy(hello);
       ClientWork work = new ClientWork(hub.budget, policy.rights().identity());
       ProposalOrder order = new ProposalOrder();
-      out.canMove = hello.getCanMove();
+
       joined =
           new Joined(
               policy.sessions(),

@@ -8,7 +8,6 @@ import java.util.HashSet;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import org.apache.ratis.thirdparty.io.grpc.Status;
 
 /**
  * Moves the clients of a closing member, a few at a time. A client leaves only once another member
@@ -26,12 +25,6 @@ final class Drain {
    */
   static final Duration MOVE_TIME = Duration.ofSeconds(2);
 
-  /**
-   * The pause after disconnecting a client that does not support move requests. This member cannot
-   * observe when that client has reconnected elsewhere.
-   */
-  static final Duration RECONNECT_TIME = Duration.ofMillis(200);
-
   private static final long PATIENCE_MILLIS_MIN = 2_000;
   private static final long PATIENCE_MILLIS_PER_CLIENT = 50;
   private static final long PATIENCE_MILLIS_MAX = 10_000;
@@ -39,7 +32,7 @@ final class Drain {
   private final Timer timer;
   private final Collection<Outbound> clients;
   private final TopologyFeed topology;
-  private final Status status;
+
   private final CompletableFuture<Void> done;
   private final Queue<Outbound> waiting;
   private final Set<Outbound> moving = new HashSet<>();
@@ -52,20 +45,17 @@ final class Drain {
       Timer timer,
       Collection<Outbound> clients,
       TopologyFeed topology,
-      Status status,
       CompletableFuture<Void> done) {
     this.timer = timer;
     this.clients = clients;
     this.topology = topology;
-    this.status = status;
+
     this.done = done;
     this.waiting = new ArrayDeque<>(clients);
   }
 
   void left(Outbound client) {
-    if (client.canMove) {
-      moving.remove(client);
-    }
+    moving.remove(client);
     proceed();
   }
 
@@ -99,15 +89,11 @@ final class Drain {
     moving.add(client);
     var unused =
         timer.schedule(
-            client.canMove ? MOVE_TIME : RECONNECT_TIME,
+            MOVE_TIME,
             () -> {
               moving.remove(client);
               moveNext();
             });
-    if (client.canMove) {
-      topology.askToMove(client);
-    } else {
-      client.close(status);
-    }
+    topology.askToMove(client);
   }
 }

@@ -49,9 +49,7 @@ final class Outbound {
   /** Whether the last topology sent to the client said that this member cannot commit batches. */
   boolean awaitsLeader;
 
-  /** Whether the client understands a request to move, and whether it has been asked. */
-  boolean canMove;
-
+  /** Whether the client has been asked to move. */
   boolean draining;
 
   private boolean closed;

@@ -20,10 +20,7 @@ final class TopologyFeed {
 
   static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
-  /**
-   * With fewer clients than this, reconnects are not spread over time. Any such random delay slows
-   * the failover of release 2 clients.
-   */
+  /** With fewer clients than this, reconnects are not spread over time. */
   private static final int SPREAD_CLIENTS_MIN = 32;
 
   private static final int SPREAD_MILLIS_PER_CLIENT = 16;

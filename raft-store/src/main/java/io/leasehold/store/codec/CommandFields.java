@@ -129,8 +129,7 @@ final class CommandFields {
     Fields.requireChars("reclaim prefix", proto.getReclaimFrom(), Limits.NODE_CHARS_MAX);
     if ((proto.hasValue() && proto.getValue().isEmpty())
         || (proto.hasReclaimFrom() && proto.getReclaimFrom().isEmpty())) {
-      // Such a command would be appended in entry format 1, but with a field that older members
-      // cannot read.
+      // Such a command would be appended in entry format 1, which lacks these fields.
       throw new MalformedFieldException("an empty value or reclaim prefix must be omitted");
     }
     return new Command.Acquire(

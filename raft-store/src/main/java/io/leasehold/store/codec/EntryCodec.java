@@ -37,8 +37,7 @@ public final class EntryCodec {
   /**
    * Returns the header that precedes an encoded batch.
    *
-   * @param format the lowest format that the batch needs, so that older members can read entries
-   *     without new commands
+   * @param format the lowest format that the batch needs
    * @param batchLength the size of the batch in bytes
    */
   public byte[] header(Stamp stamp, int format, int batchLength) {

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * No-op commands that serve as read barriers or replace rejected commands. Released members and
- * clients recognise their wire forms and replies, so none of these may change.
+ * No-op commands that serve as read barriers or replace rejected commands. Members and clients of
+ * other releases recognise their wire forms and replies, so none of these may change.
  *
  * @hidden
  */
@@ -19,23 +19,11 @@ public final class Placeholders {
   /** Passes through the log without effect, because its session does not exist. */
   public static final Batch PROBE = Batch.of(new SessionId(0, 0), 1, List.of());
 
-  /**
-   * Replaces an acquire that some member could not read. Its reply is {@link Reply.NotHeld}, which
-   * no acquire gets.
-   */
-  public static final Command UNSUPPORTED = new Command.Confirm("unsupported", 0);
-
   /** Replaces a command beyond a client's rights or limits. Its reply is {@link #DENIED_REPLY}. */
   public static final Command DENIED = new Command.ExpireSession(new SessionId(0, 0));
 
   /** The reply to any expiry command that a session sends. */
   public static final Reply DENIED_REPLY = new Reply.Refused("only the store itself may expire");
-
-  /**
-   * The start of the message with which the leader rejects a batch whose format some member cannot
-   * read.
-   */
-  public static final String FORMAT_REJECTION = "not every member supports";
 
   /** The lease that a health check reads. A client with any prefix may do so. */
   public static final String PROBED_LEASE = "leasehold/health";
@@ -52,14 +40,5 @@ public final class Placeholders {
   /** Whether a rejection is a {@link #denial}, which can be recognized only by its text. */
   public static boolean isDenial(String reason) {
     return DENIAL.matcher(reason).lookingAt();
-  }
-
-  /**
-   * Whether the leader rejected a batch for its format, so that it should be retried with {@link
-   * #UNSUPPORTED}. This can be recognized only by the message text.
-   */
-  public static boolean isFormatRejection(String message) {
-    return message.contains(FORMAT_REJECTION)
-        || message.contains("has fields unknown to this version"); // release 1's message
   }
 }

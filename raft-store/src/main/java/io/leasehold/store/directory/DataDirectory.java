@@ -44,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  * node.term         the term, while the vote file is empty or stale
  * node.applied      an applied and flushed log entry
  * node.flushed      the last log entry that the node may have acknowledged
- * node.formats      the entry formats that the other members read
+ * node.formats      unused; left by release 14 or earlier
  * node.releases     the releases that the last close could not commit
  * node.lock         locked while a process uses the directory; on a share, also its heartbeat
  * raft/             Ratis' log, votes and snapshots

@@ -16,11 +16,10 @@ import org.jspecify.annotations.Nullable;
  * Decides which TLS handshakes wait for a thread, and which are rejected. Only a complete
  * ClientHello takes a place, so silent and slow peers cannot block others. Not thread-safe.
  *
- * <p>Peers that do not back off have higher limits: an older client would retry immediately, and an
- * administrative call would fail.
+ * <p>Peers that do not back off have higher limits: an administrative call would fail.
  *
  * <p>The limits are per handshake thread. The queue's length includes both kinds of peer, so a
- * burst of older clients can crowd out current clients of the same host or load balancer.
+ * burst of such peers can crowd out clients of the same host or load balancer.
  *
  * <p>A full queue first rejects the handshakes of the host that has the most queued.
  *

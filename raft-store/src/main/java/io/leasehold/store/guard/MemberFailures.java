@@ -1,5 +1,7 @@
 package io.leasehold.store.guard;
 
+import io.leasehold.concurrent.Futures;
+import io.leasehold.store.Release;
 import java.util.Optional;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 
@@ -12,6 +14,16 @@ public final class MemberFailures {
 
   private MemberFailures() {}
 
+  /** A member has responded, but its release is too old to run beside this one. */
+  public static final class OutdatedMemberException extends RuntimeException {
+
+    private static final long serialVersionUID = 1L;
+
+    public OutdatedMemberException() {
+      super("its release is too old for this member: " + Release.COLD_UPGRADE);
+    }
+  }
+
   /** Whether the failure is normal for a member that has not started yet. */
   public static boolean isDown(Throwable failure) {
     ConnectCause cause = ConnectCause.of(Status.fromThrowable(failure));
@@ -23,6 +35,9 @@ public final class MemberFailures {
    * Empty for a timeout, an unreachable host or an unknown failure, which have many causes.
    */
   public static Optional<String> explain(Throwable failure) {
+    if (Futures.unwrap(failure) instanceof OutdatedMemberException outdated) {
+      return Optional.ofNullable(outdated.getMessage());
+    }
     Status status = Status.fromThrowable(failure);
     String detail = ConnectCause.detail(status);
     return Optional.ofNullable(

@@ -20,6 +20,7 @@ public final class Callers {
   private final PeerIdentity self;
   private final Ticker ticker;
   private volatile boolean connected;
+  private volatile boolean outdated;
   private volatile Optional<PeerInfo> latest = Optional.empty();
   private volatile Optional<String> expectedBy = Optional.empty();
   private volatile Optional<Call> foreign = Optional.empty();
@@ -34,6 +35,15 @@ public final class Callers {
   /** Notes a connection to the Raft port, whose handshake may take a while. */
   public void connectionOpened() {
     connected = true;
+  }
+
+  /** Notes a caller whose release is too old. It may belong to an existing cluster. */
+  void outdatedCalled() {
+    outdated = true;
+  }
+
+  boolean hasOutdated() {
+    return outdated;
   }
 
   /** Notes a Raft request that was addressed to another peer id. */

@@ -3,6 +3,7 @@ package io.leasehold.store.members;
 import static java.util.stream.Collectors.joining;
 
 import io.leasehold.store.Member;
+import io.leasehold.store.Release;
 import io.leasehold.store.directory.PeerIdentity;
 import io.leasehold.store.directory.Peers;
 import java.nio.charset.StandardCharsets;
@@ -48,6 +49,11 @@ final class ClusterBootstrap {
   static final Wait UNCONFIRMED =
       Wait.forPeers(
           "not all members have confirmed the new cluster yet: if this persists, see their status for the reason");
+
+  static final Wait OUTDATED_CALLER =
+      Wait.rejected(
+          "its data directory is empty, and a node whose release is too old has called it: "
+              + Release.COLD_UPGRADE);
 
   private ClusterBootstrap() {}
 
@@ -225,7 +231,7 @@ final class ClusterBootstrap {
     }
     String uuid = id.getUuid().toString();
     // Wait until every member has saved the group id: before that, a restart changes its peer id.
-    return answers.values().stream().allMatch(answer -> answer.proposal().orElse(uuid).equals(uuid))
+    return answers.values().stream().allMatch(answer -> answer.proposal().equals(uuid))
         ? new Enter(RaftGroup.valueOf(id, peers), true)
         : UNCONFIRMED;
   }

@@ -31,14 +31,11 @@ final class DuplicateCallers {
 
   private volatile @Nullable Warning warning;
 
-  private record Call(String member, Optional<Long> run, InetAddress source, long nanos) {
+  private record Call(String member, long run, InetAddress source, long nanos) {
 
-    /**
-     * Behind NAT, one process may call from several addresses. Processes up to release 5 report no
-     * run, and so count as one.
-     */
+    /** Behind NAT, one process may call from several addresses. */
     boolean hasSameProcess(Call other) {
-      return member.equals(other.member) && run.equals(other.run);
+      return member.equals(other.member) && run == other.run;
     }
   }
 
@@ -51,7 +48,7 @@ final class DuplicateCallers {
 
   void called(PeerInfo caller, InetAddress source) {
     Call call =
-        new Call(PeerIdentity.nameOf(caller.peer()), caller.runId(), source, ticker.nanos());
+        new Call(PeerIdentity.nameOf(caller.peer()), caller.run().id(), source, ticker.nanos());
     record(call).ifPresent(text -> LOG.warn("node {}: {}", node, text));
   }
 

@@ -1,17 +1,17 @@
 package io.leasehold.store.members;
 
+import io.leasehold.concurrent.Futures;
 import io.leasehold.store.Member;
 import io.leasehold.store.ProposeException;
 import io.leasehold.store.StoreConfig;
-import io.leasehold.store.codec.EntryCodec;
 import io.leasehold.store.directory.PeerIdentity;
+import io.leasehold.store.guard.MemberFailures.OutdatedMemberException;
 import io.leasehold.store.tls.PlaintextCheck;
 import io.leasehold.store.workaround.HostResolverProvider;
 import io.leasehold.time.Timer;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Checks whether a node can be added to the cluster. Thread-safe. */
@@ -36,7 +36,7 @@ public final class JoinCheck {
     this.pause = new Delay(timer, PAUSE);
   }
 
-  /** Completes once the node reports the expected identity and Raft group, and can read the log. */
+  /** Completes once the node reports the expected identity and Raft group. */
   CompletableFuture<PeerInfo> of(Member member) {
     if (member.id().equals(config.nodeId())) {
       return CompletableFuture.completedFuture(membership.peerInfo());
@@ -49,39 +49,21 @@ public final class JoinCheck {
     MemberLink link = roster.connect(member);
     CompletableFuture<PeerInfo> info = peerInfo(link, 1);
     // Asynchronous, because closing blocks.
-    return info.whenCompleteAsync((done, failure) -> link.close())
-        .thenCompose(answer -> requireFormat(answer, membership.polls()::requiredFormat));
-  }
-
-  /**
-   * Rejects a node that cannot read the required entry format. It would join, and then stop at the
-   * first such entry.
-   */
-  static CompletableFuture<PeerInfo> requireFormat(
-      PeerInfo node, Supplier<CompletableFuture<Integer>> required) {
-    if (node.entryFormat() >= EntryCodec.FORMAT) {
-      return CompletableFuture.completedFuture(node);
-    }
-    return required
-        .get()
-        .thenApply(
-            format -> {
-              if (node.entryFormat() < format) {
-                throw new ProposeException(
-                    "%s runs an older version that reads log format %s, and this cluster may have written format %s: upgrade that node, then add it"
-                        .formatted(PeerIdentity.nameOf(node.peer()), node.entryFormat(), format),
-                    true,
-                    null);
-              }
-              return node;
-            });
+    return info.whenCompleteAsync((done, failure) -> link.close());
   }
 
   /** Retries, because the node may still be starting or discovering the cluster. */
   private CompletableFuture<PeerInfo> peerInfo(MemberLink link, int times) {
     return link.fetchInfo(membership.polls().question(), ANSWER_LIMIT)
-        .exceptionally(unanswered -> null)
-        .thenCompose(answer -> check(link, answer, times));
+        .handle(
+            (answer, failure) ->
+                failure != null
+                        && Futures.unwrap(failure) instanceof OutdatedMemberException outdated
+                    ? reject(
+                        "%s cannot be added, because %s"
+                            .formatted(link.member().id(), outdated.getMessage()))
+                    : check(link, answer, times))
+        .thenCompose(checked -> checked);
   }
 
   private CompletableFuture<PeerInfo> retry(MemberLink link, int times, String problem) {

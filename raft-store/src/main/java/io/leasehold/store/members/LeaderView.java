@@ -74,13 +74,6 @@ public record LeaderView(Duration lasts, List<Follower> followers) {
         .toList();
   }
 
-  Optional<Long> matchIndex(String member) {
-    return followers.stream()
-        .filter(follower -> follower.id().equals(member))
-        .map(Follower::matchIndex)
-        .max(Comparator.naturalOrder());
-  }
-
   /** Returns the lowest match index among followers that responded within the given time. */
   public long sharedIndex(Duration heardWithin) {
     return followers.stream()

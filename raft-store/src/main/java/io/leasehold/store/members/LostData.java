@@ -84,7 +84,7 @@ final class LostData {
 
   /** A member serves only with a leader, so a majority has its data. */
   private static boolean serves(PeerInfo peer) {
-    return peer.condition().filter(condition -> condition.problem().isEmpty()).isPresent();
+    return peer.condition().problem().isEmpty();
   }
 
   private static Predicate<RaftGroup> differsFrom(Set<String> names) {

@@ -159,7 +159,7 @@ public final class MemberWatch {
     long now = ticker.nanos();
     RaftPeerId expected = peers.apply(member);
     Optional<String> wrong = wrong(member, answer, ownGroup);
-    Optional<String> problem = wrong.isEmpty() ? problem(member, answer) : Optional.empty();
+    Optional<String> problem = wrong.isEmpty() ? problem(answer) : Optional.empty();
     lastResponses.computeIfPresent(
         member,
         (id, last) -> {
@@ -173,29 +173,22 @@ public final class MemberWatch {
               problem.map(text -> new Problem(text, since)),
               true,
               Optional.empty(),
-              answer.condition().map(ReplicaCondition::medianSyncTime).orElse(Duration.ZERO));
+              answer.condition().medianSyncTime());
         });
   }
 
-  private Optional<String> problem(String member, PeerInfo answer) {
+  private Optional<String> problem(PeerInfo answer) {
     return answer
         .condition()
-        .flatMap(ReplicaCondition::problem)
+        .problem()
         .map(problem -> problem + ": see its own health and log")
-        .or(() -> lag(member, answer));
+        .or(() -> lag(answer.condition().appliedIndex()));
   }
 
-  /**
-   * Returns a warning if a member lags. Older versions do not report their applied index, so the
-   * leader uses their match index.
-   */
-  private Optional<String> lag(String member, PeerInfo answer) {
-    return answer
-        .condition()
-        .map(ReplicaCondition::appliedIndex)
-        .or(() -> local.lead().flatMap(lead -> lead.matchIndex(member)))
-        .filter(index -> index < overdue.get())
-        .map(index -> behind(local.appliedIndex() - index));
+  private Optional<String> lag(long applied) {
+    return applied < overdue.get()
+        ? Optional.of(behind(local.appliedIndex() - applied))
+        : Optional.empty();
   }
 
   void unanswered(String member, Throwable failure) {

@@ -5,9 +5,7 @@ import static java.util.stream.Collectors.joining;
 import io.leasehold.store.Member;
 import io.leasehold.store.StoreConfig;
 import io.leasehold.store.StoreOptions;
-import io.leasehold.store.codec.EntryCodec;
 import io.leasehold.store.directory.DataDirectory;
-import io.leasehold.store.directory.FormatsFile;
 import io.leasehold.store.directory.PeerIdentity;
 import io.leasehold.store.directory.Peers;
 import io.leasehold.store.logging.QueuedLogger;
@@ -147,7 +145,6 @@ public final class Membership implements AutoCloseable {
             replacementLimit,
             stops,
             lostData,
-            new FormatsFile(directory.root(), config.nodeId()),
             this::peerInfo,
             listener::dismissed,
             ticker);
@@ -191,7 +188,8 @@ public final class Membership implements AutoCloseable {
           }
           return own;
         },
-        this::called);
+        this::called,
+        callers::outdatedCalled);
   }
 
   private boolean isOtherMember(PeerInfo caller, PeerInfo own) {
@@ -222,7 +220,10 @@ public final class Membership implements AutoCloseable {
                 routes.hint(listed.id(), listed, source);
               }
               if (member.peer().equals(caller.peer())) {
-                caller.leaderWait().ifPresent(wait -> listener.waits(member.member().id(), wait));
+                caller
+                    .condition()
+                    .leaderWait()
+                    .ifPresent(wait -> listener.waits(member.member().id(), wait));
               }
             });
   }
@@ -238,23 +239,20 @@ public final class Membership implements AutoCloseable {
   private PeerInfo peerInfo(long changedAt, Optional<RaftGroup> group) {
     return new PeerInfo(
         directory.identity().peer(),
-        EntryCodec.FORMAT,
         config.listener(),
         changedAt,
         group,
-        polls.upgradedFormats(),
         ownClientAddress(),
         search.mayBootstrap(),
         group.isPresent() && predecessor().isPresent(),
         replacementLimit.ages(),
-        Optional.of(directory.identity().proposed().map(id -> id.getUuid().toString()).orElse("")),
-        Optional.of(condition.get()),
-        Optional.of(routes.connected()),
-        Optional.of(
-            new PeerInfo.Run(
-                runId,
-                Duration.ofNanos(ticker.nanos() - startNanos),
-                group.isPresent() ? local.flushedIndex() : -1)));
+        directory.identity().proposed().map(id -> id.getUuid().toString()).orElse(""),
+        condition.get(),
+        routes.connected(),
+        new PeerInfo.Run(
+            runId,
+            Duration.ofNanos(ticker.nanos() - startNanos),
+            group.isPresent() ? local.flushedIndex() : -1));
   }
 
   /**
@@ -359,6 +357,11 @@ public final class Membership implements AutoCloseable {
       if (!reply.isSuccess()) {
         throw new IOException("the Raft server cannot join its group", reply.getException());
       }
+    }
+
+    @Override
+    public PeerQuestion question() {
+      return polls.question();
     }
 
     @Override
@@ -506,6 +509,5 @@ public final class Membership implements AutoCloseable {
   public void close() {
     closed = true;
     search.close();
-    polls.close();
   }
 }

@@ -72,6 +72,9 @@ final class PeerDiscovery implements AutoCloseable {
      */
     void enter(RaftGroup group, boolean founds) throws IOException;
 
+    /** Returns a request that describes this node. */
+    PeerQuestion question();
+
     /** Receives each response of the last round, before {@link #enter}. */
     void answered(PeerInfo answer);
 
@@ -160,6 +163,11 @@ final class PeerDiscovery implements AutoCloseable {
             callers.latest(),
             callers.expectedBy());
     ClusterBootstrap.Step step = ClusterBootstrap.next(self, config.members(), answers);
+    if (callers.hasOutdated()
+        && callers.latest().isEmpty()
+        && answers.values().stream().allMatch(answer -> answer.group().isEmpty())) {
+      return ClusterBootstrap.OUTDATED_CALLER;
+    }
     boolean founds =
         step instanceof ClusterBootstrap.Propose
             || (step instanceof ClusterBootstrap.Enter enter && enter.founds());
@@ -177,11 +185,12 @@ final class PeerDiscovery implements AutoCloseable {
   private void ask(Found found) {
     Map<String, PeerInfo> answers = new ConcurrentHashMap<>();
     Set<String> undecided = ConcurrentHashMap.newKeySet();
+    PeerQuestion question = found.question();
     CompletableFuture<?>[] questions =
         roster.links().values().stream()
             .map(
                 link ->
-                    link.fetchInfo(ANSWER_LIMIT)
+                    link.fetchInfo(question, ANSWER_LIMIT)
                         .thenAccept(answer -> answers.put(link.member().id(), answer))
                         .exceptionally(
                             failure -> {

@@ -12,37 +12,30 @@ import org.apache.ratis.protocol.RaftPeerId;
 /**
  * A node's description of itself.
  *
- * @param entryFormat the newest log entry format that it reads
  * @param listener whether it was started as a listener
  * @param changedAt the log index of its latest membership; negative if there is none
  * @param group its Raft group and known members; empty during discovery
- * @param memberFormats the entry formats above 1 that other members are known to read, by peer id
  * @param clientAddress the advertised address of its client port, if it has one
  * @param mayBootstrap whether it may become an initial member of a new cluster
  * @param newcomer whether its data directory has never been a member's, and its group has another
- *     peer of its name; older versions never report this
+ *     peer of its name
  * @param replacements its {@link ReplacementLimit#ages}
- * @param proposal the UUID of the group that it has agreed to bootstrap, or the empty string;
- *     absent from older versions
- * @param condition empty from older versions
- * @param connected its {@link Routes#connected}; empty up to release 4
- * @param run empty up to release 5
+ * @param proposal the UUID of the group that it has agreed to bootstrap, or the empty string
+ * @param connected its {@link Routes#connected}
  */
 record PeerInfo(
     RaftPeerId peer,
-    int entryFormat,
     boolean listener,
     long changedAt,
     Optional<RaftGroup> group,
-    Map<String, Integer> memberFormats,
     Optional<String> clientAddress,
     boolean mayBootstrap,
     boolean newcomer,
     Map<String, Duration> replacements,
-    Optional<String> proposal,
-    Optional<ReplicaCondition> condition,
-    Optional<Map<Member, InetAddress>> connected,
-    Optional<Run> run) {
+    String proposal,
+    ReplicaCondition condition,
+    Map<Member, InetAddress> connected,
+    Run run) {
 
   /**
    * The time from a node's start to its stop.
@@ -51,37 +44,6 @@ record PeerInfo(
    * @param flushedIndex the last entry that the node's log has on disk
    */
   record Run(long id, Duration uptime, long flushedIndex) {}
-
-  PeerInfo(
-      RaftPeerId peer,
-      int entryFormat,
-      boolean listener,
-      long changedAt,
-      Optional<RaftGroup> group) {
-    this(
-        peer,
-        entryFormat,
-        listener,
-        changedAt,
-        group,
-        Map.of(),
-        Optional.empty(),
-        true,
-        false,
-        Map.of(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty());
-  }
-
-  Optional<LeaderWait> leaderWait() {
-    return condition.flatMap(ReplicaCondition::leaderWait);
-  }
-
-  Optional<Long> runId() {
-    return run.map(Run::id);
-  }
 
   Optional<RaftGroupId> groupId() {
     return group.map(RaftGroup::getGroupId);

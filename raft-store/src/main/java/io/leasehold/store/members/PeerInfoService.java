@@ -3,6 +3,8 @@ package io.leasehold.store.members;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.leasehold.store.Member;
+import io.leasehold.store.Release;
+import io.leasehold.store.codec.EntryCodec;
 import io.leasehold.store.codec.proto.ConnectionsProto;
 import io.leasehold.store.codec.proto.IntroductionProto;
 import io.leasehold.store.codec.proto.IntroductionQuestionProto;
@@ -11,6 +13,7 @@ import io.leasehold.store.codec.proto.MemberProto;
 import io.leasehold.store.codec.proto.RunProto;
 import io.leasehold.store.directory.PeerIdentity;
 import io.leasehold.store.guard.CallerGuard;
+import io.leasehold.store.guard.MemberFailures;
 import io.leasehold.text.Quoted;
 import java.io.IOException;
 import java.io.InputStream;
@@ -53,7 +56,7 @@ final class PeerInfoService {
 
   private static final String SERVICE = "leasehold.Introductions";
 
-  private static final MethodDescriptor<IntroductionQuestionProto, IntroductionProto> INTRODUCE =
+  static final MethodDescriptor<IntroductionQuestionProto, IntroductionProto> INTRODUCE =
       MethodDescriptor.<IntroductionQuestionProto, IntroductionProto>newBuilder()
           .setType(MethodDescriptor.MethodType.UNARY)
           .setFullMethodName(CallerGuard.PEER_INFO_METHOD)
@@ -95,8 +98,13 @@ final class PeerInfoService {
     void called(PeerInfo caller, Member listed, InetAddress source);
   }
 
+  /**
+   * Creates the service.
+   *
+   * @param outdated runs for each caller that is rejected because its release is too old
+   */
   static ServerServiceDefinition service(
-      Function<PeerQuestion, PeerInfo> self, CallListener listener) {
+      Function<PeerQuestion, PeerInfo> self, CallListener listener, Runnable outdated) {
     return ServerServiceDefinition.builder(SERVICE)
         .addMethod(
             INTRODUCE,
@@ -113,7 +121,7 @@ final class PeerInfoService {
                     return self.apply(question);
                   };
               return ServerCalls.<IntroductionQuestionProto, IntroductionProto>asyncUnaryCall(
-                      (question, answer) -> respond(question, notifying, answer))
+                      (question, answer) -> respond(question, notifying, outdated, answer))
                   .startCall(call, headers);
             })
         .build();
@@ -141,7 +149,18 @@ final class PeerInfoService {
   private static void respond(
       IntroductionQuestionProto request,
       Function<PeerQuestion, PeerInfo> self,
+      Runnable outdated,
       StreamObserver<IntroductionProto> answer) {
+    if (!request.getHeedsBootstrap() || (request.hasCaller() && !request.getCaller().hasRun())) {
+      // Fail the call: such a caller may take any response as consent to bootstrap.
+      outdated.run();
+      answer.onError(
+          Status.FAILED_PRECONDITION
+              .withDescription(
+                  "the caller's release is too old for this member: " + Release.COLD_UPGRADE)
+              .asRuntimeException());
+      return;
+    }
     PeerQuestion question;
     try {
       question = question(request);
@@ -153,21 +172,18 @@ final class PeerInfoService {
       return;
     }
     PeerInfo info = self.apply(question);
-    if (info.group().isEmpty() && !info.mayBootstrap() && !question.heedsBootstrap()) {
-      // Fail the call: an older caller would take any response as consent to bootstrap.
-      answer.onError(
-          Status.FAILED_PRECONDITION
-              .withDescription("this node is empty and has bootstrap=false")
-              .asRuntimeException());
-    } else {
-      answer.onNext(proto(info));
-      answer.onCompleted();
+    IntroductionProto.Builder response = proto(info);
+    if (question.caller().isEmpty() && info.group().isEmpty() && info.proposal().isEmpty()) {
+      // This caller's release is unknown, and it may bootstrap without waiting for the proposal.
+      // A proposal shows that every member has responded with a supported release.
+      response.setRefusesBootstrap(true);
     }
+    answer.onNext(response.build());
+    answer.onCompleted();
   }
 
   private static PeerQuestion question(IntroductionQuestionProto proto) {
     return new PeerQuestion(
-        proto.getHeedsBootstrap(),
         ages(proto.getReplacementAgesMap()),
         proto.hasCaller() ? Optional.of(peerInfo(proto.getCaller())) : Optional.empty(),
         proto.getStopping());
@@ -188,7 +204,7 @@ final class PeerInfoService {
   private static IntroductionQuestionProto proto(PeerQuestion question) {
     var proto =
         IntroductionQuestionProto.newBuilder()
-            .setHeedsBootstrap(question.heedsBootstrap())
+            .setHeedsBootstrap(true)
             .putAllReplacementAges(millis(question.replacements()));
     question.caller().ifPresent(caller -> proto.setCaller(proto(caller)));
     if (question.stopping()) {
@@ -197,17 +213,23 @@ final class PeerInfoService {
     return proto.build();
   }
 
-  private static IntroductionProto proto(PeerInfo peerInfo) {
+  private static IntroductionProto.Builder proto(PeerInfo peerInfo) {
+    ReplicaCondition condition = peerInfo.condition();
     IntroductionProto.Builder proto =
         IntroductionProto.newBuilder()
             .setPeer(peerInfo.peer().toString())
-            .setEntryFormat(peerInfo.entryFormat())
-            .putAllMemberFormats(peerInfo.memberFormats())
+            .setEntryFormat(EntryCodec.FORMAT)
             .setListener(peerInfo.listener())
             .setRefusesBootstrap(!peerInfo.mayBootstrap())
             .setNewcomer(peerInfo.newcomer())
             .putAllReplacementAges(millis(peerInfo.replacements()))
-            .setChangedAt(peerInfo.changedAt());
+            .setChangedAt(peerInfo.changedAt())
+            .setProposal(peerInfo.proposal())
+            .setAppliedIndex(condition.appliedIndex())
+            .setMedianSyncNanos(condition.medianSyncTime().toNanos())
+            .setAvoidsLeadership(condition.avoidsLeadership())
+            .setConnections(proto(peerInfo.connected()))
+            .setRun(proto(peerInfo.run()));
     peerInfo
         .group()
         .ifPresent(
@@ -218,30 +240,16 @@ final class PeerInfoService {
                     MemberProto.newBuilder()
                         .setPeer(peer.getId().toString())
                         .setAddress(peer.getAddress()));
+                // A leader of release 14 rejects format 2 until it knows every member's format,
+                // even that of a member that is down.
+                proto.putMemberFormats(peer.getId().toString(), EntryCodec.FORMAT);
               }
             });
     peerInfo.clientAddress().ifPresent(proto::setClientAddress);
-    peerInfo.proposal().ifPresent(proto::setProposal);
-    peerInfo.condition().map(ReplicaCondition::appliedIndex).ifPresent(proto::setAppliedIndex);
-    peerInfo.condition().flatMap(ReplicaCondition::problem).ifPresent(proto::setProblem);
-    peerInfo
-        .condition()
-        .flatMap(ReplicaCondition::syncTime)
-        .map(Duration::toNanos)
-        .ifPresent(proto::setSyncNanos);
-    peerInfo.condition().ifPresent(it -> proto.setMedianSyncNanos(it.medianSyncTime().toNanos()));
-    peerInfo
-        .condition()
-        .map(ReplicaCondition::avoidsLeadership)
-        .ifPresent(proto::setAvoidsLeadership);
-    peerInfo
-        .condition()
-        .flatMap(ReplicaCondition::leaderWait)
-        .map(PeerInfoService::proto)
-        .ifPresent(proto::setLeaderWait);
-    peerInfo.connected().map(PeerInfoService::proto).ifPresent(proto::setConnections);
-    peerInfo.run().map(PeerInfoService::proto).ifPresent(proto::setRun);
-    return proto.build();
+    condition.problem().ifPresent(proto::setProblem);
+    condition.syncTime().map(Duration::toNanos).ifPresent(proto::setSyncNanos);
+    condition.leaderWait().map(PeerInfoService::proto).ifPresent(proto::setLeaderWait);
+    return proto;
   }
 
   private static LeaderWaitProto proto(LeaderWait wait) {
@@ -326,23 +334,24 @@ final class PeerInfoService {
   }
 
   private static PeerInfo peerInfo(IntroductionProto proto) {
+    if (!proto.hasRun()) {
+      throw new MemberFailures.OutdatedMemberException();
+    }
     return new PeerInfo(
         peer(proto.getPeer()),
-        proto.getEntryFormat(),
         proto.getListener(),
         proto.getChangedAt(),
         proto.hasGroup() ? Optional.of(group(proto)) : Optional.empty(),
-        proto.getMemberFormatsMap(),
         proto.hasClientAddress()
             ? Optional.of(Member.at("any", proto.getClientAddress()).address())
             : Optional.empty(),
         !proto.getRefusesBootstrap(),
         proto.getNewcomer(),
         ages(proto.getReplacementAgesMap()),
-        proto.hasProposal() ? Optional.of(proto.getProposal()) : Optional.empty(),
-        proto.hasAppliedIndex() ? Optional.of(condition(proto)) : Optional.empty(),
-        proto.hasConnections() ? Optional.of(connected(proto.getConnections())) : Optional.empty(),
-        proto.hasRun() ? Optional.of(run(proto.getRun())) : Optional.empty());
+        proto.getProposal(),
+        condition(proto),
+        connected(proto.getConnections()),
+        run(proto.getRun()));
   }
 
   private static ReplicaCondition condition(IntroductionProto proto) {

@@ -1,8 +1,6 @@
 package io.leasehold.store.members;
 
 import io.leasehold.store.StoreConfig;
-import io.leasehold.store.codec.EntryCodec;
-import io.leasehold.store.directory.FormatsFile;
 import io.leasehold.store.directory.PeerIdentity;
 import io.leasehold.store.workaround.PeerTimers;
 import io.leasehold.store.workaround.ServerView;
@@ -24,7 +22,7 @@ import java.util.function.Supplier;
  * derives from these polls, so it can be too high for about 6 s after a host has vanished, and for
  * about 10 s after a replica gets stuck. It can be 0 for a member's first 5 s.
  */
-public final class PeerPolls implements AutoCloseable {
+public final class PeerPolls {
 
   private final StoreConfig config;
   private final ServerView local;
@@ -39,12 +37,9 @@ public final class PeerPolls implements AutoCloseable {
   private final Supplier<PeerInfo> self;
   private final Runnable dismissed;
   private final Ticker ticker;
-  private final EntryFormats formats;
-  private final FormatsFile formatsFile;
   private final Map<String, Optional<String>> clientAddresses = new ConcurrentHashMap<>();
   private volatile long askedNanos;
   private volatile boolean wasLeader;
-  private volatile CompletableFuture<Void> formatPoll = CompletableFuture.completedFuture(null);
 
   /**
    * @param dismissed runs if a peer knows that this node was removed
@@ -60,7 +55,6 @@ public final class PeerPolls implements AutoCloseable {
       ReplacementLimit replacementLimit,
       PlannedStops stops,
       LostData lostData,
-      FormatsFile formatsFile,
       Supplier<PeerInfo> self,
       Runnable dismissed,
       Ticker ticker) {
@@ -74,23 +68,16 @@ public final class PeerPolls implements AutoCloseable {
     this.replacementLimit = replacementLimit;
     this.stops = stops;
     this.lostData = lostData;
-    this.formatsFile = formatsFile;
+
     this.self = self;
     this.dismissed = dismissed;
     this.ticker = ticker;
     this.askedNanos = ticker.nanos();
-    this.formats =
-        new EntryFormats(
-            () -> roster.others().stream().map(roster::peer).toList(), formatsFile.saved());
   }
 
   /** Returns the address of another member's client port, as last reported. */
   Optional<String> clientAddress(String member) {
     return clientAddresses.getOrDefault(member, Optional.empty());
-  }
-
-  Map<String, Integer> upgradedFormats() {
-    return formats.upgraded();
   }
 
   /** Restarts the interval until the next regular poll. */
@@ -99,28 +86,17 @@ public final class PeerPolls implements AutoCloseable {
   }
 
   /**
-   * Returns the newest entry format that all members have reported. During a rolling upgrade, a
-   * newer entry would stop the older members.
-   */
-  public int sharedFormat() {
-    return formats.shared();
-  }
-
-  /** Polls the members, then completes with the entry format that a new member must read. */
-  CompletableFuture<Integer> requiredFormat() {
-    return ask().thenApply(polled -> formats.possiblyUsed());
-  }
-
-  /**
-   * Periodically polls peers for their entry format and membership. A removed node is not notified
-   * if it is a listener or was offline.
+   * Periodically polls peers for their membership. A removed node is not notified if it is a
+   * listener or was offline.
    */
   public void tick() {
     boolean isLeader = local.leader().filter(config.nodeId()::equals).isPresent();
-    if ((isLeader && !wasLeader) || (formatPoll.isDone() && formats.shared() < EntryCodec.FORMAT)) {
-      askFormats();
+    if (isLeader && !wasLeader) {
+      // A new leader needs the members' recent replacements and stops before the regular round.
+      for (MemberLink link : roster.links().values()) {
+        var unused = link.fetchInfo(timers.response()).thenAccept(this::remember);
+      }
     }
-    formatsFile.save(formats.upgraded());
     wasLeader = isLeader;
     askNewClientAddresses();
     if (ticker.nanos() - askedNanos < watch.pollInterval().toNanos()) {
@@ -150,17 +126,6 @@ public final class PeerPolls implements AutoCloseable {
   }
 
   /**
-   * Polls between the regular rounds, for a new leader or until all members read the newest format.
-   */
-  private void askFormats() {
-    formatPoll =
-        CompletableFuture.allOf(
-            roster.links().values().stream()
-                .map(link -> link.fetchInfo(timers.response()).thenAccept(this::remember))
-                .toArray(CompletableFuture[]::new));
-  }
-
-  /**
    * Polls all peers now.
    *
    * @return completes after all responses or timeouts, and after any removal has been reported
@@ -175,9 +140,7 @@ public final class PeerPolls implements AutoCloseable {
         .thenApply(
             answers -> {
               Map<String, ReplicaCondition> conditions = new HashMap<>();
-              answers.forEach(
-                  (member, answer) ->
-                      answer.condition().ifPresent(known -> conditions.put(member, known)));
+              answers.forEach((member, answer) -> conditions.put(member, answer.condition()));
               conditions.keySet().removeIf(member -> !watch.isHealthy(member));
               return conditions;
             });
@@ -194,13 +157,13 @@ public final class PeerPolls implements AutoCloseable {
                 answer
                     .filter(info -> info.peer().equals(roster.peer(member)))
                     .filter(info -> info.groupId().equals(self.get().groupId()))
-                    .flatMap(PeerInfo::leaderWait));
+                    .flatMap(info -> info.condition().leaderWait()));
   }
 
   /** Like {@link #ask()}, but completes with the responses by member name. */
   CompletableFuture<Map<String, PeerInfo>> poll() {
     askedNanos = ticker.nanos();
-    formats.forgetNonMembers();
+
     clientAddresses.keySet().retainAll(roster.others());
     watch.asked(roster.others());
     locator.retain(roster.others());
@@ -273,7 +236,7 @@ public final class PeerPolls implements AutoCloseable {
   }
 
   void remember(PeerInfo answer) {
-    formats.record(answer);
+
     stops.heard(answer);
     lostData.answered(answer);
     replacementLimit.merge(answer.replacements());
@@ -286,7 +249,7 @@ public final class PeerPolls implements AutoCloseable {
     own.groupId().ifPresent(group -> watch.answered(member, answer, group));
     if (answer.groupId().equals(own.groupId())) {
       recordAddresses(answer);
-      answer.connected().ifPresent(ips -> ips.forEach((to, ip) -> routes.hint(member, to, ip)));
+      answer.connected().forEach((to, ip) -> routes.hint(member, to, ip));
       if (own.isFormerMemberFor(answer)) {
         dismissed.run();
       }
@@ -303,7 +266,7 @@ public final class PeerPolls implements AutoCloseable {
 
   /** Returns a request that also describes this node. */
   PeerQuestion question() {
-    return new PeerQuestion(true, replacementLimit.ages(), Optional.of(self.get()), false);
+    return new PeerQuestion(replacementLimit.ages(), Optional.of(self.get()), false);
   }
 
   /**
@@ -313,16 +276,11 @@ public final class PeerPolls implements AutoCloseable {
    */
   public CompletableFuture<Void> announceStop(Duration limit) {
     PeerQuestion question =
-        new PeerQuestion(true, replacementLimit.ages(), Optional.of(self.get()), true);
+        new PeerQuestion(replacementLimit.ages(), Optional.of(self.get()), true);
     return CompletableFuture.allOf(
             roster.links().values().stream()
                 .map(link -> link.fetchInfo(question, limit))
                 .toArray(CompletableFuture[]::new))
         .exceptionally(unreachable -> null);
-  }
-
-  @Override
-  public void close() {
-    formatsFile.close();
   }
 }

@@ -4,7 +4,6 @@ import io.leasehold.time.Ticker;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.ratis.protocol.RaftPeerId;
 
@@ -30,14 +29,14 @@ final class PlannedStops {
    * @param run the run that has ended
    * @param untilNanos the end of the expected silence
    */
-  private record Stop(Optional<Long> run, long untilNanos) {}
+  private record Stop(long run, long untilNanos) {}
 
   PlannedStops(Ticker ticker) {
     this.ticker = ticker;
   }
 
   void announced(PeerInfo member) {
-    stops.put(member.peer(), new Stop(member.runId(), ticker.nanos() + RESTART_MAX.toNanos()));
+    stops.put(member.peer(), new Stop(member.run().id(), ticker.nanos() + RESTART_MAX.toNanos()));
   }
 
   /**
@@ -45,14 +44,14 @@ final class PlannedStops {
    * older, so the stop lasts for as long as any other unreported silence.
    */
   void heard(PeerInfo member) {
-    if (member.condition().flatMap(ReplicaCondition::problem).isPresent()) {
+    if (member.condition().problem().isPresent()) {
       return;
     }
     long soon = ticker.nanos() + PeerLivenessLog.SILENT.toNanos();
     stops.computeIfPresent(
         member.peer(),
         (peer, stop) ->
-            stop.run().equals(member.runId()) || stop.untilNanos() - soon <= 0
+            stop.run() == member.run().id() || stop.untilNanos() - soon <= 0
                 ? stop
                 : new Stop(stop.run(), soon));
   }

@@ -15,7 +15,7 @@ import java.time.Duration;
 record ProcessResponse(PeerInfo info, InetAddress ip, long askedNanos, long applied) {
 
   ProcessResponse(PeerInfo info, InetAddress ip, long askedNanos) {
-    this(info, ip, askedNanos, info.condition().map(ReplicaCondition::appliedIndex).orElse(-1L));
+    this(info, ip, askedNanos, info.condition().appliedIndex());
   }
 
   /** Keeps the highest index, because a member reports a lower one while it starts. */
@@ -31,11 +31,8 @@ record ProcessResponse(PeerInfo info, InetAddress ip, long askedNanos, long appl
   /** Whether a response at an address comes from this run of the member, or from a later one. */
   boolean isContinuedBy(PeerInfo next, InetAddress at, long nowNanos) {
     Duration age = Duration.ofNanos(nowNanos - askedNanos);
-    return next.run()
-        .filter(run -> run.flushedIndex() >= applied)
-        .filter(
-            run ->
-                next.runId().equals(info.runId()) ? at.equals(ip) : run.uptime().compareTo(age) < 0)
-        .isPresent();
+    PeerInfo.Run run = next.run();
+    return run.flushedIndex() >= applied
+        && (run.id() == info.run().id() ? at.equals(ip) : run.uptime().compareTo(age) < 0);
   }
 }

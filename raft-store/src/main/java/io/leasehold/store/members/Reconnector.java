@@ -125,7 +125,7 @@ public final class Reconnector {
   record Found(Optional<InetAddress> route, InetAddress ip, PeerInfo response) {
 
     Optional<Routes.Pin> pin() {
-      return route.flatMap(hint -> response.runId().map(run -> new Routes.Pin(hint, run)));
+      return route.map(hint -> new Routes.Pin(hint, response.run().id()));
     }
   }
 

@@ -7,10 +7,10 @@ import java.util.Optional;
  * The state of a member's replica, as it reports it to its peers.
  *
  * @param problem why it does not serve or could not restart, as a phrase that follows its name
- * @param syncTime the slowest of its latest log syncs; empty before the first, and up to release 4
- * @param medianSyncTime the median of those syncs; zero before the first, and up to release 6
+ * @param syncTime the slowest of its latest log syncs; empty before the first
+ * @param medianSyncTime the median of those syncs; zero before the first
  * @param avoidsLeadership whether it would be likely to give leadership away again
- * @param leaderWait empty unless it is a fit follower that waits, and up to release 5
+ * @param leaderWait empty unless it is a fit follower that waits
  */
 public record ReplicaCondition(
     long appliedIndex,
@@ -18,10 +18,4 @@ public record ReplicaCondition(
     Optional<Duration> syncTime,
     Duration medianSyncTime,
     boolean avoidsLeadership,
-    Optional<LeaderWait> leaderWait) {
-
-  /** The condition as release 4 reports it. */
-  public ReplicaCondition(long appliedIndex, Optional<String> problem) {
-    this(appliedIndex, problem, Optional.empty(), Duration.ZERO, false, Optional.empty());
-  }
-}
+    Optional<LeaderWait> leaderWait) {}

@@ -43,7 +43,7 @@ public final class Routes {
 
     /** Returns a response of that run, and throws for any other. */
     PeerInfo require(PeerInfo response) {
-      if (!response.runId().equals(Optional.of(run))) {
+      if (response.run().id() != run) {
         throw new IllegalStateException("another process responds at " + ip.getHostAddress());
       }
       return response;
@@ -117,7 +117,7 @@ public final class Routes {
    */
   synchronized boolean accepts(ConfiguredMember expected, InetAddress ip, PeerInfo response) {
     Member member = expected.member();
-    if (!response.peer().equals(expected.peer()) || response.run().isEmpty()) {
+    if (!response.peer().equals(expected.peer())) {
       return false;
     }
     return lastResponse(member)

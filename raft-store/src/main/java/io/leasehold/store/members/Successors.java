@@ -89,12 +89,8 @@ public final class Successors {
         .collect(Collectors.toSet());
   }
 
-  /** Older versions do not report their connections, and are assumed to have all. */
   private static boolean reaches(Map<String, PeerInfo> voters, String from, String to) {
     PeerInfo info = voters.get(from);
-    return info != null
-        && info.connected()
-            .map(members -> members.keySet().stream().map(Member::id).anyMatch(to::equals))
-            .orElse(true);
+    return info != null && info.connected().keySet().stream().map(Member::id).anyMatch(to::equals);
   }
 }

@@ -7,13 +7,11 @@ import io.leasehold.store.codec.MalformedBatchException;
 import io.leasehold.store.codec.Stamp;
 import io.leasehold.store.codec.StampedBatch;
 import io.leasehold.store.core.Batch;
-import io.leasehold.store.core.Placeholders;
 import io.leasehold.store.directory.DataDirectory;
 import io.leasehold.store.directory.TokenBase;
 import java.time.Clock;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
@@ -26,7 +24,6 @@ import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
  * @param wallClock determines the first fencing token of a new cluster
  * @param configuredFloor the operator's token floor, or 0. Replicas read it only from the stamp, so
  *     they agree even if their settings differ
- * @param sharedFormat the newest entry format that all members read
  * @param lastToken the last token granted by an applied entry, or 0
  */
 public record LeaderStamp(
@@ -36,7 +33,6 @@ public record LeaderStamp(
     LeaderClock clock,
     Clock wallClock,
     long configuredFloor,
-    IntSupplier sharedFormat,
     LongSupplier lastToken) {
 
   /** A log entry in encoded and decoded form. */
@@ -52,7 +48,7 @@ public record LeaderStamp(
   Draft on(Message proposal) {
     ByteString bytes = proposal.getContent();
     StampedBatch stamped = new StampedBatch(stamp(), contents(proposal, bytes));
-    int format = requireSharedFormat(stamped.batches());
+    int format = entries.format(stamped.batches());
     ByteString header =
         UnsafeByteOperations.unsafeWrap(entries.header(stamped.stamp(), format, bytes.size()));
     return new Draft(header.concat(bytes), stamped);
@@ -72,16 +68,6 @@ public record LeaderStamp(
       throw new RefusedBatchException("only the leader itself proposes batches without a session");
     }
     return contents;
-  }
-
-  private int requireSharedFormat(List<Batch> contents) {
-    int format = entries.format(contents);
-    if (format > sharedFormat.getAsInt()) {
-      throw new RefusedBatchException(
-          "%s this batch (it needs format %s, and one reads %s): upgrade all nodes, or retry once the leader has learned their versions"
-              .formatted(Placeholders.FORMAT_REJECTION, format, sharedFormat.getAsInt()));
-    }
-    return format;
   }
 
   private Stamp stamp() {

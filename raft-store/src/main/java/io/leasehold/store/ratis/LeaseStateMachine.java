@@ -24,7 +24,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
@@ -67,10 +66,7 @@ public final class LeaseStateMachine extends BaseStateMachine {
   private volatile @Nullable RocksLeaseTable table;
   private volatile StoreState applied = StoreState.INITIAL;
 
-  /**
-   * See {@link LeaderStamp} for {@code wallClock}, {@code configuredFloor} and {@code
-   * sharedFormat}.
-   */
+  /** See {@link LeaderStamp} for {@code wallClock} and {@code configuredFloor}. */
   public LeaseStateMachine(
       DataDirectory directory,
       LeaseMachine machine,
@@ -79,7 +75,6 @@ public final class LeaseStateMachine extends BaseStateMachine {
       Ticker ticker,
       Clock wallClock,
       long configuredFloor,
-      IntSupplier sharedFormat,
       Supplier<Listener> listener) {
     this.directory = directory;
     this.snapshots = directory.snapshots(ticker);
@@ -94,7 +89,6 @@ public final class LeaseStateMachine extends BaseStateMachine {
             clock,
             wallClock,
             configuredFloor,
-            sharedFormat,
             () -> applied.lastToken());
     this.fatalErrors = new FatalErrorHandler(directory, why -> listener.get().failed(why));
     this.listener = listener;

@@ -9,7 +9,7 @@ import java.util.function.Predicate;
 /**
  * How soon the leader tells the followers, unasked, that an entry is committed. Every entry with
  * events is announced. For reads, the notice only saves a round trip: a member whose read this rule
- * misses asks the leader ({@link CommitRequests}). Members up to release 5 do not ask.
+ * misses asks the leader ({@link CommitRequests}).
  */
 enum CommitUrgency {
 

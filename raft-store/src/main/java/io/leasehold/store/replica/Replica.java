@@ -22,7 +22,6 @@ import io.leasehold.store.admission.Accounts;
 import io.leasehold.store.admission.UsageReport;
 import io.leasehold.store.clients.ClientPort;
 import io.leasehold.store.codec.BatchCodec;
-import io.leasehold.store.codec.CombinedCodec;
 import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.BatchReply;
 import io.leasehold.store.core.Limits;
@@ -290,14 +289,7 @@ public final class Replica implements LeaseStore, AutoCloseable {
   }
 
   private CompletionStage<BatchReply> propose(Batch batch, ByteString encoded, int attempt) {
-    return ValueFallback.propose(
-        batch,
-        copy ->
-            serving(
-                () ->
-                    copy.equals(batch)
-                        ? parts.proposer.propose(batch, encoded, attempt)
-                        : parts.proposer.propose(copy, 0)));
+    return serving(() -> parts.proposer.propose(batch, encoded, attempt));
   }
 
   @Override
@@ -312,13 +304,10 @@ public final class Replica implements LeaseStore, AutoCloseable {
       return Replica.this.propose(batch, encoded, attempt);
     }
 
-    /** The leader enforces the format; checking it here saves a round trip. */
     @Override
     public CompletionStage<List<BatchReply>> proposeAll(
         List<Batch> batches, ByteString encoded, int attempt) {
-      return parts.membership.polls().sharedFormat() < CombinedCodec.FORMAT
-          ? CompletableFuture.completedFuture(List.of())
-          : serving(() -> parts.proposer.proposeAll(batches, encoded, attempt));
+      return serving(() -> parts.proposer.proposeAll(batches, encoded, attempt));
     }
   }
 

@@ -222,7 +222,6 @@ final class ReplicaParts {
             ticker,
             wallClock,
             options.fencingTokenFloor(),
-            membership.polls()::sharedFormat,
             this::events);
     ForwardedProposals forwarded = new ForwardedProposals(ticker);
     this.proposer =

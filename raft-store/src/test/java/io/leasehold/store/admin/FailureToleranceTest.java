@@ -41,12 +41,6 @@ final class FailureToleranceTest {
     return cluster.getMembersBuilder(member).getReportBuilder();
   }
 
-  private void useOlderVersion() {
-    cluster.getMembersBuilderList().stream()
-        .filter(ClusterReport.Entry.Builder::hasReport)
-        .forEach(entry -> entry.getReportBuilder().clearQuorum());
-  }
-
   private int tolerance() {
     return FailureTolerance.of(cluster.build());
   }
@@ -91,18 +85,9 @@ final class FailureToleranceTest {
   }
 
   @Test
-  void olderMemberWithOtherAddressesIsNotCounted() {
+  void memberWithoutAQuorumViewIsNotCounted() {
     start(3, 0);
-    report(2).clearQuorum().getMembersBuilder(0).setAddress("elsewhere:1");
-
-    assertThat(tolerance()).isZero();
-  }
-
-  @Test
-  void voterIsNotCountedIfAMemberOfAnOlderVersionWarnsAboutIt() {
-    start(3, 0);
-    useOlderVersion();
-    report(1).addMemberWarningsBuilder().setMember("n2").setText("has not responded");
+    report(2).clearQuorum();
 
     assertThat(tolerance()).isZero();
   }

@@ -106,16 +106,6 @@ final class QuorumGuardTest {
   }
 
   @Test
-  void memberWithoutTheAdminProtocolCountsIfItResponds() {
-    start("abc", "");
-    cluster.getMembersBuilder(1).setUnreachable("b " + MemberCalls.UNSUPPORTED);
-    cluster.getMembersBuilder(2).setUnreachable("down");
-
-    assertThat(rejectionOf("ab")).isEmpty();
-    assertThat(rejectionOf("ac")).contains("c: down");
-  }
-
-  @Test
   void rejectionAdvisesRemovingOnlyMembersThatReportedTheirFailure() {
     start("abcde", "b");
     cluster.getMembersBuilder(2).setUnreachable("did not respond");

@@ -45,14 +45,6 @@ final class ServingCheckTest {
         .hasMessageContaining("no quorum responded");
   }
 
-  @Test
-  void memberWithoutTheAdminProtocolIsAssumedToServe() {
-    response = AdminCodec.indeterminate("member n3 " + MemberCalls.UNSUPPORTED);
-    time.advance(Duration.ofSeconds(1));
-
-    assertThat(serving).isCompleted();
-  }
-
   private final class FakePeers implements Administration.Peers {
     @Override
     public Optional<String> clientAddress(String member) {

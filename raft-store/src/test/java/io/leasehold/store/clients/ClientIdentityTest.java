@@ -139,7 +139,7 @@ final class ClientIdentityTest {
     assertThat(member.connect(JOBS, "b").rejections)
         .singleElement()
         .asString()
-        .contains("client-quotas", ClientProtocol.NO_ROOM);
+        .contains("client-quotas", "use another member");
     FakeClient again = member.connect(JOBS, "a");
     again.send(Requests.watch("x", false));
     again.send(Requests.watch("x", false));

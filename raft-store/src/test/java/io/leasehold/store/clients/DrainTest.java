@@ -92,13 +92,14 @@ final class DrainTest {
   }
 
   @Test
-  void clientsOfTheOlderReleaseAreDisconnectedGradually() {
+  void clientsThatCannotMoveAreServedUntilTheDrainTimesOut() {
     List<FakeClient> clients = connect(100, false);
-    var unused = drain();
-    clients.stream().filter(each -> each.closed.isPresent()).forEach(c -> c.stream.onComplete());
+    CompletableFuture<Void> done = drain();
+    member.time.advance(Duration.ofSeconds(6));
 
-    assertThat(clients).filteredOn(each -> each.closed.isPresent()).hasSize(Drain.MOVING_MAX);
-    member.time.advance(Drain.RECONNECT_TIME.multipliedBy(100 / Drain.MOVING_MAX));
-    assertThat(clients).allMatch(each -> each.closed.isPresent());
+    assertThat(clients.get(0).open().hold("a")).isPositive();
+    assertThat(done).isNotDone();
+    member.time.advance(Duration.ofSeconds(2));
+    assertThat(done).isDone();
   }
 }

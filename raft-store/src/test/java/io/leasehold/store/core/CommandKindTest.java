@@ -58,19 +58,9 @@ final class CommandKindTest {
 
   @Test
   void noOpCommandsKeepTheFieldValuesThatEarlierReleasesExpect() {
-    assertThat(List.of(Placeholders.BARRIER, Placeholders.UNSUPPORTED, Placeholders.DENIED))
+    assertThat(List.of(Placeholders.BARRIER, Placeholders.DENIED))
         .containsExactly(
-            new Command.Confirm("barrier", 0),
-            new Command.Confirm("unsupported", 0),
-            new Command.ExpireSession(new SessionId(0, 0)));
-  }
-
-  @Test
-  void unsupportedEntryFormatErrorsOfRelease1AndRelease2AreRecognised() {
-    assertThat(Placeholders.isFormatRejection("not every member supports this batch")).isTrue();
-    assertThat(Placeholders.isFormatRejection("AcquireProto has fields unknown to this version"))
-        .isTrue();
-    assertThat(Placeholders.isFormatRejection("no leader is known")).isFalse();
+            new Command.Confirm("barrier", 0), new Command.ExpireSession(new SessionId(0, 0)));
   }
 
   /** Returns an instance of a record in which each string is the name of its component. */

@@ -48,14 +48,18 @@ final class ClusterBootstrapTest {
   }
 
   private static PeerInfo groupless(RaftPeerId peer) {
-    return new PeerInfo(peer, 1, false, -1, Optional.empty());
+    return PeerInfos.of(peer, false, -1, Optional.empty());
   }
 
   private static Step next(RaftPeerId self, List<Member> members, Map<String, PeerInfo> responses) {
     Step step = ClusterBootstrap.next(self(self, true, Optional.empty()), members, responses);
-    return step instanceof Propose propose
-        ? ClusterBootstrap.next(self(self, true, Optional.of(propose.group())), members, responses)
-        : step;
+    if (!(step instanceof Propose propose)) {
+      return step;
+    }
+    Map<String, PeerInfo> agreed = new HashMap<>(responses);
+    agreed.replaceAll(
+        (name, each) -> PeerInfos.proposing(each, propose.group().getUuid().toString()));
+    return ClusterBootstrap.next(self(self, true, Optional.of(propose.group())), members, agreed);
   }
 
   private static Self self(RaftPeerId peer, boolean mayBootstrap, Optional<RaftGroupId> proposed) {
@@ -92,7 +96,7 @@ final class ClusterBootstrapTest {
         next(
             n3,
             MEMBERS,
-            responses(groupless(n1), new PeerInfo(n2, 1, false, 7, Optional.of(group(second)))));
+            responses(groupless(n1), PeerInfos.of(n2, false, 7, Optional.of(group(second)))));
 
     assertThat(first)
         .isInstanceOfSatisfying(Enter.class, step -> assertThat(step.founds()).isTrue());
@@ -110,8 +114,8 @@ final class ClusterBootstrapTest {
         RaftGroup.valueOf(newest.getGroupId(), newest.getPeer(n2), newest.getPeer(n3));
 
     for (List<RaftPeerId> order : List.of(List.of(n2, n3), List.of(n3, n2))) {
-      PeerInfo current = new PeerInfo(order.get(0), 1, false, 90, Optional.of(newest));
-      PeerInfo lagging = new PeerInfo(order.get(1), 1, false, 7, Optional.of(older));
+      PeerInfo current = PeerInfos.of(order.get(0), false, 90, Optional.of(newest));
+      PeerInfo lagging = PeerInfos.of(order.get(1), false, 7, Optional.of(older));
 
       assertThat(group(next(peer("n1"), MEMBERS, responses(current, lagging))).getPeers())
           .hasSize(3);
@@ -136,7 +140,7 @@ final class ClusterBootstrapTest {
         next(
             peer("n1"),
             MEMBERS,
-            responses(new PeerInfo(n2, 1, false, 7, Optional.of(group)), groupless(n3)));
+            responses(PeerInfos.of(n2, false, 7, Optional.of(group)), groupless(n3)));
 
     assertThat(step).isEqualTo(new Enter(group, false));
   }
@@ -230,7 +234,7 @@ final class ClusterBootstrapTest {
 
   @Test
   void listenerInTheInitialListPreventsTheBootstrap() {
-    PeerInfo listener = new PeerInfo(peer("n3"), 1, true, -1, Optional.empty());
+    PeerInfo listener = PeerInfos.of(peer("n3"), true, -1, Optional.empty());
 
     Step step = next(peer("n1"), MEMBERS, responses(groupless(peer("n2")), listener));
 
@@ -251,8 +255,8 @@ final class ClusterBootstrapTest {
             peer("n1"),
             MEMBERS,
             responses(
-                new PeerInfo(n2, 1, false, 7, Optional.of(one)),
-                new PeerInfo(n3, 1, false, 7, Optional.of(other))));
+                PeerInfos.of(n2, false, 7, Optional.of(one)),
+                PeerInfos.of(n3, false, 7, Optional.of(other))));
 
     assertThat(why(step)).contains("different clusters");
   }
@@ -263,7 +267,7 @@ final class ClusterBootstrapTest {
     RaftPeerId n2 = peer("n2");
     RaftGroup group =
         group(next(peer("n1"), MEMBERS, responses(groupless(n2), groupless(peer("n3")))));
-    PeerInfo caller = new PeerInfo(n2, 1, false, 7, Optional.of(group));
+    PeerInfo caller = PeerInfos.of(n2, false, 7, Optional.of(group));
     Self self =
         new Self(peer("n1"), true, Optional.empty(), false, Optional.of(caller), Optional.empty());
 
@@ -293,7 +297,7 @@ final class ClusterBootstrapTest {
             next(
                 peer("n1"),
                 Member.parseAll("n1=g:1,n2=g:2,n3=g:3"),
-                responses(new PeerInfo(n2, 1, false, 7, Optional.of(logged)))));
+                responses(PeerInfos.of(n2, false, 7, Optional.of(logged)))));
 
     assertThat(entered.getPeer(n2).getAddress()).isEqualTo("g:2");
     assertThat(entered.getPeer(n3).getAddress()).isEqualTo("h:3");
@@ -315,7 +319,7 @@ final class ClusterBootstrapTest {
 
     Step step =
         ClusterBootstrap.next(
-            copy, MEMBERS, responses(new PeerInfo(n2, 1, false, 7, Optional.of(group))));
+            copy, MEMBERS, responses(PeerInfos.of(n2, false, 7, Optional.of(group))));
 
     assertThat(why(step)).contains("is a copy", "empty directory");
   }
@@ -331,7 +335,7 @@ final class ClusterBootstrapTest {
 
     Step step =
         ClusterBootstrap.next(
-            self, MEMBERS, responses(new PeerInfo(n2, 1, false, 7, Optional.of(group))));
+            self, MEMBERS, responses(PeerInfos.of(n2, false, 7, Optional.of(group))));
 
     assertThat(why(step)).contains("interrupted bootstrap");
   }
@@ -432,19 +436,17 @@ final class ClusterBootstrapTest {
             other.name,
             new PeerInfo(
                 other.id,
-                2,
                 false,
                 -1,
                 other.group,
-                Map.of(),
                 Optional.empty(),
                 true,
                 false,
                 Map.of(),
-                Optional.of(proposal),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty()));
+                proposal,
+                PeerInfos.CAUGHT_UP,
+                Map.of(),
+                PeerInfos.RUN));
       }
     }
 

@@ -7,8 +7,6 @@ import java.time.Duration;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.thirdparty.com.google.common.net.InetAddresses;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 final class DuplicateCallersTest {
 
@@ -26,10 +24,8 @@ final class DuplicateCallersTest {
     callers.called(process.info(), InetAddresses.forString("192.0.2." + host));
   }
 
-  @ParameterizedTest(name = "the second reports its run: {0}")
-  @ValueSource(booleans = {true, false})
-  void alternatingCallsCauseAWarningThatEndsAfterThem(boolean reportsRun) {
-    second.reportsRun = reportsRun;
+  @Test
+  void alternatingCallsCauseAWarningThatEndsAfterThem() {
     call(first, 1);
     call(second, 2);
     call(process("n3", 3), 3);
@@ -54,10 +50,8 @@ final class DuplicateCallersTest {
     assertThat(callers.warning()).isEmpty();
   }
 
-  @ParameterizedTest(name = "it reports its run: {0}")
-  @ValueSource(booleans = {true, false})
-  void oneProcessBehindSeveralAddressesCausesNoWarning(boolean reportsRun) {
-    first.reportsRun = reportsRun;
+  @Test
+  void oneProcessBehindSeveralAddressesCausesNoWarning() {
     call(first, 1);
     call(first, 2);
     call(first, 1);

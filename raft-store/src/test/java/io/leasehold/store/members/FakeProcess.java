@@ -12,9 +12,6 @@ final class FakeProcess {
   final RaftPeerId peer;
   long index;
 
-  /** False for a process of release 5 or earlier. */
-  boolean reportsRun = true;
-
   private final long run;
   private final Ticker ticker;
   private final long startNanos;
@@ -31,20 +28,17 @@ final class FakeProcess {
     Duration uptime = Duration.ofNanos(ticker.nanos() - startNanos);
     return new PeerInfo(
         peer,
-        2,
         false,
         0,
         Optional.empty(),
-        Map.of(),
         Optional.empty(),
         true,
         false,
         Map.of(),
-        Optional.empty(),
-        Optional.of(
-            new ReplicaCondition(
-                index, Optional.empty(), Optional.empty(), Duration.ZERO, false, Optional.empty())),
-        Optional.empty(),
-        Optional.of(new PeerInfo.Run(run, uptime, index)).filter(any -> reportsRun));
+        "",
+        new ReplicaCondition(
+            index, Optional.empty(), Optional.empty(), Duration.ZERO, false, Optional.empty()),
+        Map.of(),
+        new PeerInfo.Run(run, uptime, index));
   }
 }

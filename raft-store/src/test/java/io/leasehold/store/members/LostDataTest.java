@@ -42,19 +42,17 @@ final class LostDataTest {
     lost.answered(
         new PeerInfo(
             RaftPeerId.valueOf("n" + node + (isNew ? NEW : OLD)),
-            2,
             false,
             -1,
             Optional.of(RaftGroup.valueOf(group, peers)),
-            Map.of(),
             Optional.empty(),
             true,
             isNew,
             Map.of(),
-            Optional.empty(),
-            Optional.of(new ReplicaCondition(0, problem)),
-            Optional.empty(),
-            Optional.empty()));
+            "",
+            PeerInfos.condition(0, problem),
+            Map.of(),
+            PeerInfos.RUN));
   }
 
   private String advice(List<ConfiguredMember> members) {

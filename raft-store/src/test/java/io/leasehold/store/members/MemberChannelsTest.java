@@ -18,10 +18,11 @@ final class MemberChannelsTest {
 
   @Test
   void callOutlivesTheIncomingRequestThatStartedIt() throws Exception {
-    PeerInfo info = new PeerInfo(RaftPeerId.valueOf("n2"), 1, false, 0, Optional.empty());
+    PeerInfo info = PeerInfos.of(RaftPeerId.valueOf("n2"), false, 0, Optional.empty());
     Server peer =
         NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
-            .addService(PeerInfoService.service(question -> info, (caller, listed, source) -> {}))
+            .addService(
+                PeerInfoService.service(question -> info, (caller, listed, source) -> {}, () -> {}))
             .build()
             .start();
     ManagedChannel channel =

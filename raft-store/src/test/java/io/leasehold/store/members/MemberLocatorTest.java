@@ -43,7 +43,7 @@ final class MemberLocatorTest {
     probed.add(member);
     return running.containsKey(member)
         ? CompletableFuture.completedFuture(
-            new PeerInfo(running.get(member), 2, false, -1, Optional.empty()))
+            PeerInfos.of(running.get(member), false, -1, Optional.empty()))
         : CompletableFuture.failedFuture(new IOException("refused"));
   }
 

@@ -24,41 +24,39 @@ final class MemberProblemsTest {
       new MemberWatch(
           new PauseDetector("n1", time), time, RaftPeerId::valueOf, (name, info) -> "was wiped");
   private boolean knowsLeader = true;
-  private Optional<LeaderView> lead = Optional.empty();
+
   private String peer = "n2";
 
-  private void poll(int seconds, long ownIndex, Optional<ReplicaCondition> condition) {
+  private void poll(int seconds, long ownIndex, ReplicaCondition condition) {
     for (int i = 0; i < seconds; i++) {
       time.advance(Duration.ofSeconds(1));
-      watch.tick(ownIndex, knowsLeader, lead);
+      watch.tick(ownIndex, knowsLeader, Optional.empty());
       watch.asked(List.of("n2"));
       watch.answered(
           "n2",
           new PeerInfo(
               RaftPeerId.valueOf(peer),
-              2,
               false,
               1,
               Optional.of(RaftGroup.valueOf(GROUP, List.of())),
-              Map.of(),
               Optional.empty(),
               true,
               false,
               Map.of(),
-              Optional.empty(),
+              "",
               condition,
-              Optional.empty(),
-              Optional.empty()),
+              Map.of(),
+              PeerInfos.RUN),
           GROUP);
     }
   }
 
-  private static Optional<ReplicaCondition> at(long index) {
-    return Optional.of(new ReplicaCondition(index, Optional.empty()));
+  private static ReplicaCondition at(long index) {
+    return PeerInfos.condition(index, Optional.empty());
   }
 
   private String warning() {
-    return watch.warnings(lead, 0).getOrDefault("n2", "");
+    return watch.warnings(Optional.empty(), 0).getOrDefault("n2", "");
   }
 
   @Test
@@ -85,20 +83,8 @@ final class MemberProblemsTest {
   }
 
   @Test
-  void leaderDetectsTheLagOfAnOlderVersionMemberFromItsMatchIndex() {
-    lead =
-        Optional.of(
-            new LeaderView(
-                Duration.ofMinutes(1),
-                List.of(new LeaderView.Follower("n2", true, Duration.ZERO, 0))));
-    poll(7, 10, Optional.empty());
-
-    assertThat(warning()).startsWith("is 10 log entries behind");
-  }
-
-  @Test
   void peersReportedProblemCausesAWarningOnlyOnceThisNodeKnowsALeader() {
-    var leaderless = Optional.of(new ReplicaCondition(10, Optional.of("knows no leader")));
+    var leaderless = PeerInfos.condition(10, Optional.of("knows no leader"));
     knowsLeader = false;
     poll(3, 10, leaderless);
     assertThat(watch.isHealthy("n2")).isFalse();

@@ -28,8 +28,8 @@ final class MemberWatchTest {
       new MemberWatch(pauses, time, RaftPeerId::valueOf, MemberWatchTest::otherDirectory);
 
   private static PeerInfo peerInfo(String peer, Optional<RaftGroupId> group) {
-    return new PeerInfo(
-        RaftPeerId.valueOf(peer), 1, false, 1, group.map(id -> RaftGroup.valueOf(id, List.of())));
+    return PeerInfos.of(
+        RaftPeerId.valueOf(peer), false, 1, group.map(id -> RaftGroup.valueOf(id, List.of())));
   }
 
   private void respond(String member) {

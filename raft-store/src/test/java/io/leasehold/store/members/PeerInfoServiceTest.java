@@ -1,8 +1,8 @@
 package io.leasehold.store.members;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.leasehold.store.Member;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -22,10 +22,6 @@ import org.junit.jupiter.api.Test;
 
 final class PeerInfoServiceTest {
 
-  /** The decoded form of the empty request that release 2 sends. */
-  private static final PeerQuestion OLDER =
-      new PeerQuestion(false, Map.of(), Optional.empty(), false);
-
   private static final Optional<RaftGroup> GROUP =
       Optional.of(RaftGroup.valueOf(RaftGroupId.valueOf(new UUID(1, 1))));
   private static final Map<String, Duration> AGES = Map.of("n3", Duration.ofMinutes(59));
@@ -35,26 +31,23 @@ final class PeerInfoServiceTest {
   private static PeerInfo node(boolean mayBootstrap, Optional<RaftGroup> group) {
     return new PeerInfo(
         RaftPeerId.valueOf("n1"),
-        2,
         false,
         -1,
         group,
-        Map.of(),
         Optional.empty(),
         mayBootstrap,
         true,
         AGES,
-        Optional.of(""),
-        Optional.of(
-            new ReplicaCondition(
-                7,
-                Optional.of("has a stalled disk"),
-                Optional.of(Duration.ofMillis(3)),
-                Duration.ofMillis(2),
-                true,
-                Optional.of(new LeaderWait(4, Duration.ofMillis(1_600), 2, true)))),
-        Optional.empty(),
-        Optional.empty());
+        "",
+        new ReplicaCondition(
+            7,
+            Optional.of("has a stalled disk"),
+            Optional.of(Duration.ofMillis(3)),
+            Duration.ofMillis(2),
+            true,
+            Optional.of(new LeaderWait(4, Duration.ofMillis(1_600), 2, true))),
+        Map.of(new Member("n2", "host", 1), InetAddress.getLoopbackAddress()),
+        new PeerInfo.Run(5, Duration.ofSeconds(3), 8));
   }
 
   private PeerInfo ask(PeerInfo node, PeerQuestion question) throws IOException {
@@ -67,7 +60,8 @@ final class PeerInfoServiceTest {
                       received.set(asked);
                       return node;
                     },
-                    (caller, listed, source) -> {}))
+                    (caller, listed, source) -> {},
+                    () -> {}))
             .build()
             .start();
     ManagedChannel channel =
@@ -85,17 +79,19 @@ final class PeerInfoServiceTest {
   @Test
   void requestAndResponseArriveUnchanged() throws IOException {
     PeerInfo node = node(false, Optional.empty());
-    PeerQuestion question = new PeerQuestion(true, AGES, Optional.of(node(true, GROUP)), true);
+    PeerQuestion question = new PeerQuestion(AGES, Optional.of(node(true, GROUP)), true);
 
     assertThat(ask(node, question)).isEqualTo(node);
     assertThat(received).hasValue(question);
   }
 
   @Test
-  void olderVersionGetsNoResponseThatItCouldBootstrapWith() throws IOException {
-    assertThatThrownBy(() -> ask(node(false, Optional.empty()), OLDER))
-        .hasMessageContaining("bootstrap=false");
-    assertThat(ask(node(true, Optional.empty()), OLDER).group()).isEmpty();
-    assertThat(ask(node(false, GROUP), OLDER).group()).isPresent();
+  void callerOfUnknownReleaseGetsConsentToBootstrapOnlyAfterTheProposal() throws IOException {
+    PeerInfo empty = node(true, Optional.empty());
+    PeerQuestion described = new PeerQuestion(Map.of(), Optional.of(empty), false);
+
+    assertThat(ask(empty, described).mayBootstrap()).isTrue();
+    assertThat(ask(empty, PeerQuestion.PLAIN).mayBootstrap()).isFalse();
+    assertThat(ask(PeerInfos.proposing(empty, "id"), PeerQuestion.PLAIN).mayBootstrap()).isTrue();
   }
 }

@@ -81,19 +81,17 @@ final class QuorumSyncTimeTest {
         member,
         new PeerInfo(
             RaftPeerId.valueOf(member),
-            2,
             false,
             1,
             Optional.of(RaftGroup.valueOf(GROUP, List.of())),
-            Map.of(),
             Optional.empty(),
             true,
             false,
             Map.of(),
-            Optional.empty(),
-            Optional.of(condition),
-            Optional.empty(),
-            Optional.empty()),
+            "",
+            condition,
+            Map.of(),
+            PeerInfos.RUN),
         GROUP);
     if (state.endsWith("dead")) {
       watch.unanswered(member, new IOException("connection refused"));

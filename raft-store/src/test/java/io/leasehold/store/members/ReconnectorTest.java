@@ -294,17 +294,6 @@ final class ReconnectorTest {
   }
 
   @Test
-  void memberOfRelease5IsFoundAfterItsUpgrade() {
-    net.processes.get(OLD).reportsRun = false;
-    pass(6);
-
-    net.restartAt(NEW);
-    callFrom(NEW, 3);
-
-    assertThat(routes.connected()).containsExactly(Map.entry(N2, NEW));
-  }
-
-  @Test
   void memberIsNotConfirmedWhileOnlyARaftConnectionIsDead() {
     net.dead.add(ENTRIES);
 

@@ -67,19 +67,17 @@ final class ReplacementPolicyTest {
       RaftPeerId peer, boolean listener, boolean newcomer, RaftGroupId group) {
     return new PeerInfo(
         peer,
-        2,
         listener,
         -1,
         Optional.of(RaftGroup.valueOf(group)),
-        Map.of(),
         Optional.empty(),
         true,
         newcomer,
         Map.of(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty());
+        "",
+        PeerInfos.CAUGHT_UP,
+        Map.of(),
+        PeerInfos.RUN);
   }
 
   private void configure(String name, int directory, boolean votes) {
@@ -158,11 +156,11 @@ final class ReplacementPolicyTest {
         when("removed", test -> test.others.remove("n3")),
         when("the former peer acknowledges entries", test -> test.acknowledging.add("n3")),
         responding("the original directory", info(peer("n3", 0), false, false, GROUP)),
-        responding("a former member or an older version", info(fresh, false, false, GROUP)),
+        responding("a former member ", info(fresh, false, false, GROUP)),
         responding("another role", info(fresh, true, true, GROUP)),
         responding("another name", info(peer("n4", 1), false, true, GROUP)),
         responding("another group", info(fresh, false, true, RaftGroupId.valueOf(new UUID(2, 2)))),
-        responding("no group", new PeerInfo(fresh, 2, false, -1, Optional.empty())));
+        responding("no group", PeerInfos.of(fresh, false, -1, Optional.empty())));
   }
 
   @ParameterizedTest

@@ -94,9 +94,6 @@ final class RoutesTest {
 
     routes.hint("n3", N2, ip);
     assertThat(routes.accepts(expected, ip, process.info())).isTrue();
-
-    process.reportsRun = false;
-    assertThat(routes.accepts(expected, ip, process.info())).as("release 5").isFalse();
   }
 
   @ParameterizedTest
@@ -113,7 +110,8 @@ final class RoutesTest {
             .addService(
                 PeerInfoService.service(
                     question -> info.get(),
-                    (any, listed, ip) -> caller.complete(List.of(listed, ip))))
+                    (any, listed, ip) -> caller.complete(List.of(listed, ip)),
+                    () -> {}))
             .build()
             .start();
     Member member = new Member("n2", host, server.getPort());
@@ -121,7 +119,7 @@ final class RoutesTest {
     routes.setPin(member, Optional.of(new Routes.Pin(loopback, 1)));
     MemberChannels channels = new MemberChannels("n1", Optional.of(self), Optional.empty(), routes);
     MemberLink link = new MemberLink(member, channels, time, Runnable::run);
-    PeerQuestion question = new PeerQuestion(true, Map.of(), Optional.of(info.get()), false);
+    PeerQuestion question = new PeerQuestion(Map.of(), Optional.of(info.get()), false);
     Duration limit = Duration.ofSeconds(30);
     try {
       PeerInfo response = link.fetchInfo(question, limit).join();

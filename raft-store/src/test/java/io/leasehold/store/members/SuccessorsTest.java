@@ -34,35 +34,25 @@ final class SuccessorsTest {
     assertThat(Successors.among(voters, 3)).containsExactly("n3");
   }
 
-  @Test
-  void olderMembersCountAsConnected() {
-    assertThat(Successors.among(Map.of("n2", info(Optional.empty()), "n3", reaching("n2")), 2))
-        .containsExactlyInAnyOrder("n2", "n3");
-  }
-
   private static PeerInfo reaching(String... members) {
     return info(
-        Optional.of(
-            Stream.of(members)
-                .collect(
-                    toMap(id -> new Member(id, id, 1), id -> InetAddress.getLoopbackAddress()))));
+        Stream.of(members)
+            .collect(toMap(id -> new Member(id, id, 1), id -> InetAddress.getLoopbackAddress())));
   }
 
-  private static PeerInfo info(Optional<Map<Member, InetAddress>> connected) {
+  private static PeerInfo info(Map<Member, InetAddress> connected) {
     return new PeerInfo(
         RaftPeerId.valueOf("any"),
-        2,
         false,
         0,
         Optional.empty(),
-        Map.of(),
         Optional.empty(),
         true,
         false,
         Map.of(),
-        Optional.empty(),
-        Optional.empty(),
+        "",
+        PeerInfos.CAUGHT_UP,
         connected,
-        Optional.empty());
+        PeerInfos.RUN);
   }
 }

@@ -97,7 +97,7 @@ final class LeaseStateMachineTest {
   private DataDirectory directory;
   private LeaseStateMachine machine;
   private SnapshotTaker taker;
-  private int sharedFormat = 1;
+
   private RaftGroupId group;
 
   @BeforeEach
@@ -119,7 +119,6 @@ final class LeaseStateMachineTest {
             time,
             Clock.fixed(CREATION, ZoneOffset.UTC),
             0,
-            () -> sharedFormat,
             () -> listener);
     Storage storage = new Storage(directory.raft().resolve(group.getUuid().toString()));
     storage.format();
@@ -382,32 +381,16 @@ final class LeaseStateMachineTest {
         .isZero();
   }
 
-  /** During a rolling upgrade, such a command would stop the older members. */
   @Test
-  void commandThatSomeMembersCannotReadIsRejected() {
-    leadership.ready = true;
-    sharedFormat = 0;
-
-    TransactionContext refused = machine.startTransaction(request(acquire(2, "printer")));
-
-    assertThat(refused.getException()).hasMessageContaining("not every member supports this batch");
-    sharedFormat = 1;
-    assertThat(machine.startTransaction(request(acquire(2, "printer"))).getException()).isNull();
-  }
-
-  @Test
-  void abandonSessionIsRejectedUntilAllMembersReadFormatTwo() {
+  void abandonSessionIsAccepted() {
     leadership.ready = true;
     Batch abandon = Batch.of(new SessionId(1, 1), 2, List.of(new Command.AbandonSession()));
 
-    assertThat(machine.startTransaction(request(abandon)).getException())
-        .hasMessageContaining("it needs format 2");
-    sharedFormat = 2;
     assertThat(machine.startTransaction(request(abandon)).getException()).isNull();
   }
 
   @Test
-  void combinedEntryIsRejectedUntilAllMembersReadFormatTwo() {
+  void combinedEntryIsAccepted() {
     leadership.ready = true;
     Batch other = Batch.of(new SessionId(77, 77), 2, List.of());
     ByteString combined =
@@ -416,8 +399,6 @@ final class LeaseStateMachineTest {
                 ByteString.copyFrom(batches.encode(open())),
                 ByteString.copyFrom(batches.encode(other))));
 
-    assertThat(refusal(combined)).contains("it needs format 2");
-    sharedFormat = 2;
     assertThat(machine.startTransaction(request(Message.valueOf(combined))).getException())
         .isNull();
   }

@@ -232,7 +232,7 @@ final class SlowDiskPolicyTest {
   }
 
   @Test
-  void memberOfRelease4IsPartOfTheMajorityButNotTheSuccessor() {
+  void memberWithoutSyncTimesIsPartOfTheMajorityButNotTheSuccessor() {
     n1.syncMillis = 200;
     n2.reportsSyncs = false;
     n3.reportsSyncs = false;
@@ -314,7 +314,8 @@ final class SlowDiskPolicyTest {
               syncs.median(),
               detector.avoidsLeadership(),
               Optional.empty())
-          : new ReplicaCondition(flushed, Optional.empty());
+          : new ReplicaCondition(
+              flushed, Optional.empty(), Optional.empty(), Duration.ZERO, false, Optional.empty());
     }
 
     private Stream<Node> others() {

@@ -31,14 +31,6 @@ abstract sealed class HoldRequest permits HoldAcquisition, RepeatableAcquisition
    */
   private static final Duration SESSION_TTL_MAX = Duration.ofMinutes(1);
 
-  /**
-   * Retries of an acquire whose log format some member may not support. They give the leader time
-   * to learn the version of a member that has just started, which takes about a second.
-   */
-  private static final int FORMAT_RETRIES = 5;
-
-  private static final Duration FORMAT_RETRY_DELAY = Duration.ofMillis(200);
-
   final HoldContext context;
   final ClientRuntime runtime;
   final LeaseSettings lease;
@@ -50,7 +42,6 @@ abstract sealed class HoldRequest permits HoldAcquisition, RepeatableAcquisition
   /** The timeout of the step in progress, or the time for the next one. */
   private Timer.Cancellable timer = () -> {};
 
-  private int formatRetries;
   private boolean requested;
 
   /** The latest log index that this request has seen applied. */
@@ -149,14 +140,8 @@ abstract sealed class HoldRequest permits HoldAcquisition, RepeatableAcquisition
           if (reply instanceof Reply.Refused refused) {
             discard(session);
             reject(refused.reason());
-          } else if (!(reply instanceof Reply.NotHeld)) {
-            next.accept(batch);
-          } else if (formatRetries++ < FORMAT_RETRIES) {
-            schedule(FORMAT_RETRY_DELAY, () -> request(session, acquisitionId, next));
           } else {
-            discard(session);
-            reject(
-                "a value, or an identity's reclaim, needs log format 2, which not every member is known to read; upgrade and start all members, or acquire without it");
+            next.accept(batch);
           }
         });
   }

@@ -267,7 +267,9 @@ final class AcquireOperation implements QueuedAcquire.Outcome {
     }
   }
 
-  /** The store applied a no-op instead of the request, whose format an older member cannot read. */
+  /**
+   * A member of release 14 substitutes a no-op until its leader knows every member's log format.
+   */
   private void unsupported() {
     if (formatRetries++ < FORMAT_RETRIES && releases.isEmpty()) {
       nextTry = client.runtime().after(FORMAT_RETRY_DELAY, this::sendRequest);

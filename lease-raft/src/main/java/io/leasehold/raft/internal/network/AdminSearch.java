@@ -139,11 +139,6 @@ final class AdminSearch implements AutoCloseable {
       return "no response within %s; check the network and the member"
           .formatted(DurationText.of(timeout));
     }
-    if (status.getCode() == Status.Code.UNIMPLEMENTED
-        && "there is no such method".equals(status.getDescription())) {
-      // This is how a member that runs release 2 responds.
-      return "this member does not support administration; upgrade it, or use --http if it is a standalone node";
-    }
     Metadata trailers = Status.trailersFromThrowable(failure);
     return ConnectFailures.explain(
         status,

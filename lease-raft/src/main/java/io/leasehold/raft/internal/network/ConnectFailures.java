@@ -2,6 +2,7 @@ package io.leasehold.raft.internal.network;
 
 import io.leasehold.raft.internal.remote.Network;
 import io.leasehold.raft.internal.remote.StreamFailure;
+import io.leasehold.store.Release;
 import io.leasehold.store.clients.ClientProtocol;
 import io.leasehold.store.guard.CallerGuard;
 import io.leasehold.store.guard.ConnectCause;
@@ -26,7 +27,7 @@ final class ConnectFailures {
   private ConnectFailures() {}
 
   static StreamFailure classify(Status status, Metadata trailers, String reason) {
-    Optional<String> full = ClientProtocol.fullMember(status, trailers);
+    Optional<String> full = ClientProtocol.fullMember(trailers);
     StreamFailure.Kind kind =
         switch (ConnectCause.of(status)) {
           case BUSY -> StreamFailure.Kind.BUSY;
@@ -87,8 +88,8 @@ final class ConnectFailures {
           "this port uses another protocol, such as HTTP/1.1 or TLS; %s, and configure TLS on both sides or neither"
               .formatted(CHECK_PORT);
       case OTHER_SERVICE ->
-          "this port does not offer the request (%s); %s, and that the member's version supports it"
-              .formatted(detail, CHECK_PORT);
+          "this port does not offer the request; %s; if the member's release is too old, %s"
+              .formatted(CHECK_PORT, Release.COLD_UPGRADE);
       case OWN_CERTIFICATE ->
           "the server rejected this client's certificate, and its log says why; check that this is a client port, not a Raft port, and that the certificate names a client of this cluster and comes from a CA that the members trust";
       case PEER_CERTIFICATE -> ConnectCause.certificateProblem(status);

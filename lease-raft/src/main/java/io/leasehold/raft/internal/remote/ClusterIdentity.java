@@ -1,11 +1,11 @@
 package io.leasehold.raft.internal.remote;
 
+import io.leasehold.store.Release;
 import io.leasehold.store.codec.proto.ClientProtos.Topology;
 import io.leasehold.store.logging.QueuedLogger;
 import io.leasehold.text.Quoted;
 import io.leasehold.time.Ticker;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -72,13 +72,12 @@ final class ClusterIdentity {
    */
   Optional<String> objection(MemberStream candidate, @Nullable MemberStream own) {
     Topology topology = candidate.topology();
-    String other = topology.hasClusterId() ? topology.getClusterId() : "unknown";
+    if (!topology.hasClusterId()) {
+      return Optional.of("its release is too old for this client; " + Release.COLD_UPGRADE);
+    }
+    String other = topology.getClusterId();
     if (own == null || id.isEmpty() || other.equals(id)) {
       return Optional.empty();
-    }
-    if (!topology.hasClusterId()
-        && !Collections.disjoint(topology.getMembersList(), own.topology().getMembersList())) {
-      return Optional.empty(); // a member that has not been upgraded yet
     }
     if (other.isEmpty()) {
       return Optional.of(

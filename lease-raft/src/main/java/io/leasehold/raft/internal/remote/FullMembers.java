@@ -7,8 +7,7 @@ import java.util.Set;
  * Decides when a search has seen enough full members to back off. Not thread-safe.
  *
  * <p>Until then, the search continues as after refusals, because a load balancer may still pick a
- * member with room. A full member names itself in a gRPC trailer. Up to release 4, members sent
- * only a sentence, which clients match.
+ * member with room. A full member names itself in a gRPC trailer.
  */
 final class FullMembers {
 
@@ -19,9 +18,6 @@ final class FullMembers {
   private int rejections;
   private boolean oneHasFailed;
 
-  /**
-   * @param member empty if unknown, as for an older member behind a load balancer
-   */
   void add(String member) {
     names.add(member);
     rejections++;

@@ -24,14 +24,6 @@ import org.jspecify.annotations.Nullable;
 final class Standby implements MemberStream.Owner {
   private static final QueuedLogger LOG = QueuedLogger.of(Standby.class);
 
-  /**
-   * A nonexistent member id, sent in a standby's first message. Members that run release 3 do not
-   * support standbys, and this id makes them reject the stream before it counts against their
-   * connection limit. Earlier releases accept the stream, and the client closes it when they
-   * respond.
-   */
-  private static final String NO_MEMBER = "/";
-
   private static final long SECOND_NANOS = 1_000_000_000L;
 
   /**
@@ -238,7 +230,7 @@ final class Standby implements MemberStream.Owner {
     stream =
         dialer.open(
             others.get(first ? 0 : random.nextInt(others.size())),
-            dialer.hello().toBuilder().setMember(NO_MEMBER),
+            dialer.hello().toBuilder(),
             true,
             this);
     checkAfter(Candidate.TIMEOUT.toNanos());

@@ -9,9 +9,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Chooses the batches that close a large session.
  *
- * <p>{@link Command.AbandonSession} leaves the work to the leader, but is rejected until all
- * members support it. So it alternates with batches of ordinary releases, until it is accepted or
- * the {@link Command.CloseSession} at the end of the outbox is reached. Confined to the strand.
+ * <p>{@link Command.AbandonSession} leaves the work to the leader, but a leader of release 14
+ * rejects it until it knows every member's log format. So it alternates with batches of ordinary
+ * releases, until it is accepted or the {@link Command.CloseSession} at the end of the outbox is
+ * reached. Confined to the strand.
  */
 final class LargeSessionClose {
 
