@@ -99,7 +99,7 @@ final class PeerInfoService {
   }
 
   /**
-   * Creates the service.
+   * Creates the service that describes this node.
    *
    * @param outdated runs for each caller that is rejected because its release is too old
    */

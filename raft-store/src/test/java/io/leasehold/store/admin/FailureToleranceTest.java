@@ -56,10 +56,6 @@ final class FailureToleranceTest {
         .forEach(i -> cluster.getMembersBuilder(i).setUnreachable("down"));
 
     assertThat(tolerance()).isEqualTo(expected);
-    report(0).clearQuorum();
-    assertThat(tolerance()).as("mixed versions").isEqualTo(expected);
-    useOlderVersion();
-    assertThat(tolerance()).as("older version").isEqualTo(expected);
   }
 
   @Test

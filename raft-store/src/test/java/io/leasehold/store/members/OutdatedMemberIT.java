@@ -10,7 +10,6 @@ import io.leasehold.store.Member;
 import io.leasehold.store.Release;
 import io.leasehold.store.StoreConfig;
 import io.leasehold.store.StoreNode;
-import io.leasehold.store.StoreOptions;
 import io.leasehold.store.codec.proto.IntroductionProto;
 import io.leasehold.store.codec.proto.IntroductionQuestionProto;
 import io.leasehold.store.directory.PeerIdentity;
@@ -44,7 +43,7 @@ final class OutdatedMemberIT {
 
   private final List<Member> members = FreeMembers.three().subList(0, 2);
   private final ManagedChannel toN1 =
-      new MemberChannels("n2", Optional.empty()).open(members.get(0));
+      TestChannels.from("n2", Optional.empty()).open(members.get(0));
 
   @TempDir Path root;
 
@@ -53,9 +52,9 @@ final class OutdatedMemberIT {
     toN1.shutdownNow();
   }
 
+  /** Bootstrap is on, because all addresses are on loopback. */
   private StoreNode startN1(List<Member> listed) {
-    return StoreNode.start(
-        StoreConfig.of("shop", "n1", listed, root), StoreOptions.DEFAULT.withBootstrap(true));
+    return StoreNode.start(StoreConfig.of("shop", "n1", listed, root));
   }
 
   /** An empty n2 that is willing to bootstrap, and reports no run. */
