@@ -257,7 +257,7 @@ tests:
           - exp_labels: {severity: warning, cluster: shop, node: n1}
             exp_annotations:
               summary: "n1 of shop is low on disk space or is not compacting its Raft log"
-              remedy: &DiskFills "A full disk stops the member. Free some space, but never delete files in the data directory. The Raft log grows while a member lags or snapshots fail: check this node's log output and try RaftLeases.snapshot."
+              remedy: &DiskFills "A full disk stops the member. Free some space, but never delete files in the data directory. The Raft log grows while a member lags or snapshots fail: check this node's log output and try ClusterAdmin.snapshot."
           - exp_labels: {severity: warning, cluster: shop, node: n2, part: log}
             exp_annotations:
               summary: "n2 of shop is low on disk space or is not compacting its Raft log"

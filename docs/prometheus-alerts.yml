@@ -84,7 +84,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.node }} of {{ $labels.cluster }} is low on disk space or is not compacting its Raft log"
-          remedy: "A full disk stops the member. Free some space, but never delete files in the data directory. The Raft log grows while a member lags or snapshots fail: check this node's log output and try RaftLeases.snapshot."
+          remedy: "A full disk stops the member. Free some space, but never delete files in the data directory. The Raft log grows while a member lags or snapshots fail: check this node's log output and try ClusterAdmin.snapshot."
 
       - alert: LeaseholdCertificateExpiring
         expr: leasehold_certificate_warning == 1

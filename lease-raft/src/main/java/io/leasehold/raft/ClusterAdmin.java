@@ -48,24 +48,49 @@ public interface ClusterAdmin {
    */
   CompletionStage<ClusterStatus> status();
 
-  /** Adds a member, or replaces one that lost its data; see {@link RaftLeases#addMember}. */
+  /**
+   * Adds a new member, or replaces one that lost its data directory. The new node must be running,
+   * with an empty data directory and the members in its configuration. It catches up and then
+   * counts toward the quorum, unless it is {@linkplain MemberConfig#asListener a listener}.
+   *
+   * <p>Leases stay available throughout. Adding an existing member has no effect. Membership
+   * changes run one at a time; this call waits up to ten seconds for an earlier one.
+   *
+   * @return completes once the member serves. It has two minutes to catch up. The request has no
+   *     effect if the node is unreachable or has another id or cluster name. It is indeterminate
+   *     after a leader failure, or if the added member does not serve within 30 seconds; check the
+   *     members and retry
+   */
   CompletionStage<Void> addMember(Member member);
 
-  /** Permanently removes a member; see {@link RaftLeases#removeMember}. */
+  /**
+   * Permanently removes a member, after transferring leadership if it is the leader. The removed
+   * node stops serving within seconds and its leases expire, so close it before or soon after. To
+   * rejoin, it must be added with an empty data directory. The request has no effect if the
+   * remaining members would have no quorum, and is invalid for the last voting member.
+   */
   CompletionStage<Void> removeMember(String id);
 
-  /** Transfers leadership, and completes with whether that member is now the leader. */
+  /**
+   * Transfers leadership, which may delay requests for a few seconds, and completes with whether
+   * that member is now the leader.
+   */
   CompletionStage<Boolean> transferLeadership(String to);
 
   /** Takes a snapshot on a member, and completes with its last log index. */
   CompletionStage<Long> snapshot(String member);
 
-  /** Computes a digest of a member's table; see {@link RaftLeases#digestAt}. */
+  /**
+   * Computes a digest of a member's whole table at a log index, for comparing replicas. If the
+   * member is already past the index, as with 0, the digest covers the current state and reports
+   * that index.
+   */
   CompletionStage<TableDigest> digestAt(String member, long index);
 
   /**
-   * Saves a backup to a file on the caller's machine; see {@link RaftLeases#backup}. The stage also
-   * succeeds without a quorum, so check {@link BackupReport#majorityConfirmed}.
+   * Saves a backup to a file on the caller's machine, for {@link RaftLeases#restore}. It has every
+   * acknowledged change only if a majority responds in time, so check {@link
+   * BackupReport#majorityConfirmed}.
    *
    * @param file must not exist; it appears only once it is complete and synced
    */

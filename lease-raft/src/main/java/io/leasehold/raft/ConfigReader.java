@@ -63,15 +63,8 @@ public record ConfigReader(SettingValues values) {
   }
 
   public MemberConfig readMember() {
-    RaftLeasesConfig config = readRecordWithoutTls();
-    return addOptions(readTls(Role.MEMBER).map(config::withTls).orElse(config));
-  }
-
-  RaftLeasesConfig readRecord() {
-    values.reportUnused(
-        it -> it == ROLE || it.scope() == Scope.MEMBER || it.scope() == Scope.CLIENT_KEY,
-        "settings that do not apply to RaftLeasesConfig: %s; remove them, or use MemberConfig");
-    return readMember().asRecord();
+    MemberConfig config = readMemberWithoutTls();
+    return readTls(Role.MEMBER).map(config::withTls).orElse(config);
   }
 
   public RemoteLeasesConfig readClient() {
@@ -79,7 +72,7 @@ public record ConfigReader(SettingValues values) {
     return readTls(Role.CLIENT).map(config::withTls).orElse(config);
   }
 
-  public RaftLeasesConfig readRecordWithoutTls() {
+  public MemberConfig readMemberWithoutTls() {
     checkRole(Role.MEMBER, Role.CLIENT);
     values.require(CLUSTER, ID, MEMBERS, DIR);
     Path dir = read(DIR, Syntax.DIRECTORY::parse);
@@ -95,23 +88,12 @@ public record ConfigReader(SettingValues values) {
     } catch (IllegalArgumentException unlisted) {
       throw new UnlistedIdException(unlisted, values.source());
     }
-    return apply(config, it -> it.scope() != Scope.MEMBER).asRecord();
-  }
-
-  /** Adds the settings that {@link RaftLeasesConfig} cannot hold. */
-  public MemberConfig addOptions(RaftLeasesConfig base) {
     // If a blank value counted as unset, it could permit a bootstrap, or every lease name.
     values.rejectBlank(it -> it == BOOTSTRAP || it == Setting.CLIENT_PREFIXES);
-    MemberConfig config = MemberConfig.from(base);
-    if (hasRole(Role.AUTO) && config.clientPort().isEmpty()) {
+    if (hasRole(Role.AUTO) && !values.has(CLIENT_PORT)) {
       reportMissing(CLIENT_PORT, it -> it == ROLE);
     }
-    return apply(config, it -> it.scope() == Scope.MEMBER);
-  }
-
-  private MemberConfig apply(MemberConfig base, Predicate<Setting> group) {
-    MemberConfig config = base;
-    for (Setting setting : values.given(group)) {
+    for (Setting setting : values.given(it -> it.memberSetter != null)) {
       if (setting != CLIENT_PORT
           && setting.name().startsWith("CLIENT_")
           && config.clientPort().isEmpty()) {

@@ -1,12 +1,12 @@
 package io.leasehold.raft;
 
+import static io.leasehold.raft.ClientLimits.checked;
 import static io.leasehold.raft.ClientLimits.require;
 
 import io.leasehold.raft.internal.session.ClientSettings;
 import io.leasehold.store.ClientPortConfig;
 import io.leasehold.store.Member;
 import io.leasehold.store.StoreConfig;
-import io.leasehold.store.StoreOptions;
 import io.leasehold.store.TlsFiles;
 import io.leasehold.store.TlsIdentity;
 import io.leasehold.store.admission.Quotas;
@@ -28,17 +28,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MemberConfig {
 
-  /** Holds the client port's settings until there is a port. Its port number is never used. */
-  private static final ClientPortConfig NO_CLIENT_PORT = ClientPortConfig.of(1);
+  private final ClientSettings settings;
+  private final StoreConfig store;
 
-  private final RaftLeasesConfig base;
-  private final ClientPortConfig clients;
-  private final StoreOptions options;
-
-  private MemberConfig(RaftLeasesConfig base, ClientPortConfig clients, StoreOptions options) {
-    this.base = base;
-    this.clients = clients;
-    this.options = options;
+  private MemberConfig(ClientSettings settings, StoreConfig store) {
+    this.settings = settings;
+    this.store = store;
   }
 
   /**
@@ -50,13 +45,7 @@ public final class MemberConfig {
    * @param dir this member's data directory, on a persistent disk
    */
   public static MemberConfig of(String cluster, String id, List<Member> members, Path dir) {
-    return from(RaftLeasesConfig.of(cluster, id, members, dir));
-  }
-
-  /** Converts a {@link RaftLeasesConfig}, with defaults for the settings that it lacks. */
-  public static MemberConfig from(RaftLeasesConfig config) {
-    return new MemberConfig(
-        config, config.store().clientPort().orElse(NO_CLIENT_PORT), StoreOptions.DEFAULT);
+    return new MemberConfig(ClientLimits.DEFAULTS, StoreConfig.of(cluster, id, members, dir));
   }
 
   /**
@@ -90,147 +79,150 @@ public final class MemberConfig {
 
   /** Returns the cluster name. */
   public String cluster() {
-    return base.store().cluster();
+    return store.cluster();
   }
 
   /** Returns this member's id. */
   public String id() {
-    return base.store().nodeId();
+    return store.nodeId();
   }
 
   /** Returns the configured members. After the bootstrap, Raft manages the membership. */
   public List<Member> members() {
-    return base.store().members();
+    return store.members();
   }
 
   /** Returns the data directory. */
   public Path dir() {
-    return base.store().folder();
+    return store.folder();
   }
 
-  /** Returns the fraction of each TTL that a holder gives up early, to allow for clock drift. */
+  /**
+   * Returns the fraction of each TTL that a holder gives up early, to allow for clock drift. A
+   * margin m tolerates a clock rate error of m / (2 - m), which is 11% for the default of 0.2.
+   */
   public double margin() {
-    return base.margin();
+    return settings.margin();
   }
 
   /** Returns a copy with the given {@link #margin()}. */
   public MemberConfig withMargin(double margin) {
-    return with(base.withMargin(margin));
+    return with(checked(margin, requestTimeout(), sessionTtl(), closeTimeout(), callsMax()));
   }
 
   /** Returns the timeout of an acquire, a release or a read. */
   public Duration requestTimeout() {
-    return base.requestTimeout();
+    return settings.requestTimeout();
   }
 
   /** Returns a copy with the given {@link #requestTimeout()}. */
   public MemberConfig withRequestTimeout(Duration timeout) {
-    return with(base.withRequestTimeout(timeout));
+    return with(checked(margin(), timeout, sessionTtl(), closeTimeout(), callsMax()));
   }
 
   /** Returns how long the store keeps an unrenewed session without leases. */
   public Duration sessionTtl() {
-    return base.sessionTtl();
+    return settings.sessionTtl();
   }
 
   /** Returns a copy with the given {@link #sessionTtl()}. */
   public MemberConfig withSessionTtl(Duration ttl) {
-    return with(base.withSessionTtl(ttl));
+    return with(checked(margin(), requestTimeout(), ttl, closeTimeout(), callsMax()));
   }
 
   /** Returns how long closing waits for the store to confirm the releases. */
   public Duration closeTimeout() {
-    return base.closeTimeout();
+    return settings.closeTimeout();
   }
 
   /** Returns a copy with the given {@link #closeTimeout()}. */
   public MemberConfig withCloseTimeout(Duration timeout) {
-    return with(base.withCloseTimeout(timeout));
+    return with(checked(margin(), requestTimeout(), sessionTtl(), timeout, callsMax()));
   }
 
   /** Returns the number of unsent commands at which further acquires are rejected. */
   public int callsMax() {
-    return base.callsMax();
+    return settings.callsMax();
   }
 
   /** Returns a copy with the given {@link #callsMax()}. */
   public MemberConfig withCallsMax(int max) {
-    return with(base.withCallsMax(max));
+    return with(checked(margin(), requestTimeout(), sessionTtl(), closeTimeout(), max));
   }
 
   /** Returns the listen address; by default this member's host. */
   public String bindHost() {
-    return base.store().bindHost();
+    return store.bindHost();
   }
 
   /** Returns a copy with the given {@link #bindHost()}. */
   public MemberConfig withBindHost(String host) {
-    return with(base.store().withBindHost(host));
+    return with(store.withBindHost(host));
   }
 
   /** Returns the listen port. Peers always connect to the port in the member list. */
   public int bindPort() {
-    return base.store().bindPort();
+    return store.bindPort();
   }
 
   /** Returns a copy with the given {@link #bindPort()}. */
   public MemberConfig withBindPort(int port) {
-    return with(base.store().withBindPort(port));
+    return with(store.withBindPort(port));
   }
 
   /** Returns the shortest time that a follower waits for a silent leader. */
   public Duration electionTimeoutMin() {
-    return base.store().electionTimeoutMin();
+    return store.electionTimeoutMin();
   }
 
   /** Returns the longest time that a follower waits for a silent leader. */
   public Duration electionTimeoutMax() {
-    return base.store().electionTimeoutMax();
+    return store.electionTimeoutMax();
   }
 
   /** Returns a copy whose election timeouts are chosen at random from the given range. */
   public MemberConfig withElectionTimeout(Duration min, Duration max) {
-    return with(base.store().withElectionTimeout(min, max));
+    return with(store.withElectionTimeout(min, max));
   }
 
   /** Returns how long a read waits for this replica to catch up. */
   public Duration readTimeout() {
-    return base.store().readTimeout();
+    return store.readTimeout();
   }
 
   /** Returns a copy with the given {@link #readTimeout()}. */
   public MemberConfig withReadTimeout(Duration timeout) {
-    return with(base.store().withReadTimeout(timeout));
+    return with(store.withReadTimeout(timeout));
   }
 
   /** Returns the log growth that triggers a snapshot. Many small entries trigger one sooner. */
   public long snapshotLogBytes() {
-    return base.store().snapshotLogBytes();
+    return store.snapshotLogBytes();
   }
 
   /** Returns a copy with the given {@link #snapshotLogBytes()}. */
   public MemberConfig withSnapshotLogBytes(long bytes) {
-    return with(base.store().withSnapshotLogBytes(bytes));
+    return with(store.withSnapshotLogBytes(bytes));
   }
 
   /** Returns how long a closing leader waits for the leadership transfer. */
   public Duration storeCloseTimeout() {
-    return base.store().closeTimeout();
+    return store.closeTimeout();
   }
 
   /** Returns a copy with the given {@link #storeCloseTimeout()}. */
   public MemberConfig withStoreCloseTimeout(Duration timeout) {
-    return with(base.store().withCloseTimeout(timeout));
+    return with(store.withCloseTimeout(timeout));
   }
 
   /** Returns whether this is a non-voting member. */
   public boolean listener() {
-    return base.store().listener();
+    return store.listener();
   }
 
   /** Returns a copy for a non-voting member. The choice is fixed for a data directory. */
   public MemberConfig asListener() {
-    return with(base.store().asListener());
+    return with(store.asListener());
   }
 
   /**
@@ -238,12 +230,12 @@ public final class MemberConfig {
    * unverified.
    */
   public boolean allowUnsupportedRatis() {
-    return base.store().allowUnsupportedRatis();
+    return store.allowUnsupportedRatis();
   }
 
   /** Returns a copy with the given {@link #allowUnsupportedRatis()}. */
   public MemberConfig withAllowUnsupportedRatis(boolean allow) {
-    return with(base.store().withAllowUnsupportedRatis(allow));
+    return with(store.withAllowUnsupportedRatis(allow));
   }
 
   /**
@@ -251,7 +243,7 @@ public final class MemberConfig {
    * every member's host is written as {@code localhost} or as a loopback IP address.
    */
   public boolean bootstrap() {
-    return options.mayBootstrap(members());
+    return store.mayBootstrap();
   }
 
   /**
@@ -260,12 +252,12 @@ public final class MemberConfig {
    * leases that are still held.
    */
   public MemberConfig withBootstrap(boolean allow) {
-    return with(options.withBootstrap(allow));
+    return with(store.withBootstrap(allow));
   }
 
   /** Returns the value that new fencing tokens must exceed; 0, the default, for none. */
   public long fencingTokenFloor() {
-    return options.fencingTokenFloor();
+    return store.fencingTokenFloor();
   }
 
   /**
@@ -274,17 +266,17 @@ public final class MemberConfig {
    * when this member leads, so give all members the same floor. Held leases keep their tokens.
    */
   public MemberConfig withFencingTokenFloor(long floor) {
-    return with(options.withFencingTokenFloor(floor));
+    return with(store.withFencingTokenFloor(floor));
   }
 
-  /** See {@link StoreOptions#ephemeralPort}. */
+  /** See {@link StoreConfig#ephemeralPort}. */
   MemberConfig withEphemeralPort() {
-    return with(options.withEphemeralPort());
+    return with(store.withEphemeralPort());
   }
 
   /** Returns the delay of automatic replacement; empty if it is off, which is the default. */
   public Optional<Duration> autoReplaceAfter() {
-    return options.autoReplaceAfter();
+    return store.autoReplaceAfter();
   }
 
   /**
@@ -293,22 +285,22 @@ public final class MemberConfig {
    */
   public MemberConfig withAutoReplaceAfter(Duration delay) {
     require("autoReplaceAfter", delay);
-    return with(options.withAutoReplaceAfter(delay));
+    return with(store.withAutoReplaceAfter(delay));
   }
 
   /** Returns the TLS files; empty for plaintext. */
   public Optional<TlsFiles> tls() {
-    return base.store().tls();
+    return store.tls();
   }
 
   /** Returns a copy that uses mutual TLS with members and clients. All members must do so. */
   public MemberConfig withTls(TlsFiles files) {
-    return with(base.withTls(files));
+    return with(store.withTls(files));
   }
 
   /** Returns whether plaintext is allowed beyond loopback. */
   public boolean insecureNetwork() {
-    return base.store().insecureNetwork();
+    return store.insecureNetwork();
   }
 
   /**
@@ -316,40 +308,28 @@ public final class MemberConfig {
    * process that reaches a member's port can revoke leases and break up the cluster.
    */
   public MemberConfig withInsecureNetwork() {
-    return with(base.withInsecureNetwork());
+    return with(store.withInsecureNetwork());
   }
 
   /** Returns the port for remote clients and administration; empty if it is closed. */
   public OptionalInt clientPort() {
-    return base.store().clientPort().isPresent()
-        ? OptionalInt.of(clients.port())
-        : OptionalInt.empty();
+    return store.clients().isOpen() ? OptionalInt.of(store.clients().port()) : OptionalInt.empty();
   }
 
   /** Returns a copy that opens the client port, which the other client settings need. */
   public MemberConfig withClientPort(int port) {
-    ClientPortConfig open =
-        new ClientPortConfig(
-            port,
-            clientBindHost(),
-            clientAdvertisedAddress(),
-            clientIdentity(),
-            clientRevokers(),
-            clientMaxConnections(),
-            clientMaxSessions(),
-            clientMaxLeases());
-    return new MemberConfig(base.withStore(base.store().withClientPort(open)), open, options);
+    return with(store.clients().withPort(port));
   }
 
   /** Returns the client port's listen address; empty if it is {@link #bindHost()}. */
   public Optional<String> clientBindHost() {
-    return clients.bindHost();
+    return store.clients().bindHost();
   }
 
   /** Returns a copy with the given {@link #clientBindHost()}. */
   public MemberConfig withClientBindHost(String host) {
     require("clientBindHost", host);
-    return with(clients.withBindHost(host));
+    return with(store.clients().withBindHost(host));
   }
 
   /**
@@ -357,24 +337,24 @@ public final class MemberConfig {
    * client port.
    */
   public Optional<String> clientAdvertisedAddress() {
-    return clients.advertisedAddress();
+    return store.clients().advertisedAddress();
   }
 
   /** Returns a copy with the given {@link #clientAdvertisedAddress()}. */
   public MemberConfig withClientAdvertisedAddress(String address) {
     require("clientAdvertisedAddress", address);
-    return with(clients.withAdvertisedAddress(address));
+    return with(store.clients().withAdvertisedAddress(address));
   }
 
   /** Returns the mapping from certificate names to client identities, if there is one. */
   public Optional<TlsIdentity> clientIdentity() {
-    return clients.identity();
+    return store.clients().identity();
   }
 
   /** Returns a copy with the given {@link #clientIdentity()}. */
   public MemberConfig withClientIdentity(TlsIdentity mapping) {
     require("clientIdentity", mapping);
-    return with(clients.withIdentity(mapping));
+    return with(store.clients().withIdentity(mapping));
   }
 
   /**
@@ -382,13 +362,13 @@ public final class MemberConfig {
    * clients, and is the only way to permit plaintext clients.
    */
   public Set<String> clientRevokers() {
-    return clients.revokers();
+    return store.clients().revokers();
   }
 
   /** Returns a copy with the given {@link #clientRevokers()}. */
   public MemberConfig withClientRevokers(Set<String> identities) {
     require("clientRevokers", identities);
-    return with(clients.withRevokers(identities));
+    return with(store.clients().withRevokers(identities));
   }
 
   /**
@@ -396,13 +376,13 @@ public final class MemberConfig {
    * default. {@code *} permits all clients, and is the only way to permit plaintext clients.
    */
   public Set<String> clientAdmins() {
-    return options.clientAdmins();
+    return store.clients().admins();
   }
 
   /** Returns a copy with the given {@link #clientAdmins()}. */
   public MemberConfig withClientAdmins(Set<String> identities) {
     require("clientAdmins", identities);
-    return with(options.withClientAdmins(identities));
+    return with(store.clients().withAdmins(identities));
   }
 
   /**
@@ -410,13 +390,13 @@ public final class MemberConfig {
    * none by default. {@code *} permits all clients.
    */
   public Set<String> clientMonitors() {
-    return options.clientMonitors();
+    return store.clients().monitors();
   }
 
   /** Returns a copy with the given {@link #clientMonitors()}. */
   public MemberConfig withClientMonitors(Set<String> identities) {
     require("clientMonitors", identities);
-    return with(options.withClientMonitors(identities));
+    return with(store.clients().withMonitors(identities));
   }
 
   /**
@@ -424,7 +404,7 @@ public final class MemberConfig {
    * client may use every name.
    */
   public Map<String, Set<String>> clientPrefixes() {
-    return options.clientPrefixes();
+    return store.clients().prefixes();
   }
 
   /**
@@ -438,12 +418,12 @@ public final class MemberConfig {
    */
   public MemberConfig withClientPrefixes(Map<String, Set<String>> prefixes) {
     require("clientPrefixes", prefixes);
-    return with(options.withClientPrefixes(prefixes));
+    return with(store.clients().withPrefixes(prefixes));
   }
 
   /** Returns the caps on client identities, by {@code ID.RESOURCE}; none by default. */
   public Map<String, Integer> clientQuotas() {
-    return options.clientQuotas().limits();
+    return store.clients().quotas().limits();
   }
 
   /**
@@ -456,7 +436,7 @@ public final class MemberConfig {
    */
   public MemberConfig withClientQuotas(Map<String, Integer> quotas) {
     require("clientQuotas", quotas);
-    return with(options.withClientQuotas(new Quotas(quotas)));
+    return with(store.clients().withQuotas(new Quotas(quotas)));
   }
 
   /**
@@ -465,7 +445,7 @@ public final class MemberConfig {
    * Renewals and probes are exempt. An overloaded member admits less.
    */
   public int workMax() {
-    return options.workMax();
+    return store.clients().workMax();
   }
 
   /**
@@ -474,60 +454,49 @@ public final class MemberConfig {
    * @throws IllegalArgumentException unless it is positive
    */
   public MemberConfig withWorkMax(int units) {
-    return with(options.withWorkMax(units));
+    return with(store.clients().withWorkMax(units));
   }
 
   /** Returns the limit on clients connected to this member. */
   public int clientMaxConnections() {
-    return clients.maxConnections();
+    return store.clients().maxConnections();
   }
 
   /** Returns a copy with the given {@link #clientMaxConnections()}. */
   public MemberConfig withClientMaxConnections(int max) {
-    return with(clients.withMaxConnections(max));
+    return with(store.clients().withMaxConnections(max));
   }
 
   /** Returns the limit on sessions per client, which needs one plus one per timed lease. */
   public int clientMaxSessions() {
-    return clients.maxSessionsPerClient();
+    return store.clients().maxSessionsPerClient();
   }
 
   /** Returns a copy with the given {@link #clientMaxSessions()}. */
   public MemberConfig withClientMaxSessions(int max) {
-    return with(clients.withMaxSessionsPerClient(max));
+    return with(store.clients().withMaxSessionsPerClient(max));
   }
 
   /** Returns the limit on leases that one client holds or waits for. */
   public int clientMaxLeases() {
-    return clients.maxLeasesPerClient();
+    return store.clients().maxLeasesPerClient();
   }
 
   /** Returns a copy with the given {@link #clientMaxLeases()}. */
   public MemberConfig withClientMaxLeases(int max) {
-    return with(clients.withMaxLeasesPerClient(max));
+    return with(store.clients().withMaxLeasesPerClient(max));
   }
 
-  private MemberConfig with(RaftLeasesConfig newBase) {
-    return new MemberConfig(newBase, clients, options);
+  private MemberConfig with(ClientSettings changed) {
+    return new MemberConfig(changed, store);
   }
 
-  private MemberConfig with(StoreConfig store) {
-    return with(base.withStore(store));
+  private MemberConfig with(StoreConfig changed) {
+    return new MemberConfig(settings, changed);
   }
 
-  private MemberConfig with(ClientPortConfig newClients) {
-    RaftLeasesConfig newBase =
-        clientPort().isPresent() ? base.withStore(base.store().withClientPort(newClients)) : base;
-    return new MemberConfig(newBase, newClients, options);
-  }
-
-  private MemberConfig with(StoreOptions newOptions) {
-    return new MemberConfig(base, clients, newOptions);
-  }
-
-  /** Returns the settings that {@link RaftLeasesConfig} can hold. */
-  RaftLeasesConfig asRecord() {
-    return base;
+  private MemberConfig with(ClientPortConfig changed) {
+    return with(store.withClientPort(changed));
   }
 
   /**
@@ -536,41 +505,35 @@ public final class MemberConfig {
    * @throws IllegalArgumentException if the client port has settings but no number
    */
   StoreConfig store() {
-    if (clientPort().isEmpty()
-        && !(clients.equals(NO_CLIENT_PORT)
-            && clientAdmins().isEmpty()
-            && clientMonitors().isEmpty()
-            && clientPrefixes().isEmpty())) {
+    // The quotas and the work budget also apply to the server's HTTP port.
+    ClientPortConfig closed =
+        ClientPortConfig.CLOSED.withQuotas(store.clients().quotas()).withWorkMax(workMax());
+    if (clientPort().isEmpty() && !store.clients().equals(closed)) {
       throw new IllegalArgumentException(
           "the client port has settings, such as admins, revokers or limits, but is closed; set its number with withClientPort");
     }
-    return base.store();
-  }
-
-  StoreOptions options() {
-    return options;
+    return store;
   }
 
   ClientSettings clientSettings() {
-    return base.clientSettings();
+    return settings;
   }
 
   @Override
   public boolean equals(@Nullable Object other) {
     return other instanceof MemberConfig that
-        && base.equals(that.base)
-        && clients.equals(that.clients)
-        && options.equals(that.options);
+        && settings.equals(that.settings)
+        && store.equals(that.store);
   }
 
   @Override
   public int hashCode() {
-    return Objects.hash(base, clients, options);
+    return Objects.hash(settings, store);
   }
 
   /** Lists the settings, without passwords. */
   @Override
   public String toString() {
-    return "MemberConfig[%s, %s]".formatted(base, options);
+    return "MemberConfig[%s, %s]".formatted(store, settings);
   }
 }

@@ -1,17 +1,46 @@
 package io.leasehold.raft;
 
 import io.leasehold.Internal;
+import io.leasehold.store.LeaseStore;
+import io.leasehold.store.StoreConfig;
 import io.leasehold.store.StoreInternals;
 import io.leasehold.store.admin.AuditLog;
+import java.nio.file.Path;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 
 /**
  * Lets the server administer its member on behalf of HTTP clients.
  *
+ * @param replica the member's store, or a view of it for one caller
  * @hidden
  */
 @Internal
-public record MemberInternals(RaftLeases leases) {
+public record MemberInternals(RaftLeases leases, LeaseStore replica) {
+
+  public MemberInternals(RaftLeases leases) {
+    this(leases, leases.store);
+  }
+
+  /** Returns the replica's part of a configuration. */
+  public static StoreConfig storeConfig(MemberConfig config) {
+    return config.store();
+  }
+
+  /** Runs a request on the local replica, which need not be among the members. */
+  public <T> CompletionStage<T> administer(Function<LeaseStore, CompletionStage<T>> request) {
+    return leases.onCallbacks(request.apply(replica));
+  }
+
+  /** Writes a backup to a new file, and completes with its last log index. */
+  public CompletionStage<Long> backup(Path file) {
+    return leases.onCallbacks(
+        leases
+            .catchUp("a read for a backup")
+            .thenCompose(
+                confirmed -> confirmed ? replica.backupConfirmed(file) : replica.backup(file)));
+  }
 
   /** Returns the internals of the member's store. */
   public StoreInternals store() {
@@ -40,7 +69,7 @@ public record MemberInternals(RaftLeases leases) {
   }
 
   /** Returns a view of the member whose administrative requests are logged for a caller. */
-  public RaftLeases onBehalfOf(AuditLog caller) {
-    return leases.through(store().onBehalfOf(caller));
+  public MemberInternals onBehalfOf(AuditLog caller) {
+    return new MemberInternals(leases, store().onBehalfOf(caller));
   }
 }

@@ -54,7 +54,7 @@ public final class MemberStatus {
     return unreachable;
   }
 
-  /** Returns the release that the member runs; empty if it is unreachable or older than 4. */
+  /** Returns the release that the member runs; empty if it is unreachable. */
   public OptionalInt release() {
     return release == 0 ? OptionalInt.empty() : OptionalInt.of(release);
   }

@@ -2,7 +2,6 @@ package io.leasehold.raft;
 
 import static java.util.Objects.requireNonNull;
 
-import io.leasehold.InvalidLeaseArgumentException;
 import io.leasehold.Lease;
 import io.leasehold.LeaseException;
 import io.leasehold.LeaseIndeterminateException;
@@ -28,9 +27,7 @@ import io.leasehold.raft.meters.ClientMetrics;
 import io.leasehold.raft.meters.IdentityMeters;
 import io.leasehold.raft.meters.NodeMeters;
 import io.leasehold.store.BackupContents;
-import io.leasehold.store.BackupReport;
 import io.leasehold.store.LeaseStore;
-import io.leasehold.store.Member;
 import io.leasehold.store.PeerRefusal;
 import io.leasehold.store.ProposeException;
 import io.leasehold.store.RecoveryReport;
@@ -38,7 +35,6 @@ import io.leasehold.store.StoreInternals;
 import io.leasehold.store.StoreNode;
 import io.leasehold.store.StoreStartException;
 import io.leasehold.store.StoreStatus;
-import io.leasehold.store.TableDigest;
 import io.leasehold.store.core.SessionId;
 import io.leasehold.store.directory.ReleasesFile;
 import io.leasehold.time.ExecutorTimer;
@@ -119,15 +115,10 @@ public final class RaftLeases implements LeaseProvider {
    * so it does not serve until it is {@linkplain ClusterAdmin#addMember added}. Keep the data
    * directory on a persistent disk.
    *
-   * @throws io.leasehold.store.StoreStartException if the port is in use, or the data directory is
-   *     in use, full, unreadable, unwritable or another node's; the message gives the remedy
+   * @throws StoreStartException if the port is in use, or the data directory is in use, full,
+   *     unreadable, unwritable or another node's; the message gives the remedy
    */
   public static RaftLeases start(MemberConfig config) {
-    return builder(config).start();
-  }
-
-  /** Like {@link #start(MemberConfig)}. */
-  public static RaftLeases start(RaftLeasesConfig config) {
     return builder(config).start();
   }
 
@@ -136,7 +127,7 @@ public final class RaftLeases implements LeaseProvider {
    * a free loopback port, closed on JVM shutdown. It excludes holders within this process only.
    *
    * @param dataDirectory created if missing; the next start continues from its contents
-   * @throws io.leasehold.store.StoreStartException as {@link #start(MemberConfig)} does
+   * @throws StoreStartException as {@link #start(MemberConfig)} does
    */
   public static RaftLeases startSingleNode(Path dataDirectory) {
     requireServerLibraries();
@@ -145,36 +136,46 @@ public final class RaftLeases implements LeaseProvider {
   }
 
   /**
-   * Prepares one member's data directory from a {@linkplain #backup backup}. Stop the old cluster,
-   * call this with the same file for every member of the new one, then start them. {@link
-   * StoreNode#restore} lists the guarantees.
+   * Creates the data directory of one member of a new cluster from a {@linkplain
+   * ClusterAdmin#backup(Path) backup}. Call it for every member, with the same file, before
+   * starting any of them.
+   *
+   * <p>New fencing tokens exceed all that the old cluster has granted so far, provided that this
+   * machine's clock is within a day of the one that saved the backup. Leases and sessions get their
+   * full TTL once the new cluster has a leader. Stop the old cluster first, because its holders are
+   * not notified. A member that is restored again after bootstrap has a new identity and must be
+   * added.
    *
    * @param config the new member, with a new cluster name and an empty data directory
-   * @throws io.leasehold.store.StoreStartException if the backup cannot be restored
+   * @return a description of the restored backup
+   * @throws StoreStartException if the restore fails; the data directory is left empty
    */
   public static BackupContents restore(Path backup, MemberConfig config) {
     requireServerLibraries();
     return StoreNode.restore(backup, config.store());
   }
 
-  /** Like {@link #restore(Path, MemberConfig)}. */
-  public static BackupContents restore(Path backup, RaftLeasesConfig config) {
-    return restore(backup, MemberConfig.from(config));
-  }
-
   /**
-   * Prepares the data directory of one member of a new cluster from a survivor's, after the
-   * permanent loss of a majority. See {@link StoreNode#recover}, and follow {@link
-   * RecoveryReport#advice} before starting the new members.
+   * Creates the data directory of one member of a new cluster from the table and log of a surviving
+   * member, after the permanent loss of a majority. Call it for every new member, with the same
+   * survivor or a copy of it, before starting any of them.
+   *
+   * <p>Recovered leases get their full TTL, and new fencing tokens are greater than the old
+   * cluster's, unless a token floor took effect after the recovered data. Grants that the survivor
+   * never received are missing, so follow {@link RecoveryReport#advice} before starting the new
+   * cluster.
+   *
+   * <p>The survivor may be too damaged to start. Recovery needs only an intact table or snapshot,
+   * or a log that was never compacted. {@link RecoveryReport#warnings} names damage that may have
+   * lost leases or a token floor.
+   *
+   * @param survivor the data directory of a stopped member; it is not modified
+   * @param config the new member, with a new cluster name and an empty data directory
+   * @throws StoreStartException if recovery fails; the new data directory is left empty
    */
   public static RecoveryReport recover(Path survivor, MemberConfig config) {
     requireServerLibraries();
     return StoreNode.recover(survivor, config.store());
-  }
-
-  /** Like {@link #recover(Path, MemberConfig)}. */
-  public static RecoveryReport recover(Path survivor, RaftLeasesConfig config) {
-    return recover(survivor, MemberConfig.from(config));
   }
 
   private static void requireServerLibraries() {
@@ -193,11 +194,6 @@ public final class RaftLeases implements LeaseProvider {
   /** Returns a builder for setting metrics, a callback executor or a shutdown hook. */
   public static Builder builder(MemberConfig config) {
     return new Builder(config);
-  }
-
-  /** Like {@link #builder(MemberConfig)}. */
-  public static Builder builder(RaftLeasesConfig config) {
-    return builder(MemberConfig.from(requireNonNull(config, "config")));
   }
 
   @Override
@@ -252,123 +248,12 @@ public final class RaftLeases implements LeaseProvider {
     return onCallbacks(VirtualThreads.callOnPlatform(healthCheck::run));
   }
 
-  /**
-   * Transfers Raft leadership. May be called on any member. Takes at most a few seconds, during
-   * which requests may be delayed.
-   *
-   * <p>Prefer {@link ClusterAdmin#transferLeadership}, from {@link #admin()}.
-   *
-   * @param to the id of the new leader
-   * @return completes with whether that member is now the leader; fails with {@link
-   *     LeaseUnavailableException} if no leader is known or the member cannot append
-   * @throws InvalidLeaseArgumentException if the id is not a member's
-   */
-  public CompletionStage<Boolean> transferLeadership(String to) {
-    return onCallbacks(store.transferLeadership(to));
+  /** Completes with whether the local replica has caught up with a majority. */
+  CompletionStage<Boolean> catchUp(String purpose) {
+    return provider.client().admin().read(purpose).handle((caughtUp, failure) -> failure == null);
   }
 
-  /**
-   * Adds a new member, or replaces one that lost its data directory. Call this on an existing
-   * member. The new node must be running, with an empty data directory and the members in its
-   * configuration. It catches up and then counts toward the quorum, unless it was started
-   * {@linkplain MemberConfig#asListener as a listener}.
-   *
-   * <p>Leases stay available throughout. Adding an existing member has no effect. Membership
-   * changes run one at a time; this call waits up to ten seconds for an earlier one.
-   *
-   * <p>Prefer {@link ClusterAdmin#addMember}, from {@link #admin()}.
-   *
-   * @param member the node's id and advertised address
-   * @return completes once the member serves and appears in {@link #status}. It has two minutes to
-   *     catch up. Fails with {@link LeaseUnavailableException} if the node is unreachable or has
-   *     another id or cluster name. Fails with {@link LeaseIndeterminateException} if it may still
-   *     be added, for example after a leader failure, or was added but does not serve within 30
-   *     seconds; check the members and retry
-   */
-  public CompletionStage<Void> addMember(Member member) {
-    return onCallbacks(store.addMember(member));
-  }
-
-  /**
-   * Permanently removes a member or listener, after transferring leadership if it is the leader.
-   * The removed node stops serving within seconds and its leases expire, so close it before or soon
-   * after. To rejoin, it must be added with an empty data directory.
-   *
-   * <p>Prefer {@link ClusterAdmin#removeMember}, from {@link #admin()}.
-   *
-   * @param id the member's id
-   * @return completes once the member has been removed. Fails with {@link
-   *     LeaseUnavailableException} if nothing changed, for example because the remaining members
-   *     would have no quorum. Fails with {@link LeaseIndeterminateException} if it may still be
-   *     removed; check the members and retry
-   * @throws InvalidLeaseArgumentException if the id is unknown or is the last voting member's
-   */
-  public CompletionStage<Void> removeMember(String id) {
-    return onCallbacks(store.removeMember(id));
-  }
-
-  /**
-   * Takes a snapshot of the local replica so that its log can be compacted. Snapshots are also
-   * taken automatically.
-   *
-   * <p>Prefer {@link ClusterAdmin#snapshot}, from {@link #admin()}.
-   *
-   * @return completes with the last log index in the newest snapshot; fails with {@link
-   *     LeaseUnavailableException} if there is no snapshot after a few seconds
-   */
-  public CompletionStage<Long> snapshot() {
-    return onCallbacks(store.snapshot());
-  }
-
-  /**
-   * Computes a digest of the local table, for comparing replicas. Reads the whole table.
-   *
-   * <p>Prefer {@link ClusterAdmin#digestAt}, from {@link #admin()}.
-   *
-   * @param index the log index to digest at. If the replica is already past it, as with 0, the
-   *     digest covers the current state and reports that index
-   * @return fails with {@link LeaseUnavailableException} if the replica does not reach the index in
-   *     time or cannot be read
-   */
-  public CompletionStage<TableDigest> digestAt(long index) {
-    return onCallbacks(store.digestAt(index));
-  }
-
-  /**
-   * Writes a backup for {@link #restore(Path, MemberConfig)}. It contains every acknowledged change
-   * if a majority responds in time, and otherwise this node's table and log; {@link
-   * #backupWithReport} tells which.
-   *
-   * <p>Prefer {@link ClusterAdmin#backup(Path)}, from {@link #admin()}.
-   *
-   * @param file must not exist; it is complete and synced when the stage completes
-   * @return completes with the index of the last log entry in the backup; fails with {@link
-   *     LeaseUnavailableException}
-   */
-  public CompletionStage<Long> backup(Path file) {
-    return onCallbacks(writeBackup(file));
-  }
-
-  /**
-   * Like {@link #backup}, but also reports the lease count and whether a majority confirmed it.
-   *
-   * <p>Prefer {@link ClusterAdmin#backup(Path)}, from {@link #admin()}.
-   */
-  public CompletionStage<BackupReport> backupWithReport(Path file) {
-    return onCallbacks(writeBackup(file).thenApply(index -> BackupReport.read(file).orElseThrow()));
-  }
-
-  private CompletionStage<Long> writeBackup(Path file) {
-    requireNonNull(file, "file");
-    return provider
-        .client()
-        .admin()
-        .read("a read for a backup")
-        .handle((caughtUp, failure) -> failure == null)
-        .thenCompose(confirmed -> confirmed ? store.backupConfirmed(file) : store.backup(file));
-  }
-
-  private <T> CompletionStage<T> onCallbacks(CompletionStage<T> source) {
+  <T> CompletionStage<T> onCallbacks(CompletionStage<T> source) {
     return runtime.relay(source, RaftLeases::toLeaseException);
   }
 
@@ -395,14 +280,6 @@ public final class RaftLeases implements LeaseProvider {
 
   StoreNode storeNode() {
     return (StoreNode) store;
-  }
-
-  /**
-   * Returns a provider that shares this provider's leases, but sends its administrative requests
-   * through the given view of the store.
-   */
-  RaftLeases through(StoreNode view) {
-    return new RaftLeases(view, provider, holds);
   }
 
   boolean isClosed() {
@@ -470,7 +347,7 @@ public final class RaftLeases implements LeaseProvider {
     /** Starts the node; see {@link RaftLeases#start(MemberConfig)}. */
     public RaftLeases start() {
       requireServerLibraries();
-      StoreNode store = StoreNode.start(config.store(), config.options());
+      StoreNode store = StoreNode.start(config.store());
       return ProviderAssembly.run(store.node(), assembly -> startClient(store, assembly));
     }
 

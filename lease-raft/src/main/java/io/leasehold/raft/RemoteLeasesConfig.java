@@ -1,5 +1,6 @@
 package io.leasehold.raft;
 
+import static io.leasehold.raft.ClientLimits.checked;
 import static io.leasehold.raft.ClientLimits.require;
 
 import io.leasehold.raft.internal.remote.Address;
@@ -172,7 +173,7 @@ public final class RemoteLeasesConfig {
 
   /** Returns a copy with the given {@link #margin()}. */
   public RemoteLeasesConfig withMargin(double margin) {
-    return withSettings(margin, requestTimeout(), sessionTtl(), closeTimeout(), callsMax());
+    return with(checked(margin, requestTimeout(), sessionTtl(), closeTimeout(), callsMax()));
   }
 
   /** See {@link MemberConfig#requestTimeout()}, which has the same default. */
@@ -182,7 +183,7 @@ public final class RemoteLeasesConfig {
 
   /** Returns a copy with the given {@link #requestTimeout()}. */
   public RemoteLeasesConfig withRequestTimeout(Duration requestTimeout) {
-    return withSettings(margin(), requestTimeout, sessionTtl(), closeTimeout(), callsMax());
+    return with(checked(margin(), requestTimeout, sessionTtl(), closeTimeout(), callsMax()));
   }
 
   /** See {@link MemberConfig#sessionTtl()}, which has the same default. */
@@ -192,7 +193,7 @@ public final class RemoteLeasesConfig {
 
   /** Returns a copy with the given {@link #sessionTtl()}. */
   public RemoteLeasesConfig withSessionTtl(Duration sessionTtl) {
-    return withSettings(margin(), requestTimeout(), sessionTtl, closeTimeout(), callsMax());
+    return with(checked(margin(), requestTimeout(), sessionTtl, closeTimeout(), callsMax()));
   }
 
   /** See {@link MemberConfig#closeTimeout()}, which has the same default. */
@@ -202,7 +203,7 @@ public final class RemoteLeasesConfig {
 
   /** Returns a copy with the given {@link #closeTimeout()}. */
   public RemoteLeasesConfig withCloseTimeout(Duration closeTimeout) {
-    return withSettings(margin(), requestTimeout(), sessionTtl(), closeTimeout, callsMax());
+    return with(checked(margin(), requestTimeout(), sessionTtl(), closeTimeout, callsMax()));
   }
 
   /** See {@link MemberConfig#callsMax()}, which has the same default. */
@@ -212,23 +213,11 @@ public final class RemoteLeasesConfig {
 
   /** Returns a copy with the given {@link #callsMax()}. */
   public RemoteLeasesConfig withCallsMax(int callsMax) {
-    return withSettings(margin(), requestTimeout(), sessionTtl(), closeTimeout(), callsMax);
+    return with(checked(margin(), requestTimeout(), sessionTtl(), closeTimeout(), callsMax));
   }
 
-  private RemoteLeasesConfig withSettings(
-      double margin,
-      Duration requestTimeout,
-      Duration sessionTtl,
-      Duration closeTimeout,
-      int callsMax) {
-    return new RemoteLeasesConfig(
-        cluster,
-        seeds,
-        discovery,
-        name,
-        tls,
-        insecureNetwork,
-        ClientLimits.checked(margin, requestTimeout, sessionTtl, closeTimeout, callsMax));
+  private RemoteLeasesConfig with(ClientSettings changed) {
+    return new RemoteLeasesConfig(cluster, seeds, discovery, name, tls, insecureNetwork, changed);
   }
 
   RemoteSettings remoteSettings(String clientName) {

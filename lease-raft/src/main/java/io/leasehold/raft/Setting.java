@@ -5,7 +5,6 @@ import static io.leasehold.raft.Setting.Scope.CLIENT;
 import static io.leasehold.raft.Setting.Scope.CLIENT_KEY;
 import static io.leasehold.raft.Setting.Scope.MEMBER;
 import static io.leasehold.raft.Setting.Scope.READER;
-import static io.leasehold.raft.Setting.Scope.REPLICA;
 import static io.leasehold.raft.Setting.Scope.SPRING;
 import static io.leasehold.raft.Setting.Scope.TLS;
 import static io.leasehold.raft.Syntax.ADDRESS;
@@ -51,19 +50,19 @@ public enum Setting {
   CLUSTER(BOTH, NAME, "", "The cluster's name, the same on all members."),
   ID(BOTH, NAME, "", "Which of the members this node is, or the name of a remote client."),
   MEMBERS(
-      REPLICA,
+      MEMBER,
       Syntax.MEMBERS,
       "",
       "All members, including this one. A new cluster needs the same list on each."),
-  DIR(REPLICA, DIRECTORY, "", "Data directory, on a persistent disk; created if missing."),
+  DIR(MEMBER, DIRECTORY, "", "Data directory, on a persistent disk; created if missing."),
   BIND_HOST(
-      REPLICA,
+      MEMBER,
       HOST,
       "",
       "Address to listen on, if not this member's host.",
       MemberConfig::withBindHost),
   BIND_PORT(
-      REPLICA,
+      MEMBER,
       PORT,
       "",
       "Port to listen on, if not this member's port.",
@@ -76,7 +75,7 @@ public enum Setting {
       (member, on) -> on ? member.withInsecureNetwork() : member,
       (client, on) -> on ? client.withInsecureNetwork() : client),
   LISTENER(
-      REPLICA,
+      MEMBER,
       BOOLEAN,
       "false",
       "Join as a non-voting member. Fixed for the life of the data directory.",
@@ -100,7 +99,7 @@ public enum Setting {
       "As the leader, replace a member that has had an empty data directory for this long.",
       MemberConfig::withAutoReplaceAfter),
   ALLOW_UNSUPPORTED_RATIS(
-      REPLICA,
+      MEMBER,
       BOOLEAN,
       "false",
       "Start even with an Apache Ratis version whose safety has not been verified.",
@@ -141,31 +140,31 @@ public enum Setting {
       MemberConfig::withCallsMax,
       RemoteLeasesConfig::withCallsMax),
   ELECTION_TIMEOUT_MIN(
-      REPLICA,
+      MEMBER,
       DURATION,
       "500ms",
       "Shortest wait for a silent leader.",
       (member, min) -> member.withElectionTimeout(min, ElectionTimeouts.defaultMax(min))),
   ELECTION_TIMEOUT_MAX(
-      REPLICA,
+      MEMBER,
       DURATION,
       "",
       "Longest wait for a silent leader. Defaults to twice the shortest, within 1s to 1m.",
       (member, max) -> member.withElectionTimeout(member.electionTimeoutMin(), max)),
   READ_TIMEOUT(
-      REPLICA,
+      MEMBER,
       DURATION,
       "5s",
       "How long a read waits for this replica to catch up.",
       MemberConfig::withReadTimeout),
   SNAPSHOT_LOG_BYTES(
-      REPLICA,
+      MEMBER,
       LONG,
       "16777216",
       "Growth of the Raft log that triggers a snapshot.",
       MemberConfig::withSnapshotLogBytes),
   STORE_CLOSE_TIMEOUT(
-      REPLICA,
+      MEMBER,
       DURATION,
       "1s",
       "How long a closing leader waits for the leadership transfer.",
@@ -192,31 +191,31 @@ public enum Setting {
   TLS_CLIENT_PASSWORD(CLIENT_KEY, SECRET, "", "Password of the client key."),
   TLS_CLIENT_PASSWORD_FILE(CLIENT_KEY, FILE, "", "File with the password of the client key."),
   CLIENT_PORT(
-      REPLICA,
+      MEMBER,
       PORT,
       "closed",
       "Serve remote clients on this port, with TLS if the member uses TLS.",
       MemberConfig::withClientPort),
   CLIENT_BIND_HOST(
-      REPLICA,
+      MEMBER,
       HOST,
       "",
       "Address to listen on for clients, if not the member's.",
       MemberConfig::withClientBindHost),
   CLIENT_ADVERTISED_ADDRESS(
-      REPLICA,
+      MEMBER,
       ADDRESS,
       "",
       "Address that clients discover, if not this member's host and client port.",
       MemberConfig::withClientAdvertisedAddress),
   CLIENT_IDENTITY(
-      REPLICA,
+      MEMBER,
       RULES,
       "none",
       "Maps certificate names to client identities, written like the members' mapping.",
       MemberConfig::withClientIdentity),
   CLIENT_REVOKERS(
-      REPLICA,
+      MEMBER,
       IDS,
       "",
       "Client identities that may revoke leases, or * for all.",
@@ -252,15 +251,15 @@ public enum Setting {
       "Units of work that remote and HTTP callers may have in progress, for each port and kind of request.",
       MemberConfig::withWorkMax),
   CLIENT_MAX_CONNECTIONS(
-      REPLICA,
+      MEMBER,
       COUNT,
       "2000",
       "Limit on connections of clients to this member.",
       MemberConfig::withClientMaxConnections),
   CLIENT_MAX_SESSIONS(
-      REPLICA, COUNT, "256", "Limit on sessions per client.", MemberConfig::withClientMaxSessions),
+      MEMBER, COUNT, "256", "Limit on sessions per client.", MemberConfig::withClientMaxSessions),
   CLIENT_MAX_LEASES(
-      REPLICA,
+      MEMBER,
       COUNT,
       "10000",
       "Limit on leases that one client holds or waits for.",
@@ -293,9 +292,6 @@ public enum Setting {
     READER,
     /** Applies to members and to remote clients. */
     BOTH,
-    /** Applies to members, and is part of the frozen record {@link RaftLeasesConfig}. */
-    REPLICA,
-    /** Applies to members, and exists only in {@link MemberConfig}. */
     MEMBER,
     CLIENT,
     TLS,
@@ -369,7 +365,7 @@ public enum Setting {
   public boolean appliesTo(Role role) {
     return switch (scope) {
       case READER, BOTH, TLS, SPRING -> true;
-      case REPLICA, MEMBER -> role == Role.MEMBER;
+      case MEMBER -> role == Role.MEMBER;
       case CLIENT, CLIENT_KEY -> role == Role.CLIENT;
     };
   }

@@ -59,8 +59,7 @@ final class CertificateRenewalIT {
   @BeforeEach
   void start() {
     cluster =
-        new ServingCluster(
-            directory, port -> port, store -> store.withTls(MEMBER_FILES.get(store.nodeId())));
+        new ServingCluster(directory, config -> config.withTls(MEMBER_FILES.get(config.id())));
   }
 
   @AfterEach

@@ -214,7 +214,7 @@ final class ClusterAdminIT {
       assertThat(join(ops.inspector().revoke("a", first, "stuck job"))).isTrue();
     }
     assertThat(join(running.get("n3").inspector().revokeUnsafely("b", second, "gone"))).isTrue();
-    join(running.get("n3").snapshot());
+    join(running.get("n3").admin().snapshot("n3"));
 
     assertThat(audit.messages())
         .containsExactly(
@@ -293,7 +293,8 @@ final class ClusterAdminIT {
   void closingAMemberEndsItsPendingChanges() {
     Member absent = FreeMembers.named("n4");
     CompletionStage<Void> added = running.get("n1").admin().addMember(absent);
-    CompletionStage<Void> addedDirectly = running.get("n1").addMember(absent);
+    CompletionStage<Void> addedDirectly =
+        new MemberInternals(running.get("n1")).administer(store -> store.addMember(absent));
 
     stop("n1");
 

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.leasehold.store.Member;
-import io.leasehold.store.StoreConfig;
 import io.leasehold.store.TlsFiles;
 import io.leasehold.store.TlsIdentity;
 import io.leasehold.store.TlsPassword;
@@ -24,8 +23,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 final class ConfigReaderTest {
 
-  private static final RaftLeasesConfig DEFAULTS =
-      RaftLeasesConfig.of("shop", "n1", Member.parseAll("n1=a:1,n2=b:2"), Path.of("data"));
+  private static final MemberConfig DEFAULTS =
+      MemberConfig.of("shop", "n1", Member.parseAll("n1=a:1,n2=b:2"), Path.of("data"));
   private static final String NODE =
       "leasehold.cluster=shop\nleasehold.id=n1 \nleasehold.dir=data\n";
   private static final String REQUIRED = NODE + "leasehold.members=n1=a:1,n2=b:2\n";
@@ -45,7 +44,7 @@ final class ConfigReaderTest {
 
   @Test
   void optionalKeysReachTheirSettings() throws IOException {
-    RaftLeasesConfig config =
+    MemberConfig config =
         read(
             REQUIRED
                 + """
@@ -76,9 +75,8 @@ final class ConfigReaderTest {
             .withPassword(TlsPassword.of("hunter2 "))
             .withTrustedPassword(TlsPassword.fromFile(Path.of("secret")))
             .withIdentity(TlsIdentity.parse("dns:{id}.example"));
-    StoreConfig store =
+    MemberConfig expected =
         DEFAULTS
-            .store()
             .withBindHost("localhost")
             .withBindPort(9)
             .withInsecureNetwork()
@@ -86,13 +84,15 @@ final class ConfigReaderTest {
             .withAllowUnsupportedRatis(true)
             .withElectionTimeout(Duration.ofSeconds(2), Duration.ofSeconds(3))
             .withReadTimeout(Duration.ofSeconds(4))
-            .withCloseTimeout(Duration.ofSeconds(6))
+            .withStoreCloseTimeout(Duration.ofSeconds(6))
+            .withMargin(0.3)
+            .withRequestTimeout(Duration.ofSeconds(10))
+            .withSessionTtl(Duration.ofSeconds(90))
+            .withCloseTimeout(Duration.ZERO)
+            .withCallsMax(7)
             .withSnapshotLogBytes(8192)
             .withTls(tls);
-    assertThat(config)
-        .isEqualTo(
-            new RaftLeasesConfig(
-                store, 0.3, Duration.ofSeconds(10), Duration.ofSeconds(90), Duration.ZERO, 7));
+    assertThat(config).isEqualTo(expected);
     assertThat(config.toString()).doesNotContain("hunter2");
   }
 
@@ -101,7 +101,7 @@ final class ConfigReaderTest {
     Properties properties = new Properties(load(REQUIRED));
     properties.putAll(Map.of("leasehold.calls-max", 7));
 
-    assertThat(RaftLeasesConfig.fromProperties(properties)).isEqualTo(DEFAULTS.withCallsMax(7));
+    assertThat(MemberConfig.fromProperties(properties)).isEqualTo(DEFAULTS.withCallsMax(7));
   }
 
   @ParameterizedTest
@@ -130,7 +130,7 @@ final class ConfigReaderTest {
             name,
             value);
 
-    assertThat(RaftLeasesConfig.fromEnvironment(variables)).isEqualTo(DEFAULTS.withCallsMax(7));
+    assertThat(MemberConfig.fromEnvironment(variables)).isEqualTo(DEFAULTS.withCallsMax(7));
   }
 
   @Test
@@ -145,7 +145,7 @@ final class ConfigReaderTest {
             "hunter2");
 
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> RaftLeasesConfig.fromEnvironment(variables))
+        .isThrownBy(() -> MemberConfig.fromEnvironment(variables))
         .withMessageContainingAll(
             "missing required settings: LEASEHOLD_ID, LEASEHOLD_MEMBERS, LEASEHOLD_DIR;",
             "unknown settings: LEASEHOLD_PORT (",
@@ -206,12 +206,12 @@ final class ConfigReaderTest {
   void memberIdsMayHaveThePrefixOfSettings() throws IOException {
     String members = "n1=a:1, leasehold.a=b:2, leasehold_2=c:3";
 
-    assertThat(read(NODE + "leasehold.members=" + members).store().members())
+    assertThat(read(NODE + "leasehold.members=" + members).members())
         .isEqualTo(Member.parseAll(members));
   }
 
-  private static RaftLeasesConfig read(String text) throws IOException {
-    return RaftLeasesConfig.fromProperties(load(text));
+  private static MemberConfig read(String text) throws IOException {
+    return MemberConfig.fromProperties(load(text));
   }
 
   private static Properties load(String text) throws IOException {

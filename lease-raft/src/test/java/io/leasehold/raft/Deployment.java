@@ -20,7 +20,7 @@ final class Deployment implements AutoCloseable {
   private final List<RemoteLeases> clients = new ArrayList<>();
 
   Deployment(Path directory) {
-    members = new ServingCluster(directory, port -> port);
+    members = new ServingCluster(directory, config -> config);
     for (String id : IDS) {
       clients.add(
           RemoteLeases.connect(RemoteLeasesConfig.of(ServingCluster.NAME, members.seed(id))));

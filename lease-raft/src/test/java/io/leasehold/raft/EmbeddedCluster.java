@@ -82,8 +82,8 @@ final class EmbeddedCluster implements ContractCluster {
     return node;
   }
 
-  private RaftLeasesConfig config(String name) {
-    return RaftLeasesConfig.of("contract", name, members, directory.resolve(name));
+  private MemberConfig config(String name) {
+    return MemberConfig.of("contract", name, members, directory.resolve(name));
   }
 
   @Override

@@ -24,7 +24,7 @@ final class FullStopIT {
 
   @Test
   void lastMemberReleasesItsFinishedLeasesWhenItStartsAgain(@TempDir Path directory) {
-    try (ServingCluster cluster = new ServingCluster(directory, port -> port)) {
+    try (ServingCluster cluster = new ServingCluster(directory, config -> config)) {
       stopWithUncommittedReleases(cluster);
 
       MEMBERS.forEach(cluster::start);
@@ -38,7 +38,7 @@ final class FullStopIT {
   void releasesThatRelease5RecordedAreCompleted(@TempDir Path directory) throws IOException {
     ZipFixtures.unpack(FullStopIT.class, "full-stop-453f611.zip", directory);
 
-    try (ServingCluster cluster = new ServingCluster(directory, port -> port)) {
+    try (ServingCluster cluster = new ServingCluster(directory, config -> config)) {
       awaitOnlyUnfinishedLeases(cluster);
     }
   }

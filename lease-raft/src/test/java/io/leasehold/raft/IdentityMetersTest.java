@@ -3,14 +3,13 @@ package io.leasehold.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.raft.meters.IdentityMeters;
-import io.leasehold.store.StoreOptions;
+import io.leasehold.store.ClientPortConfig;
 import io.leasehold.store.admission.Accounts;
 import io.leasehold.store.admission.Resource;
 import io.leasehold.store.core.StoreState;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** The number of series does not grow with the number of identities. */
@@ -18,8 +17,7 @@ final class IdentityMetersTest {
   @Test
   void largestIdentitiesReplaceSmallerOnesUntilClosed() {
     MeterRegistry registry = new SimpleMeterRegistry();
-    Accounts accounts =
-        new Accounts(StoreOptions.DEFAULT, Optional.empty(), () -> StoreState.INITIAL);
+    Accounts accounts = new Accounts(ClientPortConfig.CLOSED, () -> StoreState.INITIAL);
     IdentityMeters meters = new IdentityMeters(registry, "shop", "n1", accounts.report());
     for (int i = 1; i <= 30; i++) {
       accounts.add("app" + i, Resource.LEASES, i);

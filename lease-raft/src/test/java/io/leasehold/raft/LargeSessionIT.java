@@ -39,7 +39,7 @@ final class LargeSessionIT {
     for (Member member : members) {
       nodes.add(
           RaftLeases.start(
-              RaftLeasesConfig.of("large", member.id(), members, directory.resolve(member.id()))
+              MemberConfig.of("large", member.id(), members, directory.resolve(member.id()))
                   .withRequestTimeout(Duration.ofSeconds(30))
                   .withCloseTimeout(Duration.ofSeconds(5))));
     }

@@ -4,11 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.leasehold.store.Member;
-import io.leasehold.store.StoreOptions;
 import io.leasehold.store.TlsFiles;
 import io.leasehold.store.TlsIdentity;
 import io.leasehold.store.TlsPassword;
-import io.leasehold.store.admission.Quotas;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -95,28 +93,11 @@ final class MemberConfigTest {
       Collections.rotate(order, 1);
       assertThat(applyAll(order)).isEqualTo(expected).hasSameHashCodeAs(expected);
     }
-    assertThat(expected.toString()).contains("clientAdmins=[a]").doesNotContain("hunter2");
+    assertThat(expected.toString()).contains("admins=[a]").doesNotContain("hunter2");
   }
 
   @Test
-  void roundTripThroughRaftLeasesConfigKeepsTheSettingsThatItSupports() {
-    MemberConfig all = applyAll(SETTINGS);
-
-    assertThat(
-            MemberConfig.from(all.asRecord())
-                .withBootstrap(true)
-                .withFencingTokenFloor(22)
-                .withClientAdmins(Set.of("a"))
-                .withClientMonitors(Set.of("m"))
-                .withClientPrefixes(Map.of("p", Set.of("p/")))
-                .withClientQuotas(Map.of("p.leases", 5))
-                .withWorkMax(22)
-                .withAutoReplaceAfter(seconds(21)))
-        .isEqualTo(all);
-  }
-
-  @Test
-  void newVariablesReachTheStoreOptions() {
+  void variablesReachTheirSettings() {
     MemberConfig config =
         MemberConfig.fromEnvironment(
             Map.ofEntries(
@@ -131,33 +112,14 @@ final class MemberConfigTest {
                 Map.entry("LEASEHOLD_FENCING_TOKEN_FLOOR", "4503599627370496"),
                 Map.entry("LEASEHOLD_BOOTSTRAP", "off")));
 
-    assertThat(config.options())
+    assertThat(config)
         .isEqualTo(
-            new StoreOptions(
-                Set.of("ops", "backup"),
-                Set.of(),
-                Map.of(),
-                Quotas.NONE,
-                4_096,
-                Optional.of(seconds(60)),
-                Optional.of(false),
-                1L << 52,
-                false));
-  }
-
-  @ParameterizedTest
-  @CsvSource({
-    "client-admins,ops",
-    "auto-replace-after,1m",
-    "bootstrap,false",
-    "fencing-token-floor,7",
-    "role,member",
-    "tls.client-key,k"
-  })
-  void raftLeasesConfigRejectsAKeyThatOnlyMemberConfigSupports(String key, String value) {
-    assertThatIllegalArgumentException()
-        .isThrownBy(() -> RaftLeasesConfig.fromProperties(properties(key, value)))
-        .withMessageContainingAll("leasehold." + key, "use MemberConfig");
+            DEFAULTS
+                .withClientPort(2)
+                .withClientAdmins(Set.of("ops", "backup"))
+                .withAutoReplaceAfter(seconds(60))
+                .withFencingTokenFloor(1L << 52)
+                .withBootstrap(false));
   }
 
   @ParameterizedTest
@@ -183,6 +145,14 @@ final class MemberConfigTest {
           .isThrownBy(() -> RaftLeases.start(config))
           .withMessageContaining("withClientPort");
     }
+  }
+
+  @Test
+  void quotasAndTheWorkBudgetNeedNoClientPort() {
+    MemberConfig config = DEFAULTS.withClientQuotas(Map.of("p.leases", 5)).withWorkMax(7);
+
+    assertThat(config.store().clientPort()).isEmpty();
+    assertThat(config.store().clients().workMax()).isEqualTo(7);
   }
 
   private static Map<String, String> properties(String key, String value) {

@@ -8,6 +8,7 @@ import io.leasehold.raft.internal.lease.ClientDriver;
 import io.leasehold.raft.internal.runtime.ClientRuntime;
 import io.leasehold.raft.internal.session.ClientSettings;
 import io.leasehold.raft.meters.ClientMetrics;
+import io.leasehold.store.LeaseStore;
 import io.leasehold.store.Member;
 import io.leasehold.store.ProposeException;
 import io.leasehold.store.core.SessionId;
@@ -15,6 +16,7 @@ import io.leasehold.time.VirtualTime;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
 /** The exceptions of failed membership changes. */
@@ -41,7 +43,8 @@ final class MembersChangeTest {
           ClientMetrics.NONE,
           List.of());
 
-  private Throwable failure(CompletionStage<Void> change) {
+  private Throwable failure(Function<LeaseStore, CompletionStage<Void>> request) {
+    CompletionStage<Void> change = new MemberInternals(leases).administer(request);
     time.advance(Duration.ZERO);
     return change.handle((done, failure) -> failure).toCompletableFuture().join();
   }
@@ -50,7 +53,7 @@ final class MembersChangeTest {
   void rejectedChangeFailsAsUnavailable() {
     store.failMembersChanges(new ProposeException("n4 does not answer", true, null));
 
-    assertThat(failure(leases.addMember(new Member("n4", "127.0.0.1", 7104))))
+    assertThat(failure(replica -> replica.addMember(new Member("n4", "127.0.0.1", 7104))))
         .isInstanceOf(LeaseUnavailableException.class)
         .hasMessageContaining("n4 does not answer");
   }
@@ -60,9 +63,10 @@ final class MembersChangeTest {
   void changeWithAnUnknownOutcomeFailsAsIndeterminate() {
     store.failMembersChanges(new ProposeException("check the member list", false, null));
 
-    assertThat(failure(leases.addMember(new Member("n4", "127.0.0.1", 7104))))
+    assertThat(failure(replica -> replica.addMember(new Member("n4", "127.0.0.1", 7104))))
         .isInstanceOf(LeaseIndeterminateException.class)
         .hasMessageContaining("check the member list");
-    assertThat(failure(leases.removeMember("n3"))).isInstanceOf(LeaseIndeterminateException.class);
+    assertThat(failure(replica -> replica.removeMember("n3")))
+        .isInstanceOf(LeaseIndeterminateException.class);
   }
 }

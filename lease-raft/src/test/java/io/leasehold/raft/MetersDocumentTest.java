@@ -10,7 +10,7 @@ import io.leasehold.raft.meters.IdentityMeters;
 import io.leasehold.raft.meters.NodeMeter;
 import io.leasehold.raft.meters.NodeMeters;
 import io.leasehold.singleton.Singleton;
-import io.leasehold.store.StoreOptions;
+import io.leasehold.store.ClientPortConfig;
 import io.leasehold.store.admission.Accounts;
 import io.leasehold.store.core.Limits;
 import io.leasehold.store.core.StoreState;
@@ -169,8 +169,7 @@ final class MetersDocumentTest {
     new ClientFixture(
         Limits.DEFAULT, store -> NodeMeters.open(registry, "shop", store, () -> 0, false).holder());
 
-    Accounts accounts =
-        new Accounts(StoreOptions.DEFAULT, Optional.empty(), () -> StoreState.INITIAL);
+    Accounts accounts = new Accounts(ClientPortConfig.CLOSED, () -> StoreState.INITIAL);
     var unused = new IdentityMeters(registry, "shop", "n1", accounts.report());
 
     Set<Row> exported = registry.getMeters().stream().map(Row::of).collect(toSet());

@@ -45,7 +45,7 @@ final class PekkoLimitsIT {
   @Test
   void resolverDecidesTwiceThoughShardsHaveReachedTheLimit() {
     try (ServingCluster members =
-            new ServingCluster(directory, port -> port.withMaxLeasesPerClient(SHARDS_PER_TYPE));
+            new ServingCluster(directory, config -> config.withClientMaxLeases(SHARDS_PER_TYPE));
         RemoteLeases client = connect(members)) {
       acquireShards(client, "type");
       inSystem(
@@ -65,7 +65,7 @@ final class PekkoLimitsIT {
   @Test
   void resolverDecidesThoughTheClientMayOpenNoFurtherSession() {
     try (ServingCluster members =
-            new ServingCluster(directory, port -> port.withMaxSessionsPerClient(1));
+            new ServingCluster(directory, config -> config.withClientMaxSessions(1));
         RemoteLeases client = connect(members)) {
       acquireShards(client, "type");
       inSystem(client, PekkoLimitsIT::assertResolverWins);

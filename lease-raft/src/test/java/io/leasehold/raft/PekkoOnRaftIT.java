@@ -119,7 +119,7 @@ final class PekkoOnRaftIT {
    */
   @BeforeParameterizedClassInvocation(injectArguments = false)
   static void startCluster(@TempDir Path directory) throws IOException {
-    members = new ServingCluster(Files.createTempDirectory(directory, "cluster"), port -> port);
+    members = new ServingCluster(Files.createTempDirectory(directory, "cluster"), config -> config);
   }
 
   @AfterParameterizedClassInvocation(injectArguments = false)

@@ -53,7 +53,7 @@ final class PublicOptionsIT {
             await()
                 .atMost(MINUTE)
                 .ignoreExceptions()
-                .until(() -> first.transferLeadership(leader).toCompletableFuture().join());
+                .until(() -> first.admin().transferLeadership(leader).toCompletableFuture().join());
             await().atMost(MINUTE).until(() -> calls.contains(leader + " on app"));
           }
         }
@@ -89,8 +89,8 @@ final class PublicOptionsIT {
     return leases.lease(LeaseSettings.of(name, "owner", MINUTE)).acquire();
   }
 
-  private RaftLeasesConfig config(String node) {
-    return RaftLeasesConfig.of("options", node, members, root.resolve(node))
+  private MemberConfig config(String node) {
+    return MemberConfig.of("options", node, members, root.resolve(node))
         .withRequestTimeout(MINUTE)
         .withCloseTimeout(Duration.ZERO);
   }

@@ -35,7 +35,7 @@ final class RemoteContractIT extends LeaseContract {
 
   @BeforeAll
   static void start(@TempDir Path directory) {
-    members = new ServingCluster(directory, port -> port.withRevokers(Set.of("*")));
+    members = new ServingCluster(directory, config -> config.withClientRevokers(Set.of("*")));
   }
 
   @AfterAll

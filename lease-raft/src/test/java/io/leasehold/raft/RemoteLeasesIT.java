@@ -61,7 +61,7 @@ final class RemoteLeasesIT {
 
   @BeforeAll
   static void start(@TempDir Path directory) {
-    cluster = new ServingCluster(directory, port -> port.withMaxLeasesPerClient(LEASES_MAX));
+    cluster = new ServingCluster(directory, config -> config.withClientMaxLeases(LEASES_MAX));
   }
 
   @AfterEach
@@ -196,9 +196,9 @@ final class RemoteLeasesIT {
     Lease lease = held(client, "membership");
 
     cluster.add("n4");
-    join(cluster.member("n4").removeMember(removed));
+    join(cluster.member("n4").admin().removeMember(removed));
     awaitOtherMemberThan(removed, client);
-    await().atMost(LIMIT).until(() -> join(cluster.member("n4").transferLeadership("n4")));
+    await().atMost(LIMIT).until(() -> join(cluster.member("n4").admin().transferLeadership("n4")));
 
     await()
         .pollInterval(Duration.ofMillis(1))

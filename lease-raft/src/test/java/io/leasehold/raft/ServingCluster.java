@@ -2,10 +2,8 @@ package io.leasehold.raft;
 
 import static org.awaitility.Awaitility.await;
 
-import io.leasehold.store.ClientPortConfig;
 import io.leasehold.store.FreeMembers;
 import io.leasehold.store.Member;
-import io.leasehold.store.StoreConfig;
 import io.leasehold.store.StoreStatus;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,39 +22,25 @@ final class ServingCluster implements AutoCloseable {
   static final Duration LIMIT = Duration.ofSeconds(30);
 
   private final Path directory;
-  private final UnaryOperator<ClientPortConfig> portSettings;
-  private final UnaryOperator<StoreConfig> storeSettings;
+  private final UnaryOperator<MemberConfig> settings;
   private final List<Member> members = new ArrayList<>(FreeMembers.three());
   private final Map<String, Integer> clientPorts = new TreeMap<>();
   private final Map<String, RaftLeases> running = new TreeMap<>();
 
-  ServingCluster(Path directory, UnaryOperator<ClientPortConfig> portSettings) {
-    this(directory, portSettings, UnaryOperator.identity());
-  }
-
-  ServingCluster(
-      Path directory,
-      UnaryOperator<ClientPortConfig> portSettings,
-      UnaryOperator<StoreConfig> storeSettings) {
-    this.storeSettings = storeSettings;
+  ServingCluster(Path directory, UnaryOperator<MemberConfig> settings) {
     this.directory = directory;
-    this.portSettings = portSettings;
+    this.settings = settings;
     members.forEach(member -> start(member.id()));
     leader();
   }
 
   void start(String id) {
     int port = clientPorts.computeIfAbsent(id, unused -> FreeMembers.named(id).port());
-    RaftLeasesConfig config =
-        RaftLeasesConfig.of(NAME, id, members, directory.resolve(id))
-            .withCloseTimeout(Duration.ZERO);
-    running.put(
-        id,
-        RaftLeases.start(
-            config.withStore(
-                storeSettings
-                    .apply(config.store())
-                    .withClientPort(portSettings.apply(ClientPortConfig.of(port))))));
+    MemberConfig config =
+        MemberConfig.of(NAME, id, members, directory.resolve(id))
+            .withCloseTimeout(Duration.ZERO)
+            .withClientPort(port);
+    running.put(id, RaftLeases.start(settings.apply(config)));
   }
 
   void stop(String id) {
@@ -67,7 +51,7 @@ final class ServingCluster implements AutoCloseable {
     Member member = FreeMembers.named(id);
     members.add(member);
     start(id);
-    member(leader()).addMember(member).toCompletableFuture().join();
+    member(leader()).admin().addMember(member).toCompletableFuture().join();
     // Wait for the new member, because the majority that commits the change need not include it.
     await().atMost(LIMIT).until(() -> member(id).health().toCompletableFuture().join().serves());
   }

@@ -43,10 +43,10 @@ final class SingleNodeIT {
     try (RaftLeases leases = RaftLeases.startSingleNode(root.resolve("old"));
         LeaseScope lease = LeaseScope.acquire(leases, "printer", MINUTE, MINUTE)) {
       token = lease.fencingToken();
-      leases.backup(backup).toCompletableFuture().join();
+      new MemberInternals(leases).backup(backup).toCompletableFuture().join();
     }
-    RaftLeasesConfig config =
-        RaftLeasesConfig.of("shop", "n1", FreeMembers.three().subList(0, 1), root.resolve("new"))
+    MemberConfig config =
+        MemberConfig.of("shop", "n1", FreeMembers.three().subList(0, 1), root.resolve("new"))
             .withRequestTimeout(MINUTE);
 
     RaftLeases.restore(backup, config);
@@ -58,15 +58,15 @@ final class SingleNodeIT {
   }
 
   @Test
-  void backupWithReportDescribesItsFileAndOverwritesNone() throws Exception {
+  void backupReportDescribesItsFileAndOverwritesNone() throws Exception {
     Path file = root.resolve("backup.zip");
     try (RaftLeases leases = RaftLeases.startSingleNode(root.resolve("data"));
         LeaseScope lease = LeaseScope.acquire(leases, "printer", MINUTE, MINUTE)) {
-      BackupReport report = leases.backupWithReport(file).toCompletableFuture().join();
+      BackupReport report = leases.admin().backup(file).toCompletableFuture().join();
 
       assertThat(report.index()).isPositive();
       assertThat(report).isEqualTo(new BackupReport(report.index(), 1, true, MINUTE));
-      assertThat(leases.backupWithReport(file))
+      assertThat(leases.admin().backup(file))
           .failsWithin(MINUTE)
           .withThrowableThat()
           .withCauseInstanceOf(LeaseUnavailableException.class);

@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.leasehold.LeaseSettings;
 import io.leasehold.store.ChildJvm;
-import io.leasehold.store.ClientPortConfig;
 import io.leasehold.store.FreeMembers;
 import io.leasehold.store.TestCertificates;
 import io.leasehold.store.ThreadLimit;
@@ -105,7 +104,7 @@ final class TlsThreadShortageIT {
   @Test
   void clientReconnectsIfItsConnectionBrokeDuringAShortage() throws Exception {
     int port = FreeMembers.named("n1").port();
-    RaftLeasesConfig config = member(root.resolve("data"), port, ofMember);
+    MemberConfig config = member(root.resolve("data"), port, ofMember);
     RaftLeases member = RaftLeases.start(config);
     try (ThreadLimit limit = ThreadLimit.create()) {
       FutureTask<String> client =
@@ -153,11 +152,10 @@ final class TlsThreadShortageIT {
     }
   }
 
-  private static RaftLeasesConfig member(Path directory, int port, TlsFiles files) {
-    RaftLeasesConfig config =
-        RaftLeasesConfig.of(NAME, "n1", List.of(FreeMembers.named("n1")), directory);
-    return config.withStore(
-        config.store().withTls(files).withClientPort(ClientPortConfig.of(port)));
+  private static MemberConfig member(Path directory, int port, TlsFiles files) {
+    return MemberConfig.of(NAME, "n1", List.of(FreeMembers.named("n1")), directory)
+        .withTls(files)
+        .withClientPort(port);
   }
 
   /** Waits until a pool's idle threads have ended, so that its next task needs a new one. */

@@ -31,7 +31,7 @@ final class UserCodeContextIT {
 
   @BeforeAll
   static void start(@TempDir Path directory) throws Exception {
-    cluster = MEMBERS.call(() -> new ServingCluster(directory, port -> port));
+    cluster = MEMBERS.call(() -> new ServingCluster(directory, config -> config));
   }
 
   @AfterAll

@@ -1,159 +1,207 @@
 package io.leasehold.store;
 
-import static java.util.Objects.requireNonNull;
-
+import io.leasehold.Internal;
+import io.leasehold.LeaseLimits;
+import io.leasehold.store.admission.Quotas;
+import io.leasehold.store.admission.WorkBudget;
 import io.leasehold.text.Quoted;
+import java.util.Collections;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
 
 /**
- * The port on which a member serves remote clients. Immutable and validated on construction. Give
- * all members the same identity mapping, revokers and limits. Prefer {@code MemberConfig} in {@code
- * lease-raft}, which also has the admins, prefixes and quotas.
+ * How a member serves remote clients. The rights, quotas and work budget also apply to the server's
+ * HTTP port. Immutable and validated on construction; {@code MemberConfig} documents the settings.
  *
- * <p>The port uses mutual TLS if the member does. A client's certificate then states its identity
- * in a URI subject alternative name: {@code leasehold-client:shop/billing} for identity {@code
- * billing} in cluster {@code shop}. Any number of clients may share an identity.
- *
- * @param port the listen port, 1 to 65535
- * @param bindHost the listen address; defaults to the member's
- * @param advertisedAddress the {@code host:port} that clients discover; defaults to the member's
- *     host and this port
- * @param identity the mapping from other subject alternative names to client identities
- * @param revokers the identities that may revoke leases; none by default. {@code *} permits all
- *     clients, and is the only way to permit plaintext clients
- * @param maxConnections the clients connected to this member at a time; 2,000 by default
- * @param maxSessionsPerClient a client needs one session, plus one per timed lease; 256 by default
- * @param maxLeasesPerClient the leases that a client holds or waits for; 10,000 by default
+ * @param port the listen port; 0 if it is closed
+ * @hidden
  */
+@Internal
 public record ClientPortConfig(
     int port,
     Optional<String> bindHost,
     Optional<String> advertisedAddress,
     Optional<TlsIdentity> identity,
     Set<String> revokers,
+    Set<String> admins,
+    Set<String> monitors,
+    Map<String, Set<String>> prefixes,
+    Quotas quotas,
+    int workMax,
     int maxConnections,
     int maxSessionsPerClient,
     int maxLeasesPerClient) {
 
-  /**
-   * @throws IllegalArgumentException if a value is outside its limits
-   */
+  /** The defaults. */
+  public static final ClientPortConfig CLOSED =
+      new ClientPortConfig(
+          0,
+          Optional.empty(),
+          Optional.empty(),
+          Optional.empty(),
+          Set.of(),
+          Set.of(),
+          Set.of(),
+          Map.of(),
+          Quotas.NONE,
+          WorkBudget.DEFAULT_UNITS,
+          2_000,
+          256,
+          10_000);
+
   public ClientPortConfig {
-    requireNonNull(identity, "identity");
-    revokers = Set.copyOf(revokers);
-    requireWithin("the client port", port, 65_535);
     requireWithin("maxConnections", maxConnections, 40_000);
     requireWithin("maxSessionsPerClient", maxSessionsPerClient, 10_000);
     requireWithin("maxLeasesPerClient", maxLeasesPerClient, 20_000);
+    if (workMax < 1) {
+      throw new IllegalArgumentException("workMax must be at least 1: " + workMax);
+    }
     if (bindHost.filter(String::isBlank).isPresent()) {
       throw new IllegalArgumentException("the client port's bindHost must not be blank");
     }
     advertisedAddress = advertisedAddress.map(ClientPortConfig::normalized);
-    for (String revoker : revokers) {
-      if (!revoker.matches("[*]|[A-Za-z0-9._-]{1,64}")) {
-        throw new IllegalArgumentException(
-            "a revoker must be * or a client identity of 1 to 64 letters, digits, dots, underscores or hyphens: "
-                + Quoted.text(revoker));
-      }
+    revokers = checkedCopy("a revoker", revokers);
+    admins = checkedCopy("an admin", admins);
+    monitors = checkedCopy("a monitor", monitors);
+    prefixes = checkedCopy(prefixes);
+    if (!prefixes.isEmpty() && admins.contains("*")) {
+      throw new IllegalArgumentException(
+          "client-prefixes would have no effect, because client-admins is * and admins may use every name; list the admins' identities");
     }
   }
 
-  /** Returns a configuration with default settings. */
+  /** Returns the defaults with an open port. */
   public static ClientPortConfig of(int port) {
-    return new ClientPortConfig(
-        port, Optional.empty(), Optional.empty(), Optional.empty(), Set.of(), 2_000, 256, 10_000);
+    return CLOSED.withPort(port);
   }
 
-  /** Returns a copy with the given listen address. */
+  public boolean isOpen() {
+    return port != 0;
+  }
+
+  public ClientPortConfig withPort(int number) {
+    requireWithin("the client port", number, 65_535);
+    return with(copy -> copy.port = number);
+  }
+
   public ClientPortConfig withBindHost(String host) {
-    return new ClientPortConfig(
-        port,
-        Optional.of(host),
-        advertisedAddress,
-        identity,
-        revokers,
-        maxConnections,
-        maxSessionsPerClient,
-        maxLeasesPerClient);
+    return with(copy -> copy.bindHost = Optional.of(host));
   }
 
-  /** Returns a copy that advertises the given {@code host:port}. */
   public ClientPortConfig withAdvertisedAddress(String address) {
-    return new ClientPortConfig(
-        port,
-        bindHost,
-        Optional.of(address),
-        identity,
-        revokers,
-        maxConnections,
-        maxSessionsPerClient,
-        maxLeasesPerClient);
+    return with(copy -> copy.advertisedAddress = Optional.of(address));
   }
 
-  /** Returns a copy with an identity mapping, which must not match a member's certificate. */
   public ClientPortConfig withIdentity(TlsIdentity mapping) {
-    return new ClientPortConfig(
-        port,
-        bindHost,
-        advertisedAddress,
-        Optional.of(mapping),
-        revokers,
-        maxConnections,
-        maxSessionsPerClient,
-        maxLeasesPerClient);
+    return with(copy -> copy.identity = Optional.of(mapping));
   }
 
-  /** Returns a copy that permits these identities to revoke the leases that they may use. */
   public ClientPortConfig withRevokers(Set<String> identities) {
-    return new ClientPortConfig(
-        port,
-        bindHost,
-        advertisedAddress,
-        identity,
-        identities,
-        maxConnections,
-        maxSessionsPerClient,
-        maxLeasesPerClient);
+    return with(copy -> copy.revokers = identities);
   }
 
-  /** Returns a copy with the given connection limit, at most 40,000. */
+  public ClientPortConfig withAdmins(Set<String> identities) {
+    return with(copy -> copy.admins = identities);
+  }
+
+  public ClientPortConfig withMonitors(Set<String> identities) {
+    return with(copy -> copy.monitors = identities);
+  }
+
+  public ClientPortConfig withPrefixes(Map<String, Set<String>> byIdentity) {
+    if (byIdentity.isEmpty()) {
+      throw new IllegalArgumentException(
+          "client-prefixes lists no identity; add one, or leave it unset to permit every name");
+    }
+    return with(copy -> copy.prefixes = byIdentity);
+  }
+
+  public ClientPortConfig withQuotas(Quotas caps) {
+    return with(copy -> copy.quotas = caps);
+  }
+
+  public ClientPortConfig withWorkMax(int units) {
+    return with(copy -> copy.workMax = units);
+  }
+
   public ClientPortConfig withMaxConnections(int max) {
-    return new ClientPortConfig(
-        port,
-        bindHost,
-        advertisedAddress,
-        identity,
-        revokers,
-        max,
-        maxSessionsPerClient,
-        maxLeasesPerClient);
+    return with(copy -> copy.maxConnections = max);
   }
 
-  /** Returns a copy with the given session limit, at most 10,000. */
   public ClientPortConfig withMaxSessionsPerClient(int max) {
-    return new ClientPortConfig(
-        port,
-        bindHost,
-        advertisedAddress,
-        identity,
-        revokers,
-        maxConnections,
-        max,
-        maxLeasesPerClient);
+    return with(copy -> copy.maxSessionsPerClient = max);
   }
 
-  /** Returns a copy with the given lease limit, at most 20,000. */
   public ClientPortConfig withMaxLeasesPerClient(int max) {
+    return with(copy -> copy.maxLeasesPerClient = max);
+  }
+
+  private ClientPortConfig with(Consumer<Copy> change) {
+    Copy copy = new Copy();
+    change.accept(copy);
     return new ClientPortConfig(
-        port,
-        bindHost,
-        advertisedAddress,
-        identity,
-        revokers,
-        maxConnections,
-        maxSessionsPerClient,
-        max);
+        copy.port,
+        copy.bindHost,
+        copy.advertisedAddress,
+        copy.identity,
+        copy.revokers,
+        copy.admins,
+        copy.monitors,
+        copy.prefixes,
+        copy.quotas,
+        copy.workMax,
+        copy.maxConnections,
+        copy.maxSessionsPerClient,
+        copy.maxLeasesPerClient);
+  }
+
+  private final class Copy {
+    int port = port();
+    Optional<String> bindHost = bindHost();
+    Optional<String> advertisedAddress = advertisedAddress();
+    Optional<TlsIdentity> identity = identity();
+    Set<String> revokers = revokers();
+    Set<String> admins = admins();
+    Set<String> monitors = monitors();
+    Map<String, Set<String>> prefixes = prefixes();
+    Quotas quotas = quotas();
+    int workMax = workMax();
+    int maxConnections = maxConnections();
+    int maxSessionsPerClient = maxSessionsPerClient();
+    int maxLeasesPerClient = maxLeasesPerClient();
+  }
+
+  private static void checkIdentity(String subject, String identity) {
+    if (!identity.matches("[*]|[A-Za-z0-9._-]{1,64}")) {
+      throw new IllegalArgumentException(
+          "%s must be * or a client identity of 1 to 64 letters, digits, dots, underscores or hyphens: %s"
+              .formatted(subject, Quoted.text(identity)));
+    }
+  }
+
+  private static Set<String> checkedCopy(String subject, Set<String> identities) {
+    identities.forEach(identity -> checkIdentity(subject, identity));
+    return Set.copyOf(identities);
+  }
+
+  private static Map<String, Set<String>> checkedCopy(Map<String, Set<String>> byIdentity) {
+    Map<String, Set<String>> copy = new TreeMap<>();
+    byIdentity.forEach(
+        (identity, prefixes) -> {
+          checkIdentity("the user of a prefix", identity);
+          for (String prefix : prefixes) {
+            Optional<String> fault = LeaseLimits.faultInPrefix(prefix);
+            if (fault.isPresent()) {
+              throw new IllegalArgumentException("a prefix of " + identity + " " + fault.get());
+            }
+          }
+          copy.put(identity, Collections.unmodifiableSet(new TreeSet<>(prefixes)));
+        });
+    return Collections.unmodifiableMap(copy);
   }
 
   private static String normalized(String address) {

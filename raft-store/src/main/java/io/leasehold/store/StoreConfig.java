@@ -1,5 +1,6 @@
 package io.leasehold.store;
 
+import io.leasehold.Internal;
 import io.leasehold.platform.PlatformFiles;
 import io.leasehold.text.Quoted;
 import io.leasehold.time.DurationText;
@@ -14,38 +15,22 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The configuration of one replica. Immutable and validated on construction. Prefer {@code
- * MemberConfig} in {@code lease-raft}, which also has the settings that were added after this
- * record was released.
+ * The configuration of one replica. Immutable and validated on construction; {@code MemberConfig}
+ * documents the settings.
  *
- * @param cluster the permanent cluster name, the same on all members: 1 to 128 letters, digits,
- *     dots, underscores or hyphens. Members of different clusters reject each other
- * @param nodeId this node's member id
- * @param members all known members, including this node. A new cluster bootstraps once all of them
- *     are running with this list. Afterwards the list is only used for discovery, and Raft manages
- *     the membership
- * @param folder the data directory for the Raft log and the table. It is permanently bound to this
- *     node and cluster; a node that loses it must be added again. {@code DIR} and {@code DIR/store}
- *     lead to the same data: the node uses whichever exists
- * @param bindHost the listen address; defaults to this member's host. A wildcard address opens the
- *     port on all interfaces
- * @param electionTimeoutMin the minimum time without contact from the leader before a follower
- *     starts an election; the heartbeat interval is half of it
- * @param electionTimeoutMax the maximum of that time
- * @param readTimeout how long a read waits for this replica to catch up
+ * @param folder the data directory. {@code DIR} and {@code DIR/store} lead to the same data: the
+ *     node uses whichever exists
+ * @param electionTimeoutMin twice the heartbeat interval
  * @param snapshotLogBytes the log growth that triggers a snapshot. So does one entry per KiB of
  *     this size, but no fewer than 16,384 entries. The log is compacted up to the previous
  *     snapshot, so it occupies up to three times this size
  * @param closeTimeout how long closing waits for a leadership transfer
- * @param listener whether this node is a non-voting member. It serves requests like any other. The
- *     role is fixed for the life of the data directory
- * @param tls the TLS files; empty for plaintext, which by default is allowed only on loopback
- *     addresses
- * @param insecureNetwork whether plaintext is allowed on any address
- * @param bindPort the listen port, 1 to 65535; defaults to this member's port
- * @param allowUnsupportedRatis whether the node starts with an unsupported version of Apache Ratis
- * @param clientPort the port for remote clients; empty by default
+ * @param bootstrap empty for the default of {@link #mayBootstrap}
+ * @param ephemeralPort whether the port was chosen at random, so that no existing cluster can call
+ *     this node
+ * @hidden
  */
+@Internal
 public record StoreConfig(
     String cluster,
     String nodeId,
@@ -62,22 +47,24 @@ public record StoreConfig(
     boolean insecureNetwork,
     int bindPort,
     boolean allowUnsupportedRatis,
-    Optional<ClientPortConfig> clientPort) {
+    ClientPortConfig clients,
+    Optional<Duration> autoReplaceAfter,
+    Optional<Boolean> bootstrap,
+    long fencingTokenFloor,
+    boolean ephemeralPort) {
 
   private static final Duration ELECTION_TIMEOUT_LEAST = Duration.ofMillis(50);
   private static final Duration ELECTION_TIMEOUT_MOST = Duration.ofMinutes(1);
   private static final long SNAPSHOT_LOG_BYTES_LEAST = 4_096;
 
-  /**
-   * @throws IllegalArgumentException if a value is outside its limits
-   */
+  /** Half the range of tokens, which leaves room for grants and restores. */
+  private static final long FENCING_TOKEN_FLOOR_MAX = 1L << 52;
+
   public StoreConfig {
     members = List.copyOf(requireMembers(members));
     require("folder", folder);
     PlatformFiles.CURRENT.requireSeparatorAfterDrive(folder.toString());
     require("bindHost", bindHost);
-    require("tls", tls);
-    require("clientPort", clientPort);
     if (cluster == null || !cluster.matches("[A-Za-z0-9._-]{1,128}")) {
       throw new IllegalArgumentException(
           "cluster must be 1 to 128 letters, digits, dots, underscores or hyphens: "
@@ -107,50 +94,27 @@ public record StoreConfig(
           "snapshotLogBytes must be at least %s: %s"
               .formatted(SNAPSHOT_LOG_BYTES_LEAST, snapshotLogBytes));
     }
-  }
-
-  /** A configuration that listens on its own member's port and requires a supported Ratis. */
-  public StoreConfig(
-      String cluster,
-      String nodeId,
-      List<Member> members,
-      Path folder,
-      String bindHost,
-      Duration electionTimeoutMin,
-      Duration electionTimeoutMax,
-      Duration readTimeout,
-      long snapshotLogBytes,
-      Duration closeTimeout,
-      boolean listener,
-      Optional<TlsFiles> tls,
-      boolean insecureNetwork) {
-    this(
-        cluster,
-        nodeId,
-        members,
-        folder,
-        bindHost,
-        electionTimeoutMin,
-        electionTimeoutMax,
-        readTimeout,
-        snapshotLogBytes,
-        closeTimeout,
-        listener,
-        tls,
-        insecureNetwork,
-        find(members, nodeId).map(Member::port).orElse(0),
-        false,
-        Optional.empty());
+    if (fencingTokenFloor < 0 || fencingTokenFloor > FENCING_TOKEN_FLOOR_MAX) {
+      throw new IllegalArgumentException(
+          "fencingTokenFloor must be from 0 to %s: %s"
+              .formatted(FENCING_TOKEN_FLOOR_MAX, fencingTokenFloor));
+    }
+    Duration delay = autoReplaceAfter.orElse(Duration.ofSeconds(1));
+    if (delay.compareTo(Duration.ofSeconds(1)) < 0 || delay.compareTo(Duration.ofDays(1)) > 0) {
+      throw new IllegalArgumentException(
+          "autoReplaceAfter must be from 1 s to 24 h: " + DurationText.of(delay));
+    }
   }
 
   /** Returns a configuration with default settings. */
   public static StoreConfig of(String cluster, String nodeId, List<Member> members, Path folder) {
+    Optional<Member> self = find(members, nodeId);
     return new StoreConfig(
         cluster,
         nodeId,
         members,
         folder,
-        find(members, nodeId).map(Member::host).orElse("127.0.0.1"),
+        self.map(Member::host).orElse(""),
         Duration.ofMillis(500),
         Duration.ofMillis(1_000),
         Duration.ofSeconds(5),
@@ -158,146 +122,147 @@ public record StoreConfig(
         Duration.ofSeconds(1),
         false,
         Optional.empty(),
+        false,
+        self.map(Member::port).orElse(0),
+        false,
+        ClientPortConfig.CLOSED,
+        Optional.empty(),
+        Optional.empty(),
+        0,
         false);
   }
 
-  /** Returns a copy with the given listen address. */
-  public StoreConfig withBindHost(String newBindHost) {
-    return with(builder -> builder.bindHost = newBindHost);
+  /** Returns the client port's settings; empty if it is closed. */
+  public Optional<ClientPortConfig> clientPort() {
+    return Optional.of(clients).filter(ClientPortConfig::isOpen);
   }
 
   /**
-   * Returns a copy that listens on a port other than the advertised one, for example behind a
-   * container's port mapping. Peers still connect to the address in the member list.
+   * Whether a node with an empty data directory may form a new cluster. Members that have lost
+   * their disks look like a new cluster, so by default only a trial on loopback forms one.
    */
-  public StoreConfig withBindPort(int newBindPort) {
-    return with(builder -> builder.bindPort = newBindPort);
+  public boolean mayBootstrap() {
+    return bootstrap.orElseGet(this::isOnLoopback);
   }
 
-  /** Returns a copy whose election timeouts are chosen at random from the given range. */
+  /** Whether every member's host is written as a loopback host. */
+  public boolean isOnLoopback() {
+    return LoopbackHosts.includeAll(members);
+  }
+
   public StoreConfig withElectionTimeout(Duration min, Duration max) {
     return with(
-        builder -> {
-          builder.electionTimeoutMin = min;
-          builder.electionTimeoutMax = max;
+        copy -> {
+          copy.electionTimeoutMin = min;
+          copy.electionTimeoutMax = max;
         });
   }
 
-  /** Returns a copy with the given read timeout. */
-  public StoreConfig withReadTimeout(Duration newReadTimeout) {
-    return with(builder -> builder.readTimeout = newReadTimeout);
-  }
-
-  /** Returns a copy with the given snapshot threshold. */
-  public StoreConfig withSnapshotLogBytes(long newSnapshotLogBytes) {
-    return with(builder -> builder.snapshotLogBytes = newSnapshotLogBytes);
-  }
-
-  /** Returns a copy with the given close timeout. */
-  public StoreConfig withCloseTimeout(Duration newCloseTimeout) {
-    return with(builder -> builder.closeTimeout = newCloseTimeout);
-  }
-
-  /** Returns a copy for a non-voting member. */
-  public StoreConfig asListener() {
-    return with(builder -> builder.listener = true);
-  }
-
-  /**
-   * Returns a copy with mutual TLS, which all members must enable. Peers without a member's
-   * certificate are rejected.
-   */
   public StoreConfig withTls(TlsFiles files) {
     require("tls", files);
-    return with(builder -> builder.tls = Optional.of(files));
+    return with(copy -> copy.tls = Optional.of(files));
   }
 
-  /**
-   * Returns a copy that allows unauthenticated plaintext on any address. Use it only on an isolated
-   * network: any process that reaches a member's port can revoke leases and break up the cluster.
-   */
+  public StoreConfig withBindHost(String host) {
+    return with(copy -> copy.bindHost = host);
+  }
+
+  public StoreConfig withBindPort(int port) {
+    return with(copy -> copy.bindPort = port);
+  }
+
+  public StoreConfig withReadTimeout(Duration timeout) {
+    return with(copy -> copy.readTimeout = timeout);
+  }
+
+  public StoreConfig withSnapshotLogBytes(long bytes) {
+    return with(copy -> copy.snapshotLogBytes = bytes);
+  }
+
+  public StoreConfig withCloseTimeout(Duration timeout) {
+    return with(copy -> copy.closeTimeout = timeout);
+  }
+
+  public StoreConfig asListener() {
+    return with(copy -> copy.listener = true);
+  }
+
   public StoreConfig withInsecureNetwork() {
-    return with(builder -> builder.insecureNetwork = true);
+    return with(copy -> copy.insecureNetwork = true);
   }
 
-  /**
-   * Returns a copy that may start with an unsupported version of Apache Ratis. Mutual exclusion
-   * relies on Ratis internals and has not been verified with such a version.
-   */
   public StoreConfig withAllowUnsupportedRatis(boolean allow) {
-    return with(builder -> builder.allowUnsupportedRatis = allow);
+    return with(copy -> copy.allowUnsupportedRatis = allow);
   }
 
-  /** Returns a copy that serves remote clients, with this node's TLS or plaintext setting. */
-  public StoreConfig withClientPort(ClientPortConfig port) {
-    require("clientPort", port);
-    return with(builder -> builder.clientPort = Optional.of(port));
+  public StoreConfig withClientPort(ClientPortConfig settings) {
+    return with(copy -> copy.clients = settings);
+  }
+
+  public StoreConfig withAutoReplaceAfter(Duration delay) {
+    return with(copy -> copy.autoReplaceAfter = Optional.of(delay));
+  }
+
+  public StoreConfig withBootstrap(boolean allow) {
+    return with(copy -> copy.bootstrap = Optional.of(allow));
+  }
+
+  public StoreConfig withFencingTokenFloor(long floor) {
+    return with(copy -> copy.fencingTokenFloor = floor);
+  }
+
+  public StoreConfig withEphemeralPort() {
+    return with(copy -> copy.ephemeralPort = true);
   }
 
   StoreConfig withFolder(Path located) {
-    return with(builder -> builder.folder = located);
+    return with(copy -> copy.folder = located);
   }
 
-  private StoreConfig with(Consumer<Builder> change) {
-    Builder builder = new Builder(this);
-    change.accept(builder);
-    return builder.config();
+  private StoreConfig with(Consumer<Copy> change) {
+    Copy copy = new Copy();
+    change.accept(copy);
+    return new StoreConfig(
+        cluster,
+        nodeId,
+        members,
+        copy.folder,
+        copy.bindHost,
+        copy.electionTimeoutMin,
+        copy.electionTimeoutMax,
+        copy.readTimeout,
+        copy.snapshotLogBytes,
+        copy.closeTimeout,
+        copy.listener,
+        copy.tls,
+        copy.insecureNetwork,
+        copy.bindPort,
+        copy.allowUnsupportedRatis,
+        copy.clients,
+        copy.autoReplaceAfter,
+        copy.bootstrap,
+        copy.fencingTokenFloor,
+        copy.ephemeralPort);
   }
 
-  /** A mutable copy for the {@code with} methods. */
-  private static final class Builder {
-
-    private final StoreConfig from;
-    private Path folder;
-    private String bindHost;
-    private Duration electionTimeoutMin;
-    private Duration electionTimeoutMax;
-    private Duration readTimeout;
-    private long snapshotLogBytes;
-    private Duration closeTimeout;
-    private boolean listener;
-    private Optional<TlsFiles> tls;
-    private boolean insecureNetwork;
-    private int bindPort;
-    private boolean allowUnsupportedRatis;
-    private Optional<ClientPortConfig> clientPort;
-
-    Builder(StoreConfig from) {
-      this.from = from;
-      this.folder = from.folder;
-      this.bindHost = from.bindHost;
-      this.electionTimeoutMin = from.electionTimeoutMin;
-      this.electionTimeoutMax = from.electionTimeoutMax;
-      this.readTimeout = from.readTimeout;
-      this.snapshotLogBytes = from.snapshotLogBytes;
-      this.closeTimeout = from.closeTimeout;
-      this.listener = from.listener;
-      this.tls = from.tls;
-      this.insecureNetwork = from.insecureNetwork;
-      this.bindPort = from.bindPort;
-      this.allowUnsupportedRatis = from.allowUnsupportedRatis;
-      this.clientPort = from.clientPort;
-    }
-
-    StoreConfig config() {
-      return new StoreConfig(
-          from.cluster,
-          from.nodeId,
-          from.members,
-          folder,
-          bindHost,
-          electionTimeoutMin,
-          electionTimeoutMax,
-          readTimeout,
-          snapshotLogBytes,
-          closeTimeout,
-          listener,
-          tls,
-          insecureNetwork,
-          bindPort,
-          allowUnsupportedRatis,
-          clientPort);
-    }
+  private final class Copy {
+    Path folder = folder();
+    String bindHost = bindHost();
+    Duration electionTimeoutMin = electionTimeoutMin();
+    Duration electionTimeoutMax = electionTimeoutMax();
+    Duration readTimeout = readTimeout();
+    long snapshotLogBytes = snapshotLogBytes();
+    Duration closeTimeout = closeTimeout();
+    boolean listener = listener();
+    Optional<TlsFiles> tls = tls();
+    boolean insecureNetwork = insecureNetwork();
+    int bindPort = bindPort();
+    boolean allowUnsupportedRatis = allowUnsupportedRatis();
+    ClientPortConfig clients = clients();
+    Optional<Duration> autoReplaceAfter = autoReplaceAfter();
+    Optional<Boolean> bootstrap = bootstrap();
+    long fencingTokenFloor = fencingTokenFloor();
+    boolean ephemeralPort = ephemeralPort();
   }
 
   /** Returns this node's own entry among the members. */

@@ -54,19 +54,13 @@ public final class StoreNode implements LeaseStore, AutoCloseable {
    * @throws StoreStartException if the node cannot start; the message gives the cause and remedy
    */
   public static StoreNode start(StoreConfig config) {
-    return start(config, StoreOptions.DEFAULT);
-  }
-
-  /** Like {@link #start(StoreConfig)}, with the settings that {@code MemberConfig} adds. */
-  public static StoreNode start(StoreConfig config, StoreOptions options) {
     Optional<String> unsupported = PlatformCheck.of(config);
     if (unsupported.isPresent()) {
       throw new StoreStartException(unsupported.get(), null);
     }
     Subscription log = LogQueue.SHARED.open();
     try {
-      Replica replica =
-          Replica.start(prepare(config), options, System::nanoTime, Clock.systemUTC());
+      Replica replica = Replica.start(prepare(config), System::nanoTime, Clock.systemUTC());
       return new StoreNode(replica, log, AuditLog.ofProcess(replica.node()));
     } catch (RuntimeException | Error e) {
       log.close();
@@ -225,43 +219,13 @@ public final class StoreNode implements LeaseStore, AutoCloseable {
     replica.abort(cause);
   }
 
-  /**
-   * Creates the data directory of one member of a new cluster from a backup. Call it for every
-   * member, with the same file, before starting any of them.
-   *
-   * <p>New fencing tokens exceed all that the old cluster has granted so far, provided that this
-   * machine's clock is within a day of the one that saved the backup. Leases and sessions get their
-   * full TTL once the new cluster has a leader. Stop the old cluster first, because its holders are
-   * not notified. A member that is restored again after bootstrap has a new identity and must be
-   * added.
-   *
-   * @param config the new member, with a new cluster name and an empty data directory
-   * @return a description of the restored backup
-   * @throws StoreStartException if the restore fails; the data directory is left empty
-   */
+  /** Implements {@code RaftLeases.restore}, which lists the guarantees. */
   public static BackupContents restore(Path backup, StoreConfig config) {
     StoreConfig prepared = prepare(config);
     return new BackupFile(backup).restore(prepared, Clock.systemUTC());
   }
 
-  /**
-   * Creates the data directory of one member of a new cluster from the table and log of a surviving
-   * member, after the permanent loss of a majority. Call it for every new member, with the same
-   * survivor or a copy of it, before starting any of them.
-   *
-   * <p>Recovered leases get their full TTL, and new fencing tokens are greater than the old
-   * cluster's, unless a token floor took effect after the recovered data. Grants that the survivor
-   * never received are missing, so follow {@link RecoveryReport#advice} before starting the new
-   * cluster.
-   *
-   * <p>The survivor may be too damaged to start. Recovery needs only an intact table or snapshot,
-   * or a log that was never compacted. {@link RecoveryReport#warnings} names damage that may have
-   * lost leases or a token floor.
-   *
-   * @param survivor the data directory of a stopped member; it is not modified
-   * @param config the new member, with a new cluster name and an empty data directory
-   * @throws StoreStartException if recovery fails; the new data directory is left empty
-   */
+  /** Implements {@code RaftLeases.recover}, which lists the guarantees. */
   public static RecoveryReport recover(Path survivor, StoreConfig config) {
     return Recovery.run(survivor, prepare(config), Clock.systemUTC());
   }

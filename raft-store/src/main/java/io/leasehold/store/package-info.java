@@ -1,10 +1,8 @@
 /**
  * The replicated lease table. Applications use this package's configuration, status and report
- * types, such as {@link io.leasehold.store.StoreConfig} and {@link io.leasehold.store.StoreStatus},
- * and {@link io.leasehold.store.StoreNode#restore} and {@link
- * io.leasehold.store.StoreNode#recover}. {@link io.leasehold.store.LeaseStore} and the {@code core}
- * package are the low-level interface for lease-raft. All other subpackages are internal and may
- * change in any version.
+ * types, such as {@link io.leasehold.store.Member} and {@link io.leasehold.store.StoreStatus}.
+ * {@link io.leasehold.store.LeaseStore} and the {@code core} package are the low-level interface
+ * for lease-raft. All other subpackages are internal and may change in any version.
  */
 @NullMarked
 package io.leasehold.store;

@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -32,7 +33,7 @@ final class AutoReplaceIT {
 
   private static final Duration TTL = Duration.ofMinutes(5);
   private static final Duration DELAY = Duration.ofSeconds(1);
-  private static final StoreOptions ON = StoreOptions.DEFAULT.withAutoReplaceAfter(DELAY);
+  private static final UnaryOperator<StoreConfig> ON = own -> own.withAutoReplaceAfter(DELAY);
   private static final Duration PROMISED = DELAY.plusSeconds(15);
 
   /** Longer than a replacement takes. */
@@ -56,7 +57,7 @@ final class AutoReplaceIT {
   }
 
   /** Starts members with a unique name prefix, because concurrent tests share the log output. */
-  private void start(String prefix, StoreOptions options) {
+  private void start(String prefix, UnaryOperator<StoreConfig> options) {
     cluster =
         StoreCluster.start(
             root,
@@ -229,17 +230,17 @@ final class AutoReplaceIT {
     Member extra = FreeMembers.named("role4");
     List<Member> all = Stream.concat(cluster.members().stream(), Stream.of(extra)).toList();
     StoreConfig voter = StoreConfig.of("test", extra.id(), all, root.resolve(extra.id()));
-    try (StoreNode listener = StoreNode.start(voter.asListener(), ON)) {
+    try (StoreNode listener = StoreNode.start(ON.apply(voter.asListener()))) {
       StoreCluster.get(cluster.leader().addMember(extra), LIMIT);
       awaitMember(listener);
     }
 
     StoreCluster.delete(voter.folder());
-    try (StoreNode wrongRole = StoreNode.start(voter, ON)) {
+    try (StoreNode wrongRole = StoreNode.start(ON.apply(voter))) {
       assertStaysOutside(wrongRole);
     }
     StoreCluster.delete(voter.folder());
-    try (StoreNode listener = StoreNode.start(voter.asListener(), ON)) {
+    try (StoreNode listener = StoreNode.start(ON.apply(voter.asListener()))) {
       awaitMember(listener);
 
       assertStillHeldOn(listener);
@@ -259,14 +260,14 @@ final class AutoReplaceIT {
     Member extra = FreeMembers.named("late4");
     List<Member> all = Stream.concat(cluster.members().stream(), Stream.of(extra)).toList();
     StoreConfig config = StoreConfig.of("test", extra.id(), all, root.resolve(extra.id()));
-    try (StoreNode first = StoreNode.start(config, ON)) {
+    try (StoreNode first = StoreNode.start(ON.apply(config))) {
       StoreCluster.get(cluster.leader().addMember(extra), LIMIT);
       awaitMember(first);
     }
     StoreCluster.delete(config.folder());
     String leader = cluster.leader().node();
 
-    try (StoreNode interrupted = StoreNode.start(config, ON)) {
+    try (StoreNode interrupted = StoreNode.start(ON.apply(config))) {
       await()
           .atMost(LIMIT)
           .pollInterval(Duration.ofMillis(1))
@@ -275,7 +276,7 @@ final class AutoReplaceIT {
     cluster.stop(leader);
     cluster.start(leader);
 
-    try (StoreNode restarted = StoreNode.start(config, ON)) {
+    try (StoreNode restarted = StoreNode.start(ON.apply(config))) {
       await().atMost(LIMIT).until(() -> restarted.status().waitsFor().isEmpty());
       assertStillHeldOn(restarted);
     }
@@ -283,7 +284,7 @@ final class AutoReplaceIT {
 
   @Test
   void wipedMemberIsNotReplacedByDefault() throws Exception {
-    start("off", StoreOptions.DEFAULT);
+    start("off", own -> own);
 
     StoreNode wiped = wipe(cluster.follower().node());
 

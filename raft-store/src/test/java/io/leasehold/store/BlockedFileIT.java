@@ -22,7 +22,8 @@ final class BlockedFileIT {
   @Test
   void leasesExpireWhileTheChecksOfTheDataDirectoryAreBlocked() throws Exception {
     try (StoreCluster cluster =
-        StoreCluster.start(root, List.of(FreeMembers.named("n1")), SingleNodes.OPTIONS)) {
+        StoreCluster.start(
+            root, List.of(FreeMembers.named("n1")), StoreConfig::withEphemeralPort)) {
       StoreNode node = cluster.leader();
       Duration ttl = Duration.ofSeconds(3);
       Client client = new Client(1);

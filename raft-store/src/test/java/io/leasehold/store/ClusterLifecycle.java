@@ -102,8 +102,6 @@ record ClusterLifecycle(Path root, List<Member> members, UnaryOperator<StoreConf
 
   private StoreNode start(String id, int listed) {
     StoreConfig config = StoreConfig.of("test", id, members.subList(0, listed), root.resolve(id));
-    return StoreNode.start(
-        settings.apply(config.withSnapshotLogBytes(4_096)),
-        StoreOptions.DEFAULT.withBootstrap(true));
+    return StoreNode.start(settings.apply(config.withSnapshotLogBytes(4_096)).withBootstrap(true));
   }
 }

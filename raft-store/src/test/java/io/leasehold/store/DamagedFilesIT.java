@@ -181,8 +181,8 @@ final class DamagedFilesIT {
       }
       StoreNode node =
           procedure.equals(RECOVER)
-              ? next.start("n1", SingleNodes.OPTIONS)
-              : cluster.start("n1", StoreOptions.DEFAULT.withBootstrap(false));
+              ? next.start("n1", StoreConfig::withEphemeralPort)
+              : cluster.start("n1", own -> own.withBootstrap(false));
       if (procedure.equals(REPLACE)) {
         soon().until(() -> cluster.node("n2").failureTolerance() >= 0);
         // The manual says to repeat a change that fails, as one does during an election.

@@ -90,7 +90,7 @@ final class DefaultBootstrapIT {
         cluster.stopAll();
         assertThat(log.warningsWith(LEFT_ON)).isEmpty();
 
-        cluster.start("n1", StoreOptions.DEFAULT.withBootstrap(true));
+        cluster.start("n1", own -> own.withBootstrap(true));
 
         assertThat(log.warningsWith(LEFT_ON)).hasSize(1);
       }
@@ -105,9 +105,7 @@ final class DefaultBootstrapIT {
 
   @CanIgnoreReturnValue
   private static long bootstrapAndAcquire(StoreCluster cluster) throws Exception {
-    cluster
-        .members()
-        .forEach(member -> cluster.start(member.id(), StoreOptions.DEFAULT.withBootstrap(true)));
+    cluster.members().forEach(member -> cluster.start(member.id(), own -> own.withBootstrap(true)));
     await()
         .atMost(LIMIT)
         .until(() -> cluster.nodes().stream().allMatch(node -> node.status().leader().isPresent()));

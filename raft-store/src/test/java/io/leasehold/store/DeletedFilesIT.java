@@ -113,7 +113,8 @@ final class DeletedFilesIT {
   void onlyVoterNamesTheFileAndServesUntilItIsRestoredOrRecovered(
       String files, String named, boolean canSnapshot) throws Exception {
     try (StoreCluster cluster =
-        StoreCluster.start(root, List.of(FreeMembers.named("n1")), SingleNodes.OPTIONS)) {
+        StoreCluster.start(
+            root, List.of(FreeMembers.named("n1")), StoreConfig::withEphemeralPort)) {
       hold(cluster);
       StoreNode node = cluster.leader();
 
@@ -221,7 +222,8 @@ final class DeletedFilesIT {
   @ValueSource(strings = {"node.properties", "log_inprogress_0"})
   void onlyVotersBackupHasTheGrantsSinceAFileWasEmptied(String file) throws Exception {
     try (StoreCluster cluster =
-        StoreCluster.start(root, List.of(FreeMembers.named("n1")), SingleNodes.OPTIONS)) {
+        StoreCluster.start(
+            root, List.of(FreeMembers.named("n1")), StoreConfig::withEphemeralPort)) {
       StoreNode node = cluster.leader();
       client.open(node, TTL);
 

@@ -2,6 +2,7 @@ package io.leasehold.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,8 +29,9 @@ final class LoopbackHostsTest {
   })
   void bootstrapIsOnByDefaultOnlyIfEveryHostIsWrittenAsLoopback(String host, boolean on) {
     List<Member> members = List.of(new Member("n1", "127.0.0.1", 1), new Member("n2", host, 2));
+    StoreConfig config = StoreConfig.of("test", "n1", members, Path.of("unused"));
 
-    assertThat(StoreOptions.DEFAULT.mayBootstrap(members)).isEqualTo(on);
-    assertThat(StoreOptions.DEFAULT.withBootstrap(!on).mayBootstrap(members)).isEqualTo(!on);
+    assertThat(config.mayBootstrap()).isEqualTo(on);
+    assertThat(config.withBootstrap(!on).mayBootstrap()).isEqualTo(!on);
   }
 }

@@ -41,7 +41,7 @@ final class LostQuorumIT {
     return StoreCluster.start(
         root,
         Stream.of("1", "2", "3").map(number -> FreeMembers.named(prefix + number)).toList(),
-        StoreOptions.DEFAULT);
+        own -> own);
   }
 
   private static void awaitWarning(String node) {

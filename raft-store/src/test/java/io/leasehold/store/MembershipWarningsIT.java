@@ -19,8 +19,7 @@ final class MembershipWarningsIT {
   @TempDir Path root;
 
   private StoreCluster start(List<String> ids) {
-    return StoreCluster.start(
-        root, ids.stream().map(FreeMembers::named).toList(), StoreOptions.DEFAULT);
+    return StoreCluster.start(root, ids.stream().map(FreeMembers::named).toList(), own -> own);
   }
 
   private static void wipe(StoreCluster cluster, String id) throws IOException {

@@ -29,7 +29,7 @@ final class MistakenDirectoryTest {
   void newDirectoryFailsAStartAndARestore(String name) {
     StoreConfig config = config(parent.resolve(name));
 
-    assertThatThrownBy(() -> StoreNode.start(config, SingleNodes.OPTIONS).close())
+    assertThatThrownBy(() -> SingleNodes.start(config).close())
         .isInstanceOf(StoreStartException.class)
         .hasMessageContainingAll("The data directory contains", "create it first");
     assertThatThrownBy(() -> StoreNode.restore(parent.resolve("backup"), config))
@@ -42,7 +42,7 @@ final class MistakenDirectoryTest {
   void existingDirectoryOpensInBothLayouts(String below) throws IOException {
     Path store = Files.createDirectories(parent.resolve("~/$A # b")).resolve(below);
 
-    StoreNode.start(config(store), SingleNodes.OPTIONS).close();
+    SingleNodes.start(config(store)).close();
 
     assertThat(store.resolve("node.properties")).exists();
   }

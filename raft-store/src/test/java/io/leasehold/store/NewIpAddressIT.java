@@ -76,8 +76,7 @@ final class NewIpAddressIT {
                       .withBindHost(ips.get(config.nodeId()))
                       .withCloseTimeout(LIMIT)
                       .withElectionTimeout(Duration.ofSeconds(2), Duration.ofSeconds(4)))) {
-        members.forEach(
-            member -> cluster.start(member.id(), StoreOptions.DEFAULT.withBootstrap(true)));
+        members.forEach(member -> cluster.start(member.id(), own -> own.withBootstrap(true)));
         Client client = new Client(1);
         client.open(cluster.leader(), Duration.ofMinutes(5));
         for (String leader : List.of("n1", "n2")) {

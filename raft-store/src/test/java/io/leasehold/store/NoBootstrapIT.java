@@ -8,6 +8,7 @@ import io.leasehold.store.StoreCluster.Client;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -17,7 +18,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @Execution(ExecutionMode.CONCURRENT)
 final class NoBootstrapIT {
 
-  private static final StoreOptions OFF = StoreOptions.DEFAULT.withBootstrap(false);
+  private static final UnaryOperator<StoreConfig> OFF = own -> own.withBootstrap(false);
   private static final Duration TTL = Duration.ofMinutes(5);
 
   @TempDir Path root;
@@ -37,13 +38,13 @@ final class NoBootstrapIT {
 
       for (String id : List.of("n1", "n2")) {
         cluster.stop(id);
-        cluster.start(id, StoreOptions.DEFAULT);
+        cluster.start(id, own -> own.withBootstrap(true));
       }
       assertKeepsWaiting(cluster.node("n1"), "it is off on n3");
       assertKeepsWaiting(cluster.node("n2"), "it is off on n3");
 
       cluster.stop("n3");
-      cluster.start("n3", StoreOptions.DEFAULT);
+      cluster.start("n3", own -> own.withBootstrap(true));
       assertThat(cluster.leader().status().members()).hasSize(3);
     }
   }
@@ -65,7 +66,8 @@ final class NoBootstrapIT {
       StoreCluster.delete(cluster.folder("n1"));
 
       for (Member member : cluster.members()) {
-        cluster.start(member.id(), OFF.withAutoReplaceAfter(Duration.ofSeconds(1)));
+        cluster.start(
+            member.id(), own -> OFF.apply(own).withAutoReplaceAfter(Duration.ofSeconds(1)));
       }
 
       await().atMost(LIMIT).until(() -> cluster.node("n1").status().waitsFor().isEmpty());

@@ -101,10 +101,7 @@ final class ProcedureSequencesIT {
 
     start("n3", three);
     nodes.put(
-        "n1",
-        StoreNode.start(
-            StoreConfig.of("test", "n1", three, copy),
-            StoreOptions.DEFAULT.withBootstrap(bootstrap)));
+        "n1", StoreNode.start(StoreConfig.of("test", "n1", three, copy).withBootstrap(bootstrap)));
 
     awaitWaiting(nodes.get("n1"), "members add n1");
   }

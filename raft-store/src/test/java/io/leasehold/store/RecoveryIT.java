@@ -345,8 +345,7 @@ final class RecoveryIT {
     try (StoreNode node = SingleNodes.start(second)) {
       new Client(2).open(node, TTL);
     }
-    try (StoreNode node =
-        StoreNode.start(second, StoreOptions.DEFAULT.withFencingTokenFloor(floor))) {
+    try (StoreNode node = StoreNode.start(second.withFencingTokenFloor(floor))) {
       Client client = new Client(3);
       client.open(node, longer);
       client.call(node, acquire("long", longer, 1));

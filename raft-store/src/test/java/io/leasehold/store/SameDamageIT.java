@@ -55,8 +55,7 @@ final class SameDamageIT {
     List<Member> members = FreeMembers.three();
     for (int run = 1; run <= 3; run++) {
       try (StoreCluster cluster =
-          StoreCluster.start(
-              intact, members, StoreOptions.DEFAULT.withFencingTokenFloor(TOKEN_FLOOR))) {
+          StoreCluster.start(intact, members, own -> own.withFencingTokenFloor(TOKEN_FLOOR))) {
         grantTwenty(cluster);
         for (StoreNode node : cluster.nodes()) {
           get(node.snapshot(), LIMIT);

@@ -6,11 +6,9 @@ package io.leasehold.store;
  */
 public final class SingleNodes {
 
-  public static final StoreOptions OPTIONS = StoreOptions.DEFAULT.withEphemeralPort();
-
   private SingleNodes() {}
 
   public static StoreNode start(StoreConfig config) {
-    return StoreNode.start(config, OPTIONS);
+    return StoreNode.start(config.withEphemeralPort());
   }
 }

@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.UnaryOperator;
 
 /**
  * The data of a cluster that has run for a while, for tests that damage copies of it. Member n1 has
@@ -32,8 +33,9 @@ record StoppedCluster(Path root, List<Member> members, List<HeldLease> leases, l
 
   static StoppedCluster create(Path root, int size) throws Exception {
     List<Member> members = FreeMembers.three().subList(0, size);
-    StoreOptions options =
-        (size == 1 ? SingleNodes.OPTIONS : StoreOptions.DEFAULT).withFencingTokenFloor(TOKEN_FLOOR);
+    UnaryOperator<StoreConfig> options =
+        config ->
+            (size == 1 ? config.withEphemeralPort() : config).withFencingTokenFloor(TOKEN_FLOOR);
     Client client = new Client(1);
     try (StoreCluster cluster = stopped("test", root, members)) {
       int count = 0;

@@ -41,7 +41,6 @@ final class StoreCluster implements AutoCloseable {
   private final String name;
   private final Path root;
   private final UnaryOperator<StoreConfig> settings;
-  private StoreOptions options = StoreOptions.DEFAULT;
   private final List<Member> members;
   private final Map<String, StoreNode> running = new TreeMap<>();
 
@@ -73,13 +72,6 @@ final class StoreCluster implements AutoCloseable {
     return cluster;
   }
 
-  static StoreCluster start(Path root, List<Member> members, StoreOptions options) {
-    StoreCluster cluster = new StoreCluster("test", root, members, config -> config);
-    cluster.options = options;
-    cluster.startAll();
-    return cluster;
-  }
-
   List<Member> members() {
     return members;
   }
@@ -106,11 +98,11 @@ final class StoreCluster implements AutoCloseable {
   }
 
   StoreNode start(String id) {
-    return start(id, options);
+    return start(id, UnaryOperator.identity());
   }
 
-  StoreNode start(String id, StoreOptions own) {
-    StoreNode node = StoreNode.start(config(id), own);
+  StoreNode start(String id, UnaryOperator<StoreConfig> own) {
+    StoreNode node = StoreNode.start(own.apply(config(id)));
     running.put(id, node);
     return node;
   }

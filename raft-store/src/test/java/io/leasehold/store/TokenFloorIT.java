@@ -10,6 +10,7 @@ import io.leasehold.store.core.Reply;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -97,7 +98,7 @@ final class TokenFloorIT {
 
   private Path backup(long floor) throws Exception {
     Path file = root.resolve("leases.zip");
-    try (StoreNode node = StoreNode.start(alone("shop", "a"), floor(floor))) {
+    try (StoreNode node = StoreNode.start(floor(floor).apply(alone("shop", "a")))) {
       grant(node);
       get(node.backup(file), LIMIT);
     }
@@ -108,12 +109,12 @@ final class TokenFloorIT {
     return StoreConfig.of(cluster, "n1", List.of(FreeMembers.named("n1")), root.resolve(directory));
   }
 
-  private static StoreOptions floor(long floor) {
-    return SingleNodes.OPTIONS.withFencingTokenFloor(floor);
+  private static UnaryOperator<StoreConfig> floor(long floor) {
+    return config -> config.withEphemeralPort().withFencingTokenFloor(floor);
   }
 
   private long startAndGrant(StoreConfig config, long floor) {
-    try (StoreNode node = StoreNode.start(config, floor(floor))) {
+    try (StoreNode node = StoreNode.start(floor(floor).apply(config))) {
       return grant(node);
     }
   }

@@ -45,7 +45,7 @@ final class UnconfirmedLeaderIT {
         });
     List<Member> members =
         Stream.of("1", "2", "3").map(id -> FreeMembers.named(PREFIX + id)).toList();
-    try (StoreCluster cluster = StoreCluster.start(root, members, StoreOptions.DEFAULT)) {
+    try (StoreCluster cluster = StoreCluster.start(root, members, own -> own)) {
       await()
           .atMost(LIMIT)
           .pollInterval(Duration.ofMillis(10))

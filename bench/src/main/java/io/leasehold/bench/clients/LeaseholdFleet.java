@@ -4,11 +4,10 @@ import io.leasehold.Lease;
 import io.leasehold.LeaseSettings;
 import io.leasehold.bench.cluster.ClusterPlan;
 import io.leasehold.bench.compare.Certificates;
+import io.leasehold.raft.MemberConfig;
 import io.leasehold.raft.RaftLeases;
-import io.leasehold.raft.RaftLeasesConfig;
 import io.leasehold.raft.RemoteLeases;
 import io.leasehold.raft.RemoteLeasesConfig;
-import io.leasehold.store.ClientPortConfig;
 import io.leasehold.store.TlsFiles;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,14 +35,14 @@ final class LeaseholdFleet implements FleetStore {
 
   @Override
   public Server start(ClusterPlan plan, String id, int clientPort, @Nullable Certificates tls) {
-    RaftLeasesConfig config =
-        RaftLeasesConfig.of(MemberMain.CLUSTER, id, plan.members(), plan.folder().resolve(id));
+    MemberConfig config =
+        MemberConfig.of(MemberMain.CLUSTER, id, plan.members(), plan.folder().resolve(id));
     if (tls != null) {
       config = config.withTls(files(tls, id));
     }
-    ClientPortConfig port = ClientPortConfig.of(clientPort);
-    port = port.withMaxConnections(Integer.getInteger(MAX_CONNECTIONS, port.maxConnections()));
-    return new Node(RaftLeases.start(config.withStore(config.store().withClientPort(port))));
+    int max = Integer.getInteger(MAX_CONNECTIONS, config.clientMaxConnections());
+    return new Node(
+        RaftLeases.start(config.withClientPort(clientPort).withClientMaxConnections(max)));
   }
 
   @Override

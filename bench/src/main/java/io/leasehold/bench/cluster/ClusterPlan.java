@@ -3,7 +3,7 @@ package io.leasehold.bench.cluster;
 import static java.util.Objects.requireNonNull;
 
 import io.leasehold.harness.process.FreePorts;
-import io.leasehold.raft.RaftLeasesConfig;
+import io.leasehold.raft.MemberConfig;
 import io.leasehold.store.Member;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -53,7 +53,7 @@ public record ClusterPlan(List<Member> members, Path folder) {
   }
 
   /** The configuration of a node: the defaults, as the log is synced to disk by them. */
-  RaftLeasesConfig configOf(String id) {
-    return RaftLeasesConfig.of(CLUSTER, id, members, folderOf(id));
+  MemberConfig configOf(String id) {
+    return MemberConfig.of(CLUSTER, id, members, folderOf(id));
   }
 }

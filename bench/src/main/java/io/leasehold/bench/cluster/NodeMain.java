@@ -99,7 +99,8 @@ final class NodeMain {
       case "holders" ->
           leases.inspector().find(words.get(1)).toCompletableFuture().join().isEmpty() ? "0" : "1";
       case "add" -> add(words.get(1));
-      case "snapshot" -> leases.snapshot().toCompletableFuture().join().toString();
+      case "snapshot" ->
+          leases.admin().snapshot(leases.status().node()).toCompletableFuture().join().toString();
       case "heap" -> Long.toString(heapAfterCollection());
       case "direct" -> Long.toString(directMemory());
       case "applied" -> Long.toString(leases.status().appliedIndex());
@@ -123,7 +124,7 @@ final class NodeMain {
             .filter(each -> each.id().equals(other))
             .findFirst()
             .orElseThrow();
-    leases.addMember(member).toCompletableFuture().join();
+    leases.admin().addMember(member).toCompletableFuture().join();
     return "0";
   }
 

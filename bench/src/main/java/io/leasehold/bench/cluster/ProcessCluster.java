@@ -60,7 +60,8 @@ public final class ProcessCluster implements ThreeNodes {
     if (leader().equals(OWN) == (place == Place.LEADER)) {
       return Optional.of(own);
     }
-    own.transferLeadership(place == Place.LEADER ? OWN : CHILDREN.get(0))
+    own.admin()
+        .transferLeadership(place == Place.LEADER ? OWN : CHILDREN.get(0))
         .exceptionally(notNow -> false)
         .toCompletableFuture()
         .join();
@@ -102,7 +103,7 @@ public final class ProcessCluster implements ThreeNodes {
 
   /** Has each node take a snapshot, one after the other. */
   public void snapshotAll() {
-    own.snapshot().toCompletableFuture().join();
+    own.admin().snapshot(OWN).toCompletableFuture().join();
     children.forEach(ChildNode::snapshot);
   }
 

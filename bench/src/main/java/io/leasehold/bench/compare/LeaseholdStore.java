@@ -5,11 +5,10 @@ import io.leasehold.bench.load.Contender;
 import io.leasehold.bench.load.NodeTarget;
 import io.leasehold.lock.LeaseSemaphore;
 import io.leasehold.lock.ReadWriteLease;
+import io.leasehold.raft.MemberConfig;
 import io.leasehold.raft.RaftLeases;
-import io.leasehold.raft.RaftLeasesConfig;
 import io.leasehold.raft.RemoteLeases;
 import io.leasehold.raft.RemoteLeasesConfig;
-import io.leasehold.store.ClientPortConfig;
 import io.leasehold.store.Member;
 import io.leasehold.store.TlsFiles;
 import java.nio.file.Path;
@@ -66,16 +65,14 @@ final class LeaseholdStore implements Store {
         IntStream.range(0, Site.NODES)
             .mapToObj(i -> new Member(IDS.get(i), Site.HOST, site.ports().get(i)))
             .toList();
-    RaftLeasesConfig config =
-        RaftLeasesConfig.of(CLUSTER, IDS.get(node), members, site.folder().resolve(IDS.get(node)));
+    MemberConfig config =
+        MemberConfig.of(CLUSTER, IDS.get(node), members, site.folder().resolve(IDS.get(node)));
     if (site.tls()) {
       Certificates files = site.certificates();
       config = config.withTls(new TlsFiles(files.key(node), files.certificate(node), files.ca()));
     }
     if (!site.clientPorts().isEmpty()) {
-      config =
-          config.withStore(
-              config.store().withClientPort(ClientPortConfig.of(site.clientPorts().get(node))));
+      config = config.withClientPort(site.clientPorts().get(node));
     }
     return new Embedded(RaftLeases.start(config));
   }
@@ -173,7 +170,8 @@ final class LeaseholdStore implements Store {
     public void restoreLeader() {
       if (!leader().equals(Optional.of(0))) {
         // After a failed transfer, the callers run on the current leader.
-        node.transferLeadership(IDS.get(0))
+        node.admin()
+            .transferLeadership(IDS.get(0))
             .exceptionally(failure -> false)
             .toCompletableFuture()
             .join();

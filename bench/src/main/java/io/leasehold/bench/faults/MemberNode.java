@@ -54,7 +54,8 @@ final class MemberNode implements NodeCommands.Store {
 
   private long run(String[] words) {
     return switch (words[0]) {
-      case "lead" -> join(leases.transferLeadership(id).exceptionally(failure -> false)) ? 1 : 0;
+      case "lead" ->
+          join(leases.admin().transferLeadership(id).exceptionally(failure -> false)) ? 1 : 0;
       case "applied" -> leases.status().appliedIndex();
       case "tolerance" ->
           join(
@@ -63,7 +64,7 @@ final class MemberNode implements NodeCommands.Store {
                   .status()
                   .thenApply(status -> status.failureTolerance())
                   .exceptionally(failure -> -1));
-      case "snapshot" -> join(leases.snapshot());
+      case "snapshot" -> join(leases.admin().snapshot(id));
       case "fill" -> fill(Long.parseLong(words[1]));
       case "latency" -> medianAcquireNanos(Duration.parse(words[1]));
       case "timed" -> acquireTimed(Duration.parse(words[1]));

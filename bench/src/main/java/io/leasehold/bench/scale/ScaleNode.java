@@ -7,11 +7,10 @@ import io.leasehold.TimedLease;
 import io.leasehold.bench.process.Commands;
 import io.leasehold.bench.process.ReleaseOnClose;
 import io.leasehold.harness.node.NodeLog;
+import io.leasehold.raft.MemberConfig;
 import io.leasehold.raft.RaftLeases;
-import io.leasehold.raft.RaftLeasesConfig;
 import io.leasehold.raft.RemoteLeases;
 import io.leasehold.raft.RemoteLeasesConfig;
-import io.leasehold.store.ClientPortConfig;
 import io.leasehold.store.Member;
 import io.leasehold.store.TableDigest;
 import java.io.IOException;
@@ -76,13 +75,10 @@ final class ScaleNode {
   }
 
   private static LeaseProvider startMember(String id, String members, Path directory, int port) {
-    RaftLeasesConfig config =
-        RaftLeasesConfig.of("scale", id, Member.parseAll(members), directory)
+    MemberConfig config =
+        MemberConfig.of("scale", id, Member.parseAll(members), directory)
             .withRequestTimeout(REQUEST_TIMEOUT);
-    return RaftLeases.start(
-        port == 0
-            ? config
-            : config.withStore(config.store().withClientPort(ClientPortConfig.of(port))));
+    return RaftLeases.start(port == 0 ? config : config.withClientPort(port));
   }
 
   private static List<LeaseProvider> connectClients(String seeds, int count) {
@@ -102,12 +98,13 @@ final class ScaleNode {
   private Object run(String[] words) {
     return switch (words[0]) {
       case "find" -> outcome(leases.inspector().find(words[1]).thenApply(Optional::isPresent));
-      case "lead" -> outcome(member().transferLeadership(id));
+      case "lead" -> outcome(member().admin().transferLeadership(id));
       case "hold" -> hold(Integer.parseInt(words[1]), Duration.parse(words[2]));
       case "alive" -> held.stream().filter(Lease::checkAlive).count();
       case "add" ->
           join(
               member()
+                  .admin()
                   .addMember(Member.parseAll(words[1]).get(0))
                   .handle((done, failure) -> failure == null ? "true" : failure.toString()));
       case "load" -> startLoad(Duration.parse(words[1]), Integer.parseInt(words[2]));
@@ -208,7 +205,7 @@ final class ScaleNode {
   }
 
   private String digest(long index) {
-    TableDigest digest = join(member().digestAt(index));
+    TableDigest digest = join(member().admin().digestAt(id, index));
     return digest.index() + " " + digest.sha256();
   }
 

@@ -4,8 +4,8 @@ import io.leasehold.LeaseSettings;
 import io.leasehold.TimedLease;
 import io.leasehold.bench.process.Commands;
 import io.leasehold.harness.node.NodeLog;
+import io.leasehold.raft.MemberConfig;
 import io.leasehold.raft.RaftLeases;
-import io.leasehold.raft.RaftLeasesConfig;
 import io.leasehold.singleton.Singleton;
 import io.leasehold.store.Member;
 import java.io.IOException;
@@ -47,7 +47,7 @@ final class JobsNode {
     NodeLog.toFile(Path.of(args[2], id + ".log"), "INFO");
     try (RaftLeases leases =
         RaftLeases.start(
-            RaftLeasesConfig.of("jobs", id, Member.parseAll(args[1]), Path.of(args[2], id)))) {
+            MemberConfig.of("jobs", id, Member.parseAll(args[1]), Path.of(args[2], id)))) {
       Commands.serve(new JobsNode(leases, id)::run);
     }
   }

@@ -7,9 +7,9 @@ import io.leasehold.TimedLease;
 import io.leasehold.bench.process.Commands;
 import io.leasehold.bench.process.ReleaseOnClose;
 import io.leasehold.harness.node.NodeLog;
+import io.leasehold.raft.MemberConfig;
 import io.leasehold.raft.NodeHealth;
 import io.leasehold.raft.RaftLeases;
-import io.leasehold.raft.RaftLeasesConfig;
 import io.leasehold.store.Member;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -47,8 +47,8 @@ final class WaitsNode {
   public static void main(String[] args) throws IOException {
     String id = args[0];
     NodeLog.toFile(Path.of(args[2], id + ".log"), "INFO");
-    RaftLeasesConfig config =
-        RaftLeasesConfig.of("waits", id, Member.parseAll(args[1]), Path.of(args[2], id))
+    MemberConfig config =
+        MemberConfig.of("waits", id, Member.parseAll(args[1]), Path.of(args[2], id))
             .withRequestTimeout(Duration.ofMinutes(1));
     try (RaftLeases leases = RaftLeases.start(config)) {
       Commands.serve(new WaitsNode(leases, id)::run);

@@ -5,8 +5,8 @@ import static java.util.stream.Collectors.toMap;
 import io.leasehold.harness.HostPort;
 import io.leasehold.harness.MemberList;
 import io.leasehold.harness.node.NodeLog;
+import io.leasehold.raft.MemberConfig;
 import io.leasehold.raft.RaftLeases;
-import io.leasehold.raft.RaftLeasesConfig;
 import io.leasehold.store.Member;
 import io.leasehold.time.DurationText;
 import io.leasehold.time.ExecutorTimer;
@@ -65,7 +65,7 @@ public final class ShardMain implements Callable<Integer> {
     HttpPeers peers = new HttpPeers(addresses(), settings.ttl());
     ShardLog log = new ShardLog(id, System::nanoTime, new ShardEventFile(events));
     try (RaftLeases leases =
-            RaftLeases.start(RaftLeasesConfig.of("shards", id, all, folder.resolve("store")));
+            RaftLeases.start(MemberConfig.of("shards", id, all, folder.resolve("store")));
         ExecutorTimer timer = new ExecutorTimer("shards");
         ShardNode node =
             ShardNode.start(id, settings, leases, timer, peers, log, new SplittableRandom());

@@ -55,7 +55,7 @@ final class PodMemberMain {
         Lease lease = leases.lease(LeaseSettings.of(words[1], id, Duration.ofMinutes(10)));
         yield lease.acquire();
       }
-      case "transfer" -> leases.transferLeadership(id);
+      case "transfer" -> leases.admin().transferLeadership(id);
       case "tolerance" -> leases.admin().status().thenApply(status -> status.failureTolerance());
       case "health" -> leases.health().thenApply(health -> health.state() + " " + health.reason());
       default -> throw new IllegalArgumentException("unknown request: " + words[0]);

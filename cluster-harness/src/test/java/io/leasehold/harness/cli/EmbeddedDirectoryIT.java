@@ -7,8 +7,8 @@ import io.leasehold.LeaseStatus;
 import io.leasehold.harness.client.NodeClient;
 import io.leasehold.harness.process.LocalCluster;
 import io.leasehold.harness.process.NodePlan;
+import io.leasehold.raft.MemberConfig;
 import io.leasehold.raft.RaftLeases;
-import io.leasehold.raft.RaftLeasesConfig;
 import io.leasehold.store.Member;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -86,7 +86,7 @@ final class EmbeddedDirectoryIT {
 
   private static RaftLeases embed(String cluster, Path directory) {
     return RaftLeases.start(
-        RaftLeasesConfig.of(cluster, "n1", plan.members(), directory)
+        MemberConfig.of(cluster, "n1", plan.members(), directory)
             .withRequestTimeout(Duration.ofMinutes(1)));
   }
 

@@ -8,8 +8,8 @@ import io.leasehold.Lease;
 import io.leasehold.LeaseSettings;
 import io.leasehold.LeaseStatus;
 import io.leasehold.harness.process.FreePorts;
+import io.leasehold.raft.MemberConfig;
 import io.leasehold.raft.RaftLeases;
-import io.leasehold.raft.RaftLeasesConfig;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -26,7 +26,7 @@ final class RunMember implements AutoCloseable {
     this.port = port;
     this.leases =
         RaftLeases.start(
-            RaftLeasesConfig.fromProperties(
+            MemberConfig.fromProperties(
                 Map.of(
                     "leasehold.cluster",
                     "leasehold",

@@ -3,7 +3,6 @@ package io.leasehold.raft.spring;
 import io.leasehold.LeaseProvider;
 import io.leasehold.raft.MemberConfig;
 import io.leasehold.raft.RaftLeases;
-import io.leasehold.raft.RaftLeasesConfig;
 import io.leasehold.raft.Role;
 import io.micrometer.core.instrument.MeterRegistry;
 import org.springframework.beans.factory.ObjectProvider;
@@ -29,15 +28,9 @@ public final class LeaseholdAutoConfiguration {
 
   /** Exposes the member's settings as a bean that applications may inject or replace. */
   @Bean
-  @ConditionalOnMissingBean({RaftLeasesConfig.class, MemberConfig.class})
-  RaftLeasesConfig raftLeasesConfig(LeaseholdProperties properties) {
-    return properties.memberRecord();
-  }
-
-  @Bean
   @ConditionalOnMissingBean
-  MemberConfig leaseholdMemberConfig(RaftLeasesConfig config, LeaseholdProperties properties) {
-    return properties.member(config);
+  MemberConfig leaseholdMemberConfig(LeaseholdProperties properties) {
+    return properties.member();
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.leasehold.raft.spring;
 
+import static io.leasehold.raft.MemberInternals.storeConfig;
 import static io.leasehold.raft.Setting.DIR;
 import static io.leasehold.raft.Setting.ID;
 import static io.leasehold.raft.Setting.LOCKS_ALLOW_IN_TRANSACTION;
@@ -13,7 +14,6 @@ import static io.leasehold.raft.spring.LeaseholdPropertyException.checked;
 import io.leasehold.LeaseSettings;
 import io.leasehold.raft.ConfigReader;
 import io.leasehold.raft.MemberConfig;
-import io.leasehold.raft.RaftLeasesConfig;
 import io.leasehold.raft.RemoteLeasesConfig;
 import io.leasehold.raft.Role;
 import io.leasehold.raft.Setting;
@@ -40,11 +40,6 @@ import org.springframework.core.env.Environment;
  * Reads the {@code leasehold.*} properties for the beans. An error is a {@link
  * LeaseholdPropertyException}.
  *
- * <p>These settings do not start a provider on their own: strict, role, bootstrap,
- * auto-replace-after, fencing-token-floor, the client key, the client-* keys other than
- * client-port, the lock settings and the bundles. {@link OnLeaseholdCondition#enables} has the
- * rule.
- *
  * <p>The application's binding converters and conversion service apply to the provider's numbers,
  * booleans and durations, so a converter from String to Long permits {@code snapshot-log-bytes:
  * 8MB}. They read a duration only if it is in no standard notation. They do not apply to strict,
@@ -66,17 +61,13 @@ final class LeaseholdProperties {
     UnknownProperties.report(source, warning -> {});
   }
 
-  RaftLeasesConfig memberRecord() {
+  MemberConfig member() {
     return checked(
         () -> {
-          RaftLeasesConfig config = reader.readRecordWithoutTls();
-          SpringTls tls = tls(files -> TlsCheck.ofMember(config.store(), files, Instant::now));
+          MemberConfig config = reader.readMemberWithoutTls();
+          SpringTls tls = tls(files -> TlsCheck.ofMember(storeConfig(config), files, Instant::now));
           return tls.files(Role.MEMBER).map(config::withTls).orElse(config);
         });
-  }
-
-  MemberConfig member(RaftLeasesConfig base) {
-    return checked(() -> reader.addOptions(base));
   }
 
   /** Fails if client-prefixes is given but not in effect, which would permit every name. */

@@ -25,7 +25,6 @@ final class MissingProviderAnalyzer extends AbstractFailureAnalyzer<NoSuchBeanDe
           "io.leasehold.raft.ClusterAdmin",
           "io.leasehold.raft.MemberConfig",
           "io.leasehold.raft.RaftLeases",
-          "io.leasehold.raft.RaftLeasesConfig",
           "io.leasehold.raft.RemoteLeases",
           "io.leasehold.raft.RemoteLeasesConfig",
           "io.leasehold.shedlock.LeaseLockProvider",

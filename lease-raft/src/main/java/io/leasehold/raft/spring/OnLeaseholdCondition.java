@@ -43,10 +43,13 @@ final class OnLeaseholdCondition extends SpringBootCondition {
    * do not, and neither do the lock keys, which apply to any provider.
    */
   static boolean enables(Setting setting) {
-    return switch (setting.scope()) {
-      case BOTH, TLS, CLIENT -> true;
-      case REPLICA -> setting == Setting.CLIENT_PORT || !setting.name().startsWith("CLIENT_");
-      case READER, MEMBER, CLIENT_KEY, SPRING -> setting == Setting.METERS_BY_LEASE;
+    return switch (setting) {
+      case CLUSTER, ID, MEMBERS, DIR, BIND_HOST, BIND_PORT, INSECURE_NETWORK, LISTENER -> true;
+      case MARGIN, REQUEST_TIMEOUT, SESSION_TTL, CLOSE_TIMEOUT, CALLS_MAX, READ_TIMEOUT -> true;
+      case ELECTION_TIMEOUT_MIN, ELECTION_TIMEOUT_MAX, STORE_CLOSE_TIMEOUT -> true;
+      case SNAPSHOT_LOG_BYTES, ALLOW_UNSUPPORTED_RATIS, METERS_BY_LEASE -> true;
+      case CLIENT_PORT, CONNECT, DISCOVERY -> true;
+      default -> setting.scope() == Setting.Scope.TLS;
     };
   }
 }

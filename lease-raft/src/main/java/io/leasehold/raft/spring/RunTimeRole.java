@@ -2,7 +2,6 @@ package io.leasehold.raft.spring;
 
 import io.leasehold.raft.MemberConfig;
 import io.leasehold.raft.RaftLeases;
-import io.leasehold.raft.RaftLeasesConfig;
 import io.leasehold.raft.RemoteLeases;
 import io.leasehold.raft.RemoteLeasesConfig;
 import io.leasehold.raft.Role;
@@ -40,27 +39,18 @@ final class RunTimeRole implements BeanFactoryPostProcessor {
       remove(beans, "remoteLeases", "remoteLeasesConfig");
       defineMember(beans);
     } else {
-      remove(beans, "raftLeases", "raftLeasesConfig", "leaseholdMemberConfig");
+      remove(beans, "raftLeases", "leaseholdMemberConfig");
       defineClient(beans);
     }
   }
 
   private static void defineMember(ConfigurableListableBeanFactory beans) {
     var member = new LeaseholdAutoConfiguration();
-    if (isMissing(MemberConfig.class, beans)) {
-      define(
-          beans,
-          "raftLeasesConfig",
-          RaftLeasesConfig.class,
-          () -> beans.getBean(LeaseholdProperties.class).memberRecord());
-    }
     define(
         beans,
         "leaseholdMemberConfig",
         MemberConfig.class,
-        () ->
-            member.leaseholdMemberConfig(
-                beans.getBean(RaftLeasesConfig.class), beans.getBean(LeaseholdProperties.class)));
+        () -> beans.getBean(LeaseholdProperties.class).member());
     define(
         beans,
         "raftLeases",
@@ -91,16 +81,14 @@ final class RunTimeRole implements BeanFactoryPostProcessor {
   }
 
   /**
-   * Removes the provider's bean. Its configuration beans are only made lazy, because beans with
-   * those names may be the application's own.
+   * Removes the provider's bean. Its configuration bean is only made lazy, because a bean with that
+   * name may be the application's own.
    */
   private static void remove(
-      ConfigurableListableBeanFactory beans, String provider, String... configurations) {
+      ConfigurableListableBeanFactory beans, String provider, String configuration) {
     ((BeanDefinitionRegistry) beans).removeBeanDefinition(provider);
-    for (String name : configurations) {
-      if (beans.containsBeanDefinition(name)) {
-        beans.getBeanDefinition(name).setLazyInit(true);
-      }
+    if (beans.containsBeanDefinition(configuration)) {
+      beans.getBeanDefinition(configuration).setLazyInit(true);
     }
   }
 

@@ -199,7 +199,7 @@ final class SpringSource implements SettingSource {
       return raw;
     }
     if (setting.syntax().isPath()) {
-      // Earlier releases did not trim paths, and an existing one must stay in use.
+      // A path with padding may name an existing directory, which must stay in use.
       // Windows finds a file despite a trailing space, but accepts no such path.
       return new File(raw).exists() && attempt(() -> Path.of(raw)).isPresent()
           ? raw

@@ -169,7 +169,8 @@ final class BlockedLogIT {
             .isInstanceOf(LeaseUnavailableException.class)
             .hasMessageContaining("audit log");
       }
-      assertThatThrownBy(() -> join(member.snapshot())).hasMessageContaining("audit log");
+      assertThatThrownBy(() -> join(member.admin().snapshot(member.status().node())))
+          .hasMessageContaining("audit log");
       acquire(client, "another");
       Nodes.await("health names the log")
           .until(() -> join(member.health()).reasons().toString().contains("the log is blocked"));

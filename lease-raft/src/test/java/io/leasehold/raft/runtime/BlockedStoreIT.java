@@ -25,6 +25,7 @@ import io.leasehold.raft.RaftLeases;
 import io.leasehold.singleton.Singleton;
 import io.leasehold.singleton.SingletonContext;
 import io.leasehold.store.FreeMembers;
+import io.leasehold.store.LeaseStore;
 import io.leasehold.store.Member;
 import io.leasehold.store.StoreLock;
 import io.leasehold.store.StoreNode;
@@ -180,14 +181,18 @@ final class BlockedStoreIT {
     try (Subscription vote = StoreLock.VOTE_FILE.hold(store(member));
         Subscription snapshots = StoreLock.SNAPSHOT_FILES.hold(store(member));
         Subscription table = StoreLock.TABLE.hold(store(member))) {
-      var unusedDigest = returns(() -> member.digestAt(0)); // has no timeout
+      var unusedDigest =
+          returns(
+              () ->
+                  new MemberInternals(member)
+                      .administer(replica -> replica.digestAt(0))); // has no timeout
       var unusedWatch = returns(() -> member.inspector().watch("kept", events::add));
       assertAllEnd(
           returns(
               () ->
                   Map.of(
                       "snapshot",
-                      member.snapshot(),
+                      new MemberInternals(member).administer(LeaseStore::snapshot),
                       "find",
                       member.inspector().find("kept"),
                       "status",
@@ -219,7 +224,13 @@ final class BlockedStoreIT {
 
   /** Takes at least {@link #TIMEOUT}. */
   private void assertTimerWorks() {
-    assertAllEnd(Map.of("digest", returns(() -> member.digestAt(Long.MAX_VALUE))));
+    assertAllEnd(
+        Map.of(
+            "digest",
+            returns(
+                () ->
+                    new MemberInternals(member)
+                        .administer(replica -> replica.digestAt(Long.MAX_VALUE)))));
   }
 
   @Test

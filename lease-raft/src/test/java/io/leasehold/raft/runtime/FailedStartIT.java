@@ -3,8 +3,8 @@ package io.leasehold.raft.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.leasehold.raft.MemberConfig;
 import io.leasehold.raft.RaftLeases;
-import io.leasehold.raft.RaftLeasesConfig;
 import io.leasehold.store.FreeMembers;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.Metrics;
@@ -46,7 +46,7 @@ final class FailedStartIT {
       Set<Thread> before = Thread.getAllStackTraces().keySet();
       RaftLeases.Builder node =
           RaftLeases.builder(
-                  RaftLeasesConfig.of(
+                  MemberConfig.of(
                       "test", "n1", List.of(FreeMembers.named("n1")), root.resolve("n1")))
               .meters(Metrics.globalRegistry);
 

@@ -1,8 +1,8 @@
 package io.leasehold.raft.runtime;
 
+import io.leasehold.raft.MemberConfig;
 import io.leasehold.raft.NodeHealth;
 import io.leasehold.raft.RaftLeases;
-import io.leasehold.raft.RaftLeasesConfig;
 import io.leasehold.store.FreeMembers;
 import io.leasehold.store.Member;
 import java.nio.file.Path;
@@ -27,7 +27,7 @@ final class Nodes {
   }
 
   static RaftLeases start(Path root, String id, List<Member> members) {
-    return RaftLeases.start(RaftLeasesConfig.of("test", id, members, root.resolve(id)));
+    return RaftLeases.start(MemberConfig.of("test", id, members, root.resolve(id)));
   }
 
   /** Starts a cluster and waits until every node serves. */
@@ -50,7 +50,7 @@ final class Nodes {
     String id = node.status().node();
     await(id + " leads")
         .ignoreExceptions()
-        .until(() -> node.transferLeadership(id).toCompletableFuture().join());
+        .until(() -> node.admin().transferLeadership(id).toCompletableFuture().join());
     awaitServing(node);
   }
 

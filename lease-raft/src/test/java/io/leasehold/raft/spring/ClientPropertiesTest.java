@@ -4,12 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.leasehold.raft.MemberConfig;
-import io.leasehold.raft.RaftLeasesConfig;
 import io.leasehold.raft.RemoteLeasesConfig;
 import io.leasehold.raft.Setting;
 import io.leasehold.raft.SettingValues;
 import io.leasehold.raft.TextSource;
-import io.leasehold.store.ClientPortConfig;
 import io.leasehold.store.TlsFiles;
 import io.leasehold.store.TlsIdentity;
 import io.leasehold.testing.RecordedLog;
@@ -17,7 +15,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -46,20 +43,17 @@ final class ClientPropertiesTest {
                 + "client-max-leases=7 tls.key=k tls.trusted=t "
                 + revokers);
 
-    RaftLeasesConfig plain = RaftLeasesConfig.fromProperties(properties);
+    MemberConfig plain = MemberConfig.fromProperties(properties);
 
-    assertThat(plain.store().clientPort())
-        .hasValue(
-            new ClientPortConfig(
-                7201,
-                Optional.of("::1"),
-                Optional.of("lb.example:443"),
-                Optional.of(TlsIdentity.parse("dns:{id}.example")),
-                Set.of("ops", "admin"),
-                5,
-                6,
-                7));
-    assertThat(node(environment(properties))).isEqualTo(plain);
+    assertThat(plain.clientPort()).hasValue(7201);
+    assertThat(plain.clientBindHost()).hasValue("::1");
+    assertThat(plain.clientAdvertisedAddress()).hasValue("lb.example:443");
+    assertThat(plain.clientIdentity()).hasValue(TlsIdentity.parse("dns:{id}.example"));
+    assertThat(plain.clientRevokers()).isEqualTo(Set.of("ops", "admin"));
+    assertThat(plain.clientMaxConnections()).isEqualTo(5);
+    assertThat(plain.clientMaxSessions()).isEqualTo(6);
+    assertThat(plain.clientMaxLeases()).isEqualTo(7);
+    assertThat(member(environment(properties))).isEqualTo(plain);
   }
 
   @ParameterizedTest
@@ -111,7 +105,7 @@ final class ClientPropertiesTest {
     "connect=a:1, leasehold.connect"
   })
   void badNodePropertyIsNamed(String text, String named) {
-    assertThatThrownBy(() -> RaftLeasesConfig.fromProperties(properties(NODE + text)))
+    assertThatThrownBy(() -> MemberConfig.fromProperties(properties(NODE + text)))
         .hasMessageContaining(named);
   }
 
@@ -132,7 +126,7 @@ final class ClientPropertiesTest {
 
   @ParameterizedTest
   @CsvSource({"'client-admins=ops, backup'", "client-admins[0]=* role=auto connect=a:1"})
-  void propertiesThatRaftLeasesConfigLacksStillReachMemberConfig(String admins) {
+  void administrativePropertiesReachTheirSettings(String admins) {
     Map<String, String> properties =
         properties(
             NODE
@@ -305,12 +299,8 @@ final class ClientPropertiesTest {
     return environment;
   }
 
-  private static RaftLeasesConfig node(StandardEnvironment environment) {
-    return bind(environment).memberRecord();
-  }
-
   private static MemberConfig member(StandardEnvironment environment) {
-    return bind(environment).member(node(environment));
+    return bind(environment).member();
   }
 
   private static RemoteLeasesConfig client(StandardEnvironment environment) {

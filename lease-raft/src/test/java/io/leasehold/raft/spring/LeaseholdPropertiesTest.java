@@ -4,10 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.leasehold.LeaseSettings;
-import io.leasehold.raft.RaftLeasesConfig;
+import io.leasehold.raft.MemberConfig;
 import io.leasehold.raft.Setting;
 import io.leasehold.store.Member;
-import io.leasehold.store.StoreConfig;
 import io.leasehold.store.TlsFiles;
 import java.io.IOException;
 import java.io.InputStream;
@@ -52,8 +51,7 @@ final class LeaseholdPropertiesTest {
   void unsetPropertiesUseTheApiDefaults() {
     LeaseholdProperties properties = with(Map.of());
 
-    assertThat(properties.memberRecord())
-        .isEqualTo(RaftLeasesConfig.of("shop", "n1", MEMBERS, DIR));
+    assertThat(properties.member()).isEqualTo(MemberConfig.of("shop", "n1", MEMBERS, DIR));
     assertThat(properties.lockSettings())
         .isEqualTo(LeaseSettings.of("locks/", "n1", Duration.ofSeconds(10)));
   }
@@ -89,8 +87,8 @@ final class LeaseholdPropertiesTest {
                 Map.entry("leasehold.locks.owner", "pod-7"),
                 Map.entry("leasehold.locks.ttl", "3s")));
 
-    StoreConfig store =
-        StoreConfig.of("shop", "n1", MEMBERS, DIR)
+    MemberConfig expected =
+        MemberConfig.of("shop", "n1", MEMBERS, DIR)
             .withBindHost("0.0.0.0")
             .withElectionTimeout(Duration.ofMillis(300), Duration.ofMillis(600))
             .withInsecureNetwork()
@@ -98,10 +96,9 @@ final class LeaseholdPropertiesTest {
                 new TlsFiles(
                     Path.of("/tls/key.pem"), Path.of("/tls/chain.pem"), Path.of("/tls/ca.pem")))
             .asListener();
-    assertThat(properties.memberRecord())
+    assertThat(properties.member())
         .isEqualTo(
-            RaftLeasesConfig.of("shop", "n1", MEMBERS, DIR)
-                .withStore(store)
+            expected
                 .withMargin(0.3)
                 .withRequestTimeout(Duration.ofSeconds(4))
                 .withSessionTtl(Duration.ofMinutes(1))
@@ -117,15 +114,14 @@ final class LeaseholdPropertiesTest {
     LeaseholdProperties properties =
         with(Map.of("leasehold.request-timeout", text, "leasehold.locks.ttl", text));
 
-    assertThat(properties.memberRecord().requestTimeout()).hasMillis(millis);
+    assertThat(properties.member().requestTimeout()).hasMillis(millis);
     assertThat(properties.lockSettings().ttl()).hasMillis(millis);
   }
 
   @Test
   void emptyDurationIsTheDefaultAndMalformedOneIsNamed() {
-    assertThat(with(Map.of("leasehold.session-ttl", "")).memberRecord().sessionTtl())
-        .hasSeconds(30);
-    assertThatThrownBy(() -> with(Map.of("leasehold.session-ttl", "soon")).memberRecord())
+    assertThat(with(Map.of("leasehold.session-ttl", "")).member().sessionTtl()).hasSeconds(30);
+    assertThatThrownBy(() -> with(Map.of("leasehold.session-ttl", "soon")).member())
         .hasMessageContainingAll("leasehold.session-ttl", "soon");
   }
 
@@ -162,8 +158,8 @@ final class LeaseholdPropertiesTest {
             "leasehold." + name,
             value);
 
-    assertThat(with(all).memberRecord()).isEqualTo(RaftLeasesConfig.fromProperties(all));
-    assertThat(with(all).memberRecord().toString()).doesNotContain("hunter2");
+    assertThat(with(all).member()).isEqualTo(MemberConfig.fromProperties(all));
+    assertThat(with(all).member().toString()).doesNotContain("hunter2");
   }
 
   @Test
@@ -180,7 +176,7 @@ final class LeaseholdPropertiesTest {
                 "leasehold.tls.password-file",
                 "password"));
 
-    assertThatThrownBy(() -> properties.memberRecord())
+    assertThatThrownBy(() -> properties.member())
         .hasMessageContainingAll("both leasehold.tls.password (", "leasehold.tls.password-file")
         .hasMessageNotContaining("hunter2");
   }
@@ -190,27 +186,27 @@ final class LeaseholdPropertiesTest {
     assertMissing("cluster");
     assertMissing("id");
     assertMissing("dir");
-    assertThatThrownBy(() -> with(Map.of("leasehold.members", "")).memberRecord())
+    assertThatThrownBy(() -> with(Map.of("leasehold.members", "")).member())
         .hasMessageStartingWith("missing required settings: leasehold.members");
-    assertThatThrownBy(() -> with(Map.of("leasehold.tls.key", "/tls/key.pem")).memberRecord())
+    assertThatThrownBy(() -> with(Map.of("leasehold.tls.key", "/tls/key.pem")).member())
         .hasMessageStartingWith("missing required settings: leasehold.tls.trusted");
   }
 
   private static void assertMissing(String name) {
-    assertThatThrownBy(() -> with(Map.of("leasehold." + name, "")).memberRecord())
+    assertThatThrownBy(() -> with(Map.of("leasehold." + name, "")).member())
         .isInstanceOf(LeaseholdPropertyException.class)
         .hasMessage("missing required settings: leasehold.%s", name);
   }
 
   @Test
   void invalidValueIsReportedWithTheReason() {
-    assertThatThrownBy(() -> with(Map.of("leasehold.members", "n1@host")).memberRecord())
+    assertThatThrownBy(() -> with(Map.of("leasehold.members", "n1@host")).member())
         .isInstanceOf(LeaseholdPropertyException.class)
         .hasMessageStartingWith("Invalid leasehold.members: ")
         .hasMessageContaining("n1@host");
-    assertThatThrownBy(() -> with(Map.of("leasehold.id", "n9")).memberRecord())
+    assertThatThrownBy(() -> with(Map.of("leasehold.id", "n9")).member())
         .hasMessageContaining("nodeId must be one of the members [n1, n2]: n9");
-    assertThatThrownBy(() -> with(Map.of("leasehold.margin", "2")).memberRecord())
+    assertThatThrownBy(() -> with(Map.of("leasehold.margin", "2")).member())
         .hasMessageStartingWith("Invalid leasehold.margin: margin must be from 0.01 to 0.9: 2.0");
     assertThatThrownBy(() -> with(Map.of("leasehold.locks.ttl", "1ms")).lockSettings())
         .hasMessageStartingWith("Invalid leasehold.locks.ttl: ttl must be between");
@@ -228,16 +224,16 @@ final class LeaseholdPropertiesTest {
     "snapshot-log-bytes, 1"
   })
   void errorNamesTheInvalidProperty(String name, String value) {
-    assertThatThrownBy(() -> with(Map.of("leasehold." + name, value)).memberRecord())
+    assertThatThrownBy(() -> with(Map.of("leasehold." + name, value)).member())
         .hasMessageStartingWith("Invalid leasehold." + name + ": ");
   }
 
   @ParameterizedTest
   @CsvSource({"300ms, 1000", "2s, 4000", "45s, 60000"})
   void unsetMaximumElectionTimeoutIsDerivedFromTheMinimum(String min, long maxMillis) {
-    RaftLeasesConfig config = with(Map.of("leasehold.election-timeout-min", min)).memberRecord();
+    MemberConfig config = with(Map.of("leasehold.election-timeout-min", min)).member();
 
-    assertThat(config.store().electionTimeoutMax()).hasMillis(maxMillis);
+    assertThat(config.electionTimeoutMax()).hasMillis(maxMillis);
   }
 
   @Test
@@ -252,7 +248,7 @@ final class LeaseholdPropertiesTest {
                 "leasehold.dir",
                 directory + " "));
 
-    assertThat(properties.memberRecord().store().folder()).isEqualTo(directory);
+    assertThat(properties.member().dir()).isEqualTo(directory);
   }
 
   @Test
@@ -268,12 +264,12 @@ final class LeaseholdPropertiesTest {
                 "C:dataleases"));
 
     if (OS.WINDOWS.isCurrentOs()) {
-      assertThatThrownBy(properties::memberRecord)
+      assertThatThrownBy(properties::member)
           .hasMessageContainingAll("leasehold.dir", "C:dataleases", "backslash");
-      assertThatThrownBy(() -> RaftLeasesConfig.of("shop", "n1", MEMBERS, Path.of("C:dataleases")))
+      assertThatThrownBy(() -> MemberConfig.of("shop", "n1", MEMBERS, Path.of("C:dataleases")))
           .hasMessageContaining("backslash");
     } else {
-      assertThat(properties.memberRecord().store().folder()).hasToString("C:dataleases");
+      assertThat(properties.member().dir()).hasToString("C:dataleases");
     }
   }
 
@@ -283,12 +279,12 @@ final class LeaseholdPropertiesTest {
     String padded = parent.resolve("data") + " ";
     LeaseholdProperties properties =
         with(Map.of("leasehold.cluster", "shop ", "leasehold.id", " n1", "leasehold.dir", padded));
-    assertThat(properties.memberRecord())
-        .isEqualTo(RaftLeasesConfig.of("shop", "n1", MEMBERS, parent.resolve("data")));
+    assertThat(properties.member())
+        .isEqualTo(MemberConfig.of("shop", "n1", MEMBERS, parent.resolve("data")));
 
     Path existing = Files.createDirectory(Path.of(padded));
 
-    assertThat(properties.memberRecord().store().folder()).isEqualTo(existing);
+    assertThat(properties.member().dir()).isEqualTo(existing);
   }
 
   /** IDEs use the metadata for completion and documentation. */

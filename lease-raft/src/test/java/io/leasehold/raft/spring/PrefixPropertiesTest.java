@@ -127,7 +127,7 @@ final class PrefixPropertiesTest {
 
   private static MemberConfig read(PropertySource<?> source) {
     LeaseholdProperties properties = bind(source);
-    MemberConfig config = properties.member(properties.memberRecord());
+    MemberConfig config = properties.member();
     properties.checkPrefixes(config);
     return config;
   }

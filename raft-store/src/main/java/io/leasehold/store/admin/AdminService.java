@@ -2,7 +2,6 @@ package io.leasehold.store.admin;
 
 import io.leasehold.concurrent.Threads;
 import io.leasehold.store.StoreConfig;
-import io.leasehold.store.StoreOptions;
 import io.leasehold.store.codec.proto.AdminProtos.AdminRequest;
 import io.leasehold.store.codec.proto.AdminProtos.AdminResponse;
 import io.leasehold.store.codec.proto.ClientProtos.Failure;
@@ -54,15 +53,14 @@ public final class AdminService {
   }
 
   /** Returns the service for the client port, which admins may use, and monitors for the status. */
-  public ServerServiceDefinition forClients(
-      StoreConfig store, StoreOptions options, BackupSender backups) {
+  public ServerServiceDefinition forClients(StoreConfig store, BackupSender backups) {
     // Monitors have their own limit, so that their requests cannot block an admin.
     Semaphore monitorRequests = new Semaphore(AdminProtocol.IN_FLIGHT_MAX);
     return define(
         (call, headers) -> {
           Caller caller = Caller.of(call, store);
-          boolean isAdmin = caller.isIn(options.clientAdmins());
-          if (!isAdmin && !caller.isIn(options.clientMonitors())) {
+          boolean isAdmin = caller.isIn(store.clients().admins());
+          if (!isAdmin && !caller.isIn(store.clients().monitors())) {
             call.sendHeaders(new Metadata());
             finish(call, deny(caller, noRight(store, caller)));
             return new ServerCall.Listener<>() {};

@@ -2,7 +2,6 @@ package io.leasehold.store.admission;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.leasehold.store.ClientPortConfig;
-import io.leasehold.store.StoreOptions;
 import io.leasehold.store.core.Event;
 import io.leasehold.store.core.Limits;
 import io.leasehold.store.core.StoreState;
@@ -12,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -38,8 +36,7 @@ public final class Accounts {
 
   public static final int STORE_LEASES_MAX = Limits.DEFAULT.leases() / 5 * 4;
 
-  private final StoreOptions options;
-  private final Set<String> revokers;
+  private final ClientPortConfig config;
   private final int clientsMax;
   private final Supplier<StoreState> store;
   private final Overload overload;
@@ -63,9 +60,8 @@ public final class Accounts {
   private int recounts;
 
   /** Creates empty accounts without a clock, so that no request is ever late. */
-  public Accounts(
-      StoreOptions options, Optional<ClientPortConfig> clientPort, Supplier<StoreState> store) {
-    this(options, clientPort, store, new Overload(() -> Duration.ZERO, () -> 0));
+  public Accounts(ClientPortConfig config, Supplier<StoreState> store) {
+    this(config, store, new Overload(() -> Duration.ZERO, () -> 0));
   }
 
   /**
@@ -73,21 +69,16 @@ public final class Accounts {
    *
    * @param store returns the table's totals without blocking
    */
-  public Accounts(
-      StoreOptions options,
-      Optional<ClientPortConfig> clientPort,
-      Supplier<StoreState> store,
-      Overload overload) {
-    this.options = options;
+  public Accounts(ClientPortConfig config, Supplier<StoreState> store, Overload overload) {
+    this.config = config;
     this.overload = overload;
-    this.revokers = clientPort.map(ClientPortConfig::revokers).orElse(Set.of());
-    this.clientsMax = clientPort.map(ClientPortConfig::maxConnections).orElse(0);
+    this.clientsMax = config.isOpen() ? config.maxConnections() : 0;
     this.store = store;
   }
 
   /** Returns the size of a port's {@link WorkBudget}. */
   public int workMax() {
-    return options.workMax();
+    return config.workMax();
   }
 
   public Overload overload() {
@@ -100,7 +91,7 @@ public final class Accounts {
 
   /** Returns the rights of an identity, or of unauthenticated callers. */
   public Rights rights(Optional<String> identity) {
-    return Rights.of(identity, "", options, revokers);
+    return Rights.of(identity, "", config);
   }
 
   /** Returns the rejection if the caller may not add one more. Reserves nothing. */
@@ -140,7 +131,7 @@ public final class Accounts {
         return "identity %s has its quota of %s %s; use fewer, or raise %s.%s in the members' client-quotas"
             .formatted(
                 identity,
-                options.clientQuotas().of(identity, resource).orElse(0),
+                config.quotas().of(identity, resource).orElse(0),
                 resource.label(),
                 identity,
                 resource.label());
@@ -157,7 +148,7 @@ public final class Accounts {
 
   @GuardedBy("lock")
   private int roomInQuota(Rights caller, Resource resource) {
-    OptionalInt quota = options.clientQuotas().of(caller.identity(), resource);
+    OptionalInt quota = config.quotas().of(caller.identity(), resource);
     boolean exempt = caller.reserve() == Rights.Reserve.TOOL && resource != Resource.LEASES;
     return quota.isEmpty() || exempt
         ? Integer.MAX_VALUE
@@ -263,6 +254,6 @@ public final class Accounts {
     for (Resource resource : Resource.values()) {
       inStore(resource).ifPresent(capacity -> shared.put(resource, capacity));
     }
-    return new UsageReport(all, here, shared, options.clientQuotas(), overload.isActive());
+    return new UsageReport(all, here, shared, config.quotas(), overload.isActive());
   }
 }

@@ -1,7 +1,7 @@
 package io.leasehold.store.admission;
 
 import io.leasehold.LeaseInspector;
-import io.leasehold.store.StoreOptions;
+import io.leasehold.store.ClientPortConfig;
 import io.leasehold.text.Quoted;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -33,8 +33,8 @@ public final class PermittedNames {
     }
   }
 
-  static PermittedNames of(Optional<String> identity, boolean isAdmin, StoreOptions options) {
-    Map<String, Set<String>> rules = options.clientPrefixes();
+  static PermittedNames of(Optional<String> identity, boolean isAdmin, ClientPortConfig config) {
+    Map<String, Set<String>> rules = config.prefixes();
     List<String> granted = new ArrayList<>(rules.getOrDefault("*", Set.of()));
     identity.map(rules::get).ifPresent(granted::addAll);
     if (rules.isEmpty() || isAdmin) {

@@ -1,6 +1,6 @@
 package io.leasehold.store.admission;
 
-import io.leasehold.store.StoreOptions;
+import io.leasehold.store.ClientPortConfig;
 import java.util.Optional;
 import java.util.Set;
 
@@ -40,17 +40,16 @@ public record Rights(
    * @param identity empty if the caller is not authenticated
    * @param name the name that the caller gave itself; may be empty
    */
-  public static Rights of(
-      Optional<String> identity, String name, StoreOptions options, Set<String> revokers) {
-    boolean isAdmin = includes(options.clientAdmins(), identity);
-    boolean mayRevoke = isAdmin || includes(revokers, identity);
-    PermittedNames names = PermittedNames.of(identity, isAdmin, options);
+  public static Rights of(Optional<String> identity, String name, ClientPortConfig config) {
+    boolean isAdmin = includes(config.admins(), identity);
+    boolean mayRevoke = isAdmin || includes(config.revokers(), identity);
+    PermittedNames names = PermittedNames.of(identity, isAdmin, config);
     Reserve reserve = Reserve.APPLICATION;
     if (names.isEmpty()) {
       reserve = Reserve.NONE;
     } else if (name.startsWith(TOOL_PREFIX) && (mayRevoke || identity.isEmpty())) {
       reserve = Reserve.TOOL;
-    } else if (lists(options.clientAdmins(), identity) || lists(revokers, identity)) {
+    } else if (lists(config.admins(), identity) || lists(config.revokers(), identity)) {
       reserve = Reserve.ADMIN;
     }
     return new Rights(
@@ -58,7 +57,7 @@ public record Rights(
         names,
         isAdmin,
         mayRevoke,
-        isAdmin || includes(options.clientMonitors(), identity),
+        isAdmin || includes(config.monitors(), identity),
         reserve);
   }
 

@@ -4,7 +4,6 @@ import io.leasehold.Subscription;
 import io.leasehold.store.ClientPortConfig;
 import io.leasehold.store.PeerRefusal;
 import io.leasehold.store.StoreConfig;
-import io.leasehold.store.StoreOptions;
 import io.leasehold.store.StoreStartException;
 import io.leasehold.store.admission.Accounts;
 import io.leasehold.store.admission.Capacity;
@@ -55,7 +54,6 @@ public final class ClientPort implements AutoCloseable {
 
   private ClientPort(
       StoreConfig store,
-      StoreOptions options,
       InetSocketAddress address,
       Backend backend,
       Accounts accounts,
@@ -68,8 +66,6 @@ public final class ClientPort implements AutoCloseable {
     PortContext port =
         new PortContext(
             store,
-            config,
-            options,
             backend,
             accounts,
             threads,
@@ -122,7 +118,6 @@ public final class ClientPort implements AutoCloseable {
    */
   public static ClientPort start(
       StoreConfig store,
-      StoreOptions options,
       Backend backend,
       Accounts accounts,
       ServerServiceDefinition admin,
@@ -133,7 +128,6 @@ public final class ClientPort implements AutoCloseable {
     ClientPort port =
         new ClientPort(
             store,
-            options,
             new InetSocketAddress(host, config.port()),
             backend,
             accounts,
@@ -151,9 +145,8 @@ public final class ClientPort implements AutoCloseable {
           e);
     }
     LOG.info("node {} serves clients on {}, port {}", store.nodeId(), host, config.port());
-    if (!options.clientPrefixes().isEmpty()) {
-      LOG.info(
-          "node {} limits clients to the prefixes {}", store.nodeId(), options.clientPrefixes());
+    if (!config.prefixes().isEmpty()) {
+      LOG.info("node {} limits clients to the prefixes {}", store.nodeId(), config.prefixes());
     }
     return port;
   }

@@ -133,7 +133,7 @@ final class ClientStream extends ServerCall.Listener<Request> {
   }
 
   private Rights rights(String name) {
-    return Rights.of(caller.identity(), name, port.options(), port.config().revokers());
+    return Rights.of(caller.identity(), name, port.config());
   }
 
   private CommandPolicy policy(Hello hello) {

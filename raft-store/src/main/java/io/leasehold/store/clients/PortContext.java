@@ -2,7 +2,6 @@ package io.leasehold.store.clients;
 
 import io.leasehold.store.ClientPortConfig;
 import io.leasehold.store.StoreConfig;
-import io.leasehold.store.StoreOptions;
 import io.leasehold.store.admission.Accounts;
 import io.leasehold.time.Timer;
 import java.util.concurrent.Executor;
@@ -18,12 +17,15 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 record PortContext(
     StoreConfig store,
-    ClientPortConfig config,
-    StoreOptions options,
     Backend backend,
     Accounts accounts,
     Executor loop,
     Timer timer,
     Executor reader,
     Executor counter,
-    AtomicLong pendingBytes) {}
+    AtomicLong pendingBytes) {
+
+  ClientPortConfig config() {
+    return store.clients();
+  }
+}

@@ -1,6 +1,6 @@
 package io.leasehold.store.members;
 
-import io.leasehold.store.StoreOptions;
+import io.leasehold.store.StoreConfig;
 import io.leasehold.store.logging.QueuedLogger;
 import io.leasehold.store.members.ReplacementPolicy.Limited;
 import io.leasehold.store.members.ReplacementPolicy.Poll;
@@ -19,7 +19,7 @@ import org.apache.ratis.thirdparty.com.google.common.base.Throwables;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries out the {@link ReplacementPolicy} for {@link StoreOptions#autoReplaceAfter}. Confined to
+ * Carries out the {@link ReplacementPolicy} for {@link StoreConfig#autoReplaceAfter}. Confined to
  * the node's timer, which calls {@link #tick} several times a second.
  */
 public final class AutoReplacement {

@@ -4,7 +4,6 @@ import static java.util.stream.Collectors.joining;
 
 import io.leasehold.store.Member;
 import io.leasehold.store.StoreConfig;
-import io.leasehold.store.StoreOptions;
 import io.leasehold.store.directory.DataDirectory;
 import io.leasehold.store.directory.PeerIdentity;
 import io.leasehold.store.directory.Peers;
@@ -103,7 +102,6 @@ public final class Membership implements AutoCloseable {
    */
   public Membership(
       StoreConfig config,
-      StoreOptions options,
       DataDirectory directory,
       Server local,
       Roster roster,
@@ -121,17 +119,17 @@ public final class Membership implements AutoCloseable {
     this.routes = routes;
     this.condition = condition;
     this.listener = listener;
-    this.bootstrap = options.mayBootstrap(config.members());
+    this.bootstrap = config.mayBootstrap();
     this.replacementLimit =
         new ReplacementLimit(ticker, name -> roster.configured(name).isPresent());
-    this.advice = new ReplacementAdvice(options.autoReplaceAfter(), replacementLimit);
+    this.advice = new ReplacementAdvice(config.autoReplaceAfter(), replacementLimit);
     this.watch = new MemberWatch(pauses, ticker, roster::peer, this::otherDirectory);
     this.callers = new Callers(directory.identity().peer(), ticker);
     this.duplicates = new DuplicateCallers(config.nodeId(), ticker);
     this.ticker = ticker;
     this.startNanos = ticker.nanos();
     this.background = new BackgroundTasks("leasehold-" + config.nodeId() + "-members", timer);
-    this.search = new PeerDiscovery(config, options, directory.identity(), callers, roster, timer);
+    this.search = new PeerDiscovery(config, directory.identity(), callers, roster, timer);
     this.stops = new PlannedStops(ticker);
     this.polls =
         new PeerPolls(
@@ -329,7 +327,7 @@ public final class Membership implements AutoCloseable {
   public void start(RaftServer server) throws IOException {
     if (!directory.identity().hasGroup()) {
       search.start(new GroupEntry(server));
-    } else if (bootstrap && !StoreOptions.DEFAULT.mayBootstrap(config.members())) {
+    } else if (bootstrap && !config.isOnLoopback()) {
       LOG.warn(
           "node {} already has a cluster, but bootstrap=true is set, so members that lose their disks could form a second one: remove the setting",
           config.nodeId());

@@ -1,7 +1,6 @@
 package io.leasehold.store.members;
 
 import io.leasehold.store.StoreConfig;
-import io.leasehold.store.StoreOptions;
 import io.leasehold.store.directory.NodeIdentity;
 import io.leasehold.store.guard.MemberFailures;
 import io.leasehold.store.logging.QueuedLogger;
@@ -83,18 +82,12 @@ final class PeerDiscovery implements AutoCloseable {
   }
 
   PeerDiscovery(
-      StoreConfig config,
-      StoreOptions options,
-      NodeIdentity identity,
-      Callers callers,
-      Roster roster,
-      Timer timer) {
+      StoreConfig config, NodeIdentity identity, Callers callers, Roster roster, Timer timer) {
     this.config = config;
     this.identity = identity;
     // A restore or recovery explicitly requests a new cluster, so it needs no bootstrap=true.
-    this.mayBootstrap =
-        options.mayBootstrap(config.members()) || !identity.origin().backup().isEmpty();
-    this.listens = !options.ephemeralPort();
+    this.mayBootstrap = config.mayBootstrap() || !identity.origin().backup().isEmpty();
+    this.listens = !config.ephemeralPort();
     this.restarted = identity.proposed().isPresent();
     this.callers = callers;
     this.roster = roster;

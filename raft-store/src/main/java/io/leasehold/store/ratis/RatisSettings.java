@@ -1,7 +1,6 @@
 package io.leasehold.store.ratis;
 
 import io.leasehold.store.StoreConfig;
-import io.leasehold.store.StoreOptions;
 import io.leasehold.store.disk.Layout;
 import io.leasehold.store.guard.CallerGuard;
 import io.leasehold.store.guard.ConnectionFilter;
@@ -34,12 +33,11 @@ public final class RatisSettings {
 
   private RatisSettings() {}
 
-  public static RaftProperties properties(
-      StoreConfig config, StoreOptions options, Path raftFolder) {
+  public static RaftProperties properties(StoreConfig config, Path raftFolder) {
     RaftProperties properties = new LiteralProperties();
     network(properties, config);
     elections(properties, config);
-    if (options.ephemeralPort()) {
+    if (config.ephemeralPort()) {
       // No leader can know this port. A single listed member, though, may have grown into a
       // cluster.
       RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(properties, millis(5));

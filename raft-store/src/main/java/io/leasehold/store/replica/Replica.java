@@ -11,7 +11,6 @@ import io.leasehold.store.PeerRefusal;
 import io.leasehold.store.ProposeException;
 import io.leasehold.store.StoreConfig;
 import io.leasehold.store.StoreFigures;
-import io.leasehold.store.StoreOptions;
 import io.leasehold.store.StoreStartException;
 import io.leasehold.store.StoreStatus;
 import io.leasehold.store.TableDigest;
@@ -72,7 +71,6 @@ public final class Replica implements LeaseStore, AutoCloseable {
 
   private Replica(
       StoreConfig config,
-      StoreOptions options,
       DataDirectory directory,
       Ticker ticker,
       Clock wallClock,
@@ -83,7 +81,6 @@ public final class Replica implements LeaseStore, AutoCloseable {
     this.parts =
         new ReplicaParts(
             config,
-            options,
             directory,
             ticker,
             wallClock,
@@ -170,8 +167,7 @@ public final class Replica implements LeaseStore, AutoCloseable {
    * @param wallClock determines the first fencing token of a new cluster
    * @throws StoreStartException with the cause and the remedy
    */
-  public static Replica start(
-      StoreConfig config, StoreOptions options, Ticker ticker, Clock wallClock) {
+  public static Replica start(StoreConfig config, Ticker ticker, Clock wallClock) {
     Deque<Runnable> opened = new ArrayDeque<>();
     try {
       Subscription ratisGlobals = RatisGlobals.open();
@@ -185,8 +181,7 @@ public final class Replica implements LeaseStore, AutoCloseable {
       opened.push(directory::close);
       StartFailures.requireRoom(config);
       StartFailures.requireFreePort(config);
-      Replica replica =
-          new Replica(config, options, directory, ticker, wallClock, ratisGlobals, opened);
+      Replica replica = new Replica(config, directory, ticker, wallClock, ratisGlobals, opened);
       opened.clear();
       opened.push(replica::close);
       return ServerStart.asDaemon(config.nodeId(), () -> replica.start(ticker));
@@ -222,16 +217,9 @@ public final class Replica implements LeaseStore, AutoCloseable {
 
   private ClientPort openClientPort(Ticker ticker) {
     ServerServiceDefinition admin =
-        new AdminService(node(), administration)
-            .forClients(parts.config, parts.options, backupSender);
+        new AdminService(node(), administration).forClients(parts.config, backupSender);
     return ClientPort.start(
-        parts.config,
-        parts.options,
-        parts.newClientBackend(this),
-        parts.accounts,
-        admin,
-        parts.tls,
-        ticker);
+        parts.config, parts.newClientBackend(this), parts.accounts, admin, parts.tls, ticker);
   }
 
   public Administration administration() {

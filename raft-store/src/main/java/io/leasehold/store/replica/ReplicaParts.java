@@ -5,7 +5,6 @@ import io.leasehold.concurrent.ThreadContext;
 import io.leasehold.store.LeaseStore;
 import io.leasehold.store.Member;
 import io.leasehold.store.StoreConfig;
-import io.leasehold.store.StoreOptions;
 import io.leasehold.store.admin.ClientUsage;
 import io.leasehold.store.admin.MemberCalls;
 import io.leasehold.store.admin.QuorumGuard;
@@ -92,7 +91,6 @@ final class ReplicaParts {
   private static final Duration SNAPSHOT_INTERVAL = Duration.ofHours(1);
 
   final StoreConfig config;
-  final StoreOptions options;
   final DataDirectory directory;
   final Supervisor supervisor;
   private final EventLoops eventLoops = new EventLoops();
@@ -142,7 +140,6 @@ final class ReplicaParts {
    */
   ReplicaParts(
       StoreConfig config,
-      StoreOptions options,
       DataDirectory directory,
       Ticker ticker,
       Clock wallClock,
@@ -153,7 +150,6 @@ final class ReplicaParts {
       BooleanSupplier closed,
       Deque<Runnable> opened) {
     this.config = config;
-    this.options = options;
     this.directory = directory;
     this.supervisor = supervisor;
     this.watchers = new WatchHub(supervisor::abort);
@@ -200,7 +196,6 @@ final class ReplicaParts {
     this.membership =
         new Membership(
             config,
-            options,
             directory,
             local,
             roster,
@@ -221,7 +216,7 @@ final class ReplicaParts {
             local,
             ticker,
             wallClock,
-            options.fencingTokenFloor(),
+            config.fencingTokenFloor(),
             this::events);
     ForwardedProposals forwarded = new ForwardedProposals(ticker);
     this.proposer =
@@ -232,10 +227,7 @@ final class ReplicaParts {
     this.memberCalls = new MemberCalls(channels, membership::clientAddress);
     this.accounts =
         new Accounts(
-            options,
-            config.clientPort(),
-            stateMachine::appliedState,
-            new Overload(this::commitTime, ticker));
+            config.clients(), stateMachine::appliedState, new Overload(this::commitTime, ticker));
     this.clientUsage = new ClientUsage(config.nodeId(), accounts, roster::members, memberCalls);
     this.usage = new UsageMonitor(config.nodeId(), accounts, clientUsage::ofCluster, ticker);
     this.membershipChange =
@@ -250,7 +242,7 @@ final class ReplicaParts {
             ticker,
             timer);
     Optional<AutoReplacement> autoReplacement =
-        options
+        config
             .autoReplaceAfter()
             .map(
                 delay ->
@@ -518,7 +510,7 @@ final class ReplicaParts {
             new KnownGroup(identity, local, roster, addresses, membership.callers()),
             refusals);
     TiedPreVotes ties = new TiedPreVotes(local);
-    RaftProperties properties = RatisSettings.properties(config, options, directory.raft());
+    RaftProperties properties = RatisSettings.properties(config, directory.raft());
     Parameters parameters =
         RatisSettings.parameters(
             local,

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.leasehold.store.ClientPortConfig;
-import io.leasehold.store.StoreOptions;
 import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.Command;
 import io.leasehold.store.core.Event;
@@ -24,8 +23,8 @@ import org.junit.jupiter.api.Test;
 
 /** The counts, the reserves and the quotas, without a port. */
 final class AccountsTest {
-  private static Accounts accounts(StoreOptions options) {
-    return new Accounts(options, Optional.of(ClientPortConfig.of(1)), () -> StoreState.INITIAL);
+  private static Accounts accounts(ClientPortConfig config) {
+    return new Accounts(config, () -> StoreState.INITIAL);
   }
 
   private static int fill(Accounts accounts, String identity) {
@@ -40,7 +39,7 @@ final class AccountsTest {
 
   @Test
   void successiveLeaksLeaveRoomForTheNextIdentityAndTheAdmin() {
-    Accounts accounts = accounts(StoreOptions.DEFAULT.withClientAdmins(Set.of("ops")));
+    Accounts accounts = accounts(ClientPortConfig.of(1).withAdmins(Set.of("ops")));
     assertThat(List.of("a", "b", "c", "d", "e", "ops"))
         .map(id -> fill(accounts, id))
         .containsExactly(2_000, 167, 28, 5, 0, 20);
@@ -50,9 +49,9 @@ final class AccountsTest {
   void neitherALeakingAdminNorAnIdentityWithoutNamesGetsTheReserve() {
     Accounts accounts =
         accounts(
-            StoreOptions.DEFAULT
-                .withClientAdmins(Set.of("ops"))
-                .withClientPrefixes(Map.of("a", Set.of("a/"))));
+            ClientPortConfig.of(1)
+                .withAdmins(Set.of("ops"))
+                .withPrefixes(Map.of("a", Set.of("a/"))));
     assertThat(List.of("ops", "stranger", "a"))
         .map(id -> fill(accounts, id))
         .containsExactly(2_000, 0, 167);
@@ -62,8 +61,8 @@ final class AccountsTest {
   void ownQuotaOverridesTheDefaultAndWarnsAtFourFifths() {
     Accounts accounts =
         accounts(
-            StoreOptions.DEFAULT.withClientQuotas(
-                Quotas.parse("*.connections=2, a.b.connections = 10")));
+            ClientPortConfig.of(1)
+                .withQuotas(Quotas.parse("*.connections=2, a.b.connections = 10")));
     accounts.add("a.b", Resource.CONNECTIONS, 7);
     assertThat(accounts.report().warnings()).isEmpty();
     accounts.add("a.b", Resource.CONNECTIONS, 1);
@@ -92,7 +91,7 @@ final class AccountsTest {
 
   @Test
   void recountIncludesLaterEventsAndIgnoresAnOlderRecount() {
-    Accounts accounts = accounts(StoreOptions.DEFAULT);
+    Accounts accounts = accounts(ClientPortConfig.of(1));
     Consumer<Tally> older = accounts.recount();
     Consumer<Tally> newer = accounts.recount();
     accounts.applied(

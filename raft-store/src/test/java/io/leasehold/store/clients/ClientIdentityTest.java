@@ -4,7 +4,6 @@ import static io.leasehold.store.clients.Requests.acquire;
 import static io.leasehold.store.clients.Requests.assertRefused;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leasehold.store.StoreOptions;
 import io.leasehold.store.admission.Quotas;
 import io.leasehold.store.admission.Resource;
 import io.leasehold.store.admission.Rights;
@@ -25,10 +24,10 @@ import org.junit.jupiter.api.Test;
 final class ClientIdentityTest {
   private static final Optional<String> JOBS = Optional.of("jobs");
   private static final Optional<String> SHOP = Optional.of("shop");
-  private static final StoreOptions OPTIONS = StoreOptions.DEFAULT.withClientAdmins(Set.of("ops"));
+  private static final Set<String> ADMINS = Set.of("ops");
 
   private static FakeMember withQuotas(String rules) {
-    return new FakeMember(port -> port, OPTIONS.withClientQuotas(Quotas.parse(rules)));
+    return new FakeMember(port -> port.withAdmins(ADMINS).withQuotas(Quotas.parse(rules)));
   }
 
   private static BatchReply.Status open(FakeClient client) {
@@ -37,7 +36,7 @@ final class ClientIdentityTest {
 
   @Test
   void leakedTimedLeasesLeaveRoomForAnotherApplicationAndTheAdmin() {
-    FakeMember member = new FakeMember(port -> port, OPTIONS);
+    FakeMember member = new FakeMember(port -> port.withAdmins(ADMINS));
     for (int run = 0; run < 160; run++) {
       if (run == 127 || run == 128) {
         assertThat(member.accounts.report().warnings()).hasSize(run - 127);
@@ -78,7 +77,7 @@ final class ClientIdentityTest {
 
   @Test
   void leakedClientsLeaveRoomForAnotherApplicationAndTheAdmin() {
-    FakeMember member = new FakeMember(port -> port.withMaxConnections(10), OPTIONS);
+    FakeMember member = new FakeMember(port -> port.withMaxConnections(10).withAdmins(ADMINS));
     List<FakeClient> leaked =
         IntStream.range(0, 45).mapToObj(i -> member.connect(JOBS, "job" + i)).toList();
 

@@ -5,7 +5,7 @@ import static io.leasehold.store.clients.Requests.assertRefused;
 import static io.leasehold.store.clients.Requests.watch;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leasehold.store.StoreOptions;
+import io.leasehold.store.ClientPortConfig;
 import io.leasehold.store.codec.proto.ClientProtos.Failure;
 import io.leasehold.store.codec.proto.ClientProtos.Read;
 import io.leasehold.store.codec.proto.ClientProtos.Request;
@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,22 +29,23 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Rights by name, including members that disagree on them. */
 final class ClientPrefixesTest {
 
-  private static final StoreOptions RIGHTS =
-      StoreOptions.DEFAULT
-          .withClientAdmins(Set.of("admin"))
-          .withClientPrefixes(
-              Map.of(
-                  "a",
-                  Set.of("a/", "catalog/writer"),
-                  "client",
-                  Set.of(""),
-                  "*",
-                  Set.of("public/")));
+  private static final UnaryOperator<ClientPortConfig> RIGHTS =
+      config ->
+          config
+              .withAdmins(Set.of("admin"))
+              .withPrefixes(
+                  Map.of(
+                      "a",
+                      Set.of("a/", "catalog/writer"),
+                      "client",
+                      Set.of(""),
+                      "*",
+                      Set.of("public/")));
 
   private final FakeMember member = new FakeMember(config -> config.withMaxLeasesPerClient(2));
 
-  private FakeClient connect(StoreOptions options, String identity) {
-    member.setOptions(options);
+  private FakeClient connect(UnaryOperator<ClientPortConfig> rights, String identity) {
+    member.setRights(rights);
     return member.connect(Optional.of(identity), identity);
   }
 
@@ -59,7 +61,7 @@ final class ClientPrefixesTest {
 
   @Test
   void plaintextClientMayUseOnlyThePrefixesGrantedToAllClients() {
-    member.setOptions(RIGHTS);
+    member.setRights(RIGHTS);
     FakeClient client = member.connect("a").open();
 
     assertRefused(client.call(acquire("a/1")).get(0), "use TLS");
@@ -112,7 +114,7 @@ final class ClientPrefixesTest {
 
   @Test
   void retryThroughAMemberThatDeniesTheNameStillReportsTheGrantAndItsRevocation() {
-    FakeClient before = connect(StoreOptions.DEFAULT, "a").open();
+    FakeClient before = connect(UnaryOperator.identity(), "a").open();
     Batch batch = before.batch(acquire("b/1"));
     BatchReply granted = before.propose(batch);
     FakeClient after = connect(RIGHTS, "a");
@@ -132,7 +134,7 @@ final class ClientPrefixesTest {
     FakeClient before = connect(RIGHTS, "a").open();
     Batch batch = before.batch(acquire("b/1"));
     before.propose(batch);
-    FakeClient after = connect(StoreOptions.DEFAULT, "a");
+    FakeClient after = connect(UnaryOperator.identity(), "a");
     Request.Builder retry = Requests.propose(batch);
     retry.getProposeBuilder().setAttempt(1);
 

@@ -236,8 +236,6 @@ final class ClientQuotaTest {
     return new ClientProposals(
         new PortContext(
             port.store(),
-            port.config(),
-            port.options(),
             new DelayingBackend(),
             port.accounts(),
             port.loop(),

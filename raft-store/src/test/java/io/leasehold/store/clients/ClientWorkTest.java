@@ -5,7 +5,6 @@ import static io.leasehold.store.clients.Requests.propose;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.Subscription;
-import io.leasehold.store.StoreOptions;
 import io.leasehold.store.admission.Work;
 import io.leasehold.store.admission.WorkBudget;
 import io.leasehold.store.codec.proto.ClientProtos.Failure;
@@ -24,8 +23,7 @@ import org.junit.jupiter.api.Test;
 /** A port whose budget is spent still serves renewals, single releases and probes. */
 final class ClientWorkTest {
 
-  private final FakeMember member =
-      new FakeMember(config -> config, StoreOptions.DEFAULT.withWorkMax(1));
+  private final FakeMember member = new FakeMember(config -> config.withWorkMax(1));
   private final FakeClient flood = member.connect("flood").open();
   private final FakeClient holder = member.connect("holder").open();
 

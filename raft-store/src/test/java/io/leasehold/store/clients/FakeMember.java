@@ -5,7 +5,6 @@ import io.leasehold.store.ClientPortConfig;
 import io.leasehold.store.LeaseStore;
 import io.leasehold.store.Member;
 import io.leasehold.store.StoreConfig;
-import io.leasehold.store.StoreOptions;
 import io.leasehold.store.StoreStatus;
 import io.leasehold.store.WholeTableReading;
 import io.leasehold.store.admission.Accounts;
@@ -44,6 +43,7 @@ final class FakeMember implements Backend, WholeTableReading {
   long busyNanos;
   final MapLeaseTable table = new MapLeaseTable();
   PortContext port;
+  private final ClientPortConfig settings;
   final ClientHub hub;
   final Accounts accounts;
   final Map<String, String> addresses = new HashMap<>(Map.of("n1", "one:7"));
@@ -53,31 +53,22 @@ final class FakeMember implements Backend, WholeTableReading {
   int counts;
   int queries;
 
-  FakeMember(UnaryOperator<ClientPortConfig> settings) {
-    this(settings, StoreOptions.DEFAULT);
-  }
-
-  FakeMember(UnaryOperator<ClientPortConfig> settings, StoreOptions options) {
-    ClientPortConfig config = settings.apply(ClientPortConfig.of(7));
-    accounts =
-        new Accounts(
-            options, Optional.of(config), this::state, new Overload(() -> Duration.ZERO, time));
+  FakeMember(UnaryOperator<ClientPortConfig> change) {
+    settings = change.apply(ClientPortConfig.of(7));
+    accounts = new Accounts(settings, this::state, new Overload(() -> Duration.ZERO, time));
     StoreConfig store =
-        StoreConfig.of("test", "n1", Member.parseAll("n1=one:1,n2=two:1"), Path.of("unused"));
+        StoreConfig.of("test", "n1", Member.parseAll("n1=one:1,n2=two:1"), Path.of("unused"))
+            .withClientPort(settings);
     Executor loop = task -> time.schedule(Duration.ZERO, task);
-    port =
-        new PortContext(
-            store, config, options, this, accounts, loop, time, loop, loop, new AtomicLong());
+    port = new PortContext(store, this, accounts, loop, time, loop, loop, new AtomicLong());
     hub = new ClientHub(port, () -> time.nanos() + busyNanos);
   }
 
   /** Gives later connections these rights, as another member of the cluster might. */
-  void setOptions(StoreOptions options) {
+  void setRights(UnaryOperator<ClientPortConfig> rights) {
     port =
         new PortContext(
-            port.store(),
-            port.config(),
-            options,
+            port.store().withClientPort(rights.apply(settings)),
             this,
             accounts,
             port.loop(),

@@ -3,7 +3,6 @@ package io.leasehold.store.clients;
 import io.leasehold.store.ClientPortConfig;
 import io.leasehold.store.Member;
 import io.leasehold.store.StoreConfig;
-import io.leasehold.store.StoreOptions;
 import io.leasehold.store.admission.Accounts;
 import io.leasehold.store.admission.Overload;
 import io.leasehold.store.codec.proto.ClientProtos.Request;
@@ -38,11 +37,9 @@ public final class InMemoryPort {
         ClientPortConfig.of(2).withRevokers(Set.of("*")).withMaxConnections(20_000);
     port =
         new PortContext(
-            store,
-            config,
-            StoreOptions.DEFAULT,
+            store.withClientPort(config),
             backend,
-            new Accounts(StoreOptions.DEFAULT, Optional.of(config), backend::state, overload),
+            new Accounts(config, backend::state, overload),
             loop,
             timer,
             loop,

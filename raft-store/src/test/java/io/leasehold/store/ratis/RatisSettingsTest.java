@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.store.Member;
 import io.leasehold.store.StoreConfig;
-import io.leasehold.store.StoreOptions;
 import java.nio.file.Path;
 import org.apache.ratis.server.RaftServerConfigKeys;
 import org.junit.jupiter.api.Test;
@@ -17,14 +16,13 @@ final class RatisSettingsTest {
 
   @Test
   void onlyAMemberOnAnEphemeralPortSkipsItsFirstElectionTimeout() {
-    assertThat(firstTimeoutMillis(StoreOptions.DEFAULT.withEphemeralPort())).isLessThan(20);
-    assertThat(firstTimeoutMillis(StoreOptions.DEFAULT))
-        .isEqualTo(single.electionTimeoutMin().toMillis());
+    assertThat(firstTimeoutMillis(single.withEphemeralPort())).isLessThan(20);
+    assertThat(firstTimeoutMillis(single)).isEqualTo(single.electionTimeoutMin().toMillis());
   }
 
-  private long firstTimeoutMillis(StoreOptions options) {
+  private long firstTimeoutMillis(StoreConfig config) {
     return RaftServerConfigKeys.Rpc.firstElectionTimeoutMax(
-            RatisSettings.properties(single, options, Path.of("raft")))
+            RatisSettings.properties(config, Path.of("raft")))
         .toLong(MILLISECONDS);
   }
 }

@@ -3,7 +3,6 @@ package io.leasehold.store.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.store.ClientPortConfig;
-import io.leasehold.store.StoreOptions;
 import io.leasehold.store.admission.Accounts;
 import io.leasehold.store.codec.proto.AdminProtos.ClusterUsage;
 import io.leasehold.store.core.StoreState;
@@ -15,9 +14,7 @@ import org.junit.jupiter.api.Test;
 /** A member polls the others only while it is more than half full. */
 final class UsageMonitorTest {
   private final VirtualTime time = new VirtualTime();
-  private final Accounts accounts =
-      new Accounts(
-          StoreOptions.DEFAULT, Optional.of(ClientPortConfig.of(1)), () -> StoreState.INITIAL);
+  private final Accounts accounts = new Accounts(ClientPortConfig.of(1), () -> StoreState.INITIAL);
   private final UsageMonitor monitor = new UsageMonitor("n1", accounts, this::poll, time);
   private int polls;
 

@@ -18,6 +18,7 @@ import static io.leasehold.raft.Setting.TLS_PASSWORD_FILE;
 import io.leasehold.harness.HostPort;
 import io.leasehold.raft.ConfigReader;
 import io.leasehold.raft.MemberConfig;
+import io.leasehold.raft.MemberInternals;
 import io.leasehold.raft.RemoteLeasesConfig;
 import io.leasehold.raft.Role;
 import io.leasehold.raft.RoleChoice;
@@ -89,9 +90,8 @@ record NodeCheck(
   }
 
   private Optional<String> checkMember(Map<Setting, Object> derived) {
-    StoreConfig plain = reader.readRecordWithoutTls().store();
     MemberConfig member = reader.readMember();
-    StoreConfig store = member.tls().map(plain::withTls).orElse(plain);
+    StoreConfig store = MemberInternals.storeConfig(member);
     derived.putAll(
         Map.of(
             BOOTSTRAP,

@@ -1,6 +1,6 @@
 package io.leasehold.harness.http;
 
-import io.leasehold.store.StoreOptions;
+import io.leasehold.store.ClientPortConfig;
 import io.leasehold.store.admission.Rights;
 import io.leasehold.store.core.Placeholders;
 import io.leasehold.text.Quoted;
@@ -20,7 +20,7 @@ record HttpCaller(
     Rights rights, boolean hasToken, BooleanSupplier tokenKnown, BooleanSupplier identityKnown) {
 
   private static final Rights ALL_RIGHTS =
-      Rights.of(Optional.of(""), "", StoreOptions.DEFAULT.withClientAdmins(Set.of("*")), Set.of());
+      Rights.of(Optional.of(""), "", ClientPortConfig.CLOSED.withAdmins(Set.of("*")));
 
   /** Returns a caller that {@link HttpAccess} has permitted without an identity. */
   static HttpCaller unrestricted(boolean hasToken) {

@@ -4,12 +4,11 @@ import io.leasehold.LeaseInspector;
 import io.leasehold.LeaseProvider;
 import io.leasehold.raft.MemberInternals;
 import io.leasehold.raft.RaftLeases;
-import io.leasehold.store.StoreOptions;
+import io.leasehold.store.ClientPortConfig;
 import io.leasehold.store.admission.Accounts;
 import io.leasehold.store.admission.Overload;
 import io.leasehold.store.core.StoreState;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.function.LongSupplier;
 
 /**
@@ -27,8 +26,7 @@ record PortLimits(Accounts accounts, LongSupplier leases) {
     }
     return new PortLimits(
         new Accounts(
-            StoreOptions.DEFAULT,
-            Optional.empty(),
+            ClientPortConfig.CLOSED,
             () -> StoreState.INITIAL,
             new Overload(() -> Duration.ZERO, System::nanoTime)),
         () -> LeaseInspector.PAGE_SIZE_MAX);

@@ -8,6 +8,7 @@ import io.leasehold.raft.MemberConfig;
 import io.leasehold.raft.MemberInternals;
 import io.leasehold.raft.NodeHealth;
 import io.leasehold.raft.RaftLeases;
+import io.leasehold.store.LeaseStore;
 import io.leasehold.store.Member;
 import io.leasehold.store.StoreStatus;
 import io.leasehold.store.TableDigest;
@@ -26,16 +27,19 @@ final class LocalMember implements Backend, MemberControl {
 
   private final MemberConfig config;
   private final RaftLeases leases;
+  private final MemberInternals internals;
 
   LocalMember(MemberConfig config, MeterRegistry meters) {
     this.config = config;
     this.leases = RaftLeases.builder(config).meters(meters).start();
+    this.internals = new MemberInternals(leases);
     ServiceLoader.load(NodeExtension.class).forEach(each -> each.start(config.id(), leases));
   }
 
-  private LocalMember(MemberConfig config, RaftLeases view) {
+  private LocalMember(MemberConfig config, MemberInternals view) {
     this.config = config;
-    this.leases = view;
+    this.leases = view.leases();
+    this.internals = view;
   }
 
   @Override
@@ -62,7 +66,7 @@ final class LocalMember implements Backend, MemberControl {
 
   @Override
   public Optional<String> restartReason() {
-    return new MemberInternals(leases).restartReason();
+    return internals.restartReason();
   }
 
   @Override
@@ -92,46 +96,46 @@ final class LocalMember implements Backend, MemberControl {
 
   @Override
   public CompletionStage<Boolean> transferLeadership(String to) {
-    return leases.transferLeadership(to);
+    return internals.administer(store -> store.transferLeadership(to));
   }
 
   @Override
   public CompletionStage<Void> addMember(Member added) {
-    return leases.addMember(added);
+    return internals.administer(store -> store.addMember(added));
   }
 
   @Override
   public CompletionStage<Void> removeMember(String id) {
-    return leases.removeMember(id);
+    return internals.administer(store -> store.removeMember(id));
   }
 
   @Override
   public CompletionStage<Long> snapshot() {
-    return leases.snapshot();
+    return internals.administer(LeaseStore::snapshot);
   }
 
   @Override
   public CompletionStage<Long> backup(Path file) {
-    return leases.backup(file);
+    return internals.backup(file);
   }
 
   @Override
   public AuditLog auditLog() {
-    return new MemberInternals(leases).store().auditLog();
+    return internals.store().auditLog();
   }
 
   @Override
   public MemberControl onBehalfOf(AuditLog caller) {
-    return new LocalMember(config, new MemberInternals(leases).onBehalfOf(caller));
+    return new LocalMember(config, internals.onBehalfOf(caller));
   }
 
   @Override
   public BackupSender backupSender() {
-    return new MemberInternals(leases).store().backupSender();
+    return internals.store().backupSender();
   }
 
   @Override
   public CompletionStage<TableDigest> digestAt(long index) {
-    return leases.digestAt(index);
+    return internals.administer(store -> store.digestAt(index));
   }
 }

@@ -104,7 +104,7 @@ final class IdleFollowerIT {
               () ->
                   server.backend().leaderIfServing().isPresent()
                       && follower.status().leader().isPresent()
-                      && get(first.transferLeadership("leader")));
+                      && get(first.admin().transferLeadership("leader")));
     }
     get(follower.admin().removeMember("first"));
   }

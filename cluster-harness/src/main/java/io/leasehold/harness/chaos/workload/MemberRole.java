@@ -56,6 +56,7 @@ final class MemberRole implements Role {
       case "transfer" -> {
         var unused =
             leases
+                .admin()
                 .transferLeadership(id)
                 .whenComplete(
                     (done, failure) ->
@@ -69,7 +70,7 @@ final class MemberRole implements Role {
       case "held" -> responses.println("@held " + large.held());
       default -> {
         if (command.startsWith(ADD)) {
-          var unused = leases.addMember(Member.parse(command.substring(ADD.length())));
+          var unused = leases.admin().addMember(Member.parse(command.substring(ADD.length())));
         } else {
           return false;
         }

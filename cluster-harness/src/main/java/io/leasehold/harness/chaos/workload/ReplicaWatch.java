@@ -1,6 +1,7 @@
 package io.leasehold.harness.chaos.workload;
 
 import io.leasehold.harness.check.history.HistoryEvent.Digest;
+import io.leasehold.raft.MemberInternals;
 import io.leasehold.raft.RaftLeases;
 import java.time.Duration;
 
@@ -47,8 +48,8 @@ final class ReplicaWatch {
       return;
     }
     var unused =
-        leases
-            .digestAt(0)
+        new MemberInternals(leases)
+            .administer(store -> store.digestAt(0))
             .thenAccept(
                 digest ->
                     recorder.write(

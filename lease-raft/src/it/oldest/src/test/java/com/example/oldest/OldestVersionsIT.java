@@ -9,8 +9,8 @@ import com.example.support.JavaProcess;
 import com.google.protobuf.StringValue;
 import io.leasehold.Lease;
 import io.leasehold.LeaseSettings;
+import io.leasehold.raft.MemberConfig;
 import io.leasehold.raft.RaftLeases;
-import io.leasehold.raft.RaftLeasesConfig;
 import io.leasehold.shedlock.LeaseLockProvider;
 import io.leasehold.store.Member;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -31,7 +31,7 @@ final class OldestVersionsIT {
   @Test
   void locksMetersSnapshotsAndARestartWorkWithTheOldestVersions(@TempDir Path directory)
       throws Exception {
-    RaftLeasesConfig config = config(directory, FreePorts.next());
+    MemberConfig config = config(directory, FreePorts.next());
     MeterRegistry meters = new SimpleMeterRegistry();
     var report =
         new LockConfiguration(Instant.now(), "report", Duration.ofHours(1), Duration.ofHours(1));
@@ -41,7 +41,7 @@ final class OldestVersionsIT {
       locks.lock(report).orElseThrow().unlock();
       Lease lease = leases.lease(LeaseSettings.of("invoices", "n1", Duration.ofSeconds(30)));
       assertThat(lease.acquire().toCompletableFuture().join()).isTrue();
-      assertThat(leases.snapshot().toCompletableFuture().join()).isPositive();
+      assertThat(leases.admin().snapshot("n1").toCompletableFuture().join()).isPositive();
       Timer acquired =
           meters.get("leasehold.acquires").tags("outcome", "acquired", "queued", "false").timer();
       await().until(() -> acquired.count() > 0);
@@ -89,8 +89,8 @@ final class OldestVersionsIT {
     }
   }
 
-  private static RaftLeasesConfig config(Path directory, int port) {
-    return RaftLeasesConfig.of("shop", "n1", Member.parseAll("n1=127.0.0.1:" + port), directory)
+  private static MemberConfig config(Path directory, int port) {
+    return MemberConfig.of("shop", "n1", Member.parseAll("n1=127.0.0.1:" + port), directory)
         .withRequestTimeout(JavaProcess.TIMEOUT);
   }
 }
