@@ -1,5 +1,6 @@
 package io.leasehold.holder;
 
+import io.leasehold.concurrent.ShutdownSafeLogger;
 import io.leasehold.holder.SuspendDetector.Suspend;
 import io.leasehold.time.Ticker;
 import java.io.IOException;
@@ -11,6 +12,7 @@ import java.util.function.Consumer;
 /** Measures suspends by Linux' uptime, which is ahead of the monotonic clock after one. */
 final class UptimeGauge implements SuspendDetector.Gauge {
 
+  private static final System.Logger LOGGER = ShutdownSafeLogger.of(UptimeGauge.class);
   private static final long TOLERANCE_NANOS = 50_000_000L;
   private static final long NANOS_PER_CENTISECOND = 10_000_000L;
   private static final int UPTIME_BYTES_MAX = 64;
@@ -85,7 +87,7 @@ final class UptimeGauge implements SuspendDetector.Gauge {
     try {
       file.close();
     } catch (IOException e) {
-      LeaseClient.logDebug("The uptime file could not be closed", e);
+      LOGGER.log(System.Logger.Level.DEBUG, "The uptime file could not be closed", e);
     }
   }
 }

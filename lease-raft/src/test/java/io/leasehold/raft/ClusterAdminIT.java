@@ -16,6 +16,7 @@ import io.leasehold.store.Release;
 import io.leasehold.store.TableDigest;
 import io.leasehold.store.TestCertificates;
 import io.leasehold.store.TlsFiles;
+import io.leasehold.store.directory.BackupFile;
 import io.leasehold.testing.RecordedLog;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -246,7 +247,7 @@ final class ClusterAdminIT {
 
     assertThat(report.leases()).isEqualTo(held.size());
     assertThat(report.majorityConfirmed()).isTrue();
-    assertThat(BackupReport.read(file)).contains(report);
+    assertThat(BackupFile.report(file)).contains(report);
     assertThat(progress).hasSizeGreaterThan(3).isSorted().startsWith(0L).endsWith(Files.size(file));
     assertFails(admin.backup(file), LeaseUnavailableException.class, "already exists");
     assertFails(

@@ -7,6 +7,7 @@ import io.leasehold.LeaseUnavailableException;
 import io.leasehold.lock.LeaseScope;
 import io.leasehold.store.BackupReport;
 import io.leasehold.store.FreeMembers;
+import io.leasehold.store.directory.BackupFile;
 import io.micrometer.core.instrument.Measurement;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Path;
@@ -70,7 +71,7 @@ final class SingleNodeIT {
           .failsWithin(MINUTE)
           .withThrowableThat()
           .withCauseInstanceOf(LeaseUnavailableException.class);
-      assertThat(BackupReport.read(file)).hasValue(report);
+      assertThat(BackupFile.report(file)).hasValue(report);
       assertThat(lease.checkAlive()).isTrue();
     }
   }

@@ -2,12 +2,7 @@ package io.leasehold.store;
 
 import static java.util.Objects.requireNonNull;
 
-import io.leasehold.store.directory.BackupFile;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Optional;
 
 /**
  * Describes the contents and completeness of a backup.
@@ -24,27 +19,5 @@ public record BackupReport(
 
   public BackupReport {
     requireNonNull(longestTtl, "longestTtl");
-  }
-
-  /**
-   * Reads the report stored in a backup file.
-   *
-   * @return empty if the version that wrote the file stored no report
-   * @throws UncheckedIOException if the file is unreadable or is not a backup
-   */
-  public static Optional<BackupReport> read(Path backup) {
-    try {
-      return new BackupFile(backup)
-          .summary()
-          .map(
-              stored ->
-                  new BackupReport(
-                      stored.index(),
-                      stored.leases(),
-                      stored.majorityConfirmed(),
-                      stored.longestTtl()));
-    } catch (IOException e) {
-      throw new UncheckedIOException("cannot read backup " + backup + ": " + e.getMessage(), e);
-    }
   }
 }

@@ -2,6 +2,7 @@ package io.leasehold.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leasehold.store.directory.BackupFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -104,7 +105,7 @@ final class LiteralOperator {
         waited = report.longestTtl();
       } else {
         StoreNode.restore(backup, config);
-        BackupReport report = BackupReport.read(backup).orElseThrow();
+        BackupReport report = BackupFile.report(backup).orElseThrow();
         completeUpTo = report.index();
         waited = report.longestTtl();
       }

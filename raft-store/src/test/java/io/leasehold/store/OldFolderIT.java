@@ -204,7 +204,7 @@ final class OldFolderIT {
 
     BackupContents contents = StoreNode.restore(backup, config);
 
-    assertThat(BackupReport.read(backup))
+    assertThat(BackupFile.report(backup))
         .contains(new BackupReport(contents.index(), 3, true, TTL));
     try (StoreNode node = SingleNodes.start(config)) {
       assertHoldsTheValues(node, new Client(11));

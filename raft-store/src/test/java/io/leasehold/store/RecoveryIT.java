@@ -10,6 +10,7 @@ import static org.awaitility.Awaitility.await;
 import io.leasehold.store.StoreCluster.Client;
 import io.leasehold.store.core.BatchReply;
 import io.leasehold.store.core.Reply;
+import io.leasehold.store.directory.BackupFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -138,7 +139,7 @@ final class RecoveryIT {
     try (StoreNode node = SingleNodes.start(config)) {
       assertAllLeasesAndGreaterTokens(node);
     }
-    assertThat(BackupReport.read(file)).hasValue(new BackupReport(index, LEASES, false, TTL));
+    assertThat(BackupFile.report(file)).hasValue(new BackupReport(index, LEASES, false, TTL));
   }
 
   @Test

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.leasehold.harness.client.NodeClient;
-import io.leasehold.store.BackupReport;
 import io.leasehold.store.Release;
+import io.leasehold.store.directory.BackupFile;
 import io.leasehold.testing.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -234,7 +234,7 @@ final class LauncherIT {
 
     Result saved = run(LAUNCHER, "snapshot", "save", "backup.zip", "--http=" + http);
     assertThat(saved.code()).as(saved.err()).isZero();
-    assertThat(BackupReport.read(directory.resolve("backup.zip"))).isPresent();
+    assertThat(BackupFile.report(directory.resolve("backup.zip"))).isPresent();
     await()
         .untilAsserted(
             () -> assertThat(directory.resolve("data/store/backup.new")).isEmptyDirectory());

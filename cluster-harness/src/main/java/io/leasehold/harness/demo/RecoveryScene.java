@@ -11,6 +11,7 @@ import io.leasehold.store.BackupReport;
 import io.leasehold.store.RecoveryReport;
 import io.leasehold.store.StoreConfig;
 import io.leasehold.store.StoreNode;
+import io.leasehold.store.directory.BackupFile;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -66,7 +67,7 @@ final class RecoveryScene {
   private void checkBackup(String node, int leases, boolean confirmed) {
     Path file = folder.resolve(confirmed ? "confirmed.zip" : "unconfirmed.zip");
     BackupReport report =
-        BackupReport.read(NodeClient.await(stage.node(node).backup(file))).orElseThrow();
+        BackupFile.report(NodeClient.await(stage.node(node).backup(file))).orElseThrow();
     stage.check(
         report.leases() == leases && report.majorityConfirmed() == confirmed,
         "A backup of %s has every lease and says that %s majority confirmed it"

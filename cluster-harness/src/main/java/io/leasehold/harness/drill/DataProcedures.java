@@ -4,6 +4,7 @@ import io.leasehold.harness.drill.Step.Flag;
 import io.leasehold.raft.MemberConfig;
 import io.leasehold.raft.RaftLeases;
 import io.leasehold.store.BackupReport;
+import io.leasehold.store.directory.BackupFile;
 import io.leasehold.store.disk.SnapshotNames;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -94,7 +95,7 @@ final class DataProcedures {
 
   private static boolean contains(Path file, BackupReport report) {
     try {
-      return BackupReport.read(file).equals(Optional.of(report));
+      return BackupFile.report(file).equals(Optional.of(report));
     } catch (UncheckedIOException e) {
       throw new CheckFailedException("a saved backup is unreadable: " + e.getMessage());
     }

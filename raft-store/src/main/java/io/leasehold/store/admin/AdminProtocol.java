@@ -2,8 +2,6 @@ package io.leasehold.store.admin;
 
 import io.leasehold.store.codec.proto.AdminProtos.AdminRequest;
 import io.leasehold.store.codec.proto.AdminProtos.AdminResponse;
-import io.leasehold.store.guard.CallerGuard;
-import io.leasehold.store.workaround.PeerTimers;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -19,13 +17,19 @@ import org.apache.ratis.thirdparty.io.grpc.protobuf.lite.ProtoLiteUtils;
 /** The gRPC method and the fixed limits of {@code admin.proto}. */
 public final class AdminProtocol {
 
+  /** The wire name of the method. On the Raft port, members forward requests through it. */
+  public static final String METHOD_NAME = "leasehold.admin.v1.Admin/Call";
+
+  /** Part of the Raft port's response to a non-member. Callers look for this text. */
+  public static final String MEMBERS_ONLY = "is restricted to members";
+
   /**
    * How long a member waits for another member to report its status. The request needs a new
    * connection. Before it responds, that member connects to each voter, which may have vanished,
    * and then confirms its open connections.
    */
   public static final Duration REPORT_TIMEOUT =
-      PeerTimers.CONNECT_LIMIT.multipliedBy(2).plus(PeerTimers.CONFIRM_LIMIT);
+      RoundTrips.CONNECT_LIMIT.multipliedBy(2).plus(RoundTrips.CONFIRM_LIMIT);
 
   /** How long a member waits for another member's snapshot or digest. */
   public static final Duration FORWARD_TIMEOUT = Duration.ofMinutes(2);
@@ -48,7 +52,7 @@ public final class AdminProtocol {
               ProtoLiteUtils.marshaller(AdminRequest.getDefaultInstance()),
               ProtoLiteUtils.marshaller(AdminResponse.getDefaultInstance()))
           .setType(MethodDescriptor.MethodType.SERVER_STREAMING)
-          .setFullMethodName(CallerGuard.ADMIN_METHOD)
+          .setFullMethodName(METHOD_NAME)
           .build();
 
   private AdminProtocol() {}

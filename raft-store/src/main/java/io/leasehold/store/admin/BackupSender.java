@@ -5,6 +5,7 @@ import io.leasehold.platform.PlatformFiles;
 import io.leasehold.store.BackupReport;
 import io.leasehold.store.codec.proto.AdminProtos.AdminResponse;
 import io.leasehold.store.codec.proto.ClientProtos.Failure;
+import io.leasehold.store.directory.BackupFile;
 import io.leasehold.time.DurationText;
 import java.io.IOException;
 import java.io.InputStream;
@@ -87,7 +88,7 @@ public final class BackupSender {
 
   /** Describes a backup file. */
   static AdminResponse header(Path file) {
-    BackupReport report = BackupReport.read(file).orElseThrow();
+    BackupReport report = BackupFile.report(file).orElseThrow();
     return AdminResponse.newBuilder()
         .setBackup(AdminCodec.toProto(report, file.toFile().length()))
         .build();

@@ -5,7 +5,6 @@ import io.leasehold.store.Release;
 import io.leasehold.store.codec.proto.AdminProtos.AdminRequest;
 import io.leasehold.store.codec.proto.AdminProtos.AdminResponse;
 import io.leasehold.store.codec.proto.ClientProtos.Failure;
-import io.leasehold.store.guard.CallerGuard;
 import io.leasehold.store.members.MemberChannels;
 import io.leasehold.time.DurationText;
 import java.net.ConnectException;
@@ -63,7 +62,7 @@ public final class MemberCalls implements Administration.Peers {
           "did not respond within %s; check that it is running and reachable"
               .formatted(DurationText.of(timeout));
       case UNIMPLEMENTED, PERMISSION_DENIED ->
-          detail.contains(CallerGuard.MEMBERS_ONLY)
+          detail.contains(AdminProtocol.MEMBERS_ONLY)
               ? "does not accept this node as a member"
               : "does not support administration; if its release is too old, "
                   + Release.COLD_UPGRADE;

@@ -2,6 +2,7 @@ package io.leasehold.store.directory;
 
 import io.leasehold.platform.PlatformFiles;
 import io.leasehold.store.BackupContents;
+import io.leasehold.store.BackupReport;
 import io.leasehold.store.StoreConfig;
 import io.leasehold.store.StoreStartException;
 import io.leasehold.store.codec.RowCodec;
@@ -10,6 +11,7 @@ import io.leasehold.store.codec.UnsafeAccess;
 import io.leasehold.store.rocks.RocksLeaseTable;
 import io.leasehold.store.rocks.TableException;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -102,7 +104,7 @@ public final class BackupFile {
           TermIndex.valueOf(at.term(), at.index()),
           wallClock.instant(),
           source.tokenFloor(),
-          Optional.of(new BackupSummary(at.index(), leases, confirmed, replay.longestTtl())));
+          Optional.of(new BackupReport(at.index(), leases, confirmed, replay.longestTtl())));
     }
   }
 
@@ -110,10 +112,17 @@ public final class BackupFile {
     return new IOException(file + " already exists", cause);
   }
 
-  /** Returns the stored summary; empty if the version that wrote the file stored none. */
-  public Optional<BackupSummary> summary() throws IOException {
-    try (BackupArchive archive = new BackupArchive(file)) {
+  /**
+   * Reads the report stored in a backup file.
+   *
+   * @return empty if the manifest has none
+   * @throws UncheckedIOException if the file is unreadable or is not a backup
+   */
+  public static Optional<BackupReport> report(Path backup) {
+    try (BackupArchive archive = new BackupArchive(backup)) {
       return archive.manifest().summary();
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot read backup " + backup + ": " + e.getMessage(), e);
     }
   }
 
@@ -146,8 +155,8 @@ public final class BackupFile {
           return new Verified(
               manifest.contents(),
               copy.table().state().leases(),
-              manifest.summary().map(BackupSummary::longestTtl).orElseGet(copy::longestTtl),
-              manifest.summary().map(BackupSummary::majorityConfirmed));
+              manifest.summary().map(BackupReport::longestTtl).orElseGet(copy::longestTtl),
+              manifest.summary().map(BackupReport::majorityConfirmed));
         }
       } catch (TableException e) {
         throw new IOException(e.getMessage(), e);

@@ -1,6 +1,7 @@
 package io.leasehold.store.directory;
 
 import io.leasehold.store.BackupContents;
+import io.leasehold.store.BackupReport;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -26,7 +27,7 @@ record BackupManifest(
     TermIndex at,
     Instant savedAt,
     long tokenFloor,
-    Optional<BackupSummary> summary) {
+    Optional<BackupReport> summary) {
 
   static final String FILE = "backup.properties";
   static final int BYTES_MAX = 16 << 10;
@@ -77,8 +78,8 @@ record BackupManifest(
         fields.containsKey("leases") ? Optional.of(summary(fields)) : Optional.empty());
   }
 
-  private static BackupSummary summary(Properties fields) throws IOException {
-    return new BackupSummary(
+  private static BackupReport summary(Properties fields) throws IOException {
+    return new BackupReport(
         number(fields, "index"),
         number(fields, "leases"),
         Boolean.parseBoolean(field(fields, "majorityConfirmed", "true|false")),

@@ -3,6 +3,7 @@ package io.leasehold.store.guard;
 import io.leasehold.store.Member;
 import io.leasehold.store.PeerRefusal;
 import io.leasehold.store.StoreConfig;
+import io.leasehold.store.admin.AdminProtocol;
 import io.leasehold.store.directory.PeerIdentity;
 import io.leasehold.store.tls.NodeNames;
 import io.leasehold.text.Quoted;
@@ -50,18 +51,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CallerGuard implements ServerInterceptor {
 
-  /** Part of the response to a non-member. Released callers look for this text. */
-  public static final String MEMBERS_ONLY = "is restricted to members";
-
   /** The header that names the caller. With TLS, the certificate must name the same node. */
   public static final Metadata.Key<String> FROM =
       Metadata.Key.of("leasehold-from", Metadata.ASCII_STRING_MARSHALLER);
 
   /** The wire name of the peer info method, which non-members may call. */
   public static final String PEER_INFO_METHOD = "leasehold.Introductions/Introduce";
-
-  /** The wire name of the method through which members forward administrative requests. */
-  public static final String ADMIN_METHOD = "leasehold.admin.v1.Admin/Call";
 
   /** Ratis' admin methods, restricted to members. */
   private static final Set<String> OF_MEMBERS =
@@ -232,18 +227,21 @@ public final class CallerGuard implements ServerInterceptor {
     if (called.equals(PROPOSE)) {
       return certified.isEmpty() || certified.get().stream().anyMatch(group::has)
           ? Optional.empty()
-          : refused(PeerRefusal.NOT_OFFERED, called + " " + MEMBERS_ONLY + ": " + certified.get());
+          : refused(
+              PeerRefusal.NOT_OFFERED,
+              called + " " + AdminProtocol.MEMBERS_ONLY + ": " + certified.get());
     }
     if (called.equals(PEER_INFO_METHOD) || OFFERED.contains(called)) {
       return Optional.empty();
     }
-    if (!OF_MEMBERS.contains(called) && !called.equals(ADMIN_METHOD)) {
+    if (!OF_MEMBERS.contains(called) && !called.equals(AdminProtocol.METHOD_NAME)) {
       return refused(PeerRefusal.NOT_OFFERED, called + " is not offered");
     }
     PeerIdentity caller = PeerIdentity.of(caller(headers));
     if (!caller.isNear(self) || !group.has(caller.name())) {
       return refused(
-          PeerRefusal.NOT_OFFERED, called + " " + MEMBERS_ONLY + ": " + quoted(caller.peer()));
+          PeerRefusal.NOT_OFFERED,
+          called + " " + AdminProtocol.MEMBERS_ONLY + ": " + quoted(caller.peer()));
     }
     return mayBe(caller.name(), certified);
   }

@@ -1,6 +1,7 @@
 package io.leasehold.store.members;
 
 import io.leasehold.store.StoreConfig;
+import io.leasehold.store.admin.RoundTrips;
 import io.leasehold.store.directory.PeerIdentity;
 import io.leasehold.store.workaround.PeerTimers;
 import io.leasehold.store.workaround.ServerView;
@@ -202,7 +203,7 @@ public final class PeerPolls {
             .toList();
     return CompletableFuture.allOf(
             links.stream()
-                .map(link -> poll(link, question, PeerTimers.CONNECT_LIMIT, answers))
+                .map(link -> poll(link, question, RoundTrips.CONNECT_LIMIT, answers))
                 .toArray(CompletableFuture[]::new))
         .handle(
             (done, failure) -> {

@@ -3,6 +3,7 @@ package io.leasehold.store.members;
 import static java.util.stream.Collectors.toSet;
 
 import io.leasehold.store.Member;
+import io.leasehold.store.admin.RoundTrips;
 import io.leasehold.store.workaround.PeerTimers;
 import io.leasehold.time.Ticker;
 import java.net.InetAddress;
@@ -192,7 +193,7 @@ public final class Reconnector {
           // On the leader, the commit that precedes this check has used the congested connection.
           if (!isCongested(connection, lead)) {
             checks.add(
-                peer.check(connection, false, PeerTimers.CONFIRM_LIMIT)
+                peer.check(connection, false, RoundTrips.CONFIRM_LIMIT)
                     .thenAccept(
                         responds -> {
                           if (!responds) {

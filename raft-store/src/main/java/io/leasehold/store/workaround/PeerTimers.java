@@ -1,5 +1,6 @@
 package io.leasehold.store.workaround;
 
+import io.leasehold.store.admin.RoundTrips;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Collection;
@@ -21,18 +22,6 @@ import java.util.Map;
  * apart. A member is unresponsive after 1 s plus four round trips.
  */
 public final class PeerTimers {
-
-  /** Longer round trips count as this, so that a congested link cannot postpone every timeout. */
-  static final Duration ROUND_TRIP_MAX = Duration.ofMillis(300);
-
-  /**
-   * The fixed timeout of a request on a new connection: a round trip each for TCP, TLS, HTTP/2 and
-   * the request, and one to spare.
-   */
-  public static final Duration CONNECT_LIMIT = ROUND_TRIP_MAX.multipliedBy(5);
-
-  /** The fixed timeout for confirming that the connections which Raft uses work. */
-  public static final Duration CONFIRM_LIMIT = ROUND_TRIP_MAX.multipliedBy(3).plusMillis(100);
 
   /** The fastest of this many samples counts, because load and packet loss only add time. */
   static final int SAMPLES = 9;
@@ -69,7 +58,7 @@ public final class PeerTimers {
             .map(Collections::min)
             .max(Comparator.naturalOrder())
             .orElse(Duration.ZERO);
-    roundTrip = longest.compareTo(ROUND_TRIP_MAX) < 0 ? longest : ROUND_TRIP_MAX;
+    roundTrip = longest.compareTo(RoundTrips.LONGEST) < 0 ? longest : RoundTrips.LONGEST;
   }
 
   /** Returns zero until the first sample. */

@@ -1,6 +1,7 @@
 package io.leasehold.harness.cli;
 
 import io.leasehold.store.BackupReport;
+import io.leasehold.store.directory.BackupFile;
 import io.leasehold.text.DurationFormat;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -12,7 +13,7 @@ record BackupText(Optional<BackupReport> report) {
 
   static BackupText of(Path file) {
     try {
-      return new BackupText(BackupReport.read(file));
+      return new BackupText(BackupFile.report(file));
     } catch (UncheckedIOException e) {
       throw new CommandFailedException(String.valueOf(e.getMessage()));
     }

@@ -6,8 +6,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.leasehold.harness.HostPort;
 import io.leasehold.harness.client.NodeClient;
-import io.leasehold.store.BackupReport;
 import io.leasehold.store.admin.BackupSender;
+import io.leasehold.store.directory.BackupFile;
 import io.leasehold.store.guard.HttpsCertificate;
 import io.leasehold.testing.RecordedLog;
 import java.io.EOFException;
@@ -64,7 +64,7 @@ final class BackupOverHttpTest {
     assertThat(requests)
         .filteredOn(request -> !request.isCompletedExceptionally())
         .hasSize(8)
-        .allSatisfy(request -> assertThat(BackupReport.read(request.join())).isPresent());
+        .allSatisfy(request -> assertThat(BackupFile.report(request.join())).isPresent());
     assertThat(spool).isEmptyDirectory();
   }
 

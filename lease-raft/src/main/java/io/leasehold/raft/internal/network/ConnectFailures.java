@@ -3,8 +3,8 @@ package io.leasehold.raft.internal.network;
 import io.leasehold.raft.internal.remote.Network;
 import io.leasehold.raft.internal.remote.StreamFailure;
 import io.leasehold.store.Release;
+import io.leasehold.store.admin.AdminProtocol;
 import io.leasehold.store.clients.ClientProtocol;
-import io.leasehold.store.guard.CallerGuard;
 import io.leasehold.store.guard.ConnectCause;
 import io.leasehold.store.tls.ClientTls;
 import java.time.Duration;
@@ -68,7 +68,7 @@ final class ConnectFailures {
   static String explain(Status status, boolean fromServer, boolean tls) {
     String detail = ConnectCause.detail(status);
     if (detail.contains(ClientProtocol.CONNECT.getFullMethodName() + " is not offered")
-        || detail.contains(CallerGuard.MEMBERS_ONLY)) {
+        || detail.contains(AdminProtocol.MEMBERS_ONLY)) {
       return "this is a member's Raft port; " + CHECK_PORT;
     }
     return switch (ConnectCause.of(status)) {
