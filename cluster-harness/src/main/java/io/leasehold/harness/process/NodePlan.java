@@ -2,8 +2,8 @@ package io.leasehold.harness.process;
 
 import io.leasehold.harness.HostPort;
 import io.leasehold.store.Member;
-import io.leasehold.text.DurationFormat;
 import io.leasehold.store.directory.StoreLocation;
+import io.leasehold.text.DurationFormat;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -23,6 +23,6 @@ final class EventTextTest {
   }
 
   private static EventView event(String kind, String name, String owner, @Nullable String message) {
-    return new EventView(kind, name, owner, "n1", 7L, "REVOKED", message, null, null, null);
+    return new EventView(kind, name, owner, "n1", 7L, "REVOKED", message, null, null, null, null);
   }
 }

@@ -40,6 +40,7 @@ final class WorkloadHttp {
             () ->
                 CompletableFuture.failedFuture(
                     new UnsupportedOperationException("a chaos member reports no health")),
+            Optional::empty,
             new PrometheusMeterRegistry(PrometheusConfig.DEFAULT));
   }
 
