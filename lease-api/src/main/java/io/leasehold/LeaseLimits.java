@@ -1,6 +1,6 @@
 package io.leasehold;
 
-import io.leasehold.text.DurationFormat;
+import io.leasehold.internal.text.DurationFormat;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Locale;

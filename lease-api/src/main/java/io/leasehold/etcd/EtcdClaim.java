@@ -17,7 +17,7 @@ import io.etcd.jetcd.options.PutOption;
 import io.leasehold.LeaseLost;
 import io.leasehold.LeaseSettings;
 import io.leasehold.LeaseUnavailableException;
-import io.leasehold.holder.Claim;
+import io.leasehold.internal.claims.Claim;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

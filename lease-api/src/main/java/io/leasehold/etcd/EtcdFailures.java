@@ -5,8 +5,8 @@ import io.etcd.jetcd.common.exception.EtcdException;
 import io.etcd.jetcd.common.exception.EtcdExceptionFactory;
 import io.grpc.StatusRuntimeException;
 import io.leasehold.LeaseUnavailableException;
-import io.leasehold.holder.RequestRejectedException;
-import io.leasehold.text.Quoted;
+import io.leasehold.internal.claims.RequestRejectedException;
+import io.leasehold.internal.text.Quoted;
 
 /** Classifies the client's failures by their gRPC status code. */
 final class EtcdFailures {

@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.etcd.jetcd.Client;
 import io.leasehold.LeaseProvider;
-import io.leasehold.holder.StoreLeases;
+import io.leasehold.internal.claims.StoreLeases;
 import io.leasehold.time.ExecutorTimer;
 
 /**

@@ -9,8 +9,8 @@ import io.etcd.jetcd.options.WatchOption;
 import io.grpc.Context;
 import io.leasehold.LeaseSettings;
 import io.leasehold.Subscription;
-import io.leasehold.holder.Claim;
-import io.leasehold.holder.ClaimStore;
+import io.leasehold.internal.claims.Claim;
+import io.leasehold.internal.claims.ClaimStore;
 import io.leasehold.time.Timer;
 
 /** Stores one key per held lease under a common prefix. Does not close the client. */

@@ -2,8 +2,8 @@ package io.leasehold.fencing;
 
 import static java.util.Objects.requireNonNull;
 
-import io.leasehold.concurrent.ShutdownSafeLogger;
-import io.leasehold.text.Quoted;
+import io.leasehold.internal.concurrent.ShutdownSafeLogger;
+import io.leasehold.internal.text.Quoted;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.concurrent.atomic.AtomicBoolean;

@@ -1,9 +1,9 @@
 package io.leasehold.kubernetes;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.leasehold.concurrent.ShutdownSafeLogger;
-import io.leasehold.text.DurationFormat;
-import io.leasehold.text.Quoted;
+import io.leasehold.internal.concurrent.ShutdownSafeLogger;
+import io.leasehold.internal.text.DurationFormat;
+import io.leasehold.internal.text.Quoted;
 import io.leasehold.time.Ticker;
 import java.time.Duration;
 import java.time.Instant;

@@ -2,8 +2,8 @@ package io.leasehold.kubernetes;
 
 import io.fabric8.kubernetes.api.model.Status;
 import io.fabric8.kubernetes.client.KubernetesClientException;
-import io.leasehold.holder.RequestRejectedException;
-import io.leasehold.text.Quoted;
+import io.leasehold.internal.claims.RequestRejectedException;
+import io.leasehold.internal.text.Quoted;
 import java.net.HttpURLConnection;
 import java.util.Objects;
 

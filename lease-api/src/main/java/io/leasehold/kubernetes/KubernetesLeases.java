@@ -4,8 +4,8 @@ import static java.util.Objects.requireNonNull;
 
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.leasehold.LeaseProvider;
-import io.leasehold.concurrent.ThreadContext;
-import io.leasehold.holder.StoreLeases;
+import io.leasehold.internal.claims.StoreLeases;
+import io.leasehold.internal.concurrent.ThreadContext;
 import java.time.InstantSource;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;

@@ -2,8 +2,8 @@ package io.leasehold.kubernetes;
 
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.leasehold.LeaseSettings;
-import io.leasehold.holder.Claim;
-import io.leasehold.holder.ClaimStore;
+import io.leasehold.internal.claims.Claim;
+import io.leasehold.internal.claims.ClaimStore;
 import java.util.concurrent.Executor;
 
 /**

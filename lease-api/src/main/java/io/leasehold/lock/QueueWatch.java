@@ -4,7 +4,7 @@ import io.leasehold.LeaseEvent;
 import io.leasehold.LeaseInspector;
 import io.leasehold.LeaseProvider;
 import io.leasehold.Subscription;
-import io.leasehold.holder.DenialObserver;
+import io.leasehold.internal.provider.DenialObserver;
 import io.leasehold.time.Timer;
 import java.lang.ref.WeakReference;
 import java.time.Duration;

@@ -2,8 +2,8 @@ package io.leasehold.lock;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.leasehold.concurrent.Futures;
-import io.leasehold.holder.Arguments;
+import io.leasehold.internal.concurrent.Futures;
+import io.leasehold.internal.provider.Arguments;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

@@ -5,7 +5,7 @@ import io.leasehold.LeaseDeniedException;
 import io.leasehold.LeaseLimits;
 import io.leasehold.LeaseStatus;
 import io.leasehold.Subscription;
-import io.leasehold.holder.WaitMeters;
+import io.leasehold.internal.provider.WaitMeters;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;

@@ -1,7 +1,7 @@
 package io.leasehold.memory;
 
 import io.leasehold.LeaseException;
-import io.leasehold.holder.Recipients;
+import io.leasehold.internal.provider.Recipients;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 

@@ -4,7 +4,7 @@ import io.leasehold.LeaseException;
 import io.leasehold.LeaseIndeterminateException;
 import io.leasehold.LeaseSettings;
 import io.leasehold.LeaseUnavailableException;
-import io.leasehold.holder.Trust;
+import io.leasehold.internal.provider.Trust;
 import io.leasehold.time.Timer;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package io.leasehold.memory;
 
 import io.leasehold.LeaseSettings;
-import io.leasehold.holder.Recipients;
-import io.leasehold.holder.Trust;
+import io.leasehold.internal.provider.Recipients;
+import io.leasehold.internal.provider.Trust;
 
 /**
  * The client's view of a grant. It is valid for {@link #validityNanos} from the last acknowledged

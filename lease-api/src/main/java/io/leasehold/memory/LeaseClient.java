@@ -1,7 +1,7 @@
 package io.leasehold.memory;
 
 import io.leasehold.LeaseUnavailableException;
-import io.leasehold.holder.HoldTable;
+import io.leasehold.internal.provider.HoldTable;
 import io.leasehold.time.Timer;
 import java.time.Duration;
 import java.util.ArrayDeque;

@@ -4,7 +4,7 @@ import io.leasehold.LeaseIndeterminateException;
 import io.leasehold.LeaseLimits;
 import io.leasehold.LeaseUnavailableException;
 import io.leasehold.TimedLease;
-import io.leasehold.holder.Arguments;
+import io.leasehold.internal.provider.Arguments;
 import io.leasehold.time.Timer;
 import java.time.Duration;
 import java.util.Optional;

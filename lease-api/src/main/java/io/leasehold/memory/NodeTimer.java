@@ -2,9 +2,9 @@ package io.leasehold.memory;
 
 import static java.util.Objects.requireNonNull;
 
+import io.leasehold.internal.concurrent.TimerDecorator;
 import io.leasehold.time.Ticker;
 import io.leasehold.time.Timer;
-import io.leasehold.time.TimerDecorator;
 import io.leasehold.time.VirtualTime;
 import java.time.Duration;
 import java.util.Queue;

@@ -1,7 +1,7 @@
 package io.leasehold.memory;
 
 import io.leasehold.LeaseSettings;
-import io.leasehold.holder.Trust;
+import io.leasehold.internal.provider.Trust;
 import io.leasehold.time.Timer;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;

@@ -2,8 +2,8 @@ package io.leasehold.memory;
 
 import io.leasehold.LeaseEvent;
 import io.leasehold.Subscription;
-import io.leasehold.concurrent.Strand;
-import io.leasehold.holder.NameFilter;
+import io.leasehold.internal.concurrent.Strand;
+import io.leasehold.internal.provider.NameFilter;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;

@@ -1,5 +1,7 @@
 package io.leasehold.partition;
 
+import io.leasehold.internal.partition.Registration;
+
 /**
  * Computes the worker that should hold each partition. Workers are identified by their rank, which
  * is their position in {@link GroupView#ranked}.

@@ -4,6 +4,8 @@ import static java.util.Objects.requireNonNull;
 
 import io.leasehold.LeaseEvent;
 import io.leasehold.LeaseEvent.Kind;
+import io.leasehold.internal.partition.LeaseNames;
+import io.leasehold.internal.partition.Registration;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;

@@ -7,13 +7,15 @@ import io.leasehold.InvalidLeaseArgumentException;
 import io.leasehold.LeaseLimits;
 import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
-import io.leasehold.concurrent.LogQueue;
-import io.leasehold.concurrent.Restartable;
-import io.leasehold.concurrent.ThreadContext;
-import io.leasehold.holder.RandomIds;
-import io.leasehold.singleton.ShutdownGrace;
+import io.leasehold.internal.concurrent.LogQueue;
+import io.leasehold.internal.concurrent.Restartable;
+import io.leasehold.internal.concurrent.ThreadContext;
+import io.leasehold.internal.partition.LeaseNames;
+import io.leasehold.internal.partition.Registration;
+import io.leasehold.internal.provider.RandomIds;
+import io.leasehold.internal.singleton.ShutdownGrace;
+import io.leasehold.internal.singleton.SingletonListener;
 import io.leasehold.singleton.Singleton;
-import io.leasehold.singleton.SingletonListener;
 import io.leasehold.time.ExecutorTimer;
 import io.leasehold.time.Timer;
 import java.time.Duration;
@@ -73,7 +75,7 @@ public final class Partitions implements AutoCloseable {
   private final Restartable runs;
   private final Set<Thread> taskThreads;
 
-  final ShutdownGrace grace;
+  public final ShutdownGrace grace;
 
   private Partitions(Builder options, Supplier<Worker> newWorker, Set<Thread> taskThreads) {
     LeaseProvider provider = options.provider;

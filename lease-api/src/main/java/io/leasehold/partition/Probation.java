@@ -1,6 +1,7 @@
 package io.leasehold.partition;
 
 import io.leasehold.LeaseEvent;
+import io.leasehold.internal.partition.LeaseNames;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Comparator;

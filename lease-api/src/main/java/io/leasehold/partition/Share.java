@@ -1,6 +1,8 @@
 package io.leasehold.partition;
 
 import io.leasehold.LeaseEvent;
+import io.leasehold.internal.partition.LeaseNames;
+import io.leasehold.internal.partition.Registration;
 import io.leasehold.partition.GroupView.Ranked;
 import java.util.BitSet;
 import java.util.List;

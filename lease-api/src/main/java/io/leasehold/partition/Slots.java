@@ -1,8 +1,8 @@
 package io.leasehold.partition;
 
+import io.leasehold.internal.singleton.SingletonListener;
 import io.leasehold.singleton.Singleton;
 import io.leasehold.singleton.SingletonContext;
-import io.leasehold.singleton.SingletonListener;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

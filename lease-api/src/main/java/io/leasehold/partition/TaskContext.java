@@ -1,5 +1,6 @@
 package io.leasehold.partition;
 
+import io.leasehold.internal.partition.LeaseNames;
 import io.leasehold.singleton.SingletonContext;
 import java.time.Duration;
 

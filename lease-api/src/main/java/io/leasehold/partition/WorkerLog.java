@@ -1,12 +1,13 @@
 package io.leasehold.partition;
 
 import io.leasehold.LeaseDeniedException;
-import io.leasehold.concurrent.ShutdownSafeLogger;
-import io.leasehold.holder.FirstAttempt;
+import io.leasehold.internal.concurrent.ShutdownSafeLogger;
+import io.leasehold.internal.partition.Registration;
+import io.leasehold.internal.provider.FirstAttempt;
+import io.leasehold.internal.singleton.StuckTask;
+import io.leasehold.internal.text.DurationText;
+import io.leasehold.internal.text.Quoted;
 import io.leasehold.partition.GroupView.Peer;
-import io.leasehold.singleton.StuckTask;
-import io.leasehold.text.Quoted;
-import io.leasehold.time.DurationText;
 import io.leasehold.time.Timer;
 import java.lang.System.Logger.Level;
 import java.time.Duration;

@@ -4,7 +4,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import io.leasehold.InvalidLeaseArgumentException;
 import io.leasehold.LeaseSettings;
-import io.leasehold.time.DurationText;
+import io.leasehold.internal.text.DurationText;
 import java.time.Duration;
 import org.apache.pekko.coordination.lease.TimeoutSettings;
 

@@ -8,7 +8,7 @@ import io.leasehold.LeaseLimits;
 import io.leasehold.LeaseSettings;
 import io.leasehold.LeaseUnavailableException;
 import io.leasehold.TimedLease;
-import io.leasehold.concurrent.Futures;
+import io.leasehold.internal.concurrent.Futures;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;

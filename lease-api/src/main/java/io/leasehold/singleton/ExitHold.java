@@ -1,8 +1,8 @@
 package io.leasehold.singleton;
 
-import io.leasehold.concurrent.Futures;
-import io.leasehold.concurrent.LogQueue;
-import io.leasehold.concurrent.Threads;
+import io.leasehold.internal.concurrent.Futures;
+import io.leasehold.internal.concurrent.LogQueue;
+import io.leasehold.internal.concurrent.Threads;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

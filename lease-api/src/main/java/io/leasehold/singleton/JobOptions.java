@@ -2,9 +2,9 @@ package io.leasehold.singleton;
 
 import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
-import io.leasehold.time.Ticks;
+import io.leasehold.internal.concurrent.Ticks;
+import io.leasehold.internal.concurrent.TimerDecorator;
 import io.leasehold.time.Timer;
-import io.leasehold.time.TimerDecorator;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;

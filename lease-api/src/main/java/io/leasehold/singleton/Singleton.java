@@ -6,12 +6,14 @@ import io.leasehold.LeaseEvent;
 import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
 import io.leasehold.Subscription;
-import io.leasehold.concurrent.LogQueue;
-import io.leasehold.concurrent.Restartable;
-import io.leasehold.concurrent.ShutdownSafeLogger;
-import io.leasehold.concurrent.ThreadContext;
+import io.leasehold.internal.concurrent.LogQueue;
+import io.leasehold.internal.concurrent.Restartable;
+import io.leasehold.internal.concurrent.ShutdownSafeLogger;
+import io.leasehold.internal.concurrent.ThreadContext;
+import io.leasehold.internal.singleton.ShutdownGrace;
+import io.leasehold.internal.singleton.SingletonListener;
+import io.leasehold.internal.text.DurationText;
 import io.leasehold.singleton.SingletonAssembly.TimerUse;
-import io.leasehold.time.DurationText;
 import io.leasehold.time.Timer;
 import io.leasehold.time.VirtualTime;
 import java.time.Duration;
@@ -80,7 +82,7 @@ public final class Singleton implements AutoCloseable {
   /** Null without a schedule. */
   private final @Nullable JobPlan job;
 
-  final ShutdownGrace grace;
+  public final ShutdownGrace grace;
 
   /** Null before the first start. */
   private volatile @Nullable Start latest;
@@ -495,7 +497,7 @@ public final class Singleton implements AutoCloseable {
       return this;
     }
 
-    Builder listener(SingletonListener other) {
+    public Builder listener(SingletonListener other) {
       this.listener = other;
       return this;
     }

@@ -4,6 +4,8 @@ import io.leasehold.Lease;
 import io.leasehold.LeaseLimits;
 import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
+import io.leasehold.internal.singleton.ShutdownGrace;
+import io.leasehold.internal.singleton.SingletonListener;
 import io.leasehold.time.ExecutorTimer;
 import io.leasehold.time.Timer;
 import java.time.Duration;

@@ -2,9 +2,11 @@ package io.leasehold.singleton;
 
 import io.leasehold.LeaseDeniedException;
 import io.leasehold.LeaseException;
-import io.leasehold.concurrent.ShutdownSafeLogger;
-import io.leasehold.holder.FirstAttempt;
-import io.leasehold.time.DurationText;
+import io.leasehold.internal.concurrent.ShutdownSafeLogger;
+import io.leasehold.internal.provider.FirstAttempt;
+import io.leasehold.internal.singleton.SingletonListener;
+import io.leasehold.internal.singleton.StuckTask;
+import io.leasehold.internal.text.DurationText;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;

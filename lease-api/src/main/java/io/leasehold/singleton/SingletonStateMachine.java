@@ -7,11 +7,13 @@ import io.leasehold.LeaseDeniedException;
 import io.leasehold.LeaseLost;
 import io.leasehold.LeaseProvider;
 import io.leasehold.Subscription;
-import io.leasehold.concurrent.EventQueue;
-import io.leasehold.concurrent.Futures;
+import io.leasehold.internal.concurrent.EventQueue;
+import io.leasehold.internal.concurrent.Futures;
+import io.leasehold.internal.concurrent.Periodic;
+import io.leasehold.internal.singleton.ShutdownGrace;
+import io.leasehold.internal.singleton.SingletonListener;
+import io.leasehold.internal.text.DurationText;
 import io.leasehold.singleton.Singleton.State;
-import io.leasehold.time.DurationText;
-import io.leasehold.time.Periodic;
 import io.leasehold.time.Timer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * <p>An {@link Error} can drop any event, so {@link #reconcile} periodically compares the state
  * with the lease and the task.
  */
-final class SingletonStateMachine {
+public final class SingletonStateMachine {
 
   /** The maximum wait of each acquire, after which the singleton queues again. */
   private static final Duration QUEUE_WAIT = Duration.ofHours(1);
@@ -154,7 +156,7 @@ final class SingletonStateMachine {
   }
 
   /** Returns whether a task that got its full grace is still running, and is not yet stuck. */
-  boolean usesGrace() {
+  public boolean usesGrace() {
     TaskRun current = taskRun;
     return current != null
         && current.hasGrace()
@@ -184,7 +186,7 @@ final class SingletonStateMachine {
   }
 
   /** Ends a grace that has begun, and omits any later one. */
-  void endGrace(String why) {
+  public void endGrace(String why) {
     graceWithdrawn = true;
     events.execute(
         () -> {

@@ -3,7 +3,7 @@ package io.leasehold.singleton;
 import io.leasehold.Lease;
 import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
-import io.leasehold.holder.Lockable;
+import io.leasehold.internal.provider.Lockable;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -2,8 +2,8 @@ package io.leasehold.singleton;
 
 import io.leasehold.Lease;
 import io.leasehold.LeaseLost;
-import io.leasehold.concurrent.Futures;
-import io.leasehold.concurrent.ShutdownSafeLogger;
+import io.leasehold.internal.concurrent.Futures;
+import io.leasehold.internal.concurrent.ShutdownSafeLogger;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.leasehold.singleton;
 
-import io.leasehold.concurrent.FullHeap;
+import io.leasehold.internal.concurrent.FullHeap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadFactory;

@@ -1,7 +1,8 @@
 package io.leasehold.singleton;
 
-import io.leasehold.concurrent.ShutdownSafeLogger;
-import io.leasehold.time.DurationText;
+import io.leasehold.internal.concurrent.ShutdownSafeLogger;
+import io.leasehold.internal.singleton.StuckTask;
+import io.leasehold.internal.text.DurationText;
 import java.time.Duration;
 import java.time.Instant;
 

@@ -4,10 +4,10 @@ import static java.util.Objects.requireNonNull;
 
 import io.leasehold.Lease;
 import io.leasehold.TimedLease;
-import io.leasehold.concurrent.EventQueue;
-import io.leasehold.concurrent.Futures;
-import io.leasehold.time.Periodic;
-import io.leasehold.time.Ticks;
+import io.leasehold.internal.concurrent.EventQueue;
+import io.leasehold.internal.concurrent.Futures;
+import io.leasehold.internal.concurrent.Periodic;
+import io.leasehold.internal.concurrent.Ticks;
 import io.leasehold.time.Timer;
 import java.time.Duration;
 import java.time.Instant;

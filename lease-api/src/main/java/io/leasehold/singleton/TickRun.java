@@ -2,7 +2,7 @@ package io.leasehold.singleton;
 
 import static java.util.Objects.requireNonNull;
 
-import io.leasehold.time.DurationText;
+import io.leasehold.internal.text.DurationText;
 import io.leasehold.time.Ticker;
 import io.leasehold.time.Timer;
 import java.time.Duration;

@@ -1,6 +1,6 @@
 package io.leasehold.spring;
 
-import static io.leasehold.holder.LockGate.FOREVER;
+import static io.leasehold.internal.provider.LockGate.FOREVER;
 
 import io.leasehold.LeaseSettings;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package io.leasehold.spring;
 
 import io.leasehold.fencing.FencingTable;
-import io.leasehold.text.Quoted;
+import io.leasehold.internal.text.Quoted;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;

@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.leasehold.fencing.FencingTable;
 import io.leasehold.fencing.StaleTokenException;
-import io.leasehold.text.Quoted;
+import io.leasehold.internal.text.Quoted;
 import java.sql.Connection;
 import java.util.List;
 import javax.sql.DataSource;

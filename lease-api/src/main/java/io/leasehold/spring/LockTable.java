@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.leasehold.InvalidLeaseArgumentException;
 import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
-import io.leasehold.text.Quoted;
+import io.leasehold.internal.text.Quoted;
 import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import org.springframework.transaction.support.TransactionSynchronizationManager;

@@ -2,9 +2,9 @@ package io.leasehold.time;
 
 import static java.util.Objects.requireNonNull;
 
-import io.leasehold.concurrent.ShutdownSafeLogger;
-import io.leasehold.concurrent.StackRoom;
-import io.leasehold.concurrent.ThreadContext;
+import io.leasehold.internal.concurrent.ShutdownSafeLogger;
+import io.leasehold.internal.concurrent.StackRoom;
+import io.leasehold.internal.concurrent.ThreadContext;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;

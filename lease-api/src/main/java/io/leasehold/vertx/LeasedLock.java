@@ -3,7 +3,7 @@ package io.leasehold.vertx;
 import io.leasehold.Lease;
 import io.leasehold.LeaseLost;
 import io.leasehold.Subscription;
-import io.leasehold.holder.ReleaseAfterWork;
+import io.leasehold.internal.provider.ReleaseAfterWork;
 import io.vertx.core.shareddata.Lock;
 import java.util.function.Consumer;
 

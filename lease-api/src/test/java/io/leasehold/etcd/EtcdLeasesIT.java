@@ -9,7 +9,7 @@ import io.leasehold.LeaseProvider;
 import io.leasehold.contract.ContractCluster;
 import io.leasehold.contract.ContractCluster.Capability;
 import io.leasehold.contract.LeaseContract;
-import io.leasehold.holder.LinkedClusters;
+import io.leasehold.internal.provider.LinkedClusters;
 import io.leasehold.testing.LocksPerRequest;
 import java.nio.file.Path;
 import java.time.Duration;

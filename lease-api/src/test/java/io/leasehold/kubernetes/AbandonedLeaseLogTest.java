@@ -3,8 +3,8 @@ package io.leasehold.kubernetes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.coordination.v1.LeaseBuilder;
+import io.leasehold.internal.text.DurationFormat;
 import io.leasehold.servers.Warnings;
-import io.leasehold.text.DurationFormat;
 import io.leasehold.time.VirtualTime;
 import java.time.Duration;
 import java.time.ZonedDateTime;

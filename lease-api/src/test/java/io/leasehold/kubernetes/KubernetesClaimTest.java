@@ -9,7 +9,7 @@ import io.fabric8.kubernetes.client.dsl.Resource;
 import io.leasehold.LeaseLost;
 import io.leasehold.LeaseSettings;
 import io.leasehold.LeaseUnavailableException;
-import io.leasehold.holder.Claim;
+import io.leasehold.internal.claims.Claim;
 import io.leasehold.time.VirtualTime;
 import java.time.Duration;
 import java.time.InstantSource;

@@ -15,7 +15,7 @@ import io.leasehold.Lease;
 import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
 import io.leasehold.LeaseUnavailableException;
-import io.leasehold.holder.CuttableLink;
+import io.leasehold.internal.provider.CuttableLink;
 import io.leasehold.kubernetes.ApiServer.User;
 import io.leasehold.servers.Warnings;
 import io.leasehold.singleton.Singleton;

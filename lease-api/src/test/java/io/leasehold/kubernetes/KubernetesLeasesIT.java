@@ -6,7 +6,7 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import io.leasehold.LeaseProvider;
 import io.leasehold.contract.ContractCluster;
 import io.leasehold.contract.LeaseContract;
-import io.leasehold.holder.LinkedClusters;
+import io.leasehold.internal.provider.LinkedClusters;
 import io.leasehold.testing.LocksPerRequest;
 import java.net.URI;
 import java.nio.file.Path;

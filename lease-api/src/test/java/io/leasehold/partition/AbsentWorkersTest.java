@@ -3,6 +3,7 @@ package io.leasehold.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.LeaseSettings;
+import io.leasehold.internal.partition.Registration;
 import io.leasehold.servers.Warnings;
 import io.leasehold.testing.DroppedCallbacks;
 import java.time.Duration;

@@ -3,6 +3,7 @@ package io.leasehold.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.LeaseEvent;
+import io.leasehold.internal.partition.LeaseNames;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

@@ -3,8 +3,8 @@ package io.leasehold.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.InstanceOfAssertFactories.type;
 
+import io.leasehold.internal.singleton.SingletonListener;
 import io.leasehold.singleton.Singleton;
-import io.leasehold.singleton.SingletonListener;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

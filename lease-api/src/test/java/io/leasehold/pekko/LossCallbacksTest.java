@@ -6,7 +6,7 @@ import io.leasehold.Lease;
 import io.leasehold.LeaseLost;
 import io.leasehold.LeaseSettings;
 import io.leasehold.Subscription;
-import io.leasehold.concurrent.Threads;
+import io.leasehold.internal.concurrent.Threads;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -6,7 +6,7 @@ import static io.leasehold.pekko.PekkoNodes.TTL;
 import static io.leasehold.pekko.PekkoNodes.WAIT;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leasehold.concurrent.Threads;
+import io.leasehold.internal.concurrent.Threads;
 import io.leasehold.memory.InMemoryCluster;
 import io.leasehold.time.VirtualTime;
 import java.util.ArrayList;

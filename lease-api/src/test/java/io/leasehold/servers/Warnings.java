@@ -1,7 +1,7 @@
 package io.leasehold.servers;
 
 import io.leasehold.Subscription;
-import io.leasehold.concurrent.LogQueue;
+import io.leasehold.internal.concurrent.LogQueue;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.logging.Handler;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.leasehold.LeaseSettings;
-import io.leasehold.holder.FakeCluster;
+import io.leasehold.internal.claims.FakeCluster;
 import io.leasehold.time.VirtualTime;
 import java.time.Duration;
 import java.time.Instant;

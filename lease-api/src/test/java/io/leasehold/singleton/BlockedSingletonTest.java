@@ -3,7 +3,7 @@ package io.leasehold.singleton;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.LeaseSettings;
-import io.leasehold.concurrent.Threads;
+import io.leasehold.internal.concurrent.Threads;
 import io.leasehold.partition.PartitionContext;
 import io.leasehold.partition.Partitions;
 import java.util.ArrayList;

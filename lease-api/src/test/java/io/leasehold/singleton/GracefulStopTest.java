@@ -10,7 +10,7 @@ import static org.awaitility.Awaitility.await;
 import io.leasehold.Lease;
 import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
-import io.leasehold.concurrent.BeforeClose;
+import io.leasehold.internal.concurrent.BeforeClose;
 import io.leasehold.memory.InMemoryLeases;
 import java.time.Duration;
 import java.time.Instant;

@@ -12,7 +12,7 @@ import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /** Spring's JDBC stack on a real database. Fails a test that leaks a connection. */
-abstract class FencedTransactionsFixture {
+public abstract class FencedTransactionsFixture {
 
   static final String LEASE = "printer";
 

@@ -1,7 +1,7 @@
 package io.leasehold.raft;
 
+import io.leasehold.internal.text.DurationText;
 import io.leasehold.raft.internal.session.ClientSettings;
-import io.leasehold.time.DurationText;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 

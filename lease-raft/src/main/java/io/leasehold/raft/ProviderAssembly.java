@@ -3,7 +3,7 @@ package io.leasehold.raft;
 import static java.util.Objects.requireNonNull;
 
 import io.leasehold.Subscription;
-import io.leasehold.concurrent.LogQueue;
+import io.leasehold.internal.concurrent.LogQueue;
 import io.leasehold.raft.internal.runtime.Backstop;
 import io.leasehold.raft.internal.runtime.CallbackExecutor;
 import io.leasehold.raft.internal.runtime.ClientRuntime;

@@ -1,6 +1,6 @@
 package io.leasehold.raft;
 
-import io.leasehold.concurrent.Futures;
+import io.leasehold.internal.concurrent.Futures;
 import io.leasehold.store.StoreFigures;
 import io.leasehold.store.admin.CheckTimeout;
 import io.leasehold.time.Timer;

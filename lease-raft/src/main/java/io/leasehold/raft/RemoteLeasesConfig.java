@@ -3,11 +3,11 @@ package io.leasehold.raft;
 import static io.leasehold.raft.ClientLimits.checked;
 import static io.leasehold.raft.ClientLimits.require;
 
+import io.leasehold.internal.text.Quoted;
 import io.leasehold.raft.internal.remote.Address;
 import io.leasehold.raft.internal.remote.RemoteSettings;
 import io.leasehold.raft.internal.session.ClientSettings;
 import io.leasehold.store.TlsFiles;
-import io.leasehold.text.Quoted;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package io.leasehold.raft;
 
-import io.leasehold.text.Quoted;
+import io.leasehold.internal.text.Quoted;
 import java.util.Locale;
 import java.util.stream.Stream;
 

@@ -1,11 +1,11 @@
 package io.leasehold.raft;
 
 import io.leasehold.Internal;
+import io.leasehold.internal.text.Quoted;
 import io.leasehold.raft.internal.remote.Address;
 import io.leasehold.store.Member;
 import io.leasehold.store.directory.StoreLocation;
 import io.leasehold.store.logging.QueuedLogger;
-import io.leasehold.text.Quoted;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;

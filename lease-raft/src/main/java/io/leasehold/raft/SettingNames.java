@@ -1,7 +1,7 @@
 package io.leasehold.raft;
 
 import io.leasehold.Internal;
-import io.leasehold.text.Quoted;
+import io.leasehold.internal.text.Quoted;
 import java.util.Comparator;
 import java.util.Locale;
 import java.util.Optional;

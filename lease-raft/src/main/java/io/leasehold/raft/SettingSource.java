@@ -1,7 +1,7 @@
 package io.leasehold.raft;
 
 import io.leasehold.Internal;
-import io.leasehold.text.Quoted;
+import io.leasehold.internal.text.Quoted;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;

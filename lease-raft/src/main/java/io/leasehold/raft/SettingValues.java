@@ -1,11 +1,11 @@
 package io.leasehold.raft;
 
 import io.leasehold.Internal;
+import io.leasehold.internal.text.Quoted;
 import io.leasehold.raft.SettingSource.Value;
 import io.leasehold.store.InputText;
 import io.leasehold.store.StoreStartException;
 import io.leasehold.store.logging.QueuedLogger;
-import io.leasehold.text.Quoted;
 import java.io.File;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -1,12 +1,12 @@
 package io.leasehold.raft;
 
 import io.leasehold.Internal;
-import io.leasehold.platform.PlatformFiles;
+import io.leasehold.internal.platform.PlatformFiles;
+import io.leasehold.internal.text.DurationText;
 import io.leasehold.store.Member;
 import io.leasehold.store.TlsIdentity;
 import io.leasehold.store.TlsPassword;
 import io.leasehold.store.admission.Quotas;
-import io.leasehold.time.DurationText;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

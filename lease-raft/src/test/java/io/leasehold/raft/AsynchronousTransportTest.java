@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.LeaseSettings;
 import io.leasehold.Subscription;
-import io.leasehold.holder.NameFilter;
+import io.leasehold.internal.provider.NameFilter;
 import io.leasehold.raft.internal.lease.LeaseClient;
 import io.leasehold.raft.internal.runtime.ClientRuntime;
 import io.leasehold.raft.internal.session.ClientSettings;

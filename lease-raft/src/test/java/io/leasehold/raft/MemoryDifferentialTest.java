@@ -8,7 +8,7 @@ import io.leasehold.LeaseInspector;
 import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
 import io.leasehold.LeaseStatus;
-import io.leasehold.concurrent.Futures;
+import io.leasehold.internal.concurrent.Futures;
 import io.leasehold.memory.InMemoryCluster;
 import io.leasehold.raft.internal.lease.ClientDriver;
 import io.leasehold.store.core.SessionId;

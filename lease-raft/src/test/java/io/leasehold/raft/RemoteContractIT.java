@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 import io.leasehold.LeaseProvider;
 import io.leasehold.contract.ContractCluster;
 import io.leasehold.contract.LeaseContract;
-import io.leasehold.holder.CuttableLink;
+import io.leasehold.internal.provider.CuttableLink;
 import io.leasehold.raft.internal.runtime.ClientRuntime;
 import io.leasehold.testing.LocksPerRequest;
 import io.leasehold.time.Ticker;

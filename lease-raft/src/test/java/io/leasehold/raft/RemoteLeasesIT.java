@@ -12,7 +12,7 @@ import io.leasehold.Lease;
 import io.leasehold.LeaseEvent;
 import io.leasehold.LeaseSettings;
 import io.leasehold.LeaseUnavailableException;
-import io.leasehold.holder.CuttableLink;
+import io.leasehold.internal.provider.CuttableLink;
 import io.leasehold.partition.Partitions;
 import io.leasehold.shedlock.LeaseLockProvider;
 import io.leasehold.singleton.Singleton;

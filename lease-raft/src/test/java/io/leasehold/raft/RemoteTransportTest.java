@@ -3,7 +3,7 @@ package io.leasehold.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.Subscription;
-import io.leasehold.holder.NameFilter;
+import io.leasehold.internal.provider.NameFilter;
 import io.leasehold.raft.FakeMembers.Fault;
 import io.leasehold.raft.internal.remote.RemoteTransport;
 import io.leasehold.raft.internal.transport.Transport;

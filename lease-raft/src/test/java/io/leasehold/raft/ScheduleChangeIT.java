@@ -7,8 +7,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
+import io.leasehold.internal.concurrent.Ticks;
 import io.leasehold.singleton.Singleton;
-import io.leasehold.time.Ticks;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;

@@ -2,9 +2,9 @@ package io.leasehold.store;
 
 import io.leasehold.Internal;
 import io.leasehold.LeaseLimits;
+import io.leasehold.internal.text.Quoted;
 import io.leasehold.store.admission.Quotas;
 import io.leasehold.store.admission.WorkBudget;
-import io.leasehold.text.Quoted;
 import java.util.Collections;
 import java.util.Map;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package io.leasehold.store;
 
-import io.leasehold.text.Quoted;
+import io.leasehold.internal.text.Quoted;
 import java.util.Collection;
 import java.util.List;
 import java.util.regex.Pattern;

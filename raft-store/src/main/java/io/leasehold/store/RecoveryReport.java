@@ -2,7 +2,7 @@ package io.leasehold.store;
 
 import static java.util.Objects.requireNonNull;
 
-import io.leasehold.text.DurationFormat;
+import io.leasehold.internal.text.DurationFormat;
 import java.time.Duration;
 import java.util.List;
 

@@ -1,9 +1,9 @@
 package io.leasehold.store;
 
 import io.leasehold.Internal;
-import io.leasehold.platform.PlatformFiles;
-import io.leasehold.text.Quoted;
-import io.leasehold.time.DurationText;
+import io.leasehold.internal.platform.PlatformFiles;
+import io.leasehold.internal.text.DurationText;
+import io.leasehold.internal.text.Quoted;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;

@@ -1,7 +1,7 @@
 package io.leasehold.store;
 
 import io.leasehold.Subscription;
-import io.leasehold.concurrent.LogQueue;
+import io.leasehold.internal.concurrent.LogQueue;
 import io.leasehold.store.LeaseStore.Reading;
 import io.leasehold.store.LeaseStore.Watcher;
 import io.leasehold.store.admin.AdminEndpoint;

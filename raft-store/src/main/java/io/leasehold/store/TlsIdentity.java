@@ -1,6 +1,6 @@
 package io.leasehold.store;
 
-import io.leasehold.text.Quoted;
+import io.leasehold.internal.text.Quoted;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;

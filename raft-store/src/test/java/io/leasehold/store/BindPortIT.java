@@ -2,7 +2,7 @@ package io.leasehold.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leasehold.holder.CuttableLink;
+import io.leasehold.internal.provider.CuttableLink;
 import io.leasehold.store.StoreCluster.Client;
 import io.leasehold.store.core.BatchReply;
 import java.nio.file.Path;

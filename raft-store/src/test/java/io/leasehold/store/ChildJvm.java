@@ -3,7 +3,7 @@ package io.leasehold.store;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leasehold.concurrent.LogQueue;
+import io.leasehold.internal.concurrent.LogQueue;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -3,7 +3,7 @@ package io.leasehold.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.leasehold.platform.OperatingSystem;
+import io.leasehold.internal.platform.OperatingSystem;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Proxy;

@@ -1,6 +1,6 @@
 package io.leasehold.store;
 
-import io.leasehold.concurrent.Threads;
+import io.leasehold.internal.concurrent.Threads;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;

@@ -1,7 +1,7 @@
 package io.leasehold.store;
 
 import io.leasehold.Subscription;
-import io.leasehold.concurrent.Threads;
+import io.leasehold.internal.concurrent.Threads;
 import io.leasehold.store.ratis.LocalServer;
 import java.lang.reflect.Field;
 import java.util.concurrent.CompletableFuture;

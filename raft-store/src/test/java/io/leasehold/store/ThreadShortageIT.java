@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import io.leasehold.concurrent.ThreadContext;
+import io.leasehold.internal.concurrent.ThreadContext;
 import io.leasehold.store.StoreCluster.Client;
 import io.leasehold.store.core.BatchReply;
 import io.leasehold.testing.CallerContext;

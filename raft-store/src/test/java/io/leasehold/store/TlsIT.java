@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
-import io.leasehold.holder.CuttableLink;
+import io.leasehold.internal.provider.CuttableLink;
 import io.leasehold.store.codec.proto.AdminProtos.AdminRequest;
 import io.leasehold.store.core.BatchReply;
 import io.leasehold.testing.RecordedLog;

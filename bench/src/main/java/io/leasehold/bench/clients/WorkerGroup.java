@@ -5,8 +5,8 @@ import static java.util.Objects.requireNonNull;
 
 import io.leasehold.bench.process.ClassPaths;
 import io.leasehold.bench.process.Jvm;
-import io.leasehold.concurrent.Threads;
 import io.leasehold.harness.process.Patience;
+import io.leasehold.internal.concurrent.Threads;
 import io.leasehold.partition.PartitionContext;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.leasehold.bench.load.DiskProbe;
 import io.leasehold.bench.process.SystemGuard;
-import io.leasehold.time.DurationText;
+import io.leasehold.internal.text.DurationText;
 import java.io.File;
 import java.io.IOException;
 import java.io.PrintWriter;

@@ -6,7 +6,7 @@ import io.leasehold.bench.process.SystemGuard;
 import io.leasehold.bench.stats.Median;
 import io.leasehold.harness.node.NodeLog;
 import io.leasehold.harness.process.WorkFolder;
-import io.leasehold.time.DurationText;
+import io.leasehold.internal.text.DurationText;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import java.io.IOException;

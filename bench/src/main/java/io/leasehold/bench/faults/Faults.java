@@ -1,7 +1,7 @@
 package io.leasehold.bench.faults;
 
 import io.leasehold.bench.process.SystemGuard;
-import io.leasehold.time.DurationText;
+import io.leasehold.internal.text.DurationText;
 import java.time.Duration;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;

@@ -5,8 +5,8 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
-import io.leasehold.concurrent.Threads;
 import io.leasehold.harness.process.Patience;
+import io.leasehold.internal.concurrent.Threads;
 import java.time.Duration;
 import org.slf4j.LoggerFactory;
 

@@ -2,7 +2,7 @@ package io.leasehold.bench.load;
 
 import io.leasehold.bench.cluster.Place;
 import io.leasehold.harness.process.WorkFolder;
-import io.leasehold.time.DurationText;
+import io.leasehold.internal.text.DurationText;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

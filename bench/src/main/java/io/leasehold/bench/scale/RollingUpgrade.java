@@ -9,7 +9,7 @@ import io.leasehold.bench.scale.ScaleProcess.LoadResult;
 import io.leasehold.harness.process.FreePorts;
 import io.leasehold.harness.process.Patience;
 import io.leasehold.harness.process.WorkFolder;
-import io.leasehold.platform.PlatformFiles;
+import io.leasehold.internal.platform.PlatformFiles;
 import io.leasehold.store.Member;
 import java.io.File;
 import java.io.IOException;

@@ -2,8 +2,8 @@ package io.leasehold.harness;
 
 import static java.util.Objects.requireNonNull;
 
+import io.leasehold.internal.text.Quoted;
 import io.leasehold.store.InputText;
-import io.leasehold.text.Quoted;
 import java.net.InetAddress;
 import java.net.URI;
 import java.net.UnknownHostException;

@@ -3,8 +3,8 @@ package io.leasehold.harness;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.leasehold.internal.text.Quoted;
 import io.leasehold.store.Member;
-import io.leasehold.text.Quoted;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -1,6 +1,6 @@
 package io.leasehold.harness.chaos;
 
-import io.leasehold.time.DurationText;
+import io.leasehold.internal.text.DurationText;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.EnumSet;

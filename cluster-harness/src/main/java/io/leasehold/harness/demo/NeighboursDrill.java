@@ -4,7 +4,7 @@ import io.leasehold.harness.neighbours.NeighboursRun;
 import io.leasehold.harness.neighbours.Round;
 import io.leasehold.harness.process.Requirement;
 import io.leasehold.harness.process.WorkFolder;
-import io.leasehold.text.DurationFormat;
+import io.leasehold.internal.text.DurationFormat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,11 +1,11 @@
 package io.leasehold.harness.demo;
 
-import io.leasehold.concurrent.Threads;
 import io.leasehold.harness.drill.Sequence;
 import io.leasehold.harness.drill.SequenceRun;
 import io.leasehold.harness.node.NodeLog;
 import io.leasehold.harness.process.Requirement;
 import io.leasehold.harness.process.WorkFolder;
+import io.leasehold.internal.concurrent.Threads;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,8 +1,8 @@
 package io.leasehold.harness.drill;
 
-import io.leasehold.concurrent.Threads;
 import io.leasehold.harness.drill.Step.Flag;
 import io.leasehold.harness.process.FreePorts;
+import io.leasehold.internal.concurrent.Threads;
 import io.leasehold.raft.ClusterAdmin;
 import io.leasehold.raft.MemberConfig;
 import io.leasehold.raft.RemoteLeases;

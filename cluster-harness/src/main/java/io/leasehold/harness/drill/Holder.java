@@ -4,7 +4,7 @@ import io.leasehold.Lease;
 import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
 import io.leasehold.LeaseStatus;
-import io.leasehold.concurrent.Threads;
+import io.leasehold.internal.concurrent.Threads;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;

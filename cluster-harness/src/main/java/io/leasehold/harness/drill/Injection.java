@@ -1,7 +1,7 @@
 package io.leasehold.harness.drill;
 
-import io.leasehold.concurrent.Threads;
 import io.leasehold.harness.process.Patience;
+import io.leasehold.internal.concurrent.Threads;
 import io.leasehold.store.StoreStatus;
 import java.time.Duration;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.leasehold.harness.drill;
 
-import io.leasehold.concurrent.Futures;
+import io.leasehold.internal.concurrent.Futures;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;

@@ -1,8 +1,8 @@
 package io.leasehold.harness.neighbours;
 
-import io.leasehold.concurrent.Threads;
 import io.leasehold.harness.neighbours.Members.Node;
 import io.leasehold.harness.process.Patience;
+import io.leasehold.internal.concurrent.Threads;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.leasehold.harness.process;
 
-import io.leasehold.platform.OperatingSystem;
+import io.leasehold.internal.platform.OperatingSystem;
 import java.util.List;
 
 /**

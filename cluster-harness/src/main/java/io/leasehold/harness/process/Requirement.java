@@ -1,7 +1,7 @@
 package io.leasehold.harness.process;
 
 import io.leasehold.Internal;
-import io.leasehold.platform.OperatingSystem;
+import io.leasehold.internal.platform.OperatingSystem;
 import java.util.Optional;
 import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;

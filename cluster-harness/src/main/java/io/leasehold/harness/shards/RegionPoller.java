@@ -2,7 +2,7 @@ package io.leasehold.harness.shards;
 
 import io.leasehold.LeaseInspector;
 import io.leasehold.LeaseStatus;
-import io.leasehold.concurrent.Strand;
+import io.leasehold.internal.concurrent.Strand;
 import io.leasehold.time.Timer;
 import java.util.HashSet;
 import java.util.Optional;

@@ -2,7 +2,7 @@ package io.leasehold.harness.shards;
 
 import static java.util.Objects.requireNonNull;
 
-import io.leasehold.concurrent.Strand;
+import io.leasehold.internal.concurrent.Strand;
 import io.leasehold.singleton.SingletonContext;
 import java.util.ArrayDeque;
 import java.util.LinkedHashSet;

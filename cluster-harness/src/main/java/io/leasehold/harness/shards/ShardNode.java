@@ -4,7 +4,7 @@ import io.leasehold.LeaseEvent;
 import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
 import io.leasehold.Subscription;
-import io.leasehold.concurrent.Strand;
+import io.leasehold.internal.concurrent.Strand;
 import io.leasehold.singleton.AsyncSingletonTask;
 import io.leasehold.singleton.Singleton;
 import io.leasehold.singleton.SingletonContext;

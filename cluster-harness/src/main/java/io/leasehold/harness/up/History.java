@@ -3,7 +3,7 @@ package io.leasehold.harness.up;
 import io.leasehold.harness.up.ClusterView.HistoryEntry;
 import io.leasehold.harness.wire.EventText;
 import io.leasehold.harness.wire.EventView;
-import io.leasehold.text.Quoted;
+import io.leasehold.internal.text.Quoted;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.Deque;

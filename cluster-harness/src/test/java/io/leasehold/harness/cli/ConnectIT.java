@@ -10,7 +10,7 @@ import io.leasehold.harness.client.Responses;
 import io.leasehold.harness.wire.MemberReport;
 import io.leasehold.harness.wire.TransferAnswer;
 import io.leasehold.harness.wire.Wire;
-import io.leasehold.partition.GroupStatus;
+import io.leasehold.internal.partition.GroupStatus;
 import io.leasehold.partition.Partitions;
 import io.leasehold.raft.RemoteLeases;
 import io.leasehold.raft.RemoteLeasesConfig;

@@ -3,8 +3,8 @@ package io.leasehold.harness.shards;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.argumentSet;
 
-import io.leasehold.concurrent.Strand;
 import io.leasehold.harness.shards.ShardCoordinator.State;
+import io.leasehold.internal.concurrent.Strand;
 import io.leasehold.memory.InMemoryCluster;
 import io.leasehold.time.VirtualTime;
 import java.time.Duration;

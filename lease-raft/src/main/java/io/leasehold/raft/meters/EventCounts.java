@@ -2,7 +2,7 @@ package io.leasehold.raft.meters;
 
 import static java.util.Objects.requireNonNull;
 
-import io.leasehold.holder.TimedOwner;
+import io.leasehold.internal.provider.TimedOwner;
 import io.leasehold.store.LeaseStore;
 import io.leasehold.store.core.Event;
 import java.util.EnumMap;

@@ -1,7 +1,7 @@
 package io.leasehold.raft.meters;
 
-import io.leasehold.concurrent.Threads;
-import io.leasehold.concurrent.VirtualThreads;
+import io.leasehold.internal.concurrent.Threads;
+import io.leasehold.internal.concurrent.VirtualThreads;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.DistributionSummary;
 import io.micrometer.core.instrument.FunctionCounter;

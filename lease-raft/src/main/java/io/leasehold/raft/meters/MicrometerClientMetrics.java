@@ -1,7 +1,7 @@
 package io.leasehold.raft.meters;
 
 import io.leasehold.LeaseLost;
-import io.leasehold.concurrent.LogQueue;
+import io.leasehold.internal.concurrent.LogQueue;
 import io.leasehold.store.logging.QueuedLogger;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.DistributionSummary;

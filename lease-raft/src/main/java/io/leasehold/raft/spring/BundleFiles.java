@@ -1,11 +1,11 @@
 package io.leasehold.raft.spring;
 
-import io.leasehold.platform.PlatformFiles;
+import io.leasehold.internal.platform.PlatformFiles;
+import io.leasehold.internal.text.Quoted;
 import io.leasehold.store.TlsFiles;
 import io.leasehold.store.TlsPassword;
 import io.leasehold.store.logging.QueuedLogger;
 import io.leasehold.store.tls.CopiedFiles;
-import io.leasehold.text.Quoted;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;

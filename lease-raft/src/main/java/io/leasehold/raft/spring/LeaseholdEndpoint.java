@@ -2,6 +2,7 @@ package io.leasehold.raft.spring;
 
 import static java.util.Objects.requireNonNullElse;
 
+import io.leasehold.internal.text.DurationText;
 import io.leasehold.raft.ClusterAdmin;
 import io.leasehold.raft.ClusterStatus;
 import io.leasehold.raft.MemberStatus;
@@ -9,7 +10,6 @@ import io.leasehold.raft.NodeHealth;
 import io.leasehold.raft.RaftLeases;
 import io.leasehold.raft.RemoteLeases;
 import io.leasehold.raft.Role;
-import io.leasehold.time.DurationText;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;

@@ -12,6 +12,8 @@ import static io.leasehold.raft.Setting.ROLE;
 import static io.leasehold.raft.spring.LeaseholdPropertyException.checked;
 
 import io.leasehold.LeaseSettings;
+import io.leasehold.internal.text.DurationText;
+import io.leasehold.internal.text.ProcessName;
 import io.leasehold.raft.ConfigReader;
 import io.leasehold.raft.MemberConfig;
 import io.leasehold.raft.RemoteLeasesConfig;
@@ -21,8 +23,6 @@ import io.leasehold.raft.SettingValues;
 import io.leasehold.raft.Syntax;
 import io.leasehold.store.TlsFiles;
 import io.leasehold.store.tls.TlsCheck;
-import io.leasehold.text.ProcessName;
-import io.leasehold.time.DurationText;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;

@@ -1,9 +1,9 @@
 package io.leasehold.raft.spring;
 
-import io.leasehold.concurrent.Futures;
-import io.leasehold.singleton.ShutdownGrace;
+import io.leasehold.internal.concurrent.Futures;
+import io.leasehold.internal.singleton.ShutdownGrace;
+import io.leasehold.internal.text.DurationText;
 import io.leasehold.store.logging.QueuedLogger;
-import io.leasehold.time.DurationText;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;

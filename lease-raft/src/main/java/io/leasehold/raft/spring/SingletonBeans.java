@@ -1,7 +1,7 @@
 package io.leasehold.raft.spring;
 
+import io.leasehold.internal.text.Quoted;
 import io.leasehold.singleton.Singleton;
-import io.leasehold.text.Quoted;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -7,6 +7,7 @@ import static io.leasehold.raft.Setting.LOCKS_OWNER;
 import static io.leasehold.raft.Setting.LOCKS_PREFIX;
 import static io.leasehold.raft.Setting.MEMBERS;
 
+import io.leasehold.internal.text.DurationText;
 import io.leasehold.raft.ConfigReader;
 import io.leasehold.raft.RoleChoice;
 import io.leasehold.raft.Setting;
@@ -15,7 +16,6 @@ import io.leasehold.raft.SettingNames;
 import io.leasehold.raft.SettingSource;
 import io.leasehold.raft.SettingSource.Value;
 import io.leasehold.store.InputText;
-import io.leasehold.time.DurationText;
 import java.io.File;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,9 +1,9 @@
 package io.leasehold.raft.spring;
 
+import io.leasehold.internal.text.Quoted;
 import io.leasehold.raft.RaftLeases;
 import io.leasehold.raft.RemoteLeases;
 import io.leasehold.store.logging.QueuedLogger;
-import io.leasehold.text.Quoted;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;

@@ -1,8 +1,8 @@
 package io.leasehold.raft.spring;
 
-import io.leasehold.partition.PartitionGrace;
+import io.leasehold.internal.partition.PartitionGrace;
+import io.leasehold.internal.singleton.ShutdownGrace;
 import io.leasehold.partition.Partitions;
-import io.leasehold.singleton.ShutdownGrace;
 import io.leasehold.singleton.Singleton;
 import java.util.List;
 import java.util.Optional;

@@ -1,8 +1,8 @@
 package io.leasehold.raft.spring;
 
-import io.leasehold.singleton.ShutdownGrace;
+import io.leasehold.internal.singleton.ShutdownGrace;
+import io.leasehold.internal.text.DurationText;
 import io.leasehold.store.logging.QueuedLogger;
-import io.leasehold.time.DurationText;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

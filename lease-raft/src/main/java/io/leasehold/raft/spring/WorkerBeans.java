@@ -1,9 +1,9 @@
 package io.leasehold.raft.spring;
 
+import io.leasehold.internal.text.Quoted;
+import io.leasehold.internal.text.Ranges;
 import io.leasehold.partition.PartitionStatistics;
 import io.leasehold.partition.Partitions;
-import io.leasehold.text.Quoted;
-import io.leasehold.text.Ranges;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

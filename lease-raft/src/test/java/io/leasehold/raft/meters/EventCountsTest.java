@@ -3,7 +3,7 @@ package io.leasehold.raft.meters;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
-import io.leasehold.holder.TimedOwner;
+import io.leasehold.internal.provider.TimedOwner;
 import io.leasehold.store.core.Event;
 import io.leasehold.store.core.Holder;
 import io.leasehold.store.core.SessionId;

@@ -1,6 +1,6 @@
 package io.leasehold.raft.runtime;
 
-import static io.leasehold.concurrent.LogQueue.LINES_MAX;
+import static io.leasehold.internal.concurrent.LogQueue.LINES_MAX;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -9,7 +9,7 @@ import io.leasehold.LeaseLost;
 import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
 import io.leasehold.LeaseUnavailableException;
-import io.leasehold.concurrent.ShutdownSafeLogger;
+import io.leasehold.internal.concurrent.ShutdownSafeLogger;
 import io.leasehold.raft.MemberConfig;
 import io.leasehold.raft.RaftLeases;
 import io.leasehold.raft.RemoteLeases;

@@ -2,7 +2,7 @@ package io.leasehold.raft.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leasehold.concurrent.LogQueue;
+import io.leasehold.internal.concurrent.LogQueue;
 import io.leasehold.raft.RaftLeases;
 import java.io.IOException;
 import java.nio.file.Files;

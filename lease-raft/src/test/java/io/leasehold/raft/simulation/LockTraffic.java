@@ -1,7 +1,7 @@
 package io.leasehold.raft.simulation;
 
 import io.leasehold.LeaseException;
-import io.leasehold.concurrent.Futures;
+import io.leasehold.internal.concurrent.Futures;
 import io.leasehold.raft.simulation.LoadedLock.Grant;
 import io.leasehold.raft.simulation.Violation.Rule;
 import java.time.Duration;

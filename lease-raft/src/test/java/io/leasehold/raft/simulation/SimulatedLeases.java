@@ -6,7 +6,7 @@ import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
 import io.leasehold.Subscription;
 import io.leasehold.TimedLease;
-import io.leasehold.concurrent.BeforeClose;
+import io.leasehold.internal.concurrent.BeforeClose;
 import io.leasehold.raft.internal.lease.ClientDriver;
 import io.leasehold.time.Timer;
 import java.util.Optional;

@@ -3,11 +3,11 @@ package io.leasehold.raft.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.LeaseSettings;
+import io.leasehold.internal.text.Ranges;
 import io.leasehold.memory.InMemoryCluster;
 import io.leasehold.partition.PartitionContext;
 import io.leasehold.partition.Partitions;
 import io.leasehold.raft.PartitionMeters;
-import io.leasehold.text.Ranges;
 import io.leasehold.time.VirtualTime;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;

@@ -1,7 +1,7 @@
 package io.leasehold.store.admin;
 
 import io.leasehold.InvalidLeaseArgumentException;
-import io.leasehold.concurrent.Futures;
+import io.leasehold.internal.concurrent.Futures;
 import io.leasehold.store.BackupReport;
 import io.leasehold.store.Member;
 import io.leasehold.store.ProposeException;

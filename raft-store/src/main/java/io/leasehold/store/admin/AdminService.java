@@ -1,13 +1,13 @@
 package io.leasehold.store.admin;
 
-import io.leasehold.concurrent.Threads;
+import io.leasehold.internal.concurrent.Threads;
+import io.leasehold.internal.text.Quoted;
 import io.leasehold.store.StoreConfig;
 import io.leasehold.store.codec.proto.AdminProtos.AdminRequest;
 import io.leasehold.store.codec.proto.AdminProtos.AdminResponse;
 import io.leasehold.store.codec.proto.ClientProtos.Failure;
 import io.leasehold.store.guard.Caller;
 import io.leasehold.store.guard.CallerGuard;
-import io.leasehold.text.Quoted;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetSocketAddress;

@@ -1,6 +1,7 @@
 package io.leasehold.store.admin;
 
 import io.leasehold.InvalidLeaseArgumentException;
+import io.leasehold.internal.text.Quoted;
 import io.leasehold.store.LeaseStore;
 import io.leasehold.store.Member;
 import io.leasehold.store.ProposeException;
@@ -11,7 +12,6 @@ import io.leasehold.store.codec.proto.AdminProtos.AdminResponse;
 import io.leasehold.store.codec.proto.AdminProtos.ClusterReport;
 import io.leasehold.store.codec.proto.AdminProtos.MemberAddress;
 import io.leasehold.store.members.QuorumView;
-import io.leasehold.text.Quoted;
 import io.leasehold.time.Timer;
 import java.nio.file.Path;
 import java.time.Duration;

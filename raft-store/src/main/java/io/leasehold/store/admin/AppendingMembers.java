@@ -1,9 +1,9 @@
 package io.leasehold.store.admin;
 
+import io.leasehold.internal.text.Quoted;
 import io.leasehold.store.codec.proto.AdminProtos.ClusterReport;
 import io.leasehold.store.codec.proto.AdminProtos.MemberReport;
 import io.leasehold.store.members.MembershipChange;
-import io.leasehold.text.Quoted;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;

@@ -1,13 +1,13 @@
 package io.leasehold.store.admin;
 
 import io.leasehold.LeaseUnavailableException;
-import io.leasehold.concurrent.Futures;
-import io.leasehold.concurrent.LogQueue;
+import io.leasehold.internal.concurrent.Futures;
+import io.leasehold.internal.concurrent.LogQueue;
+import io.leasehold.internal.text.Quoted;
 import io.leasehold.store.ProposeException;
 import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.Command;
 import io.leasehold.store.logging.QueuedLogger;
-import io.leasehold.text.Quoted;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;

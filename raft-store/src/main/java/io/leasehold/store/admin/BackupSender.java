@@ -1,12 +1,12 @@
 package io.leasehold.store.admin;
 
-import io.leasehold.concurrent.Threads;
-import io.leasehold.platform.PlatformFiles;
+import io.leasehold.internal.concurrent.Threads;
+import io.leasehold.internal.platform.PlatformFiles;
+import io.leasehold.internal.text.DurationText;
 import io.leasehold.store.BackupReport;
 import io.leasehold.store.codec.proto.AdminProtos.AdminResponse;
 import io.leasehold.store.codec.proto.ClientProtos.Failure;
 import io.leasehold.store.directory.BackupFile;
-import io.leasehold.time.DurationText;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

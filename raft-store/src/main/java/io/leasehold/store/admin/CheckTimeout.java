@@ -1,7 +1,7 @@
 package io.leasehold.store.admin;
 
+import io.leasehold.internal.text.DurationText;
 import io.leasehold.store.StoreFigures;
-import io.leasehold.time.DurationText;
 import java.time.Duration;
 
 /** Explains why a health check timed out. A member's check needs its own replica and a quorum. */

@@ -1,12 +1,12 @@
 package io.leasehold.store.admin;
 
+import io.leasehold.internal.text.DurationText;
 import io.leasehold.store.Member;
 import io.leasehold.store.Release;
 import io.leasehold.store.codec.proto.AdminProtos.AdminRequest;
 import io.leasehold.store.codec.proto.AdminProtos.AdminResponse;
 import io.leasehold.store.codec.proto.ClientProtos.Failure;
 import io.leasehold.store.members.MemberChannels;
-import io.leasehold.time.DurationText;
 import java.net.ConnectException;
 import java.time.Duration;
 import java.util.Optional;

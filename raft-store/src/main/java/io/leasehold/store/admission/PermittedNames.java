@@ -1,8 +1,8 @@
 package io.leasehold.store.admission;
 
 import io.leasehold.LeaseInspector;
+import io.leasehold.internal.text.Quoted;
 import io.leasehold.store.ClientPortConfig;
-import io.leasehold.text.Quoted;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.leasehold.store.admission;
 
-import io.leasehold.text.Quoted;
+import io.leasehold.internal.text.Quoted;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,6 +1,7 @@
 package io.leasehold.store.clients;
 
 import io.leasehold.Subscription;
+import io.leasehold.internal.text.Quoted;
 import io.leasehold.store.ClientPortConfig;
 import io.leasehold.store.PeerRefusal;
 import io.leasehold.store.StoreConfig;
@@ -12,7 +13,6 @@ import io.leasehold.store.guard.ConnectionFilter;
 import io.leasehold.store.guard.RefusalLog;
 import io.leasehold.store.logging.QueuedLogger;
 import io.leasehold.store.tls.MemberTls;
-import io.leasehold.text.Quoted;
 import io.leasehold.time.Ticker;
 import java.io.IOException;
 import java.net.InetSocketAddress;

@@ -1,5 +1,6 @@
 package io.leasehold.store.clients;
 
+import io.leasehold.internal.text.DurationText;
 import io.leasehold.store.ProposeException;
 import io.leasehold.store.admin.AuditLog;
 import io.leasehold.store.admission.Resource;
@@ -14,7 +15,6 @@ import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.BatchReply;
 import io.leasehold.store.core.Command;
 import io.leasehold.store.core.Limits;
-import io.leasehold.time.DurationText;
 import io.leasehold.time.Timer;
 import java.time.Duration;
 import java.util.HashMap;

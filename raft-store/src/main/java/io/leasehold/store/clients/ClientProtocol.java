@@ -1,8 +1,8 @@
 package io.leasehold.store.clients;
 
+import io.leasehold.internal.text.Quoted;
 import io.leasehold.store.codec.proto.ClientProtos.Request;
 import io.leasehold.store.codec.proto.ClientProtos.Response;
-import io.leasehold.text.Quoted;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;

@@ -1,6 +1,6 @@
 package io.leasehold.store.clients;
 
-import io.leasehold.holder.TimedOwner;
+import io.leasehold.internal.provider.TimedOwner;
 import io.leasehold.store.ClientPortConfig;
 import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.BatchReply;

@@ -1,5 +1,6 @@
 package io.leasehold.store.clients;
 
+import io.leasehold.internal.text.Quoted;
 import io.leasehold.store.LeaseStore;
 import io.leasehold.store.admission.Work;
 import io.leasehold.store.codec.ClientCodec;
@@ -9,7 +10,6 @@ import io.leasehold.store.codec.proto.ClientProtos.Response;
 import io.leasehold.store.core.Claim;
 import io.leasehold.store.core.Placeholders;
 import io.leasehold.store.core.SessionId;
-import io.leasehold.text.Quoted;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;

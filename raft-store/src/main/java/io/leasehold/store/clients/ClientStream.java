@@ -1,6 +1,8 @@
 package io.leasehold.store.clients;
 
 import io.leasehold.LeaseLimits;
+import io.leasehold.internal.text.DurationText;
+import io.leasehold.internal.text.Quoted;
 import io.leasehold.store.admission.Rights;
 import io.leasehold.store.codec.proto.ClientProtos.Failure;
 import io.leasehold.store.codec.proto.ClientProtos.Hello;
@@ -8,8 +10,6 @@ import io.leasehold.store.codec.proto.ClientProtos.Request;
 import io.leasehold.store.codec.proto.ClientProtos.Response;
 import io.leasehold.store.codec.proto.ClientProtos.Watch;
 import io.leasehold.store.guard.Caller;
-import io.leasehold.text.Quoted;
-import io.leasehold.time.DurationText;
 import io.leasehold.time.Timer;
 import java.time.Duration;
 import java.util.Optional;

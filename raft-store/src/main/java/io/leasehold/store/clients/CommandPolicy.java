@@ -1,5 +1,6 @@
 package io.leasehold.store.clients;
 
+import io.leasehold.internal.text.Quoted;
 import io.leasehold.store.admin.AuditLog;
 import io.leasehold.store.admission.PermittedNames;
 import io.leasehold.store.admission.Rights;
@@ -9,7 +10,6 @@ import io.leasehold.store.core.Command;
 import io.leasehold.store.core.CommandKind;
 import io.leasehold.store.core.Placeholders;
 import io.leasehold.store.core.Reply;
-import io.leasehold.text.Quoted;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

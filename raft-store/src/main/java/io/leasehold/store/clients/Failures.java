@@ -1,6 +1,6 @@
 package io.leasehold.store.clients;
 
-import io.leasehold.concurrent.Futures;
+import io.leasehold.internal.concurrent.Futures;
 import io.leasehold.store.ProposeException;
 import io.leasehold.store.codec.proto.ClientProtos.Failure;
 import io.leasehold.store.codec.proto.ClientProtos.Response;

@@ -1,6 +1,6 @@
 package io.leasehold.store.clients;
 
-import io.leasehold.concurrent.Threads;
+import io.leasehold.internal.concurrent.Threads;
 import io.leasehold.time.Timer;
 import java.time.Duration;
 import java.util.List;

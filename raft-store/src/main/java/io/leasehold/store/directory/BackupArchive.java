@@ -1,6 +1,6 @@
 package io.leasehold.store.directory;
 
-import io.leasehold.platform.PlatformFiles;
+import io.leasehold.internal.platform.PlatformFiles;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,6 +1,6 @@
 package io.leasehold.store.directory;
 
-import io.leasehold.platform.PlatformFiles;
+import io.leasehold.internal.platform.PlatformFiles;
 import io.leasehold.store.BackupContents;
 import io.leasehold.store.BackupReport;
 import io.leasehold.store.StoreConfig;

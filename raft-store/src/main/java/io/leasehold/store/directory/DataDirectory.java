@@ -1,7 +1,7 @@
 package io.leasehold.store.directory;
 
-import io.leasehold.platform.PlatformFiles;
-import io.leasehold.platform.PrivateFiles;
+import io.leasehold.internal.platform.PlatformFiles;
+import io.leasehold.internal.platform.PrivateFiles;
 import io.leasehold.store.StoreConfig;
 import io.leasehold.store.StoreStartException;
 import io.leasehold.store.codec.RowCodec;

@@ -3,7 +3,7 @@ package io.leasehold.store.directory;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.WRITE;
 
-import io.leasehold.concurrent.Threads;
+import io.leasehold.internal.concurrent.Threads;
 import io.leasehold.store.logging.QueuedLogger;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,13 +1,13 @@
 package io.leasehold.store.directory;
 
-import io.leasehold.platform.PlatformFiles;
+import io.leasehold.internal.platform.PlatformFiles;
+import io.leasehold.internal.text.Quoted;
 import io.leasehold.store.Member;
 import io.leasehold.store.StoreConfig;
 import io.leasehold.store.StoreStartException;
 import io.leasehold.store.disk.Layout;
 import io.leasehold.store.disk.Remedies;
 import io.leasehold.store.workaround.RatisInternals;
-import io.leasehold.text.Quoted;
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;

@@ -1,7 +1,7 @@
 package io.leasehold.store.directory;
 
-import io.leasehold.concurrent.Threads;
-import io.leasehold.platform.PlatformFiles;
+import io.leasehold.internal.concurrent.Threads;
+import io.leasehold.internal.platform.PlatformFiles;
 import io.leasehold.store.codec.BatchCodec;
 import io.leasehold.store.codec.MalformedBatchException;
 import io.leasehold.store.core.Batch;

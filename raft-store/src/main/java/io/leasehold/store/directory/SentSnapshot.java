@@ -1,7 +1,7 @@
 package io.leasehold.store.directory;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.leasehold.concurrent.Threads;
+import io.leasehold.internal.concurrent.Threads;
 import io.leasehold.store.logging.QueuedLogger;
 import io.leasehold.time.Ticker;
 import java.nio.file.Files;

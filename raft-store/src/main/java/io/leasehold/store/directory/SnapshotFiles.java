@@ -1,7 +1,7 @@
 package io.leasehold.store.directory;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.leasehold.platform.PlatformFiles;
+import io.leasehold.internal.platform.PlatformFiles;
 import io.leasehold.store.StoreStartException;
 import io.leasehold.store.disk.Remedies;
 import io.leasehold.store.disk.SnapshotNames;

@@ -1,13 +1,13 @@
 package io.leasehold.store.directory;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.leasehold.concurrent.Threads;
+import io.leasehold.internal.concurrent.Threads;
+import io.leasehold.internal.text.DurationText;
 import io.leasehold.store.ProposeException;
 import io.leasehold.store.codec.RowCodec;
 import io.leasehold.store.logging.QueuedLogger;
 import io.leasehold.store.rocks.RocksLeaseTable;
 import io.leasehold.store.rocks.TableException;
-import io.leasehold.time.DurationText;
 import io.leasehold.time.Timer;
 import java.io.IOException;
 import java.io.InterruptedIOException;

@@ -1,6 +1,6 @@
 package io.leasehold.store.directory;
 
-import io.leasehold.platform.PlatformFiles;
+import io.leasehold.internal.platform.PlatformFiles;
 import io.leasehold.store.disk.IndexRecord;
 import io.leasehold.store.disk.Layout;
 import io.leasehold.store.disk.SnapshotNames;

@@ -1,6 +1,6 @@
 package io.leasehold.store.directory;
 
-import io.leasehold.platform.PlatformFiles;
+import io.leasehold.internal.platform.PlatformFiles;
 import io.leasehold.store.rocks.CheckpointProbe;
 import java.io.IOException;
 import java.nio.file.FileSystemException;

@@ -1,6 +1,6 @@
 package io.leasehold.store.disk;
 
-import io.leasehold.platform.PlatformFiles;
+import io.leasehold.internal.platform.PlatformFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

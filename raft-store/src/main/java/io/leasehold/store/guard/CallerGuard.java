@@ -1,12 +1,12 @@
 package io.leasehold.store.guard;
 
+import io.leasehold.internal.text.Quoted;
 import io.leasehold.store.Member;
 import io.leasehold.store.PeerRefusal;
 import io.leasehold.store.StoreConfig;
 import io.leasehold.store.admin.AdminProtocol;
 import io.leasehold.store.directory.PeerIdentity;
 import io.leasehold.store.tls.NodeNames;
-import io.leasehold.text.Quoted;
 import java.io.IOException;
 import java.security.cert.X509Certificate;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.leasehold.store.guard;
 
+import io.leasehold.internal.text.Quoted;
 import io.leasehold.store.tls.RejectedCertificateException;
-import io.leasehold.text.Quoted;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;

@@ -1,7 +1,7 @@
 package io.leasehold.store.guard;
 
 import io.leasehold.Subscription;
-import io.leasehold.concurrent.Threads;
+import io.leasehold.internal.concurrent.Threads;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;

@@ -1,5 +1,6 @@
 package io.leasehold.store.guard;
 
+import io.leasehold.internal.text.Quoted;
 import io.leasehold.store.TlsFiles;
 import io.leasehold.store.logging.QueuedLogger;
 import io.leasehold.store.tls.Credentials;
@@ -9,7 +10,6 @@ import io.leasehold.store.tls.MemberTls;
 import io.leasehold.store.tls.PemFiles;
 import io.leasehold.store.tls.ReloadFailure;
 import io.leasehold.store.tls.Validity;
-import io.leasehold.text.Quoted;
 import io.leasehold.time.Ticker;
 import java.io.IOException;
 import java.nio.file.Path;

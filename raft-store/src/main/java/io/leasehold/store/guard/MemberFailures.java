@@ -1,6 +1,6 @@
 package io.leasehold.store.guard;
 
-import io.leasehold.concurrent.Futures;
+import io.leasehold.internal.concurrent.Futures;
 import io.leasehold.store.Release;
 import java.util.Optional;
 import org.apache.ratis.thirdparty.io.grpc.Status;

@@ -1,7 +1,7 @@
 package io.leasehold.store.guard;
 
+import io.leasehold.internal.text.Quoted;
 import io.leasehold.store.logging.QueuedLogger;
-import io.leasehold.text.Quoted;
 import io.leasehold.time.Ticker;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;

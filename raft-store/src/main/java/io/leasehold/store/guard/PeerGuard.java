@@ -1,8 +1,8 @@
 package io.leasehold.store.guard;
 
+import io.leasehold.internal.text.Quoted;
 import io.leasehold.store.directory.PeerIdentity;
 import io.leasehold.store.logging.QueuedLogger;
-import io.leasehold.text.Quoted;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.function.BiConsumer;

@@ -1,9 +1,9 @@
 package io.leasehold.store.guard;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.leasehold.internal.text.Quoted;
 import io.leasehold.store.PeerRefusal;
 import io.leasehold.store.logging.QueuedLogger;
-import io.leasehold.text.Quoted;
 import io.leasehold.time.Ticker;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;

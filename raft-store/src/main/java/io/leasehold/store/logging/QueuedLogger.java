@@ -1,8 +1,8 @@
 package io.leasehold.store.logging;
 
 import io.leasehold.Internal;
-import io.leasehold.concurrent.LogQueue;
-import io.leasehold.text.Quoted;
+import io.leasehold.internal.concurrent.LogQueue;
+import io.leasehold.internal.text.Quoted;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -1,5 +1,7 @@
 package io.leasehold.store.members;
 
+import io.leasehold.internal.text.DurationText;
+import io.leasehold.internal.text.Quoted;
 import io.leasehold.store.StoreConfig;
 import io.leasehold.store.logging.QueuedLogger;
 import io.leasehold.store.members.ReplacementPolicy.Limited;
@@ -7,8 +9,6 @@ import io.leasehold.store.members.ReplacementPolicy.Poll;
 import io.leasehold.store.members.ReplacementPolicy.Replace;
 import io.leasehold.store.members.ReplacementPolicy.Step;
 import io.leasehold.store.members.ReplacementPolicy.Waiting;
-import io.leasehold.text.Quoted;
-import io.leasehold.time.DurationText;
 import io.leasehold.time.Ticker;
 import java.time.Duration;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.leasehold.store.members;
 
+import io.leasehold.internal.text.Quoted;
 import io.leasehold.store.directory.PeerIdentity;
-import io.leasehold.text.Quoted;
 import io.leasehold.time.Ticker;
 import java.time.Duration;
 import java.util.Optional;

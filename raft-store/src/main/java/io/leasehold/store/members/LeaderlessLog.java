@@ -1,6 +1,6 @@
 package io.leasehold.store.members;
 
-import io.leasehold.time.DurationText;
+import io.leasehold.internal.text.DurationText;
 import io.leasehold.time.Ticker;
 import java.time.Duration;
 import java.util.Collections;

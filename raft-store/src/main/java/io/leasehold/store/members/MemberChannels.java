@@ -1,9 +1,9 @@
 package io.leasehold.store.members;
 
+import io.leasehold.internal.text.Quoted;
 import io.leasehold.store.Member;
 import io.leasehold.store.guard.CallerGuard;
 import io.leasehold.store.workaround.HostResolverProvider;
-import io.leasehold.text.Quoted;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package io.leasehold.store.members;
 
+import io.leasehold.internal.text.DurationText;
 import io.leasehold.store.guard.MemberFailures;
-import io.leasehold.time.DurationText;
 import io.leasehold.time.Ticker;
 import java.time.Duration;
 import java.util.Collection;

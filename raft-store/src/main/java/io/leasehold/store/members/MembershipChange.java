@@ -1,11 +1,11 @@
 package io.leasehold.store.members;
 
 import io.leasehold.InvalidLeaseArgumentException;
+import io.leasehold.internal.text.DurationText;
 import io.leasehold.store.Member;
 import io.leasehold.store.ProposeException;
 import io.leasehold.store.directory.PeerIdentity;
 import io.leasehold.store.directory.Peers;
-import io.leasehold.time.DurationText;
 import io.leasehold.time.Ticker;
 import io.leasehold.time.Timer;
 import java.time.Duration;

@@ -2,6 +2,7 @@ package io.leasehold.store.members;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.leasehold.internal.text.Quoted;
 import io.leasehold.store.Member;
 import io.leasehold.store.Release;
 import io.leasehold.store.codec.EntryCodec;
@@ -14,7 +15,6 @@ import io.leasehold.store.codec.proto.RunProto;
 import io.leasehold.store.directory.PeerIdentity;
 import io.leasehold.store.guard.CallerGuard;
 import io.leasehold.store.guard.MemberFailures;
-import io.leasehold.text.Quoted;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

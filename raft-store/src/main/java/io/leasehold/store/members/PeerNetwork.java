@@ -1,6 +1,6 @@
 package io.leasehold.store.members;
 
-import io.leasehold.concurrent.Threads;
+import io.leasehold.internal.concurrent.Threads;
 import io.leasehold.store.Member;
 import io.leasehold.store.directory.PeerIdentity;
 import io.leasehold.store.logging.QueuedLogger;

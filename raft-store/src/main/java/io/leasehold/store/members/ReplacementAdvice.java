@@ -1,7 +1,7 @@
 package io.leasehold.store.members;
 
+import io.leasehold.internal.text.DurationText;
 import io.leasehold.store.Member;
-import io.leasehold.time.DurationText;
 import java.time.Duration;
 import java.util.Optional;
 

@@ -1,6 +1,6 @@
 package io.leasehold.store.ratis;
 
-import io.leasehold.concurrent.Threads;
+import io.leasehold.internal.concurrent.Threads;
 import io.leasehold.store.ProposeException;
 import io.leasehold.time.Ticker;
 import java.time.Duration;

@@ -1,11 +1,11 @@
 package io.leasehold.store.replica;
 
-import io.leasehold.platform.PlatformFiles;
+import io.leasehold.internal.platform.PlatformFiles;
+import io.leasehold.internal.text.Quoted;
 import io.leasehold.store.Member;
 import io.leasehold.store.StoreConfig;
 import io.leasehold.store.TlsFiles;
 import io.leasehold.store.TlsPassword;
-import io.leasehold.text.Quoted;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Path;

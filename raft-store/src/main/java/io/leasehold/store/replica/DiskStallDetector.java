@@ -1,9 +1,9 @@
 package io.leasehold.store.replica;
 
+import io.leasehold.internal.text.DurationText;
 import io.leasehold.store.StoreConfig;
 import io.leasehold.store.logging.QueuedLogger;
 import io.leasehold.store.ratis.FlushingServer;
-import io.leasehold.time.DurationText;
 import io.leasehold.time.Ticker;
 import java.nio.file.Path;
 import java.time.Duration;

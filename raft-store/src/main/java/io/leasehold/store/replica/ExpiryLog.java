@@ -1,10 +1,10 @@
 package io.leasehold.store.replica;
 
-import io.leasehold.holder.TimedOwner;
+import io.leasehold.internal.concurrent.Ticks;
+import io.leasehold.internal.provider.TimedOwner;
 import io.leasehold.store.core.Event;
 import io.leasehold.store.logging.QueuedLogger;
 import io.leasehold.time.Ticker;
-import io.leasehold.time.Ticks;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.leasehold.store.replica;
 
-import io.leasehold.concurrent.Threads;
+import io.leasehold.internal.concurrent.Threads;
 import io.leasehold.store.Member;
 import io.leasehold.store.members.MemberLink;
 import io.leasehold.store.members.PortProbe;

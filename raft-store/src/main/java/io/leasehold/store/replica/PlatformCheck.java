@@ -1,6 +1,6 @@
 package io.leasehold.store.replica;
 
-import io.leasehold.platform.OperatingSystem;
+import io.leasehold.internal.platform.OperatingSystem;
 import io.leasehold.store.StoreConfig;
 import io.leasehold.store.tls.PlaintextCheck;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package io.leasehold.store.replica;
 
-import static io.leasehold.concurrent.VirtualThreads.callOnPlatform;
+import static io.leasehold.internal.concurrent.VirtualThreads.callOnPlatform;
 
 import io.leasehold.Subscription;
 import io.leasehold.store.LeaseStore;

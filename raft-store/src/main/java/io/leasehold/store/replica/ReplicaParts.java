@@ -1,7 +1,7 @@
 package io.leasehold.store.replica;
 
 import io.leasehold.Subscription;
-import io.leasehold.concurrent.ThreadContext;
+import io.leasehold.internal.concurrent.ThreadContext;
 import io.leasehold.store.LeaseStore;
 import io.leasehold.store.Member;
 import io.leasehold.store.StoreConfig;

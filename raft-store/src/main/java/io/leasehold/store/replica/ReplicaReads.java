@@ -1,6 +1,7 @@
 package io.leasehold.store.replica;
 
-import io.leasehold.concurrent.ThreadContext;
+import io.leasehold.internal.concurrent.ThreadContext;
+import io.leasehold.internal.text.DurationText;
 import io.leasehold.store.LeaseReading;
 import io.leasehold.store.LeaseStore.Moment;
 import io.leasehold.store.LeaseStore.Reading;
@@ -12,7 +13,6 @@ import io.leasehold.store.core.ClaimPage;
 import io.leasehold.store.core.SessionId;
 import io.leasehold.store.rocks.TableException;
 import io.leasehold.store.rocks.TableReader;
-import io.leasehold.time.DurationText;
 import io.leasehold.time.Timer;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.leasehold.store.replica;
 
-import io.leasehold.concurrent.LogQueue;
+import io.leasehold.internal.concurrent.LogQueue;
 import io.leasehold.store.Member;
 import io.leasehold.store.StoreConfig;
 import io.leasehold.store.StoreFigures;

@@ -1,7 +1,7 @@
 package io.leasehold.store.replica;
 
 import io.leasehold.Subscription;
-import io.leasehold.concurrent.Threads;
+import io.leasehold.internal.concurrent.Threads;
 import io.leasehold.store.StoreConfig;
 import io.leasehold.store.directory.DataDirectory;
 import io.leasehold.store.directory.SnapshotTaker;

@@ -1,10 +1,10 @@
 package io.leasehold.store.replica;
 
+import io.leasehold.internal.text.DurationText;
 import io.leasehold.store.StoreConfig;
 import io.leasehold.store.logging.QueuedLogger;
 import io.leasehold.store.members.LeaderWait;
 import io.leasehold.store.ratis.ForwardedProposals;
-import io.leasehold.time.DurationText;
 import io.leasehold.time.Ticker;
 import java.time.Duration;
 import java.util.HashMap;

@@ -1,6 +1,6 @@
 package io.leasehold.store.replica;
 
-import io.leasehold.concurrent.Threads;
+import io.leasehold.internal.concurrent.Threads;
 import io.leasehold.store.LeaseReading;
 import io.leasehold.store.admission.Accounts;
 import io.leasehold.store.admission.Resource;

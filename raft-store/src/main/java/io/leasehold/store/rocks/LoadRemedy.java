@@ -1,6 +1,6 @@
 package io.leasehold.store.rocks;
 
-import io.leasehold.platform.OperatingSystem;
+import io.leasehold.internal.platform.OperatingSystem;
 import java.util.List;
 
 /** Chooses the remedy when RocksDB's native library cannot be loaded. */

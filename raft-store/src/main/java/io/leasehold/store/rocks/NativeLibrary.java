@@ -1,7 +1,7 @@
 package io.leasehold.store.rocks;
 
-import io.leasehold.platform.OperatingSystem;
-import io.leasehold.platform.PrivateFiles;
+import io.leasehold.internal.platform.OperatingSystem;
+import io.leasehold.internal.platform.PrivateFiles;
 import io.leasehold.store.StoreStartException;
 import io.leasehold.store.rocks.LoadRemedy.Attempt;
 import java.io.IOException;

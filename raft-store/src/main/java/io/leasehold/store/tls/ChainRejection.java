@@ -1,7 +1,7 @@
 package io.leasehold.store.tls;
 
+import io.leasehold.internal.text.Quoted;
 import io.leasehold.store.TlsFiles;
-import io.leasehold.text.Quoted;
 import java.security.cert.CertPathValidatorException;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.PKIXReason;

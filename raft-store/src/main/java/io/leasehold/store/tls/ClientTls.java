@@ -1,8 +1,8 @@
 package io.leasehold.store.tls;
 
+import io.leasehold.internal.text.Quoted;
 import io.leasehold.store.TlsFiles;
 import io.leasehold.store.logging.QueuedLogger;
-import io.leasehold.text.Quoted;
 import java.io.IOException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;

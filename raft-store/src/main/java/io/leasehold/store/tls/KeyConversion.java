@@ -1,6 +1,6 @@
 package io.leasehold.store.tls;
 
-import io.leasehold.text.Quoted;
+import io.leasehold.internal.text.Quoted;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.security.GeneralSecurityException;

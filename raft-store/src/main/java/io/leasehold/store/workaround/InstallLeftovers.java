@@ -1,6 +1,6 @@
 package io.leasehold.store.workaround;
 
-import io.leasehold.platform.PlatformFiles;
+import io.leasehold.internal.platform.PlatformFiles;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;

@@ -1,6 +1,6 @@
 package io.leasehold.store.workaround;
 
-import io.leasehold.concurrent.Threads;
+import io.leasehold.internal.concurrent.Threads;
 import io.leasehold.store.logging.QueuedLogger;
 import java.io.IOException;
 import java.time.Duration;

@@ -1,6 +1,6 @@
 package io.leasehold.store.workaround;
 
-import io.leasehold.platform.PlatformFiles;
+import io.leasehold.internal.platform.PlatformFiles;
 import io.leasehold.store.logging.QueuedLogger;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;

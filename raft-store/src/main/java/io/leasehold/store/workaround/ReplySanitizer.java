@@ -1,6 +1,6 @@
 package io.leasehold.store.workaround;
 
-import io.leasehold.text.Quoted;
+import io.leasehold.internal.text.Quoted;
 import org.apache.ratis.proto.RaftProtos.RaftClientReplyProto;
 import org.apache.ratis.proto.RaftProtos.ThrowableProto;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;

@@ -1,7 +1,7 @@
 package io.leasehold.store.workaround;
 
-import io.leasehold.platform.PlatformFiles;
-import io.leasehold.text.Quoted;
+import io.leasehold.internal.platform.PlatformFiles;
+import io.leasehold.internal.text.Quoted;
 import java.util.Iterator;
 import java.util.Optional;
 import java.util.UUID;

@@ -1,6 +1,6 @@
 package io.leasehold.store.workaround;
 
-import io.leasehold.platform.PlatformFiles;
+import io.leasehold.internal.platform.PlatformFiles;
 import io.leasehold.store.StoreStartException;
 import io.leasehold.store.disk.Remedies;
 import io.leasehold.store.logging.QueuedLogger;

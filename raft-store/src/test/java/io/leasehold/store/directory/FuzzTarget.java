@@ -3,7 +3,8 @@ package io.leasehold.store.directory;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leasehold.platform.PlatformFiles;
+import io.leasehold.internal.platform.PlatformFiles;
+import io.leasehold.internal.text.DurationText;
 import io.leasehold.store.FileTree;
 import io.leasehold.store.Member;
 import io.leasehold.store.StoreConfig;
@@ -19,7 +20,6 @@ import io.leasehold.store.workaround.LogTail;
 import io.leasehold.store.workaround.LogTailTest;
 import io.leasehold.store.workaround.TermFile;
 import io.leasehold.store.workaround.VoteFile;
-import io.leasehold.time.DurationText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

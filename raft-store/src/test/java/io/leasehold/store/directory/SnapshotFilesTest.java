@@ -3,7 +3,7 @@ package io.leasehold.store.directory;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.leasehold.platform.PlatformFiles;
+import io.leasehold.internal.platform.PlatformFiles;
 import io.leasehold.store.rocks.RocksLeaseTable;
 import io.leasehold.time.VirtualTime;
 import java.io.IOException;

@@ -2,7 +2,7 @@ package io.leasehold.store.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leasehold.concurrent.Futures;
+import io.leasehold.internal.concurrent.Futures;
 import io.leasehold.store.ProposeException;
 import io.leasehold.store.codec.BatchCodec;
 import io.leasehold.store.codec.CombinedCodec;

@@ -1,9 +1,9 @@
 package io.leasehold.store.replica;
 
-import static io.leasehold.platform.OperatingSystem.WINDOWS;
+import static io.leasehold.internal.platform.OperatingSystem.WINDOWS;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leasehold.platform.OperatingSystem;
+import io.leasehold.internal.platform.OperatingSystem;
 import io.leasehold.store.Member;
 import io.leasehold.store.StoreConfig;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.leasehold.store.rocks;
 
-import static io.leasehold.platform.OperatingSystem.LINUX;
-import static io.leasehold.platform.OperatingSystem.WINDOWS;
+import static io.leasehold.internal.platform.OperatingSystem.LINUX;
+import static io.leasehold.internal.platform.OperatingSystem.WINDOWS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.store.rocks.LoadRemedy.Attempt;

@@ -7,6 +7,7 @@ import static io.leasehold.raft.Setting.INSECURE_NETWORK;
 import static io.leasehold.raft.Setting.TLS_CERTIFICATES;
 import static io.leasehold.raft.Setting.TLS_KEY;
 
+import io.leasehold.internal.text.ProcessName;
 import io.leasehold.raft.ConfigReader;
 import io.leasehold.raft.RemoteLeasesConfig;
 import io.leasehold.raft.Setting;
@@ -15,7 +16,6 @@ import io.leasehold.raft.SettingNames;
 import io.leasehold.raft.SettingSource.Value;
 import io.leasehold.raft.Syntax;
 import io.leasehold.raft.TextSource;
-import io.leasehold.text.ProcessName;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

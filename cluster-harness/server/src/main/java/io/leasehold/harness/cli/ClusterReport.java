@@ -1,7 +1,7 @@
 package io.leasehold.harness.cli;
 
 import io.leasehold.harness.wire.MemberReport;
-import io.leasehold.text.Quoted;
+import io.leasehold.internal.text.Quoted;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.stream.Collectors;

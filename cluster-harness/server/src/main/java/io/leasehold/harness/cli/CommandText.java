@@ -2,8 +2,8 @@ package io.leasehold.harness.cli;
 
 import io.leasehold.harness.HostPort;
 import io.leasehold.harness.MemberList;
+import io.leasehold.internal.text.DurationText;
 import io.leasehold.store.Member;
-import io.leasehold.time.DurationText;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

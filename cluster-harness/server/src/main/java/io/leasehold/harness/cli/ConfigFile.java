@@ -1,10 +1,10 @@
 package io.leasehold.harness.cli;
 
+import io.leasehold.internal.text.Quoted;
 import io.leasehold.raft.Setting;
 import io.leasehold.raft.SettingNames;
 import io.leasehold.raft.TextSource;
 import io.leasehold.store.InputText;
-import io.leasehold.text.Quoted;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.file.Path;

@@ -1,13 +1,13 @@
 package io.leasehold.harness.cli;
 
 import io.leasehold.harness.cli.Table.Cell;
-import io.leasehold.partition.GroupStatus;
-import io.leasehold.partition.GroupStatus.Held;
-import io.leasehold.partition.GroupStatus.Participant;
-import io.leasehold.partition.GroupStatus.State;
-import io.leasehold.text.DurationFormat;
-import io.leasehold.text.Quoted;
-import io.leasehold.text.Ranges;
+import io.leasehold.internal.partition.GroupStatus;
+import io.leasehold.internal.partition.GroupStatus.Held;
+import io.leasehold.internal.partition.GroupStatus.Participant;
+import io.leasehold.internal.partition.GroupStatus.State;
+import io.leasehold.internal.text.DurationFormat;
+import io.leasehold.internal.text.Quoted;
+import io.leasehold.internal.text.Ranges;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package io.leasehold.harness.cli;
 
-import io.leasehold.text.Quoted;
+import io.leasehold.internal.text.Quoted;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine;

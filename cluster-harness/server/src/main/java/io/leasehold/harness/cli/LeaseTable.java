@@ -1,8 +1,8 @@
 package io.leasehold.harness.cli;
 
 import io.leasehold.harness.wire.LeaseRow;
-import io.leasehold.text.DurationFormat;
-import io.leasehold.text.Quoted;
+import io.leasehold.internal.text.DurationFormat;
+import io.leasehold.internal.text.Quoted;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

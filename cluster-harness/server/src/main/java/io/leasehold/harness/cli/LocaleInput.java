@@ -2,7 +2,7 @@ package io.leasehold.harness.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.leasehold.text.Quoted;
+import io.leasehold.internal.text.Quoted;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

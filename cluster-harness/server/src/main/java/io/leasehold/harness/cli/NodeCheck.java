@@ -16,6 +16,8 @@ import static io.leasehold.raft.Setting.TLS_PASSWORD;
 import static io.leasehold.raft.Setting.TLS_PASSWORD_FILE;
 
 import io.leasehold.harness.HostPort;
+import io.leasehold.internal.text.DurationFormat;
+import io.leasehold.internal.text.Quoted;
 import io.leasehold.raft.ConfigReader;
 import io.leasehold.raft.MemberConfig;
 import io.leasehold.raft.MemberInternals;
@@ -31,8 +33,6 @@ import io.leasehold.store.replica.PlatformCheck;
 import io.leasehold.store.tls.ClientTls;
 import io.leasehold.store.tls.PlaintextCheck;
 import io.leasehold.store.tls.TlsCheck;
-import io.leasehold.text.DurationFormat;
-import io.leasehold.text.Quoted;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;

@@ -5,6 +5,8 @@ import static io.leasehold.raft.Setting.DIR;
 import static io.leasehold.raft.Setting.ELECTION_TIMEOUT_MAX;
 import static io.leasehold.raft.Setting.ELECTION_TIMEOUT_MIN;
 
+import io.leasehold.internal.text.DurationFormat;
+import io.leasehold.internal.text.Quoted;
 import io.leasehold.raft.ConfigReader;
 import io.leasehold.raft.ElectionTimeouts;
 import io.leasehold.raft.Setting;
@@ -14,8 +16,6 @@ import io.leasehold.raft.SettingValues;
 import io.leasehold.raft.TextSource;
 import io.leasehold.store.InputText;
 import io.leasehold.store.directory.StoreLocation;
-import io.leasehold.text.DurationFormat;
-import io.leasehold.text.Quoted;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

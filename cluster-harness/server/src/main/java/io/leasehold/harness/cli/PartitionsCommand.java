@@ -2,8 +2,8 @@ package io.leasehold.harness.cli;
 
 import io.leasehold.LeaseLimits;
 import io.leasehold.LeaseStatus;
-import io.leasehold.partition.GroupStatus;
-import io.leasehold.text.Quoted;
+import io.leasehold.internal.partition.GroupStatus;
+import io.leasehold.internal.text.Quoted;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;

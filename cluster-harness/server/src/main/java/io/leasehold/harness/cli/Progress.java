@@ -1,6 +1,6 @@
 package io.leasehold.harness.cli;
 
-import io.leasehold.text.DurationFormat;
+import io.leasehold.internal.text.DurationFormat;
 import io.leasehold.time.ExecutorTimer;
 import io.leasehold.time.Timer;
 import java.io.IOException;

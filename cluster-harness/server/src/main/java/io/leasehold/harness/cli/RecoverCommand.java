@@ -1,11 +1,11 @@
 package io.leasehold.harness.cli;
 
+import io.leasehold.internal.text.Quoted;
 import io.leasehold.store.RecoveryReport;
 import io.leasehold.store.StoreConfig;
 import io.leasehold.store.StoreNode;
 import io.leasehold.store.StoreStartException;
 import io.leasehold.store.directory.StoreLocation;
-import io.leasehold.text.Quoted;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;

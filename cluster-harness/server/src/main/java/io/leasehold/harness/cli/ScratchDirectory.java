@@ -1,7 +1,7 @@
 package io.leasehold.harness.cli;
 
-import io.leasehold.concurrent.LogQueue;
-import io.leasehold.platform.PlatformFiles;
+import io.leasehold.internal.concurrent.LogQueue;
+import io.leasehold.internal.platform.PlatformFiles;
 import io.leasehold.store.logging.QueuedLogger;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,7 +1,7 @@
 package io.leasehold.harness.cli;
 
 import io.leasehold.harness.node.Journal;
-import io.leasehold.platform.PlatformFiles;
+import io.leasehold.internal.platform.PlatformFiles;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.FileAlreadyExistsException;

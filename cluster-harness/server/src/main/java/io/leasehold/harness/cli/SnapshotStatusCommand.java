@@ -1,8 +1,8 @@
 package io.leasehold.harness.cli;
 
+import io.leasehold.internal.text.DurationFormat;
+import io.leasehold.internal.text.Quoted;
 import io.leasehold.store.directory.BackupFile;
-import io.leasehold.text.DurationFormat;
-import io.leasehold.text.Quoted;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

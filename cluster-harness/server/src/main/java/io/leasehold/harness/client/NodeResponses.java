@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.leasehold.harness.HostPort;
 import io.leasehold.harness.wire.ErrorView;
 import io.leasehold.harness.wire.Wire;
-import io.leasehold.text.Quoted;
+import io.leasehold.internal.text.Quoted;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.http.HttpHeaders;

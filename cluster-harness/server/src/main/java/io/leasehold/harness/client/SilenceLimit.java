@@ -1,7 +1,7 @@
 package io.leasehold.harness.client;
 
 import io.leasehold.harness.HostPort;
-import io.leasehold.time.DurationText;
+import io.leasehold.internal.text.DurationText;
 import java.net.http.HttpResponse.BodySubscriber;
 import java.net.http.HttpTimeoutException;
 import java.nio.ByteBuffer;

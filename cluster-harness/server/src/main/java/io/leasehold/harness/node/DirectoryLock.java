@@ -1,6 +1,6 @@
 package io.leasehold.harness.node;
 
-import io.leasehold.platform.PrivateFiles;
+import io.leasehold.internal.platform.PrivateFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;

@@ -1,7 +1,7 @@
 package io.leasehold.harness.node;
 
-import io.leasehold.concurrent.LogQueue;
 import io.leasehold.harness.http.HttpStartException;
+import io.leasehold.internal.concurrent.LogQueue;
 import io.leasehold.store.StoreStartException;
 import io.leasehold.store.logging.QueuedLogger;
 import java.io.IOException;

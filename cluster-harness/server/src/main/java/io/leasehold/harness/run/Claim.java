@@ -2,7 +2,7 @@ package io.leasehold.harness.run;
 
 import io.leasehold.Lease;
 import io.leasehold.LeaseStatus;
-import io.leasehold.text.Quoted;
+import io.leasehold.internal.text.Quoted;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;

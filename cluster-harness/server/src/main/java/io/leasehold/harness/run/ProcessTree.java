@@ -1,6 +1,6 @@
 package io.leasehold.harness.run;
 
-import io.leasehold.platform.OperatingSystem;
+import io.leasehold.internal.platform.OperatingSystem;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;

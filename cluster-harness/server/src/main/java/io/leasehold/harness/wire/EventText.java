@@ -1,6 +1,6 @@
 package io.leasehold.harness.wire;
 
-import io.leasehold.text.Quoted;
+import io.leasehold.internal.text.Quoted;
 import org.jspecify.annotations.Nullable;
 
 /** Describes events, with control characters escaped. */

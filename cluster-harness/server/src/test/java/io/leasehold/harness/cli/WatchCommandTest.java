@@ -11,7 +11,7 @@ import io.leasehold.harness.http.HttpNodes;
 import io.leasehold.harness.wire.ErrorView;
 import io.leasehold.harness.wire.EventView;
 import io.leasehold.harness.wire.Wire;
-import io.leasehold.holder.TimedOwner;
+import io.leasehold.internal.provider.TimedOwner;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.Writer;

@@ -1,7 +1,7 @@
 package io.leasehold.harness.chaos.workload;
 
-import io.leasehold.concurrent.Threads;
 import io.leasehold.harness.process.Patience;
+import io.leasehold.internal.concurrent.Threads;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,6 @@
 package io.leasehold.harness.chaos.workload;
 
-import io.leasehold.concurrent.Threads;
+import io.leasehold.internal.concurrent.Threads;
 import io.leasehold.raft.RaftLeases;
 import java.io.IOException;
 import java.lang.reflect.Field;

@@ -1,7 +1,7 @@
 package io.leasehold.harness.chaos.workload;
 
 import io.leasehold.LeaseProvider;
-import io.leasehold.concurrent.LogQueue;
+import io.leasehold.internal.concurrent.LogQueue;
 import io.leasehold.raft.RaftLeases;
 import io.leasehold.store.Member;
 import io.leasehold.store.StoreStatus;

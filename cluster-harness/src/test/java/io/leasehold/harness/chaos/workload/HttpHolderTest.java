@@ -10,7 +10,7 @@ import io.leasehold.harness.check.history.HistoryEvent.Mark;
 import io.leasehold.harness.check.history.HistoryHeader;
 import io.leasehold.harness.check.history.HistoryWriter;
 import io.leasehold.harness.wire.Wire;
-import io.leasehold.time.DurationText;
+import io.leasehold.internal.text.DurationText;
 import io.leasehold.time.VirtualTime;
 import java.io.IOException;
 import java.nio.file.Path;

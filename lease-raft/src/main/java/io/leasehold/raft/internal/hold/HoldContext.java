@@ -1,9 +1,9 @@
 package io.leasehold.raft.internal.hold;
 
+import io.leasehold.internal.text.DurationText;
 import io.leasehold.raft.internal.runtime.ClientRuntime;
 import io.leasehold.raft.internal.session.ClientSettings;
 import io.leasehold.store.LeaseStore;
-import io.leasehold.time.DurationText;
 import java.time.Duration;
 import java.util.function.LongSupplier;
 

@@ -3,7 +3,7 @@ package io.leasehold.raft.internal.hold;
 import io.leasehold.InvalidLeaseArgumentException;
 import io.leasehold.LeaseSettings;
 import io.leasehold.Subscription;
-import io.leasehold.concurrent.Futures;
+import io.leasehold.internal.concurrent.Futures;
 import io.leasehold.store.LeaseReading;
 import io.leasehold.store.LeaseStore;
 import io.leasehold.store.core.BatchReply;

@@ -3,7 +3,7 @@ package io.leasehold.raft.internal.lease;
 import io.leasehold.LeaseException;
 import io.leasehold.LeaseIndeterminateException;
 import io.leasehold.LeaseUnavailableException;
-import io.leasehold.time.DurationText;
+import io.leasehold.internal.text.DurationText;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Supplier;

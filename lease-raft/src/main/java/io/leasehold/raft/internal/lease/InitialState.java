@@ -2,7 +2,7 @@ package io.leasehold.raft.internal.lease;
 
 import io.leasehold.LeaseEvent;
 import io.leasehold.LeaseInspector;
-import io.leasehold.holder.NameFilter;
+import io.leasehold.internal.provider.NameFilter;
 import io.leasehold.raft.internal.transport.Transport;
 import io.leasehold.store.LeaseReading;
 import io.leasehold.store.LeaseStore;

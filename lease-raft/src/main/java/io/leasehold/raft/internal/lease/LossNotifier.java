@@ -2,11 +2,11 @@ package io.leasehold.raft.internal.lease;
 
 import io.leasehold.LeaseLost;
 import io.leasehold.Subscription;
+import io.leasehold.internal.text.DurationText;
 import io.leasehold.raft.internal.runtime.ClientRuntime;
 import io.leasehold.raft.internal.runtime.FallbackExecutor;
 import io.leasehold.raft.internal.session.ClientSettings;
 import io.leasehold.store.logging.QueuedLogger;
-import io.leasehold.time.DurationText;
 import io.leasehold.time.Timer;
 import java.time.Duration;
 import java.util.ArrayList;

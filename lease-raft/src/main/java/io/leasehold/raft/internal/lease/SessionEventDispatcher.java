@@ -1,11 +1,11 @@
 package io.leasehold.raft.internal.lease;
 
 import io.leasehold.LeaseLost;
+import io.leasehold.internal.text.DurationText;
 import io.leasehold.raft.internal.session.LiveSession;
 import io.leasehold.raft.internal.session.SessionListener;
 import io.leasehold.store.core.Event;
 import io.leasehold.store.core.Reply;
-import io.leasehold.time.DurationText;
 import java.util.Set;
 
 /**

@@ -1,13 +1,13 @@
 package io.leasehold.raft.internal.lease;
 
 import io.leasehold.LeaseIndeterminateException;
+import io.leasehold.internal.text.DurationText;
 import io.leasehold.raft.internal.runtime.ClientRuntime;
 import io.leasehold.raft.internal.session.ClientSettings;
 import io.leasehold.raft.internal.session.EmptySessions;
 import io.leasehold.raft.internal.session.TimedSession;
 import io.leasehold.raft.internal.transport.Transport;
 import io.leasehold.store.core.SessionId;
-import io.leasehold.time.DurationText;
 import io.leasehold.time.Timer;
 import java.time.Duration;
 import java.util.Collections;

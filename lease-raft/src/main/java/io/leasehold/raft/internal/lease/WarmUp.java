@@ -3,7 +3,7 @@ package io.leasehold.raft.internal.lease;
 import io.leasehold.Lease;
 import io.leasehold.LeaseSettings;
 import io.leasehold.Subscription;
-import io.leasehold.holder.NameFilter;
+import io.leasehold.internal.provider.NameFilter;
 import io.leasehold.raft.internal.runtime.ClientRuntime;
 import io.leasehold.raft.internal.session.ClientSettings;
 import io.leasehold.raft.internal.transport.Transport;

@@ -1,5 +1,7 @@
 package io.leasehold.raft.internal.network;
 
+import io.leasehold.internal.text.DurationText;
+import io.leasehold.internal.text.Quoted;
 import io.leasehold.raft.internal.remote.Address;
 import io.leasehold.raft.internal.remote.Network;
 import io.leasehold.raft.internal.remote.RecentFailures;
@@ -8,8 +10,6 @@ import io.leasehold.store.admin.AdminProtocol;
 import io.leasehold.store.codec.proto.AdminProtos.AdminRequest;
 import io.leasehold.store.codec.proto.AdminProtos.AdminResponse;
 import io.leasehold.store.codec.proto.ClientProtos.Failure;
-import io.leasehold.text.Quoted;
-import io.leasehold.time.DurationText;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;

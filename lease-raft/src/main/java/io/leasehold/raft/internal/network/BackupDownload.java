@@ -1,12 +1,12 @@
 package io.leasehold.raft.internal.network;
 
-import io.leasehold.platform.PlatformFiles;
+import io.leasehold.internal.platform.PlatformFiles;
+import io.leasehold.internal.text.DurationText;
 import io.leasehold.store.admin.AdminCodec;
 import io.leasehold.store.admin.AdminProtocol;
 import io.leasehold.store.codec.proto.AdminProtos.AdminRequest;
 import io.leasehold.store.codec.proto.AdminProtos.AdminResponse;
 import io.leasehold.store.codec.proto.ClientProtos.Failure;
-import io.leasehold.time.DurationText;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;

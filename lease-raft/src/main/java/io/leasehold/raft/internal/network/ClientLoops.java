@@ -1,6 +1,6 @@
 package io.leasehold.raft.internal.network;
 
-import io.leasehold.concurrent.Threads;
+import io.leasehold.internal.concurrent.Threads;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;

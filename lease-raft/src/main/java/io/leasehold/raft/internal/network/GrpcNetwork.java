@@ -1,7 +1,7 @@
 package io.leasehold.raft.internal.network;
 
 import io.leasehold.Subscription;
-import io.leasehold.concurrent.Threads;
+import io.leasehold.internal.concurrent.Threads;
 import io.leasehold.raft.internal.remote.Address;
 import io.leasehold.raft.internal.remote.Network;
 import io.leasehold.raft.internal.remote.StreamFailure;

@@ -1,6 +1,6 @@
 package io.leasehold.raft.internal.network;
 
-import io.leasehold.concurrent.ThreadContext;
+import io.leasehold.internal.concurrent.ThreadContext;
 import io.leasehold.raft.internal.network.AdminSearch.Fit;
 import io.leasehold.raft.internal.remote.Address;
 import io.leasehold.store.admin.AdminCodec;

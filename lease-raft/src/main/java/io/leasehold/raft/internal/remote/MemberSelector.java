@@ -1,12 +1,12 @@
 package io.leasehold.raft.internal.remote;
 
+import io.leasehold.internal.text.Quoted;
 import io.leasehold.raft.internal.runtime.ClientRuntime;
 import io.leasehold.store.codec.proto.ClientProtos.Failure;
 import io.leasehold.store.codec.proto.ClientProtos.Read;
 import io.leasehold.store.codec.proto.ClientProtos.Request;
 import io.leasehold.store.codec.proto.ClientProtos.Response;
 import io.leasehold.store.logging.QueuedLogger;
-import io.leasehold.text.Quoted;
 import io.leasehold.time.Timer;
 import java.time.Duration;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.leasehold.raft.internal.remote;
 
+import io.leasehold.internal.text.Quoted;
 import io.leasehold.raft.internal.runtime.ClientRuntime;
 import io.leasehold.store.codec.proto.ClientProtos.Failure;
 import io.leasehold.store.codec.proto.ClientProtos.Ping;
@@ -8,7 +9,6 @@ import io.leasehold.store.codec.proto.ClientProtos.Request;
 import io.leasehold.store.codec.proto.ClientProtos.Response;
 import io.leasehold.store.codec.proto.ClientProtos.Topology;
 import io.leasehold.store.codec.proto.ClientProtos.Welcome;
-import io.leasehold.text.Quoted;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

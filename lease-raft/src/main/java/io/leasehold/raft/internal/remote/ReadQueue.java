@@ -1,6 +1,8 @@
 package io.leasehold.raft.internal.remote;
 
 import io.leasehold.LeaseDeniedException;
+import io.leasehold.internal.text.DurationText;
+import io.leasehold.internal.text.Quoted;
 import io.leasehold.raft.internal.runtime.ClientRuntime;
 import io.leasehold.raft.internal.transport.Transport;
 import io.leasehold.store.ProposeException;
@@ -8,8 +10,6 @@ import io.leasehold.store.codec.proto.ClientProtos.Failure;
 import io.leasehold.store.codec.proto.ClientProtos.Read;
 import io.leasehold.store.codec.proto.ClientProtos.Request;
 import io.leasehold.store.codec.proto.ClientProtos.Response;
-import io.leasehold.text.Quoted;
-import io.leasehold.time.DurationText;
 import io.leasehold.time.Timer;
 import java.time.Duration;
 import java.util.HashMap;

@@ -1,7 +1,8 @@
 package io.leasehold.raft.internal.remote;
 
 import io.leasehold.Subscription;
-import io.leasehold.holder.NameFilter;
+import io.leasehold.internal.provider.NameFilter;
+import io.leasehold.internal.text.Quoted;
 import io.leasehold.raft.internal.runtime.ClientRuntime;
 import io.leasehold.raft.internal.transport.Transport;
 import io.leasehold.store.LeaseStore;
@@ -22,7 +23,6 @@ import io.leasehold.store.core.BatchReply;
 import io.leasehold.store.core.Command;
 import io.leasehold.store.core.Limits;
 import io.leasehold.store.core.SessionId;
-import io.leasehold.text.Quoted;
 import io.leasehold.time.Timer;
 import java.util.HashMap;
 import java.util.List;

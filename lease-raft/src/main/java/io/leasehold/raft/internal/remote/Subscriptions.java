@@ -1,6 +1,7 @@
 package io.leasehold.raft.internal.remote;
 
-import io.leasehold.holder.NameFilter;
+import io.leasehold.internal.provider.NameFilter;
+import io.leasehold.internal.text.Quoted;
 import io.leasehold.store.LeaseStore;
 import io.leasehold.store.clients.ClientProtocol;
 import io.leasehold.store.codec.ClientCodec;
@@ -10,7 +11,6 @@ import io.leasehold.store.codec.proto.ClientProtos.Topology;
 import io.leasehold.store.codec.proto.ClientProtos.Watch;
 import io.leasehold.store.core.Event;
 import io.leasehold.store.logging.QueuedLogger;
-import io.leasehold.text.Quoted;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;

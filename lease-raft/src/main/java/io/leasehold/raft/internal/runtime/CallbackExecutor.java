@@ -1,6 +1,6 @@
 package io.leasehold.raft.internal.runtime;
 
-import io.leasehold.concurrent.FullHeap;
+import io.leasehold.internal.concurrent.FullHeap;
 import io.leasehold.store.logging.QueuedLogger;
 import io.leasehold.time.Timer;
 import java.time.Duration;

@@ -1,8 +1,8 @@
 package io.leasehold.raft.internal.runtime;
 
-import io.leasehold.concurrent.Futures;
-import io.leasehold.concurrent.Strand;
-import io.leasehold.concurrent.Threads;
+import io.leasehold.internal.concurrent.Futures;
+import io.leasehold.internal.concurrent.Strand;
+import io.leasehold.internal.concurrent.Threads;
 import io.leasehold.store.logging.QueuedLogger;
 import io.leasehold.time.Ticker;
 import io.leasehold.time.Timer;

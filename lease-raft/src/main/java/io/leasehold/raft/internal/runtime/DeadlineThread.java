@@ -1,7 +1,7 @@
 package io.leasehold.raft.internal.runtime;
 
-import io.leasehold.concurrent.FullHeap;
-import io.leasehold.concurrent.Threads;
+import io.leasehold.internal.concurrent.FullHeap;
+import io.leasehold.internal.concurrent.Threads;
 import io.leasehold.store.logging.QueuedLogger;
 import io.leasehold.time.Ticker;
 import io.leasehold.time.Timer;

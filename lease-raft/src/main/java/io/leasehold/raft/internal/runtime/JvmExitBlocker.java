@@ -1,6 +1,6 @@
 package io.leasehold.raft.internal.runtime;
 
-import io.leasehold.concurrent.Threads;
+import io.leasehold.internal.concurrent.Threads;
 import java.util.concurrent.CountDownLatch;
 
 /** A non-daemon thread that keeps the JVM running until this is closed. */

@@ -1,6 +1,6 @@
 package io.leasehold.raft.internal.runtime;
 
-import io.leasehold.concurrent.Threads;
+import io.leasehold.internal.concurrent.Threads;
 
 /** Runs a provider's close on JVM shutdown. Closing this object removes the hook. */
 public final class ShutdownHook implements AutoCloseable {

@@ -1,7 +1,7 @@
 package io.leasehold.raft.internal.runtime;
 
 import io.leasehold.Subscription;
-import io.leasehold.holder.SuspendDetector;
+import io.leasehold.internal.provider.SuspendDetector;
 import io.leasehold.time.Ticker;
 import io.leasehold.time.Timer;
 import java.util.Optional;

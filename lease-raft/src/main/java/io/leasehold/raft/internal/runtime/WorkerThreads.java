@@ -1,7 +1,7 @@
 package io.leasehold.raft.internal.runtime;
 
-import io.leasehold.concurrent.StackRoom;
-import io.leasehold.concurrent.ThreadContext;
+import io.leasehold.internal.concurrent.StackRoom;
+import io.leasehold.internal.concurrent.ThreadContext;
 import java.util.IdentityHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;

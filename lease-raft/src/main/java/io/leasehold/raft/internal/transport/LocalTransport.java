@@ -1,7 +1,8 @@
 package io.leasehold.raft.internal.transport;
 
 import io.leasehold.Subscription;
-import io.leasehold.holder.NameFilter;
+import io.leasehold.internal.provider.NameFilter;
+import io.leasehold.internal.text.DurationText;
 import io.leasehold.raft.internal.runtime.ClientRuntime;
 import io.leasehold.store.LeaseStore;
 import io.leasehold.store.ProposeException;
@@ -12,7 +13,6 @@ import io.leasehold.store.core.ClaimPage;
 import io.leasehold.store.core.Event;
 import io.leasehold.store.core.ReplyKind;
 import io.leasehold.store.core.SessionId;
-import io.leasehold.time.DurationText;
 import io.leasehold.time.Timer;
 import java.time.Duration;
 import java.util.ArrayList;

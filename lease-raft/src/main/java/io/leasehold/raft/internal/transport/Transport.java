@@ -3,7 +3,7 @@ package io.leasehold.raft.internal.transport;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.leasehold.Subscription;
-import io.leasehold.holder.NameFilter;
+import io.leasehold.internal.provider.NameFilter;
 import io.leasehold.store.LeaseStore;
 import io.leasehold.store.ProposeException;
 import io.leasehold.store.core.Batch;

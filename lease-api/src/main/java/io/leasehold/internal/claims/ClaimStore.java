@@ -1,0 +1,25 @@
+package io.leasehold.internal.claims;
+
+import io.leasehold.Internal;
+import io.leasehold.LeaseSettings;
+import io.leasehold.Subscription;
+
+/**
+ * A store with one record per lease. Thread-safe.
+ *
+ * @hidden
+ */
+@Internal
+public interface ClaimStore {
+
+  /** Returns a new claim. No request is sent. */
+  Claim claim(LeaseSettings settings);
+
+  /**
+   * Runs an action, on any thread, whenever a lease may have become free. This is only a hint,
+   * since waiters also poll. Called with no lock held.
+   */
+  default Subscription watch(String name, Runnable freed) {
+    return () -> {};
+  }
+}

@@ -1,0 +1,52 @@
+package io.leasehold.internal.concurrent;
+
+import io.leasehold.Internal;
+import java.time.Duration;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * Helpers for completion stages.
+ *
+ * @hidden
+ */
+@Internal
+public final class Futures {
+
+  /** Removes every enclosing {@link CompletionException} that has a cause. */
+  public static Throwable unwrap(Throwable failure) {
+    Throwable cause = failure.getCause();
+    return failure instanceof CompletionException && cause != null ? unwrap(cause) : failure;
+  }
+
+  /**
+   * Waits for a future. An interrupt is preserved and does not shorten the wait.
+   *
+   * @return whether it completed in time, normally or not
+   */
+  public static boolean awaitUninterruptibly(Future<?> future, Duration timeout) {
+    long deadlineNanos = System.nanoTime() + timeout.toNanos();
+    boolean interrupted = false;
+    try {
+      while (true) {
+        try {
+          future.get(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+          return true;
+        } catch (InterruptedException e) {
+          interrupted = true;
+        } catch (TimeoutException | ExecutionException e) {
+          return future.isDone();
+        }
+      }
+    } finally {
+      if (interrupted) {
+        Thread.currentThread().interrupt();
+      }
+    }
+  }
+
+  private Futures() {}
+}

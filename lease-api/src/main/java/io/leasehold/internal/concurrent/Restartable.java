@@ -1,0 +1,129 @@
+package io.leasehold.internal.concurrent;
+
+import io.leasehold.Internal;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes single-use work restartable. Each start creates a new run, which begins only after the
+ * previous one has ended. Thread-safe; no lock is held while a run starts or stops.
+ *
+ * @hidden
+ */
+@Internal
+public final class Restartable {
+
+  private static final System.Logger LOGGER = ShutdownSafeLogger.of(Restartable.class);
+
+  /** Work that has started. */
+  public interface Run {
+    /** Stops the work, and completes once it has ended. Must be idempotent. */
+    CompletionStage<Void> shutdown();
+  }
+
+  private final Object lock = new Object();
+  private final String name;
+  private final Supplier<Run> starter;
+  private @Nullable Start last;
+  private volatile boolean closed;
+
+  /** Creates a stopped instance. The name appears in the log. */
+  public Restartable(String name, Supplier<Run> starter) {
+    this.name = name;
+    this.starter = starter;
+  }
+
+  /**
+   * Starts a run, unless one is started or this is closed. The starter's exception is thrown, or
+   * logged if the start had to wait for the previous run.
+   */
+  public void start() {
+    Start previous;
+    Start next = new Start();
+    synchronized (lock) {
+      previous = last;
+      if (closed || isStarted()) {
+        return;
+      }
+      last = next;
+    }
+    if (previous == null || previous.ended.isDone()) {
+      next.begin();
+    } else {
+      var unused =
+          previous
+              .ended
+              .thenRun(next::begin)
+              .exceptionally(
+                  failure -> {
+                    LOGGER.log(
+                        System.Logger.Level.WARNING,
+                        "Cannot restart " + name,
+                        Futures.unwrap(failure));
+                    return null;
+                  });
+    }
+  }
+
+  /** Stops the run, or withdraws a waiting start. Completes once all runs so far have ended. */
+  public CompletionStage<Void> stop() {
+    Start current;
+    synchronized (lock) {
+      current = last;
+      if (current == null) {
+        return CompletableFuture.completedStage(null);
+      }
+      current.stopRequested = true;
+    }
+    current.stopIfRequested();
+    return current.ended.minimalCompletionStage();
+  }
+
+  /** Like {@link #stop}, but permanent. */
+  public CompletionStage<Void> close() {
+    closed = true;
+    return stop();
+  }
+
+  /** Returns whether a start was accepted and no stop has followed. */
+  public boolean isStarted() {
+    synchronized (lock) {
+      return last != null && !last.stopRequested;
+    }
+  }
+
+  /** Returns whether {@link #close} was called. */
+  public boolean isClosed() {
+    return closed;
+  }
+
+  /** One accepted call of {@link #start}. */
+  private final class Start {
+    private final CompletableFuture<Void> ended = new CompletableFuture<>();
+    private volatile boolean stopRequested;
+    private volatile @Nullable Run run;
+
+    void begin() {
+      try {
+        if (!stopRequested) {
+          run = starter.get();
+          stopIfRequested();
+        }
+      } finally {
+        if (run == null) {
+          stopRequested = true;
+          ended.complete(null);
+        }
+      }
+    }
+
+    void stopIfRequested() {
+      Run begun = run;
+      if (stopRequested && begun != null) {
+        var unused = begun.shutdown().thenRun(() -> ended.complete(null));
+      }
+    }
+  }
+}

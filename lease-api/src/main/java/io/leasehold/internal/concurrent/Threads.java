@@ -1,0 +1,106 @@
+package io.leasehold.internal.concurrent;
+
+import io.leasehold.Internal;
+import java.security.AccessController;
+import java.security.PrivilegedAction;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Creates the library's threads. Every thread has a name and is returned unstarted. It inherits
+ * from the calling thread, so use {@link ThreadContext} for a thread that may run application code.
+ *
+ * @hidden
+ */
+@Internal
+public final class Threads {
+
+  /** Returns a daemon thread. */
+  public static Thread daemon(String name, Runnable task) {
+    return create(null, name, true, task);
+  }
+
+  /**
+   * Returns a daemon thread that may outlive the calling application, and so has neither its
+   * context class loader nor its inheritable thread-locals.
+   */
+  @SuppressWarnings("removal") // not reached on the versions that may lack these classes
+  public static Thread sharedDaemon(String name, Runnable task) {
+    Supplier<Thread> create = () -> new Thread(null, task, name, 0, false);
+    // Before Java 24, a thread also keeps the class loaders of its creator's stack.
+    Thread thread =
+        Runtime.version().feature() < 24
+            ? AccessController.doPrivileged((PrivilegedAction<Thread>) create::get)
+            : create.get();
+    thread.setDaemon(true);
+    thread.setContextClassLoader(Threads.class.getClassLoader());
+    return thread;
+  }
+
+  /** Returns a thread that keeps the JVM alive while it runs. */
+  public static Thread nonDaemon(String name, Runnable task) {
+    return create(null, name, false, task);
+  }
+
+  /** Returns a thread that is a daemon only if the calling thread is one. */
+  public static Thread named(String name, Runnable task) {
+    return create(null, name, Thread.currentThread().isDaemon(), task);
+  }
+
+  /** Returns a thread in {@code group}, or in the calling thread's group if that is null. */
+  public static Thread create(
+      @Nullable ThreadGroup group, String name, boolean daemon, Runnable task) {
+    Thread thread = new Thread(group, task, name);
+    thread.setDaemon(daemon);
+    return thread;
+  }
+
+  /** Returns a factory of daemon threads that all have the same name. */
+  public static ThreadFactory daemons(String name) {
+    return task -> daemon(name, task);
+  }
+
+  /** Returns a factory of daemon threads named {@code prefix-1}, {@code prefix-2} and so on. */
+  public static ThreadFactory numberedDaemons(String prefix) {
+    AtomicInteger created = new AtomicInteger();
+    return task -> daemon(prefix + "-" + created.incrementAndGet(), task);
+  }
+
+  /**
+   * Starts a thread, or returns false if the process is at its limit of threads. The same thread
+   * may then be started later.
+   */
+  public static boolean tryStart(Thread thread) {
+    try {
+      thread.start();
+      return true;
+    } catch (OutOfMemoryError e) {
+      if (isShortage(e)) {
+        return false;
+      }
+      throw e;
+    }
+  }
+
+  /**
+   * Returns whether the operating system has refused a thread. The JVM reports that with the same
+   * type as a full heap, but it can happen only where a thread is started.
+   */
+  public static boolean isShortage(Throwable failure) {
+    if (!(failure instanceof OutOfMemoryError)) {
+      return false;
+    }
+    try {
+      StackTraceElement[] frames = failure.getStackTrace();
+      return frames.length > 0
+          && frames[0].getClassName().equals(Thread.class.getName())
+          && frames[0].getMethodName().startsWith("start");
+    } catch (OutOfMemoryError heapIsFull) {
+      return false;
+    }
+  }
+
+  private Threads() {}
+}

@@ -1,0 +1,7 @@
+/** Internal: durable file operations, and the differences between operating systems. */
+@Internal
+@NullMarked
+package io.leasehold.internal.platform;
+
+import io.leasehold.Internal;
+import org.jspecify.annotations.NullMarked;

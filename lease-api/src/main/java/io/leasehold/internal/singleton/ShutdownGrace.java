@@ -1,0 +1,118 @@
+package io.leasehold.internal.singleton;
+
+import io.leasehold.Internal;
+import io.leasehold.LeaseLimits;
+import io.leasehold.internal.concurrent.Futures;
+import io.leasehold.internal.concurrent.TimerDecorator;
+import io.leasehold.internal.text.DurationText;
+import io.leasehold.singleton.Singleton;
+import io.leasehold.singleton.SingletonStateMachine;
+import io.leasehold.time.Timer;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.Future;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The {@linkplain Singleton.Builder#shutdownGrace grace} of a singleton, or of a worker's
+ * partitions. It lets a blocking close wait for the grace, and a framework shorten it. Thread-safe.
+ *
+ * @hidden
+ */
+@Internal
+public final class ShutdownGrace {
+
+  /** Fits the 30 s that Spring and Kubernetes allow by default. */
+  private static final Duration DEFAULT = Duration.ofSeconds(20);
+
+  /** The grace of a mock. */
+  public static final ShutdownGrace NONE = new ShutdownGrace(Duration.ZERO, null, Stream::empty);
+
+  private final @Nullable Duration configured;
+  private final boolean onVirtualTime;
+  private final Supplier<Stream<SingletonStateMachine>> machines;
+
+  public ShutdownGrace(
+      @Nullable Duration configured,
+      @Nullable Timer timer,
+      Supplier<Stream<SingletonStateMachine>> machines) {
+    this.configured = configured;
+    this.onVirtualTime = TimerDecorator.virtualTimeBehind(timer).isPresent();
+    this.machines = machines;
+  }
+
+  /** Returns a singleton's grace. */
+  public static ShutdownGrace of(Singleton singleton) {
+    return Optional.ofNullable(singleton.grace).orElse(NONE);
+  }
+
+  /**
+   * Returns the common grace of a changing set of singletons, whose builders get the same values.
+   *
+   * @param configured null for the default
+   */
+  public static ShutdownGrace ofAll(
+      @Nullable Duration configured,
+      @Nullable Timer timer,
+      Supplier<Stream<Singleton>> singletons) {
+    return new ShutdownGrace(
+        configured, timer, () -> singletons.get().flatMap(it -> of(it).machines.get()));
+  }
+
+  /** Returns a builder's argument, or rejects it. */
+  public static Duration checked(@Nullable Duration grace, Duration ttl) {
+    if (grace == null || grace.isNegative()) {
+      throw new IllegalArgumentException("shutdownGrace: must not be null or negative: " + grace);
+    }
+    if (grace.compareTo(LeaseLimits.TTL_MAX.minus(ttl)) > 0) {
+      throw new IllegalArgumentException(
+          "shutdownGrace: must be at most %s together with the TTL: %s"
+              .formatted(DurationText.of(LeaseLimits.TTL_MAX), DurationText.of(grace)));
+    }
+    return grace;
+  }
+
+  /** Returns the grace that the application has set, if any. */
+  public Optional<Duration> configured() {
+    return Optional.ofNullable(configured);
+  }
+
+  public Duration length() {
+    return configured().orElse(DEFAULT);
+  }
+
+  public boolean isOnVirtualTime() {
+    return onVirtualTime;
+  }
+
+  /** Ends the graces that have begun, and omits the others. The reason appears in the warning. */
+  public void end(String reason) {
+    machines.get().forEach(machine -> machine.endGrace(reason));
+  }
+
+  /** False for the default grace on virtual time, which a blocked test cannot advance. */
+  public boolean appliesToBlockingStop() {
+    return !onVirtualTime || configured != null;
+  }
+
+  /** Call before a stop for which this thread will block. It may omit the grace. */
+  public void beforeBlockingStop() {
+    if (!appliesToBlockingStop()) {
+      end("close() does not wait for the default shutdownGrace on virtual time");
+    }
+  }
+
+  /**
+   * Waits for a stop for up to the TTL, plus the grace if a task needs it. An interrupt is
+   * preserved and does not shorten the wait.
+   *
+   * @return whether the stop has completed
+   */
+  public boolean awaitStop(Future<?> stopped, Duration ttl) {
+    return Futures.awaitUninterruptibly(stopped, ttl)
+        || (machines.get().anyMatch(SingletonStateMachine::usesGrace)
+            && Futures.awaitUninterruptibly(stopped, length()));
+  }
+}

@@ -1,0 +1,5 @@
+/** What singletons share with partitions and with the integrations. */
+@NullMarked
+package io.leasehold.internal.singleton;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,7 +1,0 @@
-/** Internal: durable file operations, and the differences between operating systems. */
-@Internal
-@NullMarked
-package io.leasehold.platform;
-
-import io.leasehold.Internal;
-import org.jspecify.annotations.NullMarked;

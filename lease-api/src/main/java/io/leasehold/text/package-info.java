@@ -1,5 +1,0 @@
-/** Internal decoding and sanitizing of external text. */
-@NullMarked
-package io.leasehold.text;
-
-import org.jspecify.annotations.NullMarked;
