@@ -1,10 +1,10 @@
 package io.leasehold.bench;
 
-import io.leasehold.store.codec.BatchCodec;
-import io.leasehold.store.codec.ReplyCodec;
 import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.BatchReply;
 import io.leasehold.store.core.Limits;
+import io.leasehold.store.protocol.codec.BatchCodec;
+import io.leasehold.store.protocol.codec.ReplyCodec;
 import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;

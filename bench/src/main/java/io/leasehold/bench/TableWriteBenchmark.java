@@ -4,7 +4,7 @@ import io.leasehold.bench.cluster.BenchLog;
 import io.leasehold.harness.process.WorkFolder;
 import io.leasehold.store.core.Change;
 import io.leasehold.store.core.Outcome;
-import io.leasehold.store.rocks.RocksLeaseTable;
+import io.leasehold.store.member.storage.table.RocksLeaseTable;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;

@@ -1,7 +1,7 @@
 package io.leasehold.raft;
 
 import io.leasehold.Internal;
-import io.leasehold.store.codec.proto.AdminProtos.ClusterUsage;
+import io.leasehold.store.protocol.proto.AdminProtos.ClusterUsage;
 import java.util.concurrent.CompletionStage;
 
 /**

@@ -1,7 +1,7 @@
 package io.leasehold.raft;
 
-import io.leasehold.store.StoreFigures;
 import io.leasehold.store.StoreStatus;
+import io.leasehold.store.protocol.StoreFigures;
 import io.leasehold.time.Timer;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

@@ -1,7 +1,7 @@
 package io.leasehold.raft;
 
-import io.leasehold.store.LeaseStore;
 import io.leasehold.store.core.Event;
+import io.leasehold.store.protocol.LeaseStore;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;

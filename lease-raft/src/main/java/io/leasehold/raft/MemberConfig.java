@@ -4,12 +4,12 @@ import static io.leasehold.raft.ClientLimits.checked;
 import static io.leasehold.raft.ClientLimits.require;
 
 import io.leasehold.raft.internal.session.ClientSettings;
-import io.leasehold.store.ClientPortConfig;
 import io.leasehold.store.Member;
-import io.leasehold.store.StoreConfig;
 import io.leasehold.store.TlsFiles;
 import io.leasehold.store.TlsIdentity;
-import io.leasehold.store.admission.Quotas;
+import io.leasehold.store.config.ClientPortConfig;
+import io.leasehold.store.config.Quotas;
+import io.leasehold.store.config.StoreConfig;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -1,10 +1,10 @@
 package io.leasehold.raft;
 
 import io.leasehold.Internal;
-import io.leasehold.store.LeaseStore;
-import io.leasehold.store.StoreConfig;
-import io.leasehold.store.StoreInternals;
-import io.leasehold.store.admin.AuditLog;
+import io.leasehold.store.config.StoreConfig;
+import io.leasehold.store.logging.AuditLog;
+import io.leasehold.store.member.StoreInternals;
+import io.leasehold.store.protocol.LeaseStore;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;

@@ -1,7 +1,7 @@
 package io.leasehold.raft;
 
 import io.leasehold.internal.text.Quoted;
-import io.leasehold.store.InputText;
+import io.leasehold.store.config.InputText;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;

@@ -1,8 +1,8 @@
 package io.leasehold.raft;
 
 import io.leasehold.internal.concurrent.Futures;
-import io.leasehold.store.StoreFigures;
-import io.leasehold.store.admin.CheckTimeout;
+import io.leasehold.store.protocol.CheckTimeout;
+import io.leasehold.store.protocol.StoreFigures;
 import io.leasehold.time.Timer;
 import java.time.Duration;
 import java.util.Optional;

@@ -6,7 +6,7 @@ import io.leasehold.internal.text.DurationText;
 import io.leasehold.store.Member;
 import io.leasehold.store.TlsIdentity;
 import io.leasehold.store.TlsPassword;
-import io.leasehold.store.admission.Quotas;
+import io.leasehold.store.config.Quotas;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

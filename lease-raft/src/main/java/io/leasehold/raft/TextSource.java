@@ -2,7 +2,7 @@ package io.leasehold.raft;
 
 import io.leasehold.Internal;
 import io.leasehold.raft.Setting.Scope;
-import io.leasehold.store.InputText;
+import io.leasehold.store.config.InputText;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;

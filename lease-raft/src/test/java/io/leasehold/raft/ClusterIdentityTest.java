@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.leasehold.Lease;
 import io.leasehold.LeaseSettings;
 import io.leasehold.raft.FakeMembers.Fault;
-import io.leasehold.store.Release;
+import io.leasehold.store.protocol.Release;
 import io.leasehold.time.VirtualTime;
 import java.time.Duration;
 import java.util.List;

@@ -11,7 +11,7 @@ import io.leasehold.raft.internal.session.RandomSessionIds;
 import io.leasehold.raft.meters.ClientMetrics;
 import io.leasehold.store.FreeMembers;
 import io.leasehold.store.Member;
-import io.leasehold.store.StoreNode;
+import io.leasehold.store.member.StoreNode;
 import io.leasehold.time.ExecutorTimer;
 import io.leasehold.time.Ticker;
 import java.nio.file.Path;

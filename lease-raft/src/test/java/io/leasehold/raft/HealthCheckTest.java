@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.leasehold.store.Member;
-import io.leasehold.store.StoreFigures;
 import io.leasehold.store.StoreStatus;
+import io.leasehold.store.protocol.StoreFigures;
 import io.leasehold.time.VirtualTime;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -3,10 +3,10 @@ package io.leasehold.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.raft.meters.IdentityMeters;
-import io.leasehold.store.ClientPortConfig;
-import io.leasehold.store.admission.Accounts;
-import io.leasehold.store.admission.Resource;
+import io.leasehold.store.config.ClientPortConfig;
+import io.leasehold.store.config.Resource;
 import io.leasehold.store.core.StoreState;
+import io.leasehold.store.member.port.admission.Accounts;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.util.List;

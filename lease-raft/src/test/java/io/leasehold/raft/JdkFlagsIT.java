@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.leasehold.LeaseSettings;
 import io.leasehold.store.ChildJvm;
 import io.leasehold.store.StoreStartException;
-import io.leasehold.store.directory.BackupFile;
+import io.leasehold.store.member.storage.backup.BackupFile;
 import io.leasehold.testing.FreePorts;
 import java.nio.file.Path;
 import java.time.Duration;

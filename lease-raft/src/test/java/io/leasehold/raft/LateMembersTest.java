@@ -11,7 +11,7 @@ import io.leasehold.raft.internal.lease.ClientDriver;
 import io.leasehold.raft.internal.remote.RemoteTransport;
 import io.leasehold.raft.internal.runtime.ClientRuntime;
 import io.leasehold.raft.meters.ClientMetrics;
-import io.leasehold.store.codec.proto.ClientProtos.Request;
+import io.leasehold.store.protocol.proto.ClientProtos.Request;
 import io.leasehold.time.VirtualTime;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,9 +1,9 @@
 package io.leasehold.raft;
 
-import io.leasehold.store.LeaseStore;
 import io.leasehold.store.PeerRefusal;
 import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.BatchReply;
+import io.leasehold.store.protocol.LeaseStore;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;

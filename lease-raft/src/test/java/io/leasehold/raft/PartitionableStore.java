@@ -2,14 +2,14 @@ package io.leasehold.raft;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.leasehold.Subscription;
-import io.leasehold.store.LeaseStore;
 import io.leasehold.store.Member;
-import io.leasehold.store.StoreFigures;
 import io.leasehold.store.StoreStatus;
 import io.leasehold.store.TableDigest;
 import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.BatchReply;
 import io.leasehold.store.core.Event;
+import io.leasehold.store.protocol.LeaseStore;
+import io.leasehold.store.protocol.StoreFigures;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.leasehold.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leasehold.store.Release;
+import io.leasehold.store.protocol.Release;
 import io.leasehold.testing.DocumentedJava;
 import java.io.IOException;
 import java.nio.file.Files;

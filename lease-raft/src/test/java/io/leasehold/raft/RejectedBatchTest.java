@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.Lease;
 import io.leasehold.LeaseSettings;
-import io.leasehold.store.clients.ClientProtocol;
-import io.leasehold.store.codec.BatchCodec;
 import io.leasehold.store.core.Limits;
+import io.leasehold.store.protocol.ClientProtocol;
+import io.leasehold.store.protocol.codec.BatchCodec;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;

@@ -7,7 +7,7 @@ import io.leasehold.LeaseUnavailableException;
 import io.leasehold.lock.LeaseScope;
 import io.leasehold.store.BackupReport;
 import io.leasehold.store.FreeMembers;
-import io.leasehold.store.directory.BackupFile;
+import io.leasehold.store.member.storage.backup.BackupFile;
 import io.micrometer.core.instrument.Measurement;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Path;

@@ -1,6 +1,7 @@
 package io.leasehold.store;
 
 import io.leasehold.internal.text.Quoted;
+import io.leasehold.store.config.InputText;
 import java.util.Collection;
 import java.util.List;
 import java.util.regex.Pattern;

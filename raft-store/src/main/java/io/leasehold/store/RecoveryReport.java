@@ -3,6 +3,7 @@ package io.leasehold.store;
 import static java.util.Objects.requireNonNull;
 
 import io.leasehold.internal.text.DurationFormat;
+import io.leasehold.store.member.StoreNode;
 import java.time.Duration;
 import java.util.List;
 

@@ -8,9 +8,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.leasehold.store.StoreCluster.Client;
+import io.leasehold.store.config.StoreConfig;
 import io.leasehold.store.core.Reply;
-import io.leasehold.store.rocks.RocksLeaseTable;
-import io.leasehold.store.rocks.TableReader;
+import io.leasehold.store.member.StoreInternals;
+import io.leasehold.store.member.StoreNode;
+import io.leasehold.store.member.storage.table.RocksLeaseTable;
+import io.leasehold.store.member.storage.table.TableReader;
+import io.leasehold.store.protocol.LeaseReading;
+import io.leasehold.store.protocol.ProposeException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.internal.provider.CuttableLink;
 import io.leasehold.store.StoreCluster.Client;
+import io.leasehold.store.config.StoreConfig;
 import io.leasehold.store.core.BatchReply;
+import io.leasehold.store.member.StoreNode;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -7,7 +7,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.leasehold.Subscription;
 import io.leasehold.store.StoreCluster.Client;
+import io.leasehold.store.config.StoreConfig;
 import io.leasehold.store.core.Reply;
+import io.leasehold.store.member.StoreNode;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.leasehold.store.StoreCluster.Client;
+import io.leasehold.store.config.StoreConfig;
+import io.leasehold.store.member.StoreNode;
 import java.io.File;
 import java.nio.file.Path;
 import java.time.Duration;

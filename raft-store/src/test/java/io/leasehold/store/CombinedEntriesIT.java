@@ -11,6 +11,7 @@ import io.leasehold.store.core.BatchReply;
 import io.leasehold.store.core.Command;
 import io.leasehold.store.core.Reply;
 import io.leasehold.store.core.SessionId;
+import io.leasehold.store.member.StoreNode;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -9,8 +9,10 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertAll;
 
 import io.leasehold.store.StoreCluster.Client;
+import io.leasehold.store.config.StoreConfig;
 import io.leasehold.store.core.BatchReply;
 import io.leasehold.store.core.Reply;
+import io.leasehold.store.member.StoreNode;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.leasehold.store.StoreCluster.Client;
+import io.leasehold.store.member.StoreNode;
 import io.leasehold.testing.FreePorts;
 import io.leasehold.testing.RecordedLog;
 import java.nio.file.Path;

@@ -11,6 +11,10 @@ import static org.awaitility.Awaitility.await;
 
 import io.leasehold.store.StoreCluster.Client;
 import io.leasehold.store.core.Event;
+import io.leasehold.store.member.StoreInternals;
+import io.leasehold.store.member.StoreNode;
+import io.leasehold.store.protocol.LeaseStore;
+import io.leasehold.store.protocol.ProposeException;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;

@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.leasehold.store.StoreCluster.Client;
+import io.leasehold.store.config.StoreConfig;
 import io.leasehold.store.core.BatchReply;
-import io.leasehold.store.rocks.RocksLeaseTable;
+import io.leasehold.store.member.StoreNode;
+import io.leasehold.store.member.storage.table.RocksLeaseTable;
 import java.nio.file.Path;
 import java.security.NoSuchAlgorithmException;
 import java.security.Provider;

@@ -7,8 +7,10 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.leasehold.store.StoreCluster.Client;
+import io.leasehold.store.config.StoreConfig;
 import io.leasehold.store.core.BatchReply;
-import io.leasehold.store.directory.DataDirectory;
+import io.leasehold.store.member.StoreNode;
+import io.leasehold.store.member.storage.DataDirectory;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.nio.file.Files;

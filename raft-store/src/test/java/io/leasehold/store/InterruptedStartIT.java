@@ -3,7 +3,9 @@ package io.leasehold.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import io.leasehold.store.rocks.NativeLibrary;
+import io.leasehold.store.config.StoreConfig;
+import io.leasehold.store.member.StoreNode;
+import io.leasehold.store.member.storage.table.NativeLibrary;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -1,16 +1,17 @@
 package io.leasehold.store;
 
 import static io.leasehold.store.StoreCluster.LIMIT;
-import static io.leasehold.store.workaround.ScriptedPeer.START;
-import static io.leasehold.store.workaround.ScriptedPeer.at;
-import static io.leasehold.store.workaround.ScriptedPeer.configuration;
-import static io.leasehold.store.workaround.ScriptedPeer.entries;
-import static io.leasehold.store.workaround.ScriptedPeer.entry;
+import static io.leasehold.store.member.ratis.patches.ScriptedPeer.START;
+import static io.leasehold.store.member.ratis.patches.ScriptedPeer.at;
+import static io.leasehold.store.member.ratis.patches.ScriptedPeer.configuration;
+import static io.leasehold.store.member.ratis.patches.ScriptedPeer.entries;
+import static io.leasehold.store.member.ratis.patches.ScriptedPeer.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.leasehold.store.workaround.ScriptedPeer;
+import io.leasehold.store.member.StoreNode;
+import io.leasehold.store.member.ratis.patches.ScriptedPeer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -4,6 +4,7 @@ import static io.leasehold.store.StoreCluster.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.store.StoreCluster.Client;
+import io.leasehold.store.member.StoreNode;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

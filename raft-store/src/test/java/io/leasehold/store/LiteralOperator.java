@@ -2,7 +2,9 @@ package io.leasehold.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leasehold.store.directory.BackupFile;
+import io.leasehold.store.config.StoreConfig;
+import io.leasehold.store.member.StoreNode;
+import io.leasehold.store.member.storage.backup.BackupFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

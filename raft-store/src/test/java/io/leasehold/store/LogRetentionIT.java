@@ -7,7 +7,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.leasehold.store.StoreCluster.Client;
+import io.leasehold.store.config.StoreConfig;
 import io.leasehold.store.core.Command;
+import io.leasehold.store.member.StoreNode;
+import io.leasehold.store.protocol.LeaseStore;
 import java.io.File;
 import java.nio.file.Path;
 import java.time.Duration;

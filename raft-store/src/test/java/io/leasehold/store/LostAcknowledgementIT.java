@@ -4,7 +4,9 @@ import static io.leasehold.store.StoreCluster.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.store.StoreCluster.Client;
+import io.leasehold.store.config.StoreConfig;
 import io.leasehold.store.core.BatchReply;
+import io.leasehold.store.member.StoreNode;
 import java.lang.reflect.Field;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -4,7 +4,9 @@ import static io.leasehold.store.StoreCluster.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.leasehold.store.members.Watchdog;
+import io.leasehold.store.config.StoreConfig;
+import io.leasehold.store.member.StoreNode;
+import io.leasehold.store.member.health.Watchdog;
 import io.leasehold.testing.RecordedLog;
 import java.nio.file.Path;
 import java.time.Duration;

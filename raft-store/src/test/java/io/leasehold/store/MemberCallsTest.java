@@ -2,10 +2,10 @@ package io.leasehold.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leasehold.store.admin.MemberCalls;
-import io.leasehold.store.codec.proto.AdminProtos.AdminRequest;
-import io.leasehold.store.codec.proto.ClientProtos.Failure;
-import io.leasehold.store.members.TestChannels;
+import io.leasehold.store.member.peers.TestChannels;
+import io.leasehold.store.member.port.admin.MemberCalls;
+import io.leasehold.store.protocol.proto.AdminProtos.AdminRequest;
+import io.leasehold.store.protocol.proto.ClientProtos.Failure;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

@@ -6,9 +6,12 @@ import static org.awaitility.Awaitility.await;
 
 import io.leasehold.InvalidLeaseArgumentException;
 import io.leasehold.store.StoreCluster.Client;
+import io.leasehold.store.config.StoreConfig;
 import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.BatchReply;
 import io.leasehold.store.core.Command;
+import io.leasehold.store.member.StoreNode;
+import io.leasehold.store.protocol.ProposeException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -4,11 +4,11 @@ import static io.leasehold.store.StoreCluster.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.leasehold.store.workaround.ElectionRaces;
-import io.leasehold.store.workaround.ElectionTrigger;
-import io.leasehold.store.workaround.PeerTimers;
-import io.leasehold.store.workaround.RatisInternals;
-import io.leasehold.store.workaround.ServerView;
+import io.leasehold.store.member.ratis.patches.ElectionRaces;
+import io.leasehold.store.member.ratis.patches.RatisInternals;
+import io.leasehold.store.member.ratis.patches.ServerView;
+import io.leasehold.store.member.ratis.patches.election.ElectionTrigger;
+import io.leasehold.store.member.ratis.patches.replication.PeerTimers;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

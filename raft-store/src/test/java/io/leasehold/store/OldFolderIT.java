@@ -9,11 +9,14 @@ import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
 
 import io.leasehold.store.StoreCluster.Client;
+import io.leasehold.store.config.StoreConfig;
 import io.leasehold.store.core.Command;
 import io.leasehold.store.core.HeldLease;
 import io.leasehold.store.core.Reply;
 import io.leasehold.store.core.Waiter;
-import io.leasehold.store.directory.BackupFile;
+import io.leasehold.store.member.StoreNode;
+import io.leasehold.store.member.storage.backup.BackupFile;
+import io.leasehold.store.protocol.LeaseReading;
 import io.leasehold.testing.ZipFixtures;
 import java.io.IOException;
 import java.io.InputStream;

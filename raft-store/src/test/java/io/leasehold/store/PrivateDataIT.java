@@ -4,6 +4,8 @@ import static io.leasehold.store.StoreCluster.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.store.StoreCluster.Client;
+import io.leasehold.store.config.StoreConfig;
+import io.leasehold.store.member.StoreNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

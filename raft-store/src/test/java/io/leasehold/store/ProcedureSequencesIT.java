@@ -7,7 +7,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.leasehold.store.StoreCluster.Client;
-import io.leasehold.store.members.Membership;
+import io.leasehold.store.config.StoreConfig;
+import io.leasehold.store.member.StoreNode;
+import io.leasehold.store.member.membership.Membership;
 import io.leasehold.testing.RecordedLog;
 import java.io.IOException;
 import java.nio.file.Files;

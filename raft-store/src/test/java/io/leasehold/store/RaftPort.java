@@ -1,6 +1,7 @@
 package io.leasehold.store;
 
-import io.leasehold.store.members.TestChannels;
+import io.leasehold.store.member.StoreNode;
+import io.leasehold.store.member.peers.TestChannels;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.util.Optional;

@@ -3,14 +3,14 @@ package io.leasehold.store;
 import static java.util.Objects.requireNonNull;
 import static org.awaitility.Awaitility.await;
 
-import io.leasehold.store.clients.ClientProtocol;
-import io.leasehold.store.clients.Requests;
-import io.leasehold.store.codec.proto.ClientProtos.Request;
-import io.leasehold.store.codec.proto.ClientProtos.Response;
 import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.BatchReply;
 import io.leasehold.store.core.Command;
 import io.leasehold.store.core.SessionId;
+import io.leasehold.store.member.port.clients.Requests;
+import io.leasehold.store.protocol.ClientProtocol;
+import io.leasehold.store.protocol.proto.ClientProtos.Request;
+import io.leasehold.store.protocol.proto.ClientProtos.Response;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;

@@ -8,9 +8,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.leasehold.store.StoreCluster.Client;
+import io.leasehold.store.config.StoreConfig;
 import io.leasehold.store.core.BatchReply;
 import io.leasehold.store.core.Reply;
-import io.leasehold.store.directory.BackupFile;
+import io.leasehold.store.member.StoreNode;
+import io.leasehold.store.member.storage.backup.BackupFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

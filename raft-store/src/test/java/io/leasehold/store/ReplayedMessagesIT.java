@@ -8,10 +8,12 @@ import static org.awaitility.Awaitility.await;
 
 import io.leasehold.store.RaftTap.Kind;
 import io.leasehold.store.RaftTap.Message;
+import io.leasehold.store.config.StoreConfig;
 import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.Command;
 import io.leasehold.store.core.Seeds;
-import io.leasehold.store.workaround.RatisInternals;
+import io.leasehold.store.member.StoreNode;
+import io.leasehold.store.member.ratis.patches.RatisInternals;
 import io.leasehold.testing.FreePorts;
 import java.nio.file.Path;
 import java.time.Duration;

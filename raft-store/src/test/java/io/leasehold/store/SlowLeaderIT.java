@@ -6,9 +6,12 @@ import static org.awaitility.Awaitility.await;
 
 import io.leasehold.InvalidLeaseArgumentException;
 import io.leasehold.store.StoreCluster.Client;
+import io.leasehold.store.config.StoreConfig;
 import io.leasehold.store.core.Event;
 import io.leasehold.store.core.Placeholders;
 import io.leasehold.store.core.Reply;
+import io.leasehold.store.member.StoreNode;
+import io.leasehold.store.protocol.LeaseStore;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

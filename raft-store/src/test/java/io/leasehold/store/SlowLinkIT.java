@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.leasehold.store.StoreCluster.Client;
 import io.leasehold.store.core.Command;
+import io.leasehold.store.member.StoreNode;
 import io.leasehold.testing.FreePorts;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -8,7 +8,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.leasehold.store.StoreCluster.Client;
 import io.leasehold.store.core.Command;
-import io.leasehold.store.replica.ScanFaults;
+import io.leasehold.store.member.StoreNode;
+import io.leasehold.store.member.expiry.ScanFaults;
 import io.leasehold.testing.RecordedLog;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -28,7 +29,7 @@ final class StalledExpiryIT {
   private static final Duration TTL = Duration.ofSeconds(1);
 
   @TempDir Path root;
-  private final RecordedLog log = RecordedLog.of("io.leasehold.store.replica.StalledExpiryWarning");
+  private final RecordedLog log = RecordedLog.of("io.leasehold.store.member.expiry.StalledExpiryWarning");
   private final CompletableFuture<Void> unblocked = new CompletableFuture<>();
   private final Client client = new Client(1);
   private StoreCluster cluster;

@@ -8,7 +8,10 @@ import static org.awaitility.Awaitility.await;
 
 import io.leasehold.Subscription;
 import io.leasehold.store.StoreCluster.Client;
+import io.leasehold.store.config.StoreConfig;
 import io.leasehold.store.core.BatchReply;
+import io.leasehold.store.member.StoreNode;
+import io.leasehold.store.protocol.ProposeException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -7,9 +7,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.leasehold.store.StoreCluster.Client;
+import io.leasehold.store.config.StoreConfig;
 import io.leasehold.store.core.Command;
 import io.leasehold.store.core.HeldLease;
 import io.leasehold.store.core.Reply;
+import io.leasehold.store.member.StoreNode;
+import io.leasehold.store.protocol.LeaseReading;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

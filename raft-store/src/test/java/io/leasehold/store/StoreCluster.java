@@ -2,10 +2,12 @@ package io.leasehold.store;
 
 import static org.awaitility.Awaitility.await;
 
+import io.leasehold.store.config.StoreConfig;
 import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.BatchReply;
 import io.leasehold.store.core.Command;
 import io.leasehold.store.core.SessionId;
+import io.leasehold.store.member.StoreNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,7 +2,8 @@ package io.leasehold.store;
 
 import io.leasehold.Subscription;
 import io.leasehold.internal.concurrent.Threads;
-import io.leasehold.store.ratis.LocalServer;
+import io.leasehold.store.member.StoreNode;
+import io.leasehold.store.member.ratis.LocalServer;
 import java.lang.reflect.Field;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;

@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.leasehold.store.StoreCluster.Client;
+import io.leasehold.store.config.StoreConfig;
 import io.leasehold.store.core.BatchReply;
+import io.leasehold.store.member.StoreNode;
+import io.leasehold.store.protocol.ProposeException;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

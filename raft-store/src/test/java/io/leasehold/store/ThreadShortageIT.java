@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import io.leasehold.internal.concurrent.ThreadContext;
 import io.leasehold.store.StoreCluster.Client;
 import io.leasehold.store.core.BatchReply;
+import io.leasehold.store.member.StoreNode;
 import io.leasehold.testing.CallerContext;
 import java.net.ConnectException;
 import java.net.Socket;

@@ -5,7 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.leasehold.store.StoreCluster.Client;
-import io.leasehold.store.workaround.ScriptedPeer;
+import io.leasehold.store.member.StoreNode;
+import io.leasehold.store.member.ratis.patches.ScriptedPeer;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;

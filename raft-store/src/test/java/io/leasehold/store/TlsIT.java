@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
 import io.leasehold.internal.provider.CuttableLink;
-import io.leasehold.store.codec.proto.AdminProtos.AdminRequest;
+import io.leasehold.store.config.StoreConfig;
 import io.leasehold.store.core.BatchReply;
+import io.leasehold.store.member.StoreNode;
+import io.leasehold.store.protocol.proto.AdminProtos.AdminRequest;
 import io.leasehold.testing.RecordedLog;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,12 +1,14 @@
 package io.leasehold.store;
 
 import io.leasehold.LeaseInspector;
-import io.leasehold.store.LeaseStore.Moment;
 import io.leasehold.store.core.Claim;
 import io.leasehold.store.core.ClaimPage;
 import io.leasehold.store.core.ClaimPages;
 import io.leasehold.store.core.HeldLease;
 import io.leasehold.store.core.SessionId;
+import io.leasehold.store.protocol.LeaseReading;
+import io.leasehold.store.protocol.LeaseStore;
+import io.leasehold.store.protocol.LeaseStore.Moment;
 import java.util.List;
 import java.util.Optional;
 

@@ -3,7 +3,7 @@ package io.leasehold.harness;
 import static java.util.Objects.requireNonNull;
 
 import io.leasehold.internal.text.Quoted;
-import io.leasehold.store.InputText;
+import io.leasehold.store.config.InputText;
 import java.net.InetAddress;
 import java.net.URI;
 import java.net.UnknownHostException;

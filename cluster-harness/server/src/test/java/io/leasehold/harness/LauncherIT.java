@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.leasehold.harness.client.NodeClient;
-import io.leasehold.store.Release;
-import io.leasehold.store.directory.BackupFile;
+import io.leasehold.store.member.storage.backup.BackupFile;
+import io.leasehold.store.protocol.Release;
 import io.leasehold.testing.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -167,7 +167,7 @@ final class LauncherIT {
             .toList();
     assertThat(archived)
         .contains(
-            "io.leasehold.store.ratis.LeaseStateMachine",
+            "io.leasehold.store.member.ratis.LeaseStateMachine",
             "org.apache.ratis.server.impl.RaftServerImpl",
             "org.rocksdb.RocksDB",
             "io.vertx.core.impl.VertxImpl");

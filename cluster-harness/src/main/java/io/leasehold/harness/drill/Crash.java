@@ -1,8 +1,8 @@
 package io.leasehold.harness.drill;
 
 import io.leasehold.raft.RaftLeases;
-import io.leasehold.store.StoreNode;
 import io.leasehold.store.StoreStatus;
+import io.leasehold.store.member.StoreNode;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;

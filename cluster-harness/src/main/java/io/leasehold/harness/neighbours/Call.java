@@ -1,9 +1,9 @@
 package io.leasehold.harness.neighbours;
 
 import io.leasehold.store.Member;
-import io.leasehold.store.clients.SessionRange;
-import io.leasehold.store.codec.proto.AdminProtos.AdminRequest;
-import io.leasehold.store.codec.proto.ClientProtos.Request;
+import io.leasehold.store.protocol.SessionRange;
+import io.leasehold.store.protocol.proto.AdminProtos.AdminRequest;
+import io.leasehold.store.protocol.proto.ClientProtos.Request;
 import java.util.Set;
 import java.util.function.Function;
 

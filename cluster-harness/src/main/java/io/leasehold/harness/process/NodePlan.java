@@ -3,7 +3,7 @@ package io.leasehold.harness.process;
 import io.leasehold.harness.HostPort;
 import io.leasehold.internal.text.DurationFormat;
 import io.leasehold.store.Member;
-import io.leasehold.store.directory.StoreLocation;
+import io.leasehold.store.member.storage.StoreLocation;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -3,8 +3,8 @@ package io.leasehold.raft.meters;
 import static java.util.Objects.requireNonNull;
 
 import io.leasehold.internal.provider.TimedOwner;
-import io.leasehold.store.LeaseStore;
 import io.leasehold.store.core.Event;
+import io.leasehold.store.protocol.LeaseStore;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;

@@ -1,10 +1,10 @@
 package io.leasehold.raft.meters;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.leasehold.store.admission.Capacity;
-import io.leasehold.store.admission.Resource;
-import io.leasehold.store.admission.UsageReport;
+import io.leasehold.store.config.Resource;
 import io.leasehold.store.logging.QueuedLogger;
+import io.leasehold.store.member.port.admission.Capacity;
+import io.leasehold.store.member.port.admission.UsageReport;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import java.util.HashMap;

@@ -3,10 +3,10 @@ package io.leasehold.raft.meters;
 import static java.util.Objects.requireNonNull;
 
 import io.leasehold.Subscription;
-import io.leasehold.store.LeaseStore;
 import io.leasehold.store.PeerRefusal;
-import io.leasehold.store.StoreFigures;
 import io.leasehold.store.StoreStatus;
+import io.leasehold.store.protocol.LeaseStore;
+import io.leasehold.store.protocol.StoreFigures;
 import io.leasehold.time.Ticker;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;

@@ -15,7 +15,7 @@ import io.leasehold.raft.Setting.Scope;
 import io.leasehold.raft.SettingNames;
 import io.leasehold.raft.SettingSource;
 import io.leasehold.raft.SettingSource.Value;
-import io.leasehold.store.InputText;
+import io.leasehold.store.config.InputText;
 import java.io.File;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -6,7 +6,7 @@ import io.leasehold.partition.Partitions;
 import io.leasehold.raft.simulation.Violation.Rule;
 import io.leasehold.singleton.Singleton;
 import io.leasehold.singleton.SingletonContext;
-import io.leasehold.store.codec.EntryCodec;
+import io.leasehold.store.protocol.codec.EntryCodec;
 import io.leasehold.testing.DroppedCallbacks;
 import io.leasehold.time.Timer;
 import java.time.Duration;

@@ -1,8 +1,8 @@
 package io.leasehold.raft.simulation;
 
 import io.leasehold.raft.internal.lease.ClientDriver;
-import io.leasehold.store.codec.EntryCodec;
 import io.leasehold.store.core.Limits;
+import io.leasehold.store.protocol.codec.EntryCodec;
 import java.time.Duration;
 import java.util.SplittableRandom;
 

@@ -1,9 +1,6 @@
 package io.leasehold.raft.simulation;
 
-import io.leasehold.store.LeaseReading;
 import io.leasehold.store.Member;
-import io.leasehold.store.codec.BatchCodec;
-import io.leasehold.store.codec.EntryCodec;
 import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.Command;
 import io.leasehold.store.core.EntryOutcome;
@@ -12,6 +9,9 @@ import io.leasehold.store.core.LeaseMachine;
 import io.leasehold.store.core.Limits;
 import io.leasehold.store.core.MapLeaseTable;
 import io.leasehold.store.core.Waiter;
+import io.leasehold.store.protocol.LeaseReading;
+import io.leasehold.store.protocol.codec.BatchCodec;
+import io.leasehold.store.protocol.codec.EntryCodec;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

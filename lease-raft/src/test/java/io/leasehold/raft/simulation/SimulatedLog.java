@@ -2,7 +2,7 @@ package io.leasehold.raft.simulation;
 
 import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.Entry;
-import io.leasehold.store.replica.LeaderDuties;
+import io.leasehold.store.member.expiry.LeaderDuties;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,13 +1,13 @@
 package io.leasehold.raft.simulation;
 
 import io.leasehold.Subscription;
-import io.leasehold.store.LeaseStore.Watcher;
-import io.leasehold.store.ProposeException;
 import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.BatchReply;
 import io.leasehold.store.core.EntryOutcome;
 import io.leasehold.store.core.MapLeaseTable;
-import io.leasehold.store.replica.LeaderDuties;
+import io.leasehold.store.member.expiry.LeaderDuties;
+import io.leasehold.store.protocol.LeaseStore.Watcher;
+import io.leasehold.store.protocol.ProposeException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.leasehold.raft.simulation;
 
 import io.leasehold.raft.simulation.Violation.Rule;
-import io.leasehold.store.codec.EntryCodec;
+import io.leasehold.store.protocol.codec.EntryCodec;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,9 +3,9 @@ package io.leasehold.raft.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.store.Member;
-import io.leasehold.store.StoreConfig;
 import io.leasehold.store.TestCertificates;
 import io.leasehold.store.TlsFiles;
+import io.leasehold.store.config.StoreConfig;
 import io.leasehold.store.tls.AddressBook;
 import io.leasehold.store.tls.ClientTls;
 import io.leasehold.store.tls.MemberTls;

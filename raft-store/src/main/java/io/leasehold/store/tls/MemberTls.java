@@ -2,10 +2,10 @@ package io.leasehold.store.tls;
 
 import io.leasehold.Subscription;
 import io.leasehold.internal.text.Quoted;
-import io.leasehold.store.StoreConfig;
 import io.leasehold.store.StoreStartException;
 import io.leasehold.store.TlsFiles;
 import io.leasehold.store.TlsPassword;
+import io.leasehold.store.config.StoreConfig;
 import io.leasehold.store.logging.QueuedLogger;
 import io.leasehold.time.Ticker;
 import java.io.IOException;

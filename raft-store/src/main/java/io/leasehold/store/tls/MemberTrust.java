@@ -1,6 +1,6 @@
 package io.leasehold.store.tls;
 
-import io.leasehold.store.StoreConfig;
+import io.leasehold.store.config.StoreConfig;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.Collections;

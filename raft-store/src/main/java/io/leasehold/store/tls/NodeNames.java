@@ -1,10 +1,10 @@
 package io.leasehold.store.tls;
 
 import io.leasehold.internal.text.Quoted;
-import io.leasehold.store.ClientPortConfig;
-import io.leasehold.store.StoreConfig;
 import io.leasehold.store.TlsFiles;
 import io.leasehold.store.TlsIdentity;
+import io.leasehold.store.config.ClientPortConfig;
+import io.leasehold.store.config.StoreConfig;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;

@@ -1,6 +1,6 @@
 package io.leasehold.store.tls;
 
-import io.leasehold.store.InputText;
+import io.leasehold.store.config.InputText;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.CodingErrorAction;

@@ -1,8 +1,8 @@
 package io.leasehold.store.tls;
 
-import io.leasehold.store.InputText;
 import io.leasehold.store.TlsFiles;
 import io.leasehold.store.TlsPassword;
+import io.leasehold.store.config.InputText;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.CharacterCodingException;

@@ -1,8 +1,8 @@
 package io.leasehold.store.tls;
 
-import io.leasehold.store.ClientPortConfig;
 import io.leasehold.store.Member;
-import io.leasehold.store.StoreConfig;
+import io.leasehold.store.config.ClientPortConfig;
+import io.leasehold.store.config.StoreConfig;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.leasehold.store.tls;
 
-import io.leasehold.store.StoreConfig;
 import io.leasehold.store.TlsFiles;
+import io.leasehold.store.config.StoreConfig;
 import java.io.IOException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;

@@ -1,7 +1,7 @@
 package io.leasehold.store.core;
 
-import io.leasehold.store.LeaseReading;
 import io.leasehold.store.TableDigest;
+import io.leasehold.store.protocol.LeaseReading;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Collection;

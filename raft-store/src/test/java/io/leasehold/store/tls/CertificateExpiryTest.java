@@ -7,11 +7,10 @@ import static org.awaitility.Awaitility.await;
 
 import io.leasehold.Subscription;
 import io.leasehold.store.Member;
-import io.leasehold.store.StoreConfig;
 import io.leasehold.store.TestCertificates;
 import io.leasehold.store.TlsFiles;
-import io.leasehold.store.guard.HttpsCertificate;
-import io.leasehold.store.guard.RefusalLog;
+import io.leasehold.store.config.StoreConfig;
+import io.leasehold.store.member.port.connections.RefusalLog;
 import io.leasehold.testing.RecordedLog;
 import io.leasehold.time.VirtualTime;
 import java.io.IOException;

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.leasehold.store.Member;
-import io.leasehold.store.StoreConfig;
-import io.leasehold.store.StoreNode;
 import io.leasehold.store.StoreStartException;
 import io.leasehold.store.TlsFiles;
+import io.leasehold.store.config.StoreConfig;
+import io.leasehold.store.member.StoreNode;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

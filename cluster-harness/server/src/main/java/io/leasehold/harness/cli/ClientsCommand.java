@@ -1,8 +1,8 @@
 package io.leasehold.harness.cli;
 
 import io.leasehold.internal.text.Quoted;
-import io.leasehold.store.codec.proto.AdminProtos.ClusterUsage;
-import io.leasehold.store.codec.proto.AdminProtos.MemberUsage;
+import io.leasehold.store.protocol.proto.AdminProtos.ClusterUsage;
+import io.leasehold.store.protocol.proto.AdminProtos.MemberUsage;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;

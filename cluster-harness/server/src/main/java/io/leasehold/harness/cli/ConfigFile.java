@@ -4,7 +4,7 @@ import io.leasehold.internal.text.Quoted;
 import io.leasehold.raft.Setting;
 import io.leasehold.raft.SettingNames;
 import io.leasehold.raft.TextSource;
-import io.leasehold.store.InputText;
+import io.leasehold.store.config.InputText;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.file.Path;

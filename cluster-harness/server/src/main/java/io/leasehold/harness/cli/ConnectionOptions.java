@@ -1,7 +1,7 @@
 package io.leasehold.harness.cli;
 
 import io.leasehold.harness.client.NodeClient;
-import io.leasehold.store.guard.HttpsCertificate;
+import io.leasehold.store.tls.HttpsCertificate;
 import io.leasehold.store.tls.PlaintextCheck;
 import java.io.IOException;
 import java.nio.file.Path;

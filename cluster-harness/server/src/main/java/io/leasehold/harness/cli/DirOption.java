@@ -1,7 +1,7 @@
 package io.leasehold.harness.cli;
 
 import io.leasehold.internal.text.Quoted;
-import io.leasehold.store.directory.StoreLocation;
+import io.leasehold.store.member.storage.StoreLocation;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package io.leasehold.harness.cli;
 
 import io.leasehold.harness.HostPort;
-import io.leasehold.store.InputText;
+import io.leasehold.store.config.InputText;
 import java.net.URL;
 import java.util.Locale;
 import java.util.regex.Matcher;

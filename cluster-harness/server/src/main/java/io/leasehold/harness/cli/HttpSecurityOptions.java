@@ -4,7 +4,7 @@ import io.leasehold.harness.http.IdentityTokens;
 import io.leasehold.harness.node.HttpProtection;
 import io.leasehold.store.TlsFiles;
 import io.leasehold.store.TlsPassword;
-import io.leasehold.store.guard.HttpsCertificate;
+import io.leasehold.store.tls.HttpsCertificate;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;

@@ -1,7 +1,7 @@
 package io.leasehold.harness.cli;
 
-import io.leasehold.store.StoreConfig;
-import io.leasehold.store.directory.StoreLocation;
+import io.leasehold.store.config.StoreConfig;
+import io.leasehold.store.member.storage.StoreLocation;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import picocli.CommandLine.Model.CommandSpec;

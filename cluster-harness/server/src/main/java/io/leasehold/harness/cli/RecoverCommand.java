@@ -2,10 +2,10 @@ package io.leasehold.harness.cli;
 
 import io.leasehold.internal.text.Quoted;
 import io.leasehold.store.RecoveryReport;
-import io.leasehold.store.StoreConfig;
-import io.leasehold.store.StoreNode;
 import io.leasehold.store.StoreStartException;
-import io.leasehold.store.directory.StoreLocation;
+import io.leasehold.store.config.StoreConfig;
+import io.leasehold.store.member.StoreNode;
+import io.leasehold.store.member.storage.StoreLocation;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,9 +1,9 @@
 package io.leasehold.harness.cli;
 
 import io.leasehold.store.BackupContents;
-import io.leasehold.store.StoreConfig;
-import io.leasehold.store.StoreNode;
 import io.leasehold.store.StoreStartException;
+import io.leasehold.store.config.StoreConfig;
+import io.leasehold.store.member.StoreNode;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;

@@ -2,7 +2,7 @@ package io.leasehold.harness.cli;
 
 import io.leasehold.internal.text.DurationFormat;
 import io.leasehold.internal.text.Quoted;
-import io.leasehold.store.directory.BackupFile;
+import io.leasehold.store.member.storage.backup.BackupFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package io.leasehold.harness.cli;
 
-import io.leasehold.store.InputText;
+import io.leasehold.store.config.InputText;
 import java.io.IOException;
 import java.nio.file.Path;
 

@@ -1,6 +1,6 @@
 package io.leasehold.harness.cli;
 
-import io.leasehold.store.Release;
+import io.leasehold.store.protocol.Release;
 import picocli.CommandLine.IVersionProvider;
 
 /** Reads the version from the jar's manifest. */

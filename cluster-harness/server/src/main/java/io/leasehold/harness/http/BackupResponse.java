@@ -1,10 +1,10 @@
 package io.leasehold.harness.http;
 
 import io.leasehold.store.BackupReport;
-import io.leasehold.store.admin.AdminCodec;
-import io.leasehold.store.admin.BackupSender;
-import io.leasehold.store.codec.proto.AdminProtos.AdminResponse;
 import io.leasehold.store.logging.QueuedLogger;
+import io.leasehold.store.member.port.admin.BackupSender;
+import io.leasehold.store.protocol.AdminCodec;
+import io.leasehold.store.protocol.proto.AdminProtos.AdminResponse;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.util.concurrent.BlockingQueue;

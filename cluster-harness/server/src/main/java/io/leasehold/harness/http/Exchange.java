@@ -2,7 +2,7 @@ package io.leasehold.harness.http;
 
 import io.leasehold.Subscription;
 import io.leasehold.harness.wire.Wire;
-import io.leasehold.store.admission.WorkBudget;
+import io.leasehold.store.member.port.admission.WorkBudget;
 import io.netty.channel.Channel;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;

@@ -6,7 +6,7 @@ import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
 import io.leasehold.Subscription;
 import io.leasehold.internal.text.Quoted;
-import io.leasehold.store.admission.Resource;
+import io.leasehold.store.config.Resource;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;

@@ -1,7 +1,7 @@
 package io.leasehold.harness.http;
 
 import io.leasehold.harness.HostPort;
-import io.leasehold.store.guard.HttpsCertificate;
+import io.leasehold.store.tls.HttpsCertificate;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;

@@ -1,9 +1,9 @@
 package io.leasehold.harness.http;
 
 import io.leasehold.Subscription;
-import io.leasehold.store.admission.Throttle;
-import io.leasehold.store.admission.Work;
-import io.leasehold.store.admission.WorkBudget;
+import io.leasehold.store.member.port.admission.Throttle;
+import io.leasehold.store.member.port.admission.WorkBudget;
+import io.leasehold.store.protocol.Work;
 import io.netty.channel.Channel;
 import io.netty.util.AttributeKey;
 import java.time.Duration;

@@ -1,9 +1,9 @@
 package io.leasehold.harness.http;
 
 import io.leasehold.internal.text.Quoted;
-import io.leasehold.store.ClientPortConfig;
-import io.leasehold.store.admission.Rights;
+import io.leasehold.store.config.ClientPortConfig;
 import io.leasehold.store.core.Placeholders;
+import io.leasehold.store.member.port.admission.Rights;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

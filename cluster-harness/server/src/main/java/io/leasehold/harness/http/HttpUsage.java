@@ -1,8 +1,8 @@
 package io.leasehold.harness.http;
 
 import io.leasehold.Subscription;
-import io.leasehold.store.admission.Accounts;
-import io.leasehold.store.admission.Resource;
+import io.leasehold.store.config.Resource;
+import io.leasehold.store.member.port.admission.Accounts;
 import io.netty.channel.Channel;
 import java.util.HashMap;
 import java.util.List;

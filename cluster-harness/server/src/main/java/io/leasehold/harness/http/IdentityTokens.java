@@ -1,8 +1,8 @@
 package io.leasehold.harness.http;
 
-import io.leasehold.store.InputText;
-import io.leasehold.store.clients.ClientProtocol;
+import io.leasehold.store.config.InputText;
 import io.leasehold.store.logging.QueuedLogger;
+import io.leasehold.store.protocol.ClientProtocol;
 import io.leasehold.store.tls.FileWatch;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

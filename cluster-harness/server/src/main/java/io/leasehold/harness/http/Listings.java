@@ -5,7 +5,7 @@ import io.leasehold.LeaseStatus;
 import io.leasehold.harness.wire.LeaseRow;
 import io.leasehold.harness.wire.Wire;
 import io.leasehold.internal.text.Quoted;
-import io.leasehold.store.admission.Work;
+import io.leasehold.store.protocol.Work;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.List;

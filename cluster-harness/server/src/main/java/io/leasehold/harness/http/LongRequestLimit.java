@@ -1,8 +1,8 @@
 package io.leasehold.harness.http;
 
 import io.leasehold.Subscription;
-import io.leasehold.store.admission.Capacity;
-import io.leasehold.store.admission.Rights;
+import io.leasehold.store.member.port.admission.Capacity;
+import io.leasehold.store.member.port.admission.Rights;
 import java.util.HashMap;
 import java.util.Map;
 

@@ -6,8 +6,8 @@ import io.leasehold.harness.wire.StatusView;
 import io.leasehold.harness.wire.ToleranceView;
 import io.leasehold.harness.wire.TransferAnswer;
 import io.leasehold.store.Member;
-import io.leasehold.store.admin.BackupSender;
-import io.leasehold.store.admission.Work;
+import io.leasehold.store.member.port.admin.BackupSender;
+import io.leasehold.store.protocol.Work;
 
 /** The routes that need a replica. Confined to the event loop. */
 final class MemberRoutes {

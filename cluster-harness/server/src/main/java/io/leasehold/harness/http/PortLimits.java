@@ -4,10 +4,10 @@ import io.leasehold.LeaseInspector;
 import io.leasehold.LeaseProvider;
 import io.leasehold.raft.MemberInternals;
 import io.leasehold.raft.RaftLeases;
-import io.leasehold.store.ClientPortConfig;
-import io.leasehold.store.admission.Accounts;
-import io.leasehold.store.admission.Overload;
+import io.leasehold.store.config.ClientPortConfig;
 import io.leasehold.store.core.StoreState;
+import io.leasehold.store.member.port.admission.Accounts;
+import io.leasehold.store.member.port.admission.Overload;
 import java.time.Duration;
 import java.util.function.LongSupplier;
 

@@ -1,6 +1,6 @@
 package io.leasehold.harness.http;
 
-import io.leasehold.store.admission.FairQueue;
+import io.leasehold.store.member.port.admission.FairQueue;
 import io.leasehold.time.Ticker;
 import java.time.Duration;
 import java.util.Optional;

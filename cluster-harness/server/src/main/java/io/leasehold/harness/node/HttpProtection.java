@@ -4,7 +4,7 @@ import io.leasehold.harness.HostPort;
 import io.leasehold.harness.http.HttpAccess;
 import io.leasehold.harness.http.HttpStartException;
 import io.leasehold.harness.http.IdentityTokens;
-import io.leasehold.store.guard.HttpsCertificate;
+import io.leasehold.store.tls.HttpsCertificate;
 import java.util.Optional;
 
 /**

@@ -6,9 +6,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.leasehold.harness.HostPort;
 import io.leasehold.harness.client.NodeClient;
-import io.leasehold.store.admin.BackupSender;
-import io.leasehold.store.directory.BackupFile;
-import io.leasehold.store.guard.HttpsCertificate;
+import io.leasehold.store.member.port.admin.BackupSender;
+import io.leasehold.store.member.storage.backup.BackupFile;
+import io.leasehold.store.tls.HttpsCertificate;
 import io.leasehold.testing.RecordedLog;
 import java.io.EOFException;
 import java.io.IOException;

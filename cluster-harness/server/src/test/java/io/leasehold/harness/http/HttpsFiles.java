@@ -1,7 +1,7 @@
 package io.leasehold.harness.http;
 
 import io.leasehold.store.TlsFiles;
-import io.leasehold.store.guard.HttpsCertificate;
+import io.leasehold.store.tls.HttpsCertificate;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;

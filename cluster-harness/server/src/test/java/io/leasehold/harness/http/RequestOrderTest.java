@@ -5,8 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.leasehold.LeaseStatus;
 import io.leasehold.harness.http.BusyNode.Connection;
-import io.leasehold.store.admission.Work;
-import io.leasehold.store.admission.WorkBudget;
+import io.leasehold.store.member.port.admission.WorkBudget;
+import io.leasehold.store.protocol.Work;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

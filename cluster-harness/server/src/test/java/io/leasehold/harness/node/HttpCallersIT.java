@@ -10,7 +10,7 @@ import io.leasehold.harness.http.IdentityTokens;
 import io.leasehold.harness.wire.Wire;
 import io.leasehold.raft.MemberConfig;
 import io.leasehold.store.Member;
-import io.leasehold.store.directory.StoreLocation;
+import io.leasehold.store.member.storage.StoreLocation;
 import io.leasehold.testing.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -6,7 +6,7 @@ import io.leasehold.harness.http.NodeHttp;
 import io.leasehold.raft.RaftLeases;
 import io.leasehold.store.Member;
 import io.leasehold.store.TlsFiles;
-import io.leasehold.store.guard.HttpsCertificate;
+import io.leasehold.store.tls.HttpsCertificate;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.io.IOException;

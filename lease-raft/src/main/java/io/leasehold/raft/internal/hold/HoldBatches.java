@@ -4,12 +4,12 @@ import static java.util.Objects.requireNonNull;
 
 import io.leasehold.raft.internal.runtime.ClientRuntime;
 import io.leasehold.raft.internal.session.RetriedBatch;
-import io.leasehold.store.LeaseStore;
 import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.BatchReply;
 import io.leasehold.store.core.Command;
 import io.leasehold.store.core.Placeholders;
 import io.leasehold.store.core.SessionId;
+import io.leasehold.store.protocol.LeaseStore;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -3,7 +3,7 @@ package io.leasehold.raft.internal.hold;
 import io.leasehold.internal.text.DurationText;
 import io.leasehold.raft.internal.runtime.ClientRuntime;
 import io.leasehold.raft.internal.session.ClientSettings;
-import io.leasehold.store.LeaseStore;
+import io.leasehold.store.protocol.LeaseStore;
 import java.time.Duration;
 import java.util.function.LongSupplier;
 

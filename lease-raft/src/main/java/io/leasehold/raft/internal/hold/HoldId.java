@@ -1,10 +1,10 @@
 package io.leasehold.raft.internal.hold;
 
 import io.leasehold.LeaseLimits;
-import io.leasehold.store.clients.SessionRange;
 import io.leasehold.store.core.BatchReply;
 import io.leasehold.store.core.Session;
 import io.leasehold.store.core.SessionId;
+import io.leasehold.store.protocol.SessionRange;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

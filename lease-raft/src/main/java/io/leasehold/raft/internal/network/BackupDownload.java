@@ -2,11 +2,11 @@ package io.leasehold.raft.internal.network;
 
 import io.leasehold.internal.platform.PlatformFiles;
 import io.leasehold.internal.text.DurationText;
-import io.leasehold.store.admin.AdminCodec;
-import io.leasehold.store.admin.AdminProtocol;
-import io.leasehold.store.codec.proto.AdminProtos.AdminRequest;
-import io.leasehold.store.codec.proto.AdminProtos.AdminResponse;
-import io.leasehold.store.codec.proto.ClientProtos.Failure;
+import io.leasehold.store.protocol.AdminCodec;
+import io.leasehold.store.protocol.AdminProtocol;
+import io.leasehold.store.protocol.proto.AdminProtos.AdminRequest;
+import io.leasehold.store.protocol.proto.AdminProtos.AdminResponse;
+import io.leasehold.store.protocol.proto.ClientProtos.Failure;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;

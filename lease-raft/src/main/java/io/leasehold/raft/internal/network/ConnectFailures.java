@@ -2,10 +2,10 @@ package io.leasehold.raft.internal.network;
 
 import io.leasehold.raft.internal.remote.Network;
 import io.leasehold.raft.internal.remote.StreamFailure;
-import io.leasehold.store.Release;
-import io.leasehold.store.admin.AdminProtocol;
-import io.leasehold.store.clients.ClientProtocol;
-import io.leasehold.store.guard.ConnectCause;
+import io.leasehold.store.protocol.AdminProtocol;
+import io.leasehold.store.protocol.ClientProtocol;
+import io.leasehold.store.protocol.ConnectCause;
+import io.leasehold.store.protocol.Release;
 import io.leasehold.store.tls.ClientTls;
 import java.time.Duration;
 import java.util.Optional;

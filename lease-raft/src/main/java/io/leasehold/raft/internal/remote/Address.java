@@ -1,7 +1,7 @@
 package io.leasehold.raft.internal.remote;
 
 import io.leasehold.internal.text.Quoted;
-import io.leasehold.store.InputText;
+import io.leasehold.store.config.InputText;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.StringJoiner;

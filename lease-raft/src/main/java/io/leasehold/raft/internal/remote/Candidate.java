@@ -1,12 +1,12 @@
 package io.leasehold.raft.internal.remote;
 
 import io.leasehold.raft.internal.runtime.ClientRuntime;
-import io.leasehold.store.codec.ReplyCodec;
-import io.leasehold.store.codec.proto.ClientProtos.Hello;
-import io.leasehold.store.codec.proto.ClientProtos.Propose;
-import io.leasehold.store.codec.proto.ClientProtos.Read;
-import io.leasehold.store.codec.proto.ClientProtos.Request;
-import io.leasehold.store.codec.proto.ClientProtos.Response;
+import io.leasehold.store.protocol.codec.ReplyCodec;
+import io.leasehold.store.protocol.proto.ClientProtos.Hello;
+import io.leasehold.store.protocol.proto.ClientProtos.Propose;
+import io.leasehold.store.protocol.proto.ClientProtos.Read;
+import io.leasehold.store.protocol.proto.ClientProtos.Request;
+import io.leasehold.store.protocol.proto.ClientProtos.Response;
 import io.leasehold.time.Timer;
 import java.time.Duration;
 import java.util.Optional;

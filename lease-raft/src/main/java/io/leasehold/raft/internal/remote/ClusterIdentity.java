@@ -1,9 +1,9 @@
 package io.leasehold.raft.internal.remote;
 
 import io.leasehold.internal.text.Quoted;
-import io.leasehold.store.Release;
-import io.leasehold.store.codec.proto.ClientProtos.Topology;
 import io.leasehold.store.logging.QueuedLogger;
+import io.leasehold.store.protocol.Release;
+import io.leasehold.store.protocol.proto.ClientProtos.Topology;
 import io.leasehold.time.Ticker;
 import java.time.Duration;
 import java.util.HashMap;

@@ -1,7 +1,7 @@
 package io.leasehold.raft.internal.remote;
 
 import io.leasehold.internal.text.Quoted;
-import io.leasehold.store.codec.proto.ClientProtos.Topology;
+import io.leasehold.store.protocol.proto.ClientProtos.Topology;
 import java.util.Optional;
 
 /**

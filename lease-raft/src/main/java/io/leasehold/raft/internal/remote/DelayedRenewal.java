@@ -1,7 +1,7 @@
 package io.leasehold.raft.internal.remote;
 
-import io.leasehold.store.codec.proto.ClientProtos.Propose;
-import io.leasehold.store.codec.proto.ClientProtos.Request;
+import io.leasehold.store.protocol.proto.ClientProtos.Propose;
+import io.leasehold.store.protocol.proto.ClientProtos.Request;
 
 /**
  * A renewal that a member may hold back to share a log entry. A copy without the delay ends that

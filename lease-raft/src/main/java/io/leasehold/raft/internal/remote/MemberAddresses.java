@@ -1,8 +1,8 @@
 package io.leasehold.raft.internal.remote;
 
 import io.leasehold.raft.internal.runtime.ClientRuntime;
-import io.leasehold.store.codec.proto.ClientProtos.Endpoint;
 import io.leasehold.store.logging.QueuedLogger;
+import io.leasehold.store.protocol.proto.ClientProtos.Endpoint;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;

@@ -2,11 +2,11 @@ package io.leasehold.raft.internal.remote;
 
 import io.leasehold.internal.text.Quoted;
 import io.leasehold.raft.internal.runtime.ClientRuntime;
-import io.leasehold.store.codec.proto.ClientProtos.Failure;
-import io.leasehold.store.codec.proto.ClientProtos.Read;
-import io.leasehold.store.codec.proto.ClientProtos.Request;
-import io.leasehold.store.codec.proto.ClientProtos.Response;
 import io.leasehold.store.logging.QueuedLogger;
+import io.leasehold.store.protocol.proto.ClientProtos.Failure;
+import io.leasehold.store.protocol.proto.ClientProtos.Read;
+import io.leasehold.store.protocol.proto.ClientProtos.Request;
+import io.leasehold.store.protocol.proto.ClientProtos.Response;
 import io.leasehold.time.Timer;
 import java.time.Duration;
 import java.util.List;

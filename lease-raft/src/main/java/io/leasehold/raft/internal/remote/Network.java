@@ -1,7 +1,7 @@
 package io.leasehold.raft.internal.remote;
 
-import io.leasehold.store.codec.proto.ClientProtos.Request;
-import io.leasehold.store.codec.proto.ClientProtos.Response;
+import io.leasehold.store.protocol.proto.ClientProtos.Request;
+import io.leasehold.store.protocol.proto.ClientProtos.Response;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 

@@ -5,8 +5,8 @@ import static io.leasehold.raft.internal.remote.FailoverPolicy.QUICK_STANDBY_RET
 import io.leasehold.raft.internal.remote.FailoverPolicy.Event;
 import io.leasehold.raft.internal.remote.FailoverPolicy.Failures;
 import io.leasehold.raft.internal.runtime.ClientRuntime;
-import io.leasehold.store.codec.proto.ClientProtos.Response;
 import io.leasehold.store.logging.QueuedLogger;
+import io.leasehold.store.protocol.proto.ClientProtos.Response;
 import io.leasehold.time.Timer;
 import java.time.Duration;
 import java.util.List;

@@ -4,13 +4,13 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.leasehold.Subscription;
 import io.leasehold.internal.provider.NameFilter;
-import io.leasehold.store.LeaseStore;
-import io.leasehold.store.ProposeException;
 import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.BatchReply;
 import io.leasehold.store.core.Claim;
 import io.leasehold.store.core.ClaimPage;
 import io.leasehold.store.core.SessionId;
+import io.leasehold.store.protocol.LeaseStore;
+import io.leasehold.store.protocol.ProposeException;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 

@@ -2,11 +2,11 @@ package io.leasehold.raft.internal.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leasehold.store.codec.BatchCodec;
 import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.Command;
 import io.leasehold.store.core.Limits;
 import io.leasehold.store.core.SessionId;
+import io.leasehold.store.protocol.codec.BatchCodec;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -1,5 +1,0 @@
-/** Gives the simulation access to the leader's package-private classes. */
-@NullMarked
-package io.leasehold.store.replica;
-
-import org.jspecify.annotations.NullMarked;

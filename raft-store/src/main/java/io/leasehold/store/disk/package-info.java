@@ -1,7 +1,0 @@
-/** File names and formats shared by the data directory and the Ratis workarounds. */
-@Internal
-@NullMarked
-package io.leasehold.store.disk;
-
-import io.leasehold.Internal;
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,230 @@
+package io.leasehold.store.member.port.clients;
+
+import io.leasehold.internal.text.Quoted;
+import io.leasehold.store.core.Claim;
+import io.leasehold.store.core.Placeholders;
+import io.leasehold.store.core.SessionId;
+import io.leasehold.store.protocol.ClientProtocol;
+import io.leasehold.store.protocol.LeaseStore;
+import io.leasehold.store.protocol.Work;
+import io.leasehold.store.protocol.codec.ClientCodec;
+import io.leasehold.store.protocol.proto.ClientProtos.Failure;
+import io.leasehold.store.protocol.proto.ClientProtos.Read;
+import io.leasehold.store.protocol.proto.ClientProtos.Response;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+/**
+ * Serves one client's reads. Its listings, and its other queries, run one at a time, and only while
+ * it consumes responses, so clients share the reader thread fairly. Confined to the port's thread.
+ */
+final class ClientReads {
+
+  /** The size limit of a read's result, which leaves room for the response id. */
+  private static final int BYTES_MAX = ClientProtocol.RESPONSE_BYTES_MAX - 16;
+
+  private static final int LOOKUP_ROWS_MAX = 16;
+
+  private final PortContext port;
+  private final CommandPolicy policy;
+  private final ClientWork work;
+  private final ProposalOrder proposals;
+  private final Outbound out;
+  private final Queries listings = new Queries();
+
+  /** Exempt from the budget, because probes, lock recipes and some renewals depend on them. */
+  private final Queries lookups = new Queries();
+
+  private record Query(Read read, LeaseStore.Reading table, Consumer<Response.Builder> respond) {}
+
+  ClientReads(
+      PortContext port,
+      CommandPolicy policy,
+      ClientWork work,
+      ProposalOrder proposals,
+      Outbound out) {
+    this.port = port;
+    this.policy = policy;
+    this.work = work;
+    this.proposals = proposals;
+    this.out = out;
+  }
+
+  void read(Read read, Consumer<Response.Builder> respond) {
+    if (!read.getAfterProposal()) {
+      readAt(read.getIndex(), read, respond);
+      return;
+    }
+    proposals.afterLatest(
+        proposed ->
+            proposed.ifPresentOrElse(
+                index -> readAt(Math.max(index, read.getIndex()), read, respond),
+                () ->
+                    respond.accept(
+                        Failures.of(
+                            Failure.Code.UNAVAILABLE, "the batch before this read has failed"))));
+  }
+
+  /** Responds in a new task of the port's thread, and thus after the events up to the index. */
+  private void readAt(long index, Read read, Consumer<Response.Builder> respond) {
+    var unused =
+        port.backend()
+            .readAt(index)
+            .whenCompleteAsync(
+                (table, failure) -> {
+                  if (failure != null) {
+                    respond.accept(Failures.of(failure));
+                  } else if (read.getQueryCase() == Read.QueryCase.QUERY_NOT_SET) {
+                    respond.accept(Response.newBuilder());
+                  } else {
+                    (isListing(read) ? listings : lookups)
+                        .waiting.add(new Query(read, table, respond));
+                    resume();
+                  }
+                },
+                port.loop());
+  }
+
+  /** Starts the next queries if possible, or discards all of them once the stream has ended. */
+  void resume() {
+    lookups.resume();
+    listings.resume();
+  }
+
+  private static boolean isListing(Read read) {
+    return read.hasAll() || read.getPage().getLimit() > LOOKUP_ROWS_MAX;
+  }
+
+  private final class Queries {
+    final Queue<Query> waiting = new ArrayDeque<>();
+    private boolean running;
+
+    void resume() {
+      while (out.isClosed() && !waiting.isEmpty()) {
+        waiting
+            .remove()
+            .respond()
+            .accept(Failures.of(Failure.Code.UNAVAILABLE, "the stream has ended"));
+      }
+      if (running || waiting.isEmpty() || !out.isDrained()) {
+        return;
+      }
+      running = true;
+      Query next = waiting.remove();
+      var unused =
+          start(next)
+              .thenAccept(
+                  response -> {
+                    running = false;
+                    next.respond().accept(response);
+                    if (!waiting.isEmpty()) {
+                      port.loop().execute(this::resume);
+                    }
+                  });
+    }
+  }
+
+  private CompletableFuture<Response.Builder> start(Query query) {
+    Read read = query.read();
+    ClientWork.Task task =
+        () ->
+            CompletableFuture.supplyAsync(() -> run(read, query.table()), port.reader())
+                .handleAsync(
+                    (response, failure) -> failure == null ? response : Failures.of(failure),
+                    port.loop());
+    int limit = read.hasPage() ? read.getPage().getLimit() : ClientProtocol.ROWS_MAX;
+    return isListing(read)
+        ? work.admit(Work.listing(limit, port.accounts().leasesInStore()), task)
+        : task.get();
+  }
+
+  private Response.Builder run(Read read, LeaseStore.Reading table) {
+    Response.Builder response =
+        switch (read.getQueryCase()) {
+          case FIND -> find(read.getFind(), table);
+          case PAGE -> page(read.getPage(), table);
+          case CLAIMS -> claims(read.getClaims(), table);
+          case ALL -> list("", "", ClientProtocol.ROWS_MAX + 1, table);
+          case QUERY_NOT_SET -> throw new IllegalArgumentException("the read has no query");
+        };
+    return response.build().getSerializedSize() > BYTES_MAX ? tooLarge() : response;
+  }
+
+  private Response.Builder find(String name, LeaseStore.Reading table) {
+    if (policy.names().contains(name)) {
+      return leases(table.find(name));
+    }
+    if (!name.equals(Placeholders.PROBED_LEASE)) {
+      return denied("read lease " + Quoted.text(name));
+    }
+    return policy.names().isEmpty()
+        ? denied("use any lease")
+        : leases(new LeaseStore.Moment(table.find(name).index(), List.of()));
+  }
+
+  private Response.Builder page(Read.Page page, LeaseStore.Reading table) {
+    return faultInLimit(page.getLimit())
+        .orElseGet(() -> list(page.getPrefix(), page.getAfter(), page.getLimit(), table));
+  }
+
+  private Response.Builder list(String prefix, String after, int limit, LeaseStore.Reading table) {
+    List<String> permitted = policy.names().within(prefix);
+    if (permitted.isEmpty()) {
+      return denied(
+          prefix.isEmpty() ? "use any lease" : "read the leases under " + Quoted.text(prefix));
+    }
+    // Deny a cursor outside the permitted names. The writer of a read-write lease lists the readers
+    // with such a cursor, and would mistake a filtered page for "no readers".
+    if (!prefix.isEmpty() && after.startsWith(prefix) && !policy.names().contains(after)) {
+      return denied("read the leases after " + Quoted.text(after));
+    }
+    return leases(table.pageAcross(permitted, after, limit));
+  }
+
+  private Response.Builder denied(String action) {
+    return Failures.of(Failure.Code.DENIED, policy.denial(action));
+  }
+
+  private Response.Builder claims(Read.Claims query, LeaseStore.Reading table) {
+    SessionId session = new SessionId(query.getSession().getHigh(), query.getSession().getLow());
+    if (!policy.sessions().contains(session)) {
+      return Failures.of(Failure.Code.DENIED, "a client may read only its own sessions");
+    }
+    Optional<Claim> after =
+        query.hasAfter()
+            ? Optional.of(ClientCodec.claim(session, query.getAfter()))
+            : Optional.empty();
+    return faultInLimit(query.getLimit())
+        .orElseGet(
+            () ->
+                Response.newBuilder()
+                    .setClaims(
+                        ClientCodec.toProto(table.claims(session, after, query.getLimit()))));
+  }
+
+  private static Optional<Response.Builder> faultInLimit(int limit) {
+    return limit >= 1 && limit <= ClientProtocol.ROWS_MAX
+        ? Optional.empty()
+        : Optional.of(
+            Failures.of(
+                Failure.Code.INVALID,
+                "the page size must be 1 to %s: %s".formatted(ClientProtocol.ROWS_MAX, limit)));
+  }
+
+  private static Response.Builder leases(LeaseStore.Moment moment) {
+    return moment.leases().size() > ClientProtocol.ROWS_MAX
+        ? tooLarge()
+        : Response.newBuilder().setLeases(ClientCodec.toProto(moment.index(), moment.leases()));
+  }
+
+  private static Response.Builder tooLarge() {
+    return Failures.of(
+        Failure.Code.LIMIT,
+        "the result exceeds %s leases or %s MiB; read it in smaller pages"
+            .formatted(ClientProtocol.ROWS_MAX, ClientProtocol.RESPONSE_BYTES_MAX >> 20));
+  }
+}

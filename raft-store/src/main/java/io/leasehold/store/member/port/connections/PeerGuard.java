@@ -1,0 +1,110 @@
+package io.leasehold.store.member.port.connections;
+
+import io.leasehold.internal.text.Quoted;
+import io.leasehold.store.logging.QueuedLogger;
+import io.leasehold.store.member.storage.PeerIdentity;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import org.apache.ratis.grpc.GrpcUtil;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.ReadIndexRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
+import org.apache.ratis.thirdparty.io.grpc.Metadata;
+import org.apache.ratis.thirdparty.io.grpc.ServerCall;
+import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
+import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
+import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
+
+/**
+ * Rejects Raft requests addressed to another peer id. Thread-safe.
+ *
+ * <p>Ratis serves every request that reaches its address. A node with a new data directory would
+ * vote and acknowledge on behalf of its predecessor, which could elect two leaders.
+ */
+final class PeerGuard implements ServerInterceptor {
+
+  private static final QueuedLogger LOG = QueuedLogger.of(PeerGuard.class);
+
+  private final RaftPeerId self;
+  private final BiConsumer<PeerIdentity, PeerIdentity> misdirected;
+
+  /**
+   * @param misdirected receives the sender and the addressee of each rejected request
+   */
+  PeerGuard(RaftPeerId self, BiConsumer<PeerIdentity, PeerIdentity> misdirected) {
+    this.self = self;
+    this.misdirected = misdirected;
+  }
+
+  @Override
+  public <Q, R> ServerCall.Listener<Q> interceptCall(
+      ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+    return new SimpleForwardingServerCallListener<>(next.startCall(call, headers)) {
+
+      private boolean refused;
+
+      @Override
+      public void onMessage(Q message) {
+        if (refused) {
+          return;
+        }
+        Optional<RaftRpcRequestProto> meant =
+            betweenMembers(message).filter(request -> !isMeant(request));
+        if (meant.isEmpty()) {
+          super.onMessage(message);
+        } else {
+          refused = true;
+          refuse(call, meant.get());
+        }
+      }
+
+      @Override
+      public void onHalfClose() {
+        if (!refused) {
+          super.onHalfClose();
+        }
+      }
+    };
+  }
+
+  private boolean isMeant(RaftRpcRequestProto request) {
+    return request.getReplyId().equals(self.toByteString());
+  }
+
+  private void refuse(ServerCall<?, ?> call, RaftRpcRequestProto request) {
+    LOG.debug(
+        "{} received a request addressed to {}",
+        self,
+        Quoted.text(request.getReplyId().toStringUtf8()));
+    misdirected.accept(
+        PeerIdentity.of(request.getRequestorId().toStringUtf8()),
+        PeerIdentity.of(request.getReplyId().toStringUtf8()));
+    StatusRuntimeException failure =
+        GrpcUtil.wrapException(
+            new IOException("this is " + self + ", but the request is addressed to another node"),
+            request.getCallId());
+    call.close(failure.getStatus(), failure.getTrailers());
+  }
+
+  /** Returns the sender and recipient header of a server-to-server message. */
+  static Optional<RaftRpcRequestProto> betweenMembers(Object message) {
+    if (message instanceof AppendEntriesRequestProto append) {
+      return Optional.of(append.getServerRequest());
+    } else if (message instanceof InstallSnapshotRequestProto install) {
+      return Optional.of(install.getServerRequest());
+    } else if (message instanceof RequestVoteRequestProto vote) {
+      return Optional.of(vote.getServerRequest());
+    } else if (message instanceof StartLeaderElectionRequestProto campaign) {
+      return Optional.of(campaign.getServerRequest());
+    } else if (message instanceof ReadIndexRequestProto read) {
+      return Optional.of(read.getServerRequest());
+    }
+    return Optional.empty();
+  }
+}

@@ -1,0 +1,119 @@
+package io.leasehold.store.member.ratis.patches.files;
+
+import io.leasehold.internal.platform.PlatformFiles;
+import io.leasehold.store.member.storage.files.SnapshotNames;
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
+
+/**
+ * Keeps {@code raft-meta.conf} current. Once the log has been purged, a restart has only this file
+ * to tell it the membership.
+ *
+ * <p>A snapshot and its configuration cannot be published in one step. The configuration is
+ * therefore staged first, in a file named after the snapshot's index, and counts only once that
+ * snapshot exists.
+ *
+ * @param group the directory of the Raft group
+ */
+public record ConfigurationFile(Path group) {
+
+  private static final String NAME = "raft-meta.conf";
+  private static final String STAGED = "snapshot-conf.";
+
+  /** Saves the configuration of a snapshot that is about to be published, under its index. */
+  void stage(LogEntryProto configuration) throws IOException {
+    PlatformFiles.CURRENT.replace(
+        file().resolveSibling(STAGED + configuration.getIndex()), configuration.toByteArray());
+  }
+
+  /** Adopts the configurations of published snapshots. Call it on the apply thread. */
+  public void adoptStaged() throws IOException {
+    NavigableMap<Long, Path> snapshots = SnapshotNames.inGroup(group);
+    long published = snapshots.isEmpty() ? -1 : snapshots.lastKey();
+    for (Path staged : staged().headMap(published, true).values()) {
+      require(LogEntryProto.parseFrom(Files.readAllBytes(staged)));
+      PlatformFiles.CURRENT.delete(staged);
+    }
+  }
+
+  /** Completes or undoes an installation that a crash has interrupted. Call it before a start. */
+  public void repair() throws IOException {
+    adoptStaged();
+    for (Path unpublished : staged().values()) {
+      PlatformFiles.CURRENT.delete(unpublished);
+      PlatformFiles.CURRENT.force(unpublished.resolveSibling("."));
+    }
+  }
+
+  /**
+   * Saves a configuration unless the file has it, or a later one. Ratis only logs a failure to
+   * write the file. Call it on the apply thread.
+   */
+  public void require(LogEntryProto configuration) throws IOException {
+    if (savedIndex() < configuration.getIndex()) {
+      PlatformFiles.CURRENT.replace(file(), configuration.toByteArray());
+    }
+  }
+
+  /** Whether the log has another configuration at the saved index. Only the log has checksums. */
+  public boolean contradictsLog() throws IOException {
+    LogEntryProto saved = saved().orElse(null);
+    if (saved == null) {
+      return false;
+    }
+    List<LogEntryProto> logged = new ArrayList<>();
+    LogSalvage.read(
+        group,
+        saved.getIndex() - 1,
+        entry -> {
+          if (entry.getIndex() == saved.getIndex() && entry.hasConfigurationEntry()) {
+            logged.add(entry);
+          }
+        });
+    return logged.stream()
+        .anyMatch(entry -> !entry.getConfigurationEntry().equals(saved.getConfigurationEntry()));
+  }
+
+  private long savedIndex() throws IOException {
+    return saved().map(LogEntryProto::getIndex).orElse(-1L);
+  }
+
+  private Optional<LogEntryProto> saved() throws IOException {
+    try {
+      LogEntryProto saved =
+          LogEntryProto.parseFrom(Files.exists(file()) ? Files.readAllBytes(file()) : new byte[0]);
+      return Optional.of(saved).filter(LogEntryProto::hasConfigurationEntry);
+    } catch (InvalidProtocolBufferException e) {
+      return Optional.empty(); // Ratis ignores such a file too.
+    }
+  }
+
+  private NavigableMap<Long, Path> staged() throws IOException {
+    NavigableMap<Long, Path> staged = new TreeMap<>();
+    Path directory = file().resolveSibling(".");
+    if (Files.isDirectory(directory)) {
+      try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, STAGED + "*")) {
+        for (Path each : files) {
+          String index = String.valueOf(each.getFileName()).substring(STAGED.length());
+          if (index.matches("[0-9]{1,18}")) {
+            staged.put(Long.parseLong(index), each);
+          }
+        }
+      }
+    }
+    return staged;
+  }
+
+  private Path file() {
+    return group.resolve("current").resolve(NAME);
+  }
+}

@@ -1,0 +1,585 @@
+package io.leasehold.store.member.replica;
+
+import io.leasehold.Subscription;
+import io.leasehold.internal.concurrent.ThreadContext;
+import io.leasehold.store.Member;
+import io.leasehold.store.config.StoreConfig;
+import io.leasehold.store.core.LeaseMachine;
+import io.leasehold.store.core.Limits;
+import io.leasehold.store.member.expiry.ExpiryLog;
+import io.leasehold.store.member.expiry.ExpiryProposer;
+import io.leasehold.store.member.expiry.ExpiryTable;
+import io.leasehold.store.member.expiry.StalledExpiryWarning;
+import io.leasehold.store.member.health.BlockedServerWarning;
+import io.leasehold.store.member.health.DiskChecks;
+import io.leasehold.store.member.health.LeaderChecks;
+import io.leasehold.store.member.health.LoopbackWarning;
+import io.leasehold.store.member.health.PauseDetector;
+import io.leasehold.store.member.health.ReplicaCondition;
+import io.leasehold.store.member.health.Watchdog;
+import io.leasehold.store.member.membership.AutoReplacement;
+import io.leasehold.store.member.membership.JoinCheck;
+import io.leasehold.store.member.membership.LeaderWait;
+import io.leasehold.store.member.membership.Membership;
+import io.leasehold.store.member.membership.MembershipChange;
+import io.leasehold.store.member.membership.ReplicationCheck;
+import io.leasehold.store.member.membership.Roster;
+import io.leasehold.store.member.membership.Successors;
+import io.leasehold.store.member.peers.MemberChannels;
+import io.leasehold.store.member.peers.MemberLink;
+import io.leasehold.store.member.peers.PeerNetwork;
+import io.leasehold.store.member.peers.Reconnector;
+import io.leasehold.store.member.peers.Routes;
+import io.leasehold.store.member.port.admin.ClientUsage;
+import io.leasehold.store.member.port.admin.MemberCalls;
+import io.leasehold.store.member.port.admin.QuorumGuard;
+import io.leasehold.store.member.port.admin.ServingCheck;
+import io.leasehold.store.member.port.admission.Accounts;
+import io.leasehold.store.member.port.admission.Overload;
+import io.leasehold.store.member.port.connections.CallerGuard;
+import io.leasehold.store.member.port.connections.ConnectionFilter;
+import io.leasehold.store.member.port.connections.RefusalLog;
+import io.leasehold.store.member.ratis.ForwardedProposals;
+import io.leasehold.store.member.ratis.KnownGroup;
+import io.leasehold.store.member.ratis.LeaseStateMachine;
+import io.leasehold.store.member.ratis.LocalServer;
+import io.leasehold.store.member.ratis.ProposalThread;
+import io.leasehold.store.member.ratis.Proposer;
+import io.leasehold.store.member.ratis.RatisSettings;
+import io.leasehold.store.member.ratis.meters.MicrometerRegistries;
+import io.leasehold.store.member.ratis.patches.EventLoops;
+import io.leasehold.store.member.ratis.patches.RatisThreads;
+import io.leasehold.store.member.ratis.patches.ServerStart;
+import io.leasehold.store.member.ratis.patches.election.ElectionTrigger;
+import io.leasehold.store.member.ratis.patches.election.PreVoteFilter;
+import io.leasehold.store.member.ratis.patches.election.SentVotes;
+import io.leasehold.store.member.ratis.patches.election.TiedPreVotes;
+import io.leasehold.store.member.ratis.patches.files.UnreadableLog;
+import io.leasehold.store.member.ratis.patches.replication.LogAppenders;
+import io.leasehold.store.member.ratis.patches.replication.PeerTimers;
+import io.leasehold.store.member.storage.DataDirectory;
+import io.leasehold.store.member.storage.DiskMeasure;
+import io.leasehold.store.member.storage.NodeIdentity;
+import io.leasehold.store.member.storage.PeerIdentity;
+import io.leasehold.store.member.storage.SnapshotSchedule;
+import io.leasehold.store.member.storage.SnapshotTaker;
+import io.leasehold.store.protocol.LeaseStore;
+import io.leasehold.store.protocol.codec.BatchCodec;
+import io.leasehold.store.protocol.proto.AdminProtos.ClusterReport;
+import io.leasehold.store.tls.AddressBook;
+import io.leasehold.store.tls.MemberTls;
+import io.leasehold.time.Ticker;
+import java.io.IOException;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.apache.ratis.conf.Parameters;
+import org.apache.ratis.conf.RaftProperties;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.statemachine.StateMachine;
+import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
+
+/**
+ * Creates and connects the components of a replica. Only {@link Replica} refers to this class;
+ * every component is given the others that it uses.
+ */
+final class ReplicaParts {
+
+  /** The longest time between snapshots, unless the log is idle. */
+  private static final Duration SNAPSHOT_INTERVAL = Duration.ofHours(1);
+
+  final StoreConfig config;
+  final DataDirectory directory;
+  final Supervisor supervisor;
+  private final EventLoops eventLoops = new EventLoops();
+  private final RatisThreads ratisThreads;
+  final NodeTimer timer;
+
+  /** Checks the data directory, and may wait for the disk. It has no timeouts. */
+  private final NodeTimer disk;
+
+  /** Scans the table for expiries, which must not wait for any other file. */
+  private final NodeTimer expiryScans;
+
+  private final ProposalThread proposals;
+  final MemberCalls memberCalls;
+  private final Roster roster;
+  private final Routes routes;
+  private final PeerTimers timers = new PeerTimers();
+  private final Successors successors;
+  final LocalServer local;
+  final Membership membership;
+  final WatchHub watchers;
+  final ReplicaReads reads;
+  private final LogAppenders appenders;
+  final LeaseStateMachine stateMachine;
+  final Proposer proposer;
+  final Operations operations;
+  final MembershipChange membershipChange;
+  final SnapshotTaker snapshots;
+  final LeaderChecks leaderChecks;
+  final RefusalLog refusals;
+  final Optional<MemberTls> tls;
+  final ReplicaReport report;
+  final Accounts accounts;
+  final ClientUsage clientUsage;
+  final UsageMonitor usage;
+  private final Subscription ratisMeters;
+  private final AddressBook addresses;
+  private final LeaseStateMachine.Listener events;
+  private final ReplicaMonitor monitor;
+
+  /** Cached, because every request needs it. */
+  private volatile Duration quorumSyncTime = Duration.ZERO;
+
+  /**
+   * @param stop stops the replica after a fatal error
+   * @param opened collects the steps that undo a construction that fails halfway
+   */
+  ReplicaParts(
+      StoreConfig config,
+      DataDirectory directory,
+      Ticker ticker,
+      Clock wallClock,
+      Supervisor supervisor,
+      Consumer<String> stop,
+      Supplier<CompletableFuture<ClusterReport>> checkMembers,
+      BooleanSupplier closing,
+      BooleanSupplier closed,
+      Deque<Runnable> opened) {
+    this.config = config;
+    this.directory = directory;
+    this.supervisor = supervisor;
+    this.watchers = new WatchHub(supervisor::abort);
+    this.routes = new Routes(ticker);
+    this.timer = new NodeTimer("leasehold-" + config.nodeId(), supervisor::abort);
+    opened.push(timer::close);
+    this.disk = new NodeTimer("leasehold-" + config.nodeId() + "-disk", supervisor::abort);
+    opened.push(disk::close);
+    this.expiryScans = new NodeTimer("leasehold-" + config.nodeId() + "-expiry", supervisor::abort);
+    opened.push(expiryScans::close);
+    this.proposals = new ProposalThread(config.nodeId(), ticker, supervisor::abort);
+    proposals.start();
+    opened.push(proposals::close);
+    SnapshotSchedule snapshotSchedule =
+        new SnapshotSchedule(config.snapshotLogBytes(), SNAPSHOT_INTERVAL, ticker);
+    RaftPeerId self = directory.identity().peer();
+    this.ratisMeters = MicrometerRegistries.retainGlobally(self.toString());
+    opened.push(ratisMeters::close);
+    this.refusals = new RefusalLog(config.nodeId(), ticker);
+    this.addresses = new AddressBook(this::groupMembers);
+    this.tls =
+        config
+            .tls()
+            .map(
+                files ->
+                    MemberTls.open(
+                        config, files, addresses, refusals::serverRejected, ticker, wallClock));
+    tls.ifPresent(own -> opened.push(own::close));
+    MemberChannels channels =
+        new MemberChannels(
+            self.toString(), Optional.of(config.self()), tls.map(MemberTls::forCalling), routes);
+    Function<Member, MemberLink> connect =
+        member -> {
+          addresses.add(member);
+          return new MemberLink(member, channels, ticker, timer);
+        };
+    this.roster = new Roster(config, self, directory.identity()::addressOf, connect);
+    opened.push(roster::close);
+    this.successors = new Successors(roster, timer);
+    this.local = new LocalServer(roster::peer, proposals);
+    directory.logEvents().useTerm(local::term);
+    this.ratisThreads = new RatisThreads(local);
+    PauseDetector pauses = new PauseDetector(config.nodeId(), ticker);
+    this.membership =
+        new Membership(
+            config,
+            directory,
+            local,
+            roster,
+            routes,
+            timers,
+            pauses,
+            ticker,
+            timer,
+            this::condition,
+            new MemberEvents());
+    Limits limits = Limits.DEFAULT;
+    BatchCodec batches = new BatchCodec(limits);
+    this.stateMachine =
+        new LeaseStateMachine(
+            directory,
+            new LeaseMachine(limits),
+            batches,
+            local,
+            ticker,
+            wallClock,
+            config.fencingTokenFloor(),
+            this::events);
+    ForwardedProposals forwarded = new ForwardedProposals(ticker);
+    this.proposer =
+        new Proposer(
+            config.nodeId(), directory.identity()::groupId, local, roster, batches, forwarded);
+    QuorumGuard guard = new QuorumGuard(checkMembers, ticker, timer);
+    this.operations = new Operations(config, local, roster, proposer, guard, ticker, timer);
+    this.memberCalls = new MemberCalls(channels, membership::clientAddress);
+    this.accounts =
+        new Accounts(
+            config.clients(), stateMachine::appliedState, new Overload(this::commitTime, ticker));
+    this.clientUsage = new ClientUsage(config.nodeId(), accounts, roster::members, memberCalls);
+    this.usage = new UsageMonitor(config.nodeId(), accounts, clientUsage::ofCluster, ticker);
+    this.membershipChange =
+        new MembershipChange(
+            membership,
+            local,
+            roster,
+            operations,
+            guard,
+            new JoinCheck(config, membership, roster, timer),
+            new ServingCheck(memberCalls, ticker, timer)::await,
+            ticker,
+            timer);
+    Optional<AutoReplacement> autoReplacement =
+        config
+            .autoReplaceAfter()
+            .map(
+                delay ->
+                    new AutoReplacement(
+                        config.nodeId(),
+                        delay,
+                        membership,
+                        local,
+                        roster,
+                        membershipChange,
+                        ticker,
+                        timer));
+    CommitRequests commits = new CommitRequests(local::hasCommitted, proposer::queryLeader, timer);
+    this.reads = new ReplicaReads(config, stateMachine::reader, commits, timer);
+    this.snapshots =
+        new SnapshotTaker(
+            config.nodeId(),
+            stateMachine::table,
+            stateMachine.snapshots(),
+            snapshotSchedule,
+            local,
+            stateMachine.fatalErrors()::fail,
+            timer);
+    ExpiryLog expiryLog = new ExpiryLog(config.nodeId());
+    ExpiryTable expiryTable =
+        new ExpiryTable(
+            stateMachine::table,
+            e -> stateMachine.fatalErrors().fail("this member cannot read its table", e));
+    ExpiryProposer expiry =
+        new ExpiryProposer(stateMachine.clock(), expiryTable, proposer::proposeHere, expiryScans);
+    StalledExpiryWarning stalledExpiry =
+        new StalledExpiryWarning(config.nodeId(), stateMachine.clock(), expiry, this::canCommit);
+    // A leader with a corrupt log cannot catch followers up, so it must stop.
+    this.appenders =
+        new LogAppenders(
+            new UnreadableLog(
+                ticker,
+                e ->
+                    stateMachine
+                        .fatalErrors()
+                        .failPermanently("this member cannot read its log", e)),
+            timers,
+            peer -> routes.target(Member.at(PeerIdentity.nameOf(peer.getId()), peer.getAddress())),
+            supervisor::abort);
+    ElectionTrigger elections = new ElectionTrigger(local, roster::peer, timers);
+    DiskChecks diskChecks =
+        DiskChecks.of(
+            config,
+            directory,
+            local,
+            stateMachine,
+            roster,
+            membership.polls(),
+            snapshots,
+            elections,
+            ticker);
+    this.leaderChecks =
+        new LeaderChecks(
+            config,
+            local,
+            roster,
+            routes,
+            timers,
+            elections,
+            proposer,
+            forwarded,
+            membership.polls(),
+            this::commitTimeAtOwnDisk,
+            ticker,
+            timer);
+    PeerNetwork network =
+        new PeerNetwork(
+            config.nodeId(), local, roster, channels, membership.polls(), timers, appenders);
+    Reconnector reconnector = network.reconnector(local, ticker, timer);
+    BlockedServerWarning blocked =
+        new BlockedServerWarning(config.nodeId(), local::checkBlocked, local::flushedIndex);
+    this.report =
+        new ReplicaReport(
+            config,
+            local,
+            stateMachine,
+            roster,
+            membership,
+            routes,
+            reconnector,
+            diskChecks.stalls(),
+            diskChecks.missingFiles(),
+            blocked,
+            stalledExpiry,
+            leaderChecks.slowLeader,
+            diskChecks.syncTimes(),
+            tls,
+            snapshotSchedule,
+            snapshots,
+            new DiskMeasure(config.nodeId(), directory, ticker),
+            usage,
+            supervisor,
+            closing,
+            closed);
+    Watchdog watchdog = new Watchdog(config, local, roster, membership, pauses, ticker);
+    String node = config.nodeId();
+    LeaderAnnouncer leader = new LeaderAnnouncer(node, report::leader, this::leaderChanged);
+    this.events =
+        new ReplicaEvents(
+            node,
+            timer,
+            local,
+            stateMachine,
+            roster,
+            membership,
+            proposer,
+            appenders,
+            expiry,
+            expiryLog,
+            snapshotSchedule,
+            watchers,
+            accounts,
+            reads,
+            leader,
+            stop);
+    this.monitor =
+        new ReplicaMonitor(
+            directory,
+            local,
+            stateMachine,
+            membership,
+            expiryLog,
+            leader,
+            diskChecks.missingFiles(),
+            List.of(
+                () -> pauses.tick(leasesInUse()),
+                () -> tls.ifPresent(MemberTls::tick),
+                LoopbackWarning.of(config, ticker)::tick,
+                proposals::tick,
+                expiry::tick,
+                stalledExpiry::tick),
+            List.of(
+                blocked.unlessBlocked(watchdog::tick),
+                blocked.unlessBlocked(
+                    new ReplicationCheck(node, local, roster, appenders::replicatesTo)::tick),
+                diskChecks.stalls()::tick,
+                blocked.unlessBlocked(leaderChecks.fitness::tick),
+                blocked::tick,
+                leaderChecks.slowLeader::tick,
+                diskChecks.corruption()::tick,
+                this::watchMembers,
+                network::tick,
+                reconnector::tick,
+                membership.polls()::tick,
+                () -> autoReplacement.ifPresent(AutoReplacement::tick),
+                usage::tick,
+                snapshots::tick),
+            closed);
+  }
+
+  /**
+   * Estimates the longest commit without queueing: a round trip to the leader and one from there to
+   * a follower, a sync that is in progress, and the entry's own.
+   */
+  Duration commitTime() {
+    return commitTime(quorumSyncTime);
+  }
+
+  private Duration commitTime(Duration syncTime) {
+    return timers.roundTrip().plus(syncTime).multipliedBy(2);
+  }
+
+  /** Ignores the peers' disks, so that a leader's slow disk cannot postpone its replacement. */
+  private Duration commitTimeAtOwnDisk() {
+    return commitTime(report.syncTimes().median());
+  }
+
+  /** The state machine exists before its listener, and has no event until the server starts. */
+  private LeaseStateMachine.Listener events() {
+    return events;
+  }
+
+  private void leaderChanged(Optional<String> leader) {
+    timer.execute(() -> leaderChecks.watch.leaderChanged(leader));
+    proposer.leaderChanged(leader);
+    watchers.leaderChanged(leader);
+  }
+
+  private ReplicaCondition condition() {
+    return report.condition();
+  }
+
+  /** Whether a majority is healthy, and this member is not overloaded. */
+  private boolean canCommit() {
+    return report.failureTolerance() >= 0 && !accounts.overload().isActive();
+  }
+
+  private boolean leasesInUse() {
+    return local.leader().isPresent() && stateMachine.appliedState().leases() > 0;
+  }
+
+  private void watchMembers() {
+    membership.watch().tick(stateMachine.appliedIndex(), local.leader().isPresent(), local.lead());
+    String self = config.nodeId();
+    List<String> voters = roster.voters().stream().map(Member::id).toList();
+    String leader = local.leader().orElse(self);
+    quorumSyncTime =
+        membership.watch().quorumSyncTime(voters, leader, self, report.syncTimes().median());
+  }
+
+  void startChecks() {
+    monitor.start(timer, disk);
+    supervisor.start();
+  }
+
+  /** Throws if an essential thread has ended. Runs on the supervisor's thread. */
+  void checkThreads() {
+    eventLoops.check();
+    boolean roleResumed = local.roleThreads().resume();
+    if (!appenders.resume() && !roleResumed) {
+      ratisThreads.check();
+    }
+  }
+
+  ReplicaBackup newBackups(Clock wallClock) {
+    return new ReplicaBackup(
+        config,
+        directory,
+        stateMachine,
+        local,
+        report.blocked(),
+        wallClock,
+        ThreadContext.capture());
+  }
+
+  ClientBackend newClientBackend(LeaseStore store) {
+    return new ClientBackend(store, directory, stateMachine, membership, report);
+  }
+
+  ReplicaShutdown newShutdown(RaftServer server, Subscription ratisGlobals) {
+    return new ReplicaShutdown(
+        config,
+        directory,
+        supervisor,
+        timer,
+        disk,
+        expiryScans,
+        proposals,
+        local,
+        stateMachine,
+        roster,
+        successors,
+        membership,
+        reads,
+        watchers,
+        snapshots,
+        tls,
+        ratisMeters,
+        server,
+        ratisGlobals);
+  }
+
+  /** Builds the Raft server, which the caller must start and close. */
+  RaftServer newServer(Ticker ticker, ServerServiceDefinition admin) throws IOException {
+    NodeIdentity identity = directory.identity();
+    CallerGuard callers =
+        new CallerGuard(
+            config,
+            identity.peer(),
+            new KnownGroup(identity, local, roster, addresses, membership.callers()),
+            refusals);
+    TiedPreVotes ties = new TiedPreVotes(local);
+    RaftProperties properties = RatisSettings.properties(config, directory.raft());
+    Parameters parameters =
+        RatisSettings.parameters(
+            local,
+            List.of(membership.peerInfoService(), admin),
+            local.roleThreads(),
+            new SentVotes(local::voteSent),
+            new PreVoteFilter(
+                local, preVote -> leaderChecks.isJustReplaced(preVote) || ties.losesTie(preVote)),
+            callers,
+            new ConnectionFilter(
+                config.nodeId(), tls, membership.callers()::connectionOpened, refusals, ticker),
+            tls);
+    appenders.addTo(properties, parameters);
+    RaftServer.Builder builder =
+        RaftServer.newBuilder()
+            .setServerId(identity.peer())
+            .setProperties(properties)
+            .setParameters(parameters)
+            // Formats an unused directory. DataDirectory has rejected a used one that lost its
+            // state.
+            .setOption(RaftStorage.StartupOption.RECOVER);
+    if (identity.hasGroup()) {
+      builder.setGroup(identity.groupToStart());
+    }
+    return ServerStart.build(config.nodeId(), builder, this::stateMachine);
+  }
+
+  /** Ratis lets callers add further groups to a server; reject them. */
+  private StateMachine stateMachine(RaftGroupId group) {
+    NodeIdentity identity = directory.identity();
+    if (!identity.hasGroup() || !identity.groupId().equals(group)) {
+      throw new IllegalArgumentException(
+          "this node hosts a single Raft group and cannot join " + group);
+    }
+    return stateMachine;
+  }
+
+  private List<Member> groupMembers() {
+    return local.isBound() ? roster.membersOf(local.division().getRaftConf()) : List.of();
+  }
+
+  private final class MemberEvents implements Membership.Listener {
+
+    @Override
+    public void membersChanged() {
+      timer.execute(() -> leaderChecks.watch.leaderChanged(report.leader()));
+    }
+
+    @Override
+    public void waits(String member, LeaderWait wait) {
+      leaderChecks.heard(member, Optional.of(wait));
+    }
+
+    @Override
+    public void dismissed() {
+      stateMachine.fatalErrors().dismissed();
+    }
+
+    @Override
+    public void failed(Exception cause) {
+      stateMachine.fatalErrors().fail("this node cannot join its Raft group", cause);
+    }
+  }
+}

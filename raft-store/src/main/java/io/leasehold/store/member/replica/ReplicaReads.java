@@ -1,0 +1,168 @@
+package io.leasehold.store.member.replica;
+
+import io.leasehold.internal.concurrent.ThreadContext;
+import io.leasehold.internal.text.DurationText;
+import io.leasehold.store.TableDigest;
+import io.leasehold.store.config.StoreConfig;
+import io.leasehold.store.core.Claim;
+import io.leasehold.store.core.ClaimPage;
+import io.leasehold.store.core.SessionId;
+import io.leasehold.store.member.storage.table.TableException;
+import io.leasehold.store.member.storage.table.TableReader;
+import io.leasehold.store.protocol.LeaseReading;
+import io.leasehold.store.protocol.LeaseStore.Moment;
+import io.leasehold.store.protocol.LeaseStore.Reading;
+import io.leasehold.store.protocol.ProposeException;
+import io.leasehold.time.Timer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/** Reads of this node's own replica. Thread-safe. */
+final class ReplicaReads {
+
+  private final StoreConfig config;
+  private final Supplier<TableReader> table;
+  private final CommitRequests commits;
+  private final Timer timer;
+  private final AppliedReads waiting = new AppliedReads();
+
+  /** One at a time, because concurrent scans would take the processors from renewals. */
+  private final Executor digests;
+
+  /**
+   * @param table opens a view of the current table
+   */
+  ReplicaReads(
+      StoreConfig config, Supplier<TableReader> table, CommitRequests commits, Timer timer) {
+    this.config = config;
+    this.table = table;
+    this.commits = commits;
+    this.timer = timer;
+    ThreadContext context = ThreadContext.capture();
+    this.digests =
+        new ThreadPoolExecutor(
+            0,
+            1,
+            0,
+            TimeUnit.SECONDS,
+            new LinkedBlockingQueue<>(),
+            task -> context.named("leasehold-" + config.nodeId() + "-digest", task));
+  }
+
+  /** See {@link io.leasehold.store.protocol.LeaseStore#readAt}. */
+  CompletableFuture<Reading> readAt(long index) {
+    return reached(index).thenApply(done -> new TableReading());
+  }
+
+  /**
+   * See {@link io.leasehold.store.protocol.LeaseStore#digestAt}. The view of a future index is opened on the
+   * apply thread, before the next entry. The caller never opens it, because that may wait for the
+   * disk.
+   */
+  CompletableFuture<TableDigest> digestAt(long index) {
+    Thread caller = Thread.currentThread();
+    return reached(index)
+        .<Optional<TableReader>>thenApply(
+            done -> Thread.currentThread().equals(caller) ? Optional.empty() : Optional.of(open()))
+        .thenApplyAsync(
+            view -> readAndClose(view.orElseGet(this::open), TableReader::digest), digests);
+  }
+
+  /** Releases reads that wait for this index. Called on the apply thread. */
+  void applied(long index) {
+    waiting.applied(index);
+  }
+
+  /** Fails all waiting and future reads. */
+  void close(String because) {
+    waiting.close(because);
+  }
+
+  private CompletableFuture<Void> reached(long index) {
+    CompletableFuture<Void> reached = waiting.await(index);
+    if (!reached.isDone()) {
+      Timer.Cancellable limit = timer.schedule(config.readTimeout(), () -> giveUp(index, reached));
+      var unused = reached.whenComplete((done, failure) -> limit.cancel());
+      commits.waiting(index, reached);
+    }
+    return reached;
+  }
+
+  private void giveUp(long index, CompletableFuture<Void> reached) {
+    waiting.forget(index, reached);
+    reached.completeExceptionally(
+        new ProposeException(
+            "this replica has not caught up to index %s within %s"
+                .formatted(index, DurationText.of(config.readTimeout())),
+            true,
+            null));
+  }
+
+  private TableReader open() {
+    try {
+      return table.get();
+    } catch (TableException e) {
+      throw unreadable(e);
+    }
+  }
+
+  private static <T> T readAndClose(TableReader view, Function<TableReader, T> question) {
+    try (view) {
+      return question.apply(view);
+    } catch (TableException e) {
+      throw unreadable(e);
+    }
+  }
+
+  private static ProposeException unreadable(TableException e) {
+    return new ProposeException("the table cannot be read now: " + e.getMessage(), true, e);
+  }
+
+  /** Opens a new view for each call. */
+  private final class TableReading implements Reading {
+
+    @Override
+    public Moment all() {
+      return read(TableReader::leases);
+    }
+
+    @Override
+    public Moment find(String name) {
+      return read(view -> view.find(name).stream().toList());
+    }
+
+    @Override
+    public Moment page(String prefix, String after, int limit) {
+      return read(view -> view.page(prefix, after, limit));
+    }
+
+    @Override
+    public Moment pageAcross(List<String> prefixes, String after, int limit) {
+      return read(
+          view -> {
+            List<LeaseReading> rows = new ArrayList<>();
+            for (int i = 0; i < prefixes.size() && rows.size() < limit; i++) {
+              rows.addAll(view.page(prefixes.get(i), after, limit - rows.size()));
+            }
+            return rows;
+          });
+    }
+
+    @Override
+    public ClaimPage claims(SessionId session, Optional<Claim> after, int limit) {
+      return readAndClose(open(), view -> view.claims(session, after, limit));
+    }
+
+    private Moment read(Function<TableReader, List<LeaseReading>> question) {
+      return readAndClose(open(), view -> new Moment(view.appliedIndex(), question.apply(view)));
+    }
+  }
+}

@@ -1,0 +1,92 @@
+package io.leasehold.store.protocol.codec;
+
+import io.leasehold.store.core.Claim;
+import io.leasehold.store.core.ClaimPage;
+import io.leasehold.store.core.Event;
+import io.leasehold.store.core.HeldLease;
+import io.leasehold.store.core.Reply;
+import io.leasehold.store.core.SessionId;
+import io.leasehold.store.protocol.LeaseReading;
+import io.leasehold.store.protocol.proto.ClientProtos.ClaimCursor;
+import io.leasehold.store.protocol.proto.ClientProtos.ClaimList;
+import io.leasehold.store.protocol.proto.ClientProtos.Events;
+import io.leasehold.store.protocol.proto.ClientProtos.LeasePage;
+import io.leasehold.store.protocol.proto.ClientProtos.Read;
+import io.leasehold.store.protocol.proto.EventProto;
+import java.util.List;
+import java.util.Optional;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+
+/**
+ * Converts the events and read results of {@code client.proto}. Decoding throws an unchecked
+ * exception for a malformed message.
+ */
+public final class ClientCodec {
+
+  private static final RowCodec ROWS = new RowCodec();
+
+  private ClientCodec() {}
+
+  public static EventProto toProto(Event event) {
+    return EventFields.toProto(event);
+  }
+
+  public static LeasePage toProto(long index, List<LeaseReading> leases) {
+    LeasePage.Builder page = LeasePage.newBuilder().setIndex(index);
+    for (LeaseReading reading : leases) {
+      HeldLease lease = reading.withoutQueue().lease();
+      page.addLeases(
+          LeasePage.Lease.newBuilder()
+              .setName(lease.name())
+              .setRow(ByteString.copyFrom(ROWS.encode(lease)))
+              .setWaiters(reading.waiters())
+              .setRemainingNanos(reading.remainingNanos()));
+    }
+    return page.build();
+  }
+
+  public static ClaimList toProto(ClaimPage page) {
+    ClaimList.Builder list = ClaimList.newBuilder().setHeld(ReplyFields.toProto(page.held()));
+    page.next().map(ClientCodec::cursor).ifPresent(list::setNext);
+    return list.build();
+  }
+
+  public static List<Event> events(Events events) {
+    return events.getEventsList().stream().map(EventFields::event).toList();
+  }
+
+  /** Decodes a page, whose leases omit their queues. */
+  public static List<LeaseReading> leases(LeasePage page) {
+    return page.getLeasesList().stream().map(ClientCodec::reading).toList();
+  }
+
+  private static LeaseReading reading(LeasePage.Lease proto) {
+    HeldLease lease = ROWS.lease(proto.getName(), proto.getRow().toByteArray());
+    return new LeaseReading(lease, proto.getRemainingNanos(), proto.getWaiters());
+  }
+
+  public static Read.Claims claimsQuery(SessionId session, Optional<Claim> after, int limit) {
+    Read.Claims.Builder query = Read.Claims.newBuilder().setSession(Fields.toProto(session));
+    after.map(ClientCodec::cursor).ifPresent(query::setAfter);
+    return query.setLimit(limit).build();
+  }
+
+  public static ClaimPage claims(SessionId session, ClaimList list) {
+    Fields.require(list.getHeld().hasHeld(), "held");
+    return new ClaimPage(
+        (Reply.Held) ReplyFields.reply(list.getHeld()),
+        list.hasNext() ? Optional.of(claim(session, list.getNext())) : Optional.empty());
+  }
+
+  public static Claim claim(SessionId session, ClaimCursor cursor) {
+    return new Claim(session, cursor.getTtlNanos(), cursor.getName(), cursor.getAcquisitionId());
+  }
+
+  private static ClaimCursor cursor(Claim claim) {
+    return ClaimCursor.newBuilder()
+        .setTtlNanos(claim.ttlNanos())
+        .setName(claim.name())
+        .setAcquisitionId(claim.acquisitionId())
+        .build();
+  }
+}

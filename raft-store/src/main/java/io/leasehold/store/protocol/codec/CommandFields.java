@@ -1,0 +1,189 @@
+package io.leasehold.store.protocol.codec;
+
+import io.leasehold.LeaseLimits;
+import io.leasehold.store.core.Command;
+import io.leasehold.store.core.Limits;
+import io.leasehold.store.protocol.proto.AbandonSessionProto;
+import io.leasehold.store.protocol.proto.AcquireProto;
+import io.leasehold.store.protocol.proto.CloseSessionProto;
+import io.leasehold.store.protocol.proto.CommandProto;
+import io.leasehold.store.protocol.proto.ConfirmProto;
+import io.leasehold.store.protocol.proto.ExpireProto;
+import io.leasehold.store.protocol.proto.ExpireSessionProto;
+import io.leasehold.store.protocol.proto.LeaveProto;
+import io.leasehold.store.protocol.proto.OpenSessionProto;
+import io.leasehold.store.protocol.proto.ReconcileProto;
+import io.leasehold.store.protocol.proto.ReleaseProto;
+import io.leasehold.store.protocol.proto.RevokeProto;
+
+/** Converts commands to and from protobuf. */
+final class CommandFields {
+
+  private CommandFields() {}
+
+  static CommandProto toProto(Command command) {
+    CommandProto.Builder proto = CommandProto.newBuilder();
+    if (command instanceof Command.Acquire acquire) {
+      proto.setAcquire(toProto(acquire));
+    } else if (command instanceof Command.Release release) {
+      proto.setRelease(ReleaseProto.newBuilder().setName(release.name()).setToken(release.token()));
+    } else if (command instanceof Command.Confirm confirm) {
+      proto.setConfirm(ConfirmProto.newBuilder().setName(confirm.name()).setToken(confirm.token()));
+    } else if (command instanceof Command.Leave leave) {
+      proto.setLeave(
+          LeaveProto.newBuilder().setName(leave.name()).setAcquisitionId(leave.acquisitionId()));
+    } else if (command instanceof Command.Expire expire) {
+      proto.setExpire(
+          ExpireProto.newBuilder()
+              .setName(expire.name())
+              .setSession(Fields.toProto(expire.session()))
+              .setAcquisitionId(expire.acquisitionId()));
+    } else if (command instanceof Command.ExpireSession expire) {
+      proto.setExpireSession(
+          ExpireSessionProto.newBuilder().setSession(Fields.toProto(expire.session())));
+    } else if (command instanceof Command.Revoke revoke) {
+      proto.setRevoke(
+          RevokeProto.newBuilder()
+              .setName(revoke.name())
+              .setToken(revoke.token())
+              .setReason(revoke.reason())
+              .setUnsafe(revoke.unsafe()));
+    } else if (command instanceof Command.Reconcile) {
+      proto.setReconcile(ReconcileProto.getDefaultInstance());
+    } else if (command instanceof Command.OpenSession open) {
+      proto.setOpenSession(
+          OpenSessionProto.newBuilder().setNode(open.node()).setTtlNanos(open.ttlNanos()));
+    } else if (command instanceof Command.CloseSession) {
+      proto.setCloseSession(CloseSessionProto.getDefaultInstance());
+    } else if (command instanceof Command.AbandonSession) {
+      proto.setAbandonSession(AbandonSessionProto.getDefaultInstance());
+    } else {
+      throw new IllegalStateException("no encoding for " + command);
+    }
+    return proto.build();
+  }
+
+  private static AcquireProto toProto(Command.Acquire acquire) {
+    AcquireProto.Builder proto = AcquireProto.newBuilder();
+    if (!acquire.value().isEmpty()) {
+      proto.setValue(acquire.value());
+    }
+    if (!acquire.reclaimFrom().isEmpty()) {
+      proto.setReclaimFrom(acquire.reclaimFrom());
+    }
+    return proto
+        .setName(acquire.name())
+        .setOwner(acquire.owner())
+        .setTtlNanos(acquire.ttlNanos())
+        .setAcquisitionId(acquire.acquisitionId())
+        .setQueued(acquire.queued())
+        .setReclaim(acquire.reclaim())
+        .build();
+  }
+
+  static Command command(CommandProto proto) {
+    Fields.requireKnown(proto);
+    return switch (proto.getCommandCase()) {
+      case OPEN_SESSION -> openSession(proto.getOpenSession());
+      case CLOSE_SESSION -> {
+        Fields.requireKnown(proto.getCloseSession());
+        yield new Command.CloseSession();
+      }
+      case ABANDON_SESSION -> {
+        Fields.requireKnown(proto.getAbandonSession());
+        yield new Command.AbandonSession();
+      }
+      case ACQUIRE -> acquire(proto.getAcquire());
+      case CONFIRM -> confirm(proto.getConfirm());
+      case RELEASE -> release(proto.getRelease());
+      case LEAVE -> leave(proto.getLeave());
+      case RECONCILE -> {
+        Fields.requireKnown(proto.getReconcile());
+        yield new Command.Reconcile();
+      }
+      case REVOKE -> revoke(proto.getRevoke());
+      case EXPIRE -> expire(proto.getExpire());
+      case EXPIRE_SESSION -> expireSession(proto.getExpireSession());
+      case COMMAND_NOT_SET -> throw new MalformedFieldException("a command is missing");
+    };
+  }
+
+  private static Command openSession(OpenSessionProto proto) {
+    Fields.requireKnown(proto);
+    Fields.require(proto.hasNode(), "node");
+    Fields.requireChars("node", proto.getNode(), Limits.NODE_CHARS_MAX);
+    Fields.require(proto.hasTtlNanos(), "ttl");
+    return new Command.OpenSession(proto.getNode(), proto.getTtlNanos());
+  }
+
+  private static Command acquire(AcquireProto proto) {
+    Fields.requireKnown(proto);
+    String name = Fields.name(proto.hasName(), proto.getName());
+    Fields.require(proto.hasOwner(), "owner");
+    Fields.requireBytes("owner", proto.getOwner(), LeaseLimits.OWNER_BYTES_MAX);
+    Fields.require(proto.hasTtlNanos(), "ttl");
+    Fields.require(proto.hasAcquisitionId(), "acquisition id");
+    Fields.require(proto.hasQueued(), "queued");
+    Fields.require(proto.hasReclaim(), "reclaim");
+    Fields.requireBytes("value", proto.getValue(), LeaseLimits.VALUE_BYTES_MAX);
+    Fields.requireChars("reclaim prefix", proto.getReclaimFrom(), Limits.NODE_CHARS_MAX);
+    if ((proto.hasValue() && proto.getValue().isEmpty())
+        || (proto.hasReclaimFrom() && proto.getReclaimFrom().isEmpty())) {
+      // Such a command would be appended in entry format 1, which lacks these fields.
+      throw new MalformedFieldException("an empty value or reclaim prefix must be omitted");
+    }
+    return new Command.Acquire(
+        name,
+        proto.getOwner(),
+        proto.getTtlNanos(),
+        proto.getAcquisitionId(),
+        proto.getQueued(),
+        proto.getReclaim(),
+        proto.getValue(),
+        proto.getReclaimFrom());
+  }
+
+  private static Command confirm(ConfirmProto proto) {
+    Fields.requireKnown(proto);
+    String name = Fields.name(proto.hasName(), proto.getName());
+    Fields.require(proto.hasToken(), "token");
+    return new Command.Confirm(name, proto.getToken());
+  }
+
+  private static Command release(ReleaseProto proto) {
+    Fields.requireKnown(proto);
+    String name = Fields.name(proto.hasName(), proto.getName());
+    Fields.require(proto.hasToken(), "token");
+    return new Command.Release(name, proto.getToken());
+  }
+
+  private static Command leave(LeaveProto proto) {
+    Fields.requireKnown(proto);
+    String name = Fields.name(proto.hasName(), proto.getName());
+    Fields.require(proto.hasAcquisitionId(), "acquisition id");
+    return new Command.Leave(name, proto.getAcquisitionId());
+  }
+
+  private static Command revoke(RevokeProto proto) {
+    Fields.requireKnown(proto);
+    String name = Fields.name(proto.hasName(), proto.getName());
+    Fields.require(proto.hasToken(), "token");
+    Fields.require(proto.hasReason(), "reason");
+    Fields.requireChars("reason", proto.getReason(), Limits.REASON_CHARS_MAX);
+    Fields.require(proto.hasUnsafe(), "unsafe");
+    return new Command.Revoke(name, proto.getToken(), proto.getReason(), proto.getUnsafe());
+  }
+
+  private static Command expire(ExpireProto proto) {
+    Fields.requireKnown(proto);
+    String name = Fields.name(proto.hasName(), proto.getName());
+    Fields.require(proto.hasAcquisitionId(), "acquisition id");
+    return new Command.Expire(
+        name, Fields.sessionId(proto.hasSession(), proto.getSession()), proto.getAcquisitionId());
+  }
+
+  private static Command expireSession(ExpireSessionProto proto) {
+    Fields.requireKnown(proto);
+    return new Command.ExpireSession(Fields.sessionId(proto.hasSession(), proto.getSession()));
+  }
+}

@@ -1,0 +1,86 @@
+package io.leasehold.store.member.expiry;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.leasehold.store.core.Command;
+import io.leasehold.store.core.ExpiryView;
+import io.leasehold.store.member.storage.table.RocksLeaseTable;
+import io.leasehold.store.member.storage.table.TableException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Which failures of an expiry scan stop the member. */
+final class ExpiryTableTest {
+
+  @TempDir Path root;
+  private final List<TableException> stops = new ArrayList<>();
+  private RocksLeaseTable table;
+
+  @BeforeEach
+  void open() {
+    table = RocksLeaseTable.open(root.resolve("table"));
+  }
+
+  @AfterEach
+  void close() {
+    table.close();
+  }
+
+  @Test
+  void readErrorStopsTheMember() {
+    TableException failure = new TableException("Input/output error");
+
+    failScan(
+        view -> {
+          throw failure;
+        });
+
+    assertThat(stops).containsExactly(failure);
+  }
+
+  @Test
+  void closedTableDoesNot() {
+    table.close();
+
+    failScan(view -> List.of());
+
+    assertThat(stops).isEmpty();
+  }
+
+  @Test
+  void tableThatIsReplacedDuringTheScanDoesNot() {
+    failScan(
+        view -> {
+          table.close();
+          table = RocksLeaseTable.open(root.resolve("snapshot"));
+          var unused = view.revoked();
+          return List.of();
+        });
+
+    assertThat(stops).isEmpty();
+  }
+
+  @Test
+  void damageDoesNot() {
+    failScan(
+        view -> {
+          TableException damage = TableException.corrupt("checksum mismatch", null);
+          table.recordDamage(damage);
+          throw damage;
+        });
+
+    assertThat(stops).isEmpty();
+  }
+
+  private void failScan(Function<ExpiryView, List<Command>> scan) {
+    assertThatThrownBy(() -> new ExpiryTable(() -> table, stops::add).look(scan))
+        .isInstanceOf(TableException.class);
+  }
+}

@@ -1,0 +1,48 @@
+package io.leasehold.store.member.ratis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.junit.jupiter.api.Test;
+
+final class LocalServerTest {
+
+  /**
+   * Appends keep arriving during shutdown, and gRPC would log each exception with a stack trace.
+   */
+  @Test
+  void closedLogReportsNoTruncationInsteadOfThrowing() throws IOException {
+    RaftLog closed =
+        stub(
+            RaftLog.class,
+            (log, method, arguments) -> {
+              throw new IllegalStateException("the log is closed");
+            });
+    RaftServer.Division division =
+        stub(RaftServer.Division.class, (self, method, arguments) -> closed);
+    LocalServer server =
+        new LocalServer(RaftPeerId::valueOf, new ProposalThread("n1", () -> 0, error -> {}));
+    server.bind(
+        stub(RaftServer.class, (self, method, arguments) -> division), RaftGroupId.randomId());
+
+    assertThat(
+            server.isCutBy(
+                AppendEntriesRequestProto.newBuilder()
+                    .addEntries(LogEntryProto.newBuilder().setTerm(1).setIndex(1))
+                    .build()))
+        .isFalse();
+    assertThat(server.lastIndex()).isEqualTo(RaftLog.INVALID_LOG_INDEX);
+  }
+
+  private static <T> T stub(Class<T> type, InvocationHandler handler) {
+    return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
+  }
+}

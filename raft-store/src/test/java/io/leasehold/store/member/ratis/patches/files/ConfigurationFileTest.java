@@ -1,0 +1,72 @@
+package io.leasehold.store.member.ratis.patches.files;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The saved membership after a crash at each step of an installation. */
+final class ConfigurationFileTest {
+
+  @TempDir Path group;
+  private ConfigurationFile file;
+
+  @BeforeEach
+  void stageASnapshotsConfiguration() throws IOException {
+    Files.createDirectories(group.resolve("current"));
+    file = new ConfigurationFile(group);
+    file.require(configuration(5));
+    file.stage(configuration(100));
+  }
+
+  @Test
+  void unpublishedSnapshotNeverChangesTheMembership() throws IOException {
+    file.repair();
+    publish(120); // This member's own snapshot.
+    file.repair();
+
+    assertThat(saved()).isEqualTo(configuration(5));
+  }
+
+  @Test
+  void publishedSnapshotPrevailsOverAnEarlierEntryThatWasAppliedMeanwhile() throws IOException {
+    file.require(configuration(40));
+    publish(100);
+
+    file.repair();
+
+    assertThat(saved()).isEqualTo(configuration(100));
+    assertThat(group.resolve("current").toFile().list()).containsExactly("raft-meta.conf");
+  }
+
+  @Test
+  void laterMembershipIsKept() throws IOException {
+    publish(100);
+    file.require(configuration(101));
+
+    file.repair();
+
+    assertThat(saved()).isEqualTo(configuration(101));
+  }
+
+  private void publish(long index) throws IOException {
+    Files.createDirectories(group.resolve("sm").resolve("snapshot.1_" + index));
+  }
+
+  private LogEntryProto saved() throws IOException {
+    return LogEntryProto.parseFrom(Files.readAllBytes(group.resolve("current/raft-meta.conf")));
+  }
+
+  private static LogEntryProto configuration(long index) {
+    return LogEntryProto.newBuilder()
+        .setIndex(index)
+        .setConfigurationEntry(RaftConfigurationProto.getDefaultInstance())
+        .build();
+  }
+}

@@ -1,0 +1,246 @@
+package io.leasehold.store.member.storage.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.leasehold.store.Member;
+import io.leasehold.store.StoreStartException;
+import io.leasehold.store.config.StoreConfig;
+import io.leasehold.store.core.Change;
+import io.leasehold.store.core.StoreState;
+import io.leasehold.store.member.storage.DataDirectory;
+import io.leasehold.store.member.storage.NodeIdentity;
+import io.leasehold.store.member.storage.table.RocksLeaseTable;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Tests backup and restore without a running member, especially the restored cluster's token floor:
+ * the value that all new fencing tokens must exceed.
+ */
+final class BackupFileTest {
+
+  private static final Instant BACKUP = Instant.ofEpochSecond(1_700_000_000L);
+  private static final long LAST_TOKEN = (BACKUP.getEpochSecond() + 1_000_000) << 20;
+
+  @TempDir Path root;
+  private RocksLeaseTable table;
+
+  @BeforeEach
+  void fill() {
+    table = RocksLeaseTable.open(root.resolve("table"));
+    // The clock was a million seconds ahead at the cluster's first grant.
+    table.write(List.of(new Change.PutState(new StoreState(7, LAST_TOKEN, 0, 0, 0))), 3, 12);
+  }
+
+  @AfterEach
+  void close() {
+    table.close();
+  }
+
+  private static Clock at(Instant instant) {
+    return Clock.fixed(instant, ZoneOffset.UTC);
+  }
+
+  private long write(Path file) throws IOException {
+    Path scratch = Files.createTempDirectory(root, "scratch").resolve("copy");
+    return new BackupFile(file).write(source(table), scratch, at(BACKUP));
+  }
+
+  private static BackupFile.Source source(RocksLeaseTable table) {
+    return new BackupFile.Source("old", 0, table, Optional.empty());
+  }
+
+  private StoreConfig config(String id) {
+    return StoreConfig.of("new", id, Member.parseAll("n1=h:1,n2=h:2"), root.resolve(id));
+  }
+
+  private long floorOf(String id) {
+    try (DataDirectory directory = DataDirectory.open(config(id))) {
+      return directory.identity().origin().tokenFloor();
+    }
+  }
+
+  @Test
+  void newTokensExceedTheOldOnesEvenIfTheOldClockWasAhead() throws IOException {
+    Path file = root.resolve("leases.zip");
+    assertThat(write(file)).isEqualTo(12);
+    Duration later = Duration.ofHours(3);
+
+    new BackupFile(file).restore(config("n1"), at(BACKUP.plus(later)));
+    new BackupFile(file).restore(config("n2"), at(BACKUP));
+
+    assertThat(floorOf("n1")).isGreaterThan(LAST_TOKEN + (later.toSeconds() << 20));
+    assertThat(floorOf("n2")).as("by a clock that is behind").isGreaterThan(LAST_TOKEN);
+  }
+
+  @Test
+  void restoredTokenFloorExceedsTheBackupsFloorEvenIfItsLastTokenIsLower() throws IOException {
+    BackupFile file = new BackupFile(root.resolve("leases.zip"));
+    file.write(
+        new BackupFile.Source("old", 2 * LAST_TOKEN, table, Optional.empty()),
+        root.resolve("scratch"),
+        at(BACKUP));
+
+    file.restore(config("n1"), at(BACKUP));
+
+    assertThat(floorOf("n1")).isGreaterThan(2 * LAST_TOKEN);
+  }
+
+  @Test
+  void restoringAStaleMembersBackupGivesTokensAboveThoseThatItMissed() throws IOException {
+    Clock yearLater = at(BACKUP.plus(Duration.ofDays(365)));
+    BackupFile file = new BackupFile(root.resolve("leases.zip"));
+    file.write(source(table), root.resolve("scratch"), yearLater);
+
+    file.restore(config("n1"), yearLater);
+
+    assertThat(floorOf("n1")).isGreaterThan(TokenBase.at(yearLater));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void tokenFloorSetByRecoveryGrowsWithTheTimeSinceTheClusterWasRestored(
+      boolean restoreTimeIsRecorded) throws IOException {
+    Path file = root.resolve("leases.zip");
+    write(file);
+    Path survivor = root.resolve("survivor");
+    new BackupFile(file)
+        .restore(StoreConfig.of("restored", "n1", Member.parseAll("n1=h:1"), survivor), at(BACKUP));
+    if (!restoreTimeIsRecorded) {
+      Path identity = survivor.resolve(NodeIdentity.FILE);
+      Files.writeString(identity, Files.readString(identity).replaceFirst("restoredAt.*\n", ""));
+      Files.setLastModifiedTime(identity, FileTime.from(BACKUP));
+    }
+
+    Recovery.run(survivor, config("n1"), at(BACKUP.plusSeconds(60)));
+    Recovery.run(survivor, config("n2"), at(BACKUP.plusSeconds(160)));
+
+    assertThat(floorOf("n2") - floorOf("n1")).isEqualTo(100L << 20);
+  }
+
+  @Test
+  void restoreAcceptsAndKeepsLostAndFoundAndGitkeepInTheDataDirectory() throws IOException {
+    Path file = root.resolve("leases.zip");
+    write(file);
+    Path lostAndFound = Files.createDirectories(root.resolve("n1/lost+found"));
+    Path gitkeep = Files.createFile(root.resolve("n1/.gitkeep"));
+
+    assertThat(new BackupFile(file).restore(config("n1"), at(BACKUP)).index()).isEqualTo(12);
+
+    assertThat(List.of(lostAndFound, gitkeep)).allMatch(Files::exists);
+  }
+
+  @Test
+  void damagedTableIsNotSaved() throws IOException {
+    table.flush();
+    try (Stream<Path> files = Files.list(root.resolve("table"))) {
+      Path rows = files.filter(each -> each.toString().endsWith(".sst")).findAny().orElseThrow();
+      byte[] bytes = Files.readAllBytes(rows);
+      bytes[3] ^= 1;
+      Files.write(rows, bytes);
+    }
+    // Write a newer applied index, so that the backup can read it without the damaged file.
+    table.write(List.of(), 3, 13);
+    Path file = root.resolve("leases.zip");
+
+    assertThatThrownBy(() -> write(file)).hasMessageContaining("save the backup on another node");
+    assertThat(file).doesNotExist();
+  }
+
+  @Test
+  void restoreFailsIfTheLocalClockIsBeforeTheBackupsTimestamp() throws IOException {
+    Path file = root.resolve("leases.zip");
+    write(file);
+
+    assertThatThrownBy(() -> new BackupFile(file).restore(config("n1"), at(BACKUP.minusSeconds(1))))
+        .isInstanceOf(StoreStartException.class)
+        .hasMessageContaining("this machine's clock is before the time");
+  }
+
+  @Test
+  void backupWithAWrongTermInItsManifestIsRejected() throws IOException {
+    Path file = root.resolve("leases.zip");
+    write(file);
+    try (FileSystem zip = FileSystems.newFileSystem(file)) {
+      Path properties = zip.getPath("backup.properties");
+      String text = Files.readString(properties, StandardCharsets.UTF_8);
+      Files.writeString(properties, text.replace("term=3", "term=77"), StandardCharsets.UTF_8);
+    }
+
+    assertThatThrownBy(() -> new BackupFile(file).restore(config("n1"), at(BACKUP)))
+        .isInstanceOf(StoreStartException.class)
+        .hasMessageContaining("does not end at the entry in the manifest");
+  }
+
+  @Test
+  void exactlyOneOfSeveralConcurrentBackupsToAFileSucceeds() throws IOException {
+    Path file = root.resolve("leases.zip");
+    List<CompletableFuture<Long>> writing = new ArrayList<>();
+    for (int i = 0; i < 4; i++) {
+      writing.add(
+          CompletableFuture.supplyAsync(
+              () -> {
+                try {
+                  return write(file);
+                } catch (IOException e) {
+                  throw new CompletionException(e);
+                }
+              },
+              task -> new Thread(task).start()));
+    }
+
+    long done =
+        writing.stream()
+            .filter(each -> each.handle((index, failure) -> failure == null).join())
+            .count();
+
+    assertThat(done).isEqualTo(1);
+    new BackupFile(file).restore(config("n1"), at(BACKUP));
+    assertThat(floorOf("n1")).isGreaterThan(LAST_TOKEN);
+    try (Stream<Path> left = Files.list(root)) {
+      assertThat(left.map(Path::toString)).noneMatch(name -> name.endsWith(".unfinished"));
+    }
+  }
+
+  @Test
+  void backupFailsIfNoLogEntryHasBeenApplied() throws IOException {
+    Path file = root.resolve("leases.zip");
+    try (RocksLeaseTable empty = RocksLeaseTable.open(root.resolve("empty"))) {
+      Path scratch = root.resolve("scratch-of-nothing");
+      assertThatThrownBy(() -> new BackupFile(file).write(source(empty), scratch, at(BACKUP)))
+          .hasMessageContaining("has no cluster data yet");
+    }
+    assertThat(file).doesNotExist();
+  }
+
+  @Test
+  void backupLeavesUnrelatedFilesUnchanged() throws IOException {
+    Path other = Files.writeString(root.resolve("leases.zip.new"), "somebody else's");
+
+    write(root.resolve("leases.zip"));
+
+    assertThat(other).hasContent("somebody else's");
+  }
+}

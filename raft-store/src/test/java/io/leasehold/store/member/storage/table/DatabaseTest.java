@@ -1,0 +1,63 @@
+package io.leasehold.store.member.storage.table;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class DatabaseTest {
+
+  private static final Duration LIMIT = Duration.ofSeconds(30);
+
+  @TempDir Path folder;
+
+  @Test
+  void compactionWaitsUntilTheStartIsOver() throws IOException {
+    int files = RocksOptions.FILES_PER_COMPACTION_AT_START - 1;
+    restartWithAWrite(files);
+
+    try (Database database = Database.open(folder)) {
+      assertThat(files()).isEqualTo(files);
+
+      for (int i = 0; i < Database.FLUSHES_AT_START; i++) {
+        database.flushSoon();
+      }
+      await().atMost(LIMIT).until(() -> files() == 1);
+    }
+  }
+
+  @Test
+  void filesAccumulatedOverFrequentRestartsAreStillCompacted() {
+    restartWithAWrite(RocksOptions.FILES_PER_COMPACTION_AT_START);
+
+    try (Database database = Database.open(folder)) {
+      await().atMost(LIMIT).until(() -> files() == 1);
+      assertThat(database.get(database.latest(), KeyLayout.STATE)).isNotNull();
+    }
+  }
+
+  private void restartWithAWrite(int times) {
+    for (int i = 0; i < times; i++) {
+      try (Database database = Database.open(folder)) {
+        database.write(
+            batch -> {
+              // Two keys make the files overlap; otherwise RocksDB moves them without merging.
+              batch.put(KeyLayout.APPLIED, new byte[1]);
+              batch.put(KeyLayout.STATE, new byte[1]);
+            });
+      }
+    }
+  }
+
+  private long files() throws IOException {
+    try (Stream<Path> files = Files.list(folder)) {
+      return files.filter(file -> file.toString().endsWith(".sst")).count();
+    }
+  }
+}

@@ -1,0 +1,77 @@
+package io.leasehold.store.member.storage.table;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.leasehold.store.core.Change;
+import io.leasehold.store.core.HeldLease;
+import io.leasehold.store.core.Holder;
+import io.leasehold.store.core.Session;
+import io.leasehold.store.core.SessionId;
+import io.leasehold.store.core.Waiter;
+import io.leasehold.store.protocol.LeaseReading;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.List;
+import java.util.OptionalLong;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Values in the table. */
+final class ValueRowsTest {
+
+  private static final Holder HOLDER = new Holder(new SessionId(1, 2), "n1", "a");
+  private static final String LONGEST = "v".repeat(1_024);
+
+  @TempDir Path folder;
+
+  private static HeldLease lease(String value, int waiters) {
+    return new HeldLease(
+        "printer",
+        HOLDER,
+        1,
+        1,
+        1,
+        OptionalLong.empty(),
+        Collections.nCopies(waiters, new Waiter(HOLDER, 1, 2, LONGEST)),
+        value);
+  }
+
+  private void write(Change... entries) {
+    try (RocksLeaseTable table = RocksLeaseTable.open(folder)) {
+      for (Change change : entries) {
+        table.write(List.of(change), 1, table.appliedIndex() + 1);
+      }
+    }
+  }
+
+  private int storedFormat() {
+    try (Database database = Database.open(folder)) {
+      return new Rows(database, database.latest()).format().orElseThrow();
+    }
+  }
+
+  /** Replicas flush at different entries, and their digests include the format. */
+  @Test
+  void firstValueRaisesTheFormatEvenIfItsRowIsNeverFlushed() {
+    write(new Change.PutLease(lease("", 0)));
+    assertThat(storedFormat()).isEqualTo(1);
+
+    write(new Change.PutLease(lease("", 1)), new Change.RemoveLease("printer"));
+    assertThat(storedFormat()).isEqualTo(2);
+  }
+
+  @Test
+  void fullQueueIsStoredButOnlyCountedInPages() {
+    HeldLease full = lease("holder", 1_000);
+    write(
+        new Change.PutSession(new Session(HOLDER.session(), "n1", 1, 1, 0, 1, 0, false)),
+        new Change.PutLease(full));
+
+    try (RocksLeaseTable table = RocksLeaseTable.open(folder);
+        TableReader reader = table.reader()) {
+      assertThat(table.lease("printer")).contains(full);
+      assertThat(reader.page("print", "", 5))
+          .containsExactly(new LeaseReading(lease("holder", 0), 1, 1_000));
+    }
+  }
+}
