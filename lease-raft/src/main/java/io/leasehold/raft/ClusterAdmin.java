@@ -3,6 +3,7 @@ package io.leasehold.raft;
 import io.leasehold.InvalidLeaseArgumentException;
 import io.leasehold.LeaseIndeterminateException;
 import io.leasehold.LeaseUnavailableException;
+import io.leasehold.raft.internal.admin.EndpointAdmin;
 import io.leasehold.raft.internal.network.GrpcNetwork;
 import io.leasehold.raft.internal.network.RemoteAdmin;
 import io.leasehold.raft.internal.remote.Address;

@@ -11,7 +11,7 @@ public final class ClusterStatus {
   private final List<MemberStatus> members;
   private final int failureTolerance;
 
-  ClusterStatus(
+  public ClusterStatus(
       String cluster, String reportedBy, List<MemberStatus> members, int failureTolerance) {
     this.cluster = cluster;
     this.reportedBy = reportedBy;

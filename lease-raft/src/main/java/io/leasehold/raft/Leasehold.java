@@ -3,6 +3,12 @@ package io.leasehold.raft;
 import static java.util.Objects.requireNonNull;
 
 import io.leasehold.LeaseProvider;
+import io.leasehold.raft.internal.config.ConfigReader;
+import io.leasehold.raft.internal.config.RoleChoice;
+import io.leasehold.raft.internal.config.Setting;
+import io.leasehold.raft.internal.config.SettingSource;
+import io.leasehold.raft.internal.config.SettingValues;
+import io.leasehold.raft.internal.config.TextSource;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.nio.file.Path;
 import java.util.Map;

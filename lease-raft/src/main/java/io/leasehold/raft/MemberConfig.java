@@ -1,8 +1,11 @@
 package io.leasehold.raft;
 
-import static io.leasehold.raft.ClientLimits.checked;
-import static io.leasehold.raft.ClientLimits.require;
+import static io.leasehold.raft.internal.config.ClientLimits.checked;
+import static io.leasehold.raft.internal.config.ClientLimits.require;
 
+import io.leasehold.raft.internal.config.ClientLimits;
+import io.leasehold.raft.internal.config.ConfigReader;
+import io.leasehold.raft.internal.config.TextSource;
 import io.leasehold.raft.internal.session.ClientSettings;
 import io.leasehold.store.Member;
 import io.leasehold.store.TlsFiles;
@@ -504,7 +507,7 @@ public final class MemberConfig {
    *
    * @throws IllegalArgumentException if the client port has settings but no number
    */
-  StoreConfig store() {
+  public StoreConfig store() {
     // The quotas and the work budget also apply to the server's HTTP port.
     ClientPortConfig closed =
         ClientPortConfig.CLOSED.withQuotas(store.clients().quotas()).withWorkMax(workMax());

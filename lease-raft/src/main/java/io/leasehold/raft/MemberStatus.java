@@ -14,7 +14,7 @@ public final class MemberStatus {
   private final Optional<String> unreachable;
   private final int release;
 
-  MemberStatus(
+  public MemberStatus(
       Member member,
       boolean listener,
       Optional<String> clientAddress,

@@ -58,12 +58,12 @@ public record NodeHealth(State state, List<String> reasons, StoreStatus status) 
   }
 
   /** Derives the health from local status only, without contacting a quorum. */
-  static NodeHealth of(StoreStatus status) {
+  public static NodeHealth of(StoreStatus status) {
     return withWarnings(status, reasonNotToServe(status));
   }
 
   /** Adds the result of a quorum check, unless the node has stopped, which is the real cause. */
-  static NodeHealth of(StoreStatus status, Optional<String> noQuorum) {
+  public static NodeHealth of(StoreStatus status, Optional<String> noQuorum) {
     return noQuorum.isEmpty() || status.failure().isPresent()
         ? of(status)
         : withWarnings(status, noQuorum);

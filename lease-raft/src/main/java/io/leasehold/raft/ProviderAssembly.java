@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.leasehold.Subscription;
 import io.leasehold.internal.concurrent.LogQueue;
+import io.leasehold.raft.internal.meters.ClientMetrics;
 import io.leasehold.raft.internal.runtime.Backstop;
 import io.leasehold.raft.internal.runtime.CallbackExecutor;
 import io.leasehold.raft.internal.runtime.ClientRuntime;
@@ -14,7 +15,6 @@ import io.leasehold.raft.internal.runtime.SystemClocks;
 import io.leasehold.raft.internal.runtime.WorkerThreads;
 import io.leasehold.raft.internal.session.ClientSettings;
 import io.leasehold.raft.internal.transport.Transport;
-import io.leasehold.raft.meters.ClientMetrics;
 import io.leasehold.store.core.SessionId;
 import io.leasehold.time.Timer;
 import java.util.List;

@@ -13,8 +13,12 @@ import io.leasehold.Subscription;
 import io.leasehold.TimedLease;
 import io.leasehold.internal.concurrent.VirtualThreads;
 import io.leasehold.internal.provider.RandomIds;
+import io.leasehold.raft.internal.admin.EndpointAdmin;
 import io.leasehold.raft.internal.hold.Holds;
 import io.leasehold.raft.internal.lease.WarmUp;
+import io.leasehold.raft.internal.meters.ClientMetrics;
+import io.leasehold.raft.internal.meters.IdentityMeters;
+import io.leasehold.raft.internal.meters.NodeMeters;
 import io.leasehold.raft.internal.runtime.ClientRuntime;
 import io.leasehold.raft.internal.runtime.JvmExitBlocker;
 import io.leasehold.raft.internal.runtime.SystemClocks;
@@ -23,9 +27,6 @@ import io.leasehold.raft.internal.session.ClientSettings;
 import io.leasehold.raft.internal.session.PendingReleases;
 import io.leasehold.raft.internal.session.RandomSessionIds;
 import io.leasehold.raft.internal.transport.LocalTransport;
-import io.leasehold.raft.meters.ClientMetrics;
-import io.leasehold.raft.meters.IdentityMeters;
-import io.leasehold.raft.meters.NodeMeters;
 import io.leasehold.store.BackupContents;
 import io.leasehold.store.PeerRefusal;
 import io.leasehold.store.RecoveryReport;
@@ -62,7 +63,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RaftLeases implements LeaseProvider {
 
-  final LeaseStore store;
+  public final LeaseStore store;
   private final ClientRuntime runtime;
   private final ClientProvider provider;
   private final HealthCheck healthCheck;
@@ -249,11 +250,11 @@ public final class RaftLeases implements LeaseProvider {
   }
 
   /** Completes with whether the local replica has caught up with a majority. */
-  CompletionStage<Boolean> catchUp(String purpose) {
+  public CompletionStage<Boolean> catchUp(String purpose) {
     return provider.client().admin().read(purpose).handle((caughtUp, failure) -> failure == null);
   }
 
-  <T> CompletionStage<T> onCallbacks(CompletionStage<T> source) {
+  public <T> CompletionStage<T> onCallbacks(CompletionStage<T> source) {
     return runtime.relay(source, RaftLeases::toLeaseException);
   }
 
@@ -274,15 +275,15 @@ public final class RaftLeases implements LeaseProvider {
     return store.watch(new LeaderWatcher(runtime.callbacks(), handler));
   }
 
-  Optional<Holds> holds() {
+  public Optional<Holds> holds() {
     return holds;
   }
 
-  StoreNode storeNode() {
+  public StoreNode storeNode() {
     return (StoreNode) store;
   }
 
-  boolean isClosed() {
+  public boolean isClosed() {
     return provider.isClosed();
   }
 

@@ -1,9 +1,12 @@
 package io.leasehold.raft;
 
-import static io.leasehold.raft.ClientLimits.checked;
-import static io.leasehold.raft.ClientLimits.require;
+import static io.leasehold.raft.internal.config.ClientLimits.checked;
+import static io.leasehold.raft.internal.config.ClientLimits.require;
 
 import io.leasehold.internal.text.Quoted;
+import io.leasehold.raft.internal.config.ClientLimits;
+import io.leasehold.raft.internal.config.ConfigReader;
+import io.leasehold.raft.internal.config.TextSource;
 import io.leasehold.raft.internal.remote.Address;
 import io.leasehold.raft.internal.remote.RemoteSettings;
 import io.leasehold.raft.internal.session.ClientSettings;
@@ -97,7 +100,7 @@ public final class RemoteLeasesConfig {
     return new ConfigReader(TextSource.ofVariables(variables)).readClient();
   }
 
-  static String checkName(String field, String value) {
+  public static String checkName(String field, String value) {
     require(field, value);
     if (!value.matches("[A-Za-z0-9._-]{1,128}")) {
       throw new IllegalArgumentException(

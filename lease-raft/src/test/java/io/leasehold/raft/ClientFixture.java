@@ -7,7 +7,7 @@ import io.leasehold.LeaseLost;
 import io.leasehold.LeaseSettings;
 import io.leasehold.raft.ManualStore.OtherNode;
 import io.leasehold.raft.internal.lease.ClientDriver;
-import io.leasehold.raft.meters.ClientMetrics;
+import io.leasehold.raft.internal.meters.ClientMetrics;
 import io.leasehold.store.core.Command;
 import io.leasehold.store.core.HeldLease;
 import io.leasehold.store.core.Limits;

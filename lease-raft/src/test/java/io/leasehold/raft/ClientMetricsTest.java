@@ -6,7 +6,7 @@ import io.leasehold.Lease;
 import io.leasehold.LeaseSettings;
 import io.leasehold.TimedLease;
 import io.leasehold.raft.internal.lease.ClientDriver;
-import io.leasehold.raft.meters.NodeMeters;
+import io.leasehold.raft.internal.meters.NodeMeters;
 import io.leasehold.store.core.Limits;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;

@@ -9,6 +9,7 @@ import io.leasehold.Lease;
 import io.leasehold.LeaseException;
 import io.leasehold.LeaseSettings;
 import io.leasehold.LeaseUnavailableException;
+import io.leasehold.raft.internal.member.MemberInternals;
 import io.leasehold.store.BackupReport;
 import io.leasehold.store.FreeMembers;
 import io.leasehold.store.Member;

@@ -4,11 +4,11 @@ import static org.awaitility.Awaitility.await;
 
 import io.leasehold.LeaseProvider;
 import io.leasehold.contract.ContractCluster;
+import io.leasehold.raft.internal.meters.ClientMetrics;
 import io.leasehold.raft.internal.runtime.CallbackExecutor;
 import io.leasehold.raft.internal.runtime.ClientRuntime;
 import io.leasehold.raft.internal.runtime.WorkerThreads;
 import io.leasehold.raft.internal.session.RandomSessionIds;
-import io.leasehold.raft.meters.ClientMetrics;
 import io.leasehold.store.FreeMembers;
 import io.leasehold.store.Member;
 import io.leasehold.store.member.StoreNode;

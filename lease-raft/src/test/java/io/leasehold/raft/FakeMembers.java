@@ -3,6 +3,7 @@ package io.leasehold.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.Subscription;
+import io.leasehold.raft.internal.meters.ClientMetrics;
 import io.leasehold.raft.internal.network.GrpcNetwork;
 import io.leasehold.raft.internal.network.RemoteAdmin;
 import io.leasehold.raft.internal.remote.Address;
@@ -10,7 +11,6 @@ import io.leasehold.raft.internal.remote.Network;
 import io.leasehold.raft.internal.remote.RemoteTransport;
 import io.leasehold.raft.internal.remote.StreamFailure;
 import io.leasehold.raft.internal.runtime.ClientRuntime;
-import io.leasehold.raft.meters.ClientMetrics;
 import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.Event;
 import io.leasehold.store.core.Limits;

@@ -2,7 +2,7 @@ package io.leasehold.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leasehold.raft.meters.IdentityMeters;
+import io.leasehold.raft.internal.meters.IdentityMeters;
 import io.leasehold.store.config.ClientPortConfig;
 import io.leasehold.store.config.Resource;
 import io.leasehold.store.core.StoreState;

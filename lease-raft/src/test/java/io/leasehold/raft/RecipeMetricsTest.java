@@ -13,7 +13,7 @@ import io.leasehold.lock.LeaseSemaphore;
 import io.leasehold.lock.Permit;
 import io.leasehold.lock.ReadWriteLease;
 import io.leasehold.partition.Partitions;
-import io.leasehold.raft.meters.NodeMeters;
+import io.leasehold.raft.internal.meters.NodeMeters;
 import io.leasehold.store.core.Limits;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;

@@ -3,6 +3,7 @@ package io.leasehold.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.leasehold.raft.internal.config.RoleChoice;
 import io.leasehold.store.Member;
 import io.leasehold.store.TlsFiles;
 import io.leasehold.store.TlsPassword;

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.leasehold.LeaseUnavailableException;
 import io.leasehold.lock.LeaseScope;
+import io.leasehold.raft.internal.member.MemberInternals;
 import io.leasehold.store.BackupReport;
 import io.leasehold.store.FreeMembers;
 import io.leasehold.store.member.storage.backup.BackupFile;

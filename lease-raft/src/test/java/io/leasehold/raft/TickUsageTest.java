@@ -6,7 +6,7 @@ import static java.util.concurrent.CompletableFuture.completedStage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.LeaseSettings;
-import io.leasehold.raft.meters.NodeMeters;
+import io.leasehold.raft.internal.meters.NodeMeters;
 import io.leasehold.raft.simulation.SimulatedLeases;
 import io.leasehold.singleton.Singleton;
 import io.leasehold.store.core.Limits;

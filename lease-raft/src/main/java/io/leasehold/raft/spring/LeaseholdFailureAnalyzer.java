@@ -1,6 +1,6 @@
 package io.leasehold.raft.spring;
 
-import io.leasehold.raft.UnlistedIdException;
+import io.leasehold.raft.internal.config.UnlistedIdException;
 import io.leasehold.store.StoreStartException;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.diagnostics.AbstractFailureAnalyzer;

@@ -1,7 +1,7 @@
 package io.leasehold.raft.spring;
 
 import io.leasehold.LeaseProvider;
-import io.leasehold.raft.Setting;
+import io.leasehold.raft.internal.config.Setting;
 import io.leasehold.shedlock.LeaseLockProvider;
 import net.javacrumbs.shedlock.core.LockProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;

@@ -1,7 +1,7 @@
 package io.leasehold.raft.spring;
 
-import io.leasehold.raft.MemberInternals;
 import io.leasehold.raft.RaftLeases;
+import io.leasehold.raft.internal.member.MemberInternals;
 import io.leasehold.time.ExecutorTimer;
 import java.time.Duration;
 import java.util.List;

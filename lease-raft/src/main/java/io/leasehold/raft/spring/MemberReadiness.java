@@ -1,8 +1,8 @@
 package io.leasehold.raft.spring;
 
 import io.leasehold.LeaseProvider;
-import io.leasehold.raft.MemberInternals;
 import io.leasehold.raft.RaftLeases;
+import io.leasehold.raft.internal.member.MemberInternals;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,7 @@
 package io.leasehold.raft.spring;
 
-import io.leasehold.raft.Setting;
-import io.leasehold.raft.Syntax;
+import io.leasehold.raft.internal.config.Setting;
+import io.leasehold.raft.internal.config.Syntax;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

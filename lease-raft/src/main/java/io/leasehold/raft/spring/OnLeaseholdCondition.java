@@ -1,7 +1,7 @@
 package io.leasehold.raft.spring;
 
-import io.leasehold.raft.Setting;
-import io.leasehold.raft.SettingValues;
+import io.leasehold.raft.internal.config.Setting;
+import io.leasehold.raft.internal.config.SettingValues;
 import org.springframework.boot.autoconfigure.condition.ConditionOutcome;
 import org.springframework.boot.autoconfigure.condition.SpringBootCondition;
 import org.springframework.boot.context.properties.bind.Binder;

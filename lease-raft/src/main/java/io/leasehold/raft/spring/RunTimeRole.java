@@ -5,7 +5,7 @@ import io.leasehold.raft.RaftLeases;
 import io.leasehold.raft.RemoteLeases;
 import io.leasehold.raft.RemoteLeasesConfig;
 import io.leasehold.raft.Role;
-import io.leasehold.raft.RoleChoice;
+import io.leasehold.raft.internal.config.RoleChoice;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.function.Supplier;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;

@@ -1,20 +1,20 @@
 package io.leasehold.raft.spring;
 
-import static io.leasehold.raft.Setting.CONNECT;
-import static io.leasehold.raft.Setting.DIR;
-import static io.leasehold.raft.Setting.FENCING_TOKEN_FLOOR;
-import static io.leasehold.raft.Setting.LOCKS_OWNER;
-import static io.leasehold.raft.Setting.LOCKS_PREFIX;
-import static io.leasehold.raft.Setting.MEMBERS;
+import static io.leasehold.raft.internal.config.Setting.CONNECT;
+import static io.leasehold.raft.internal.config.Setting.DIR;
+import static io.leasehold.raft.internal.config.Setting.FENCING_TOKEN_FLOOR;
+import static io.leasehold.raft.internal.config.Setting.LOCKS_OWNER;
+import static io.leasehold.raft.internal.config.Setting.LOCKS_PREFIX;
+import static io.leasehold.raft.internal.config.Setting.MEMBERS;
 
 import io.leasehold.internal.text.DurationText;
-import io.leasehold.raft.ConfigReader;
-import io.leasehold.raft.RoleChoice;
-import io.leasehold.raft.Setting;
-import io.leasehold.raft.Setting.Scope;
-import io.leasehold.raft.SettingNames;
-import io.leasehold.raft.SettingSource;
-import io.leasehold.raft.SettingSource.Value;
+import io.leasehold.raft.internal.config.ConfigReader;
+import io.leasehold.raft.internal.config.RoleChoice;
+import io.leasehold.raft.internal.config.Setting;
+import io.leasehold.raft.internal.config.Setting.Scope;
+import io.leasehold.raft.internal.config.SettingNames;
+import io.leasehold.raft.internal.config.SettingSource;
+import io.leasehold.raft.internal.config.SettingSource.Value;
 import io.leasehold.store.config.InputText;
 import java.io.File;
 import java.nio.file.Path;

@@ -1,17 +1,17 @@
 package io.leasehold.raft.spring;
 
-import static io.leasehold.raft.Setting.ROLE;
-import static io.leasehold.raft.Setting.TLS_BUNDLE;
-import static io.leasehold.raft.Setting.TLS_CLIENT_BUNDLE;
-import static io.leasehold.raft.Setting.TLS_CLIENT_KEY;
-import static io.leasehold.raft.Setting.TLS_IDENTITY;
-import static io.leasehold.raft.Setting.TLS_KEY;
+import static io.leasehold.raft.internal.config.Setting.ROLE;
+import static io.leasehold.raft.internal.config.Setting.TLS_BUNDLE;
+import static io.leasehold.raft.internal.config.Setting.TLS_CLIENT_BUNDLE;
+import static io.leasehold.raft.internal.config.Setting.TLS_CLIENT_KEY;
+import static io.leasehold.raft.internal.config.Setting.TLS_IDENTITY;
+import static io.leasehold.raft.internal.config.Setting.TLS_KEY;
 
-import io.leasehold.raft.ConfigReader;
 import io.leasehold.raft.Role;
-import io.leasehold.raft.Setting;
-import io.leasehold.raft.Setting.Scope;
-import io.leasehold.raft.SettingValues;
+import io.leasehold.raft.internal.config.ConfigReader;
+import io.leasehold.raft.internal.config.Setting;
+import io.leasehold.raft.internal.config.Setting.Scope;
+import io.leasehold.raft.internal.config.SettingValues;
 import io.leasehold.store.TlsFiles;
 import io.leasehold.store.TlsIdentity;
 import java.util.Optional;

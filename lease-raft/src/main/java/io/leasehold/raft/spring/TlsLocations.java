@@ -1,6 +1,6 @@
 package io.leasehold.raft.spring;
 
-import io.leasehold.raft.Syntax;
+import io.leasehold.raft.internal.config.Syntax;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

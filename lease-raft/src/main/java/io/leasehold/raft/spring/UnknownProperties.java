@@ -1,8 +1,8 @@
 package io.leasehold.raft.spring;
 
-import io.leasehold.raft.Setting;
-import io.leasehold.raft.SettingNames;
-import io.leasehold.raft.SettingValues;
+import io.leasehold.raft.internal.config.Setting;
+import io.leasehold.raft.internal.config.SettingNames;
+import io.leasehold.raft.internal.config.SettingValues;
 import io.leasehold.store.logging.QueuedLogger;
 import java.util.List;
 import java.util.Set;

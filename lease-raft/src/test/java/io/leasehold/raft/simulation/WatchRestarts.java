@@ -1,6 +1,6 @@
 package io.leasehold.raft.simulation;
 
-import io.leasehold.raft.meters.ClientMetrics;
+import io.leasehold.raft.internal.meters.ClientMetrics;
 
 /** Counts the watches of a node that skip events and read the current state again. */
 record WatchRestarts(World world) implements ClientMetrics {

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.leasehold.raft.MemberConfig;
 import io.leasehold.raft.RemoteLeasesConfig;
-import io.leasehold.raft.Setting;
-import io.leasehold.raft.SettingValues;
-import io.leasehold.raft.TextSource;
+import io.leasehold.raft.internal.config.Setting;
+import io.leasehold.raft.internal.config.SettingValues;
+import io.leasehold.raft.internal.config.TextSource;
 import io.leasehold.store.TlsFiles;
 import io.leasehold.store.TlsIdentity;
 import io.leasehold.testing.RecordedLog;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.leasehold.LeaseSettings;
 import io.leasehold.raft.MemberConfig;
-import io.leasehold.raft.Setting;
+import io.leasehold.raft.internal.config.Setting;
 import io.leasehold.store.Member;
 import io.leasehold.store.TlsFiles;
 import java.io.IOException;

@@ -1,21 +1,21 @@
 package io.leasehold.harness.cli;
 
-import static io.leasehold.raft.Setting.CLUSTER;
-import static io.leasehold.raft.Setting.CONNECT;
-import static io.leasehold.raft.Setting.DISCOVERY;
-import static io.leasehold.raft.Setting.INSECURE_NETWORK;
-import static io.leasehold.raft.Setting.TLS_CERTIFICATES;
-import static io.leasehold.raft.Setting.TLS_KEY;
+import static io.leasehold.raft.internal.config.Setting.CLUSTER;
+import static io.leasehold.raft.internal.config.Setting.CONNECT;
+import static io.leasehold.raft.internal.config.Setting.DISCOVERY;
+import static io.leasehold.raft.internal.config.Setting.INSECURE_NETWORK;
+import static io.leasehold.raft.internal.config.Setting.TLS_CERTIFICATES;
+import static io.leasehold.raft.internal.config.Setting.TLS_KEY;
 
 import io.leasehold.internal.text.ProcessName;
-import io.leasehold.raft.ConfigReader;
 import io.leasehold.raft.RemoteLeasesConfig;
-import io.leasehold.raft.Setting;
-import io.leasehold.raft.Setting.Scope;
-import io.leasehold.raft.SettingNames;
-import io.leasehold.raft.SettingSource.Value;
-import io.leasehold.raft.Syntax;
-import io.leasehold.raft.TextSource;
+import io.leasehold.raft.internal.config.ConfigReader;
+import io.leasehold.raft.internal.config.Setting;
+import io.leasehold.raft.internal.config.Setting.Scope;
+import io.leasehold.raft.internal.config.SettingNames;
+import io.leasehold.raft.internal.config.SettingSource.Value;
+import io.leasehold.raft.internal.config.Syntax;
+import io.leasehold.raft.internal.config.TextSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -1,9 +1,9 @@
 package io.leasehold.harness.cli;
 
 import io.leasehold.internal.text.Quoted;
-import io.leasehold.raft.Setting;
-import io.leasehold.raft.SettingNames;
-import io.leasehold.raft.TextSource;
+import io.leasehold.raft.internal.config.Setting;
+import io.leasehold.raft.internal.config.SettingNames;
+import io.leasehold.raft.internal.config.TextSource;
 import io.leasehold.store.config.InputText;
 import java.io.IOException;
 import java.io.StringReader;

@@ -1,19 +1,19 @@
 package io.leasehold.harness.cli;
 
-import static io.leasehold.raft.Setting.CLUSTER;
-import static io.leasehold.raft.Setting.DIR;
-import static io.leasehold.raft.Setting.ELECTION_TIMEOUT_MAX;
-import static io.leasehold.raft.Setting.ELECTION_TIMEOUT_MIN;
+import static io.leasehold.raft.internal.config.Setting.CLUSTER;
+import static io.leasehold.raft.internal.config.Setting.DIR;
+import static io.leasehold.raft.internal.config.Setting.ELECTION_TIMEOUT_MAX;
+import static io.leasehold.raft.internal.config.Setting.ELECTION_TIMEOUT_MIN;
 
 import io.leasehold.internal.text.DurationFormat;
 import io.leasehold.internal.text.Quoted;
-import io.leasehold.raft.ConfigReader;
-import io.leasehold.raft.ElectionTimeouts;
-import io.leasehold.raft.Setting;
-import io.leasehold.raft.Setting.Scope;
-import io.leasehold.raft.SettingSource.Value;
-import io.leasehold.raft.SettingValues;
-import io.leasehold.raft.TextSource;
+import io.leasehold.raft.internal.config.ConfigReader;
+import io.leasehold.raft.internal.config.ElectionTimeouts;
+import io.leasehold.raft.internal.config.Setting;
+import io.leasehold.raft.internal.config.Setting.Scope;
+import io.leasehold.raft.internal.config.SettingSource.Value;
+import io.leasehold.raft.internal.config.SettingValues;
+import io.leasehold.raft.internal.config.TextSource;
 import io.leasehold.store.config.InputText;
 import io.leasehold.store.member.storage.StoreLocation;
 import java.nio.file.Path;

@@ -8,7 +8,7 @@ import io.leasehold.internal.text.DurationText;
 import io.leasehold.internal.text.Quoted;
 import io.leasehold.lock.LeaseSemaphore;
 import io.leasehold.raft.RemoteLeasesConfig;
-import io.leasehold.raft.Setting;
+import io.leasehold.raft.internal.config.Setting;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,11 +1,11 @@
 package io.leasehold.harness.cli;
 
-import static io.leasehold.raft.Setting.CLUSTER;
+import static io.leasehold.raft.internal.config.Setting.CLUSTER;
 
-import io.leasehold.raft.Setting;
-import io.leasehold.raft.SettingSource.Value;
-import io.leasehold.raft.Syntax;
-import io.leasehold.raft.TextSource;
+import io.leasehold.raft.internal.config.Setting;
+import io.leasehold.raft.internal.config.SettingSource.Value;
+import io.leasehold.raft.internal.config.Syntax;
+import io.leasehold.raft.internal.config.TextSource;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;

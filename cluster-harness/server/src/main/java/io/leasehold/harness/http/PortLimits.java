@@ -2,8 +2,8 @@ package io.leasehold.harness.http;
 
 import io.leasehold.LeaseInspector;
 import io.leasehold.LeaseProvider;
-import io.leasehold.raft.MemberInternals;
 import io.leasehold.raft.RaftLeases;
+import io.leasehold.raft.internal.member.MemberInternals;
 import io.leasehold.store.config.ClientPortConfig;
 import io.leasehold.store.core.StoreState;
 import io.leasehold.store.member.port.admission.Accounts;

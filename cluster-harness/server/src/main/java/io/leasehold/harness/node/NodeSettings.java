@@ -4,7 +4,7 @@ import io.leasehold.harness.HostPort;
 import io.leasehold.harness.http.HttpAccess;
 import io.leasehold.raft.MemberConfig;
 import io.leasehold.raft.RemoteLeasesConfig;
-import io.leasehold.raft.SettingValues;
+import io.leasehold.raft.internal.config.SettingValues;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.Optional;
 import java.util.function.Function;

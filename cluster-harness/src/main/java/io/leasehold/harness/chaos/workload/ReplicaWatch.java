@@ -1,8 +1,8 @@
 package io.leasehold.harness.chaos.workload;
 
 import io.leasehold.harness.check.history.HistoryEvent.Digest;
-import io.leasehold.raft.MemberInternals;
 import io.leasehold.raft.RaftLeases;
+import io.leasehold.raft.internal.member.MemberInternals;
 import java.time.Duration;
 
 /**

@@ -1,6 +1,6 @@
 package io.leasehold.raft.internal.lease;
 
-import io.leasehold.raft.meters.ClientMetrics;
+import io.leasehold.raft.internal.meters.ClientMetrics;
 
 /** Numbers a client's acquire requests and counts its waiters. Confined to the strand. */
 final class AcquireCounters {

@@ -1,9 +1,9 @@
 package io.leasehold.raft.internal.lease;
 
 import io.leasehold.LeaseIndeterminateException;
+import io.leasehold.raft.internal.meters.ClientMetrics.AcquireOutcome;
+import io.leasehold.raft.internal.meters.ClientMetrics.ReleaseOutcome;
 import io.leasehold.raft.internal.runtime.Completion;
-import io.leasehold.raft.meters.ClientMetrics.AcquireOutcome;
-import io.leasehold.raft.meters.ClientMetrics.ReleaseOutcome;
 import org.jspecify.annotations.Nullable;
 
 /** Records the outcome and duration of application calls. */

@@ -1,5 +1,6 @@
 package io.leasehold.raft.internal.lease;
 
+import io.leasehold.raft.internal.meters.ClientMetrics;
 import io.leasehold.raft.internal.runtime.ClientRuntime;
 import io.leasehold.raft.internal.runtime.Timeouts;
 import io.leasehold.raft.internal.session.AdminClient;
@@ -7,7 +8,6 @@ import io.leasehold.raft.internal.session.ClientSettings;
 import io.leasehold.raft.internal.session.CommandResult;
 import io.leasehold.raft.internal.session.PendingCommand;
 import io.leasehold.raft.internal.session.SessionClient;
-import io.leasehold.raft.meters.ClientMetrics;
 import io.leasehold.store.core.Command;
 import io.leasehold.time.Timer;
 import java.util.function.Consumer;

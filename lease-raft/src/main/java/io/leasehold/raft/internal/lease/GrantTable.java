@@ -1,9 +1,9 @@
 package io.leasehold.raft.internal.lease;
 
+import io.leasehold.raft.internal.meters.ClientMetrics;
 import io.leasehold.raft.internal.runtime.ClientRuntime;
 import io.leasehold.raft.internal.session.LiveSession;
 import io.leasehold.raft.internal.session.RenewalSchedule;
-import io.leasehold.raft.meters.ClientMetrics;
 import io.leasehold.time.Timer;
 import java.util.ArrayList;
 import java.util.List;

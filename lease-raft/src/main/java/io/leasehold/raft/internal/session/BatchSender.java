@@ -1,10 +1,10 @@
 package io.leasehold.raft.internal.session;
 
 import io.leasehold.internal.concurrent.Futures;
+import io.leasehold.raft.internal.meters.ClientMetrics;
+import io.leasehold.raft.internal.meters.ClientMetrics.AttemptFailure;
 import io.leasehold.raft.internal.runtime.ClientRuntime;
 import io.leasehold.raft.internal.transport.Transport;
-import io.leasehold.raft.meters.ClientMetrics;
-import io.leasehold.raft.meters.ClientMetrics.AttemptFailure;
 import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.BatchReply;
 import io.leasehold.store.logging.QueuedLogger;

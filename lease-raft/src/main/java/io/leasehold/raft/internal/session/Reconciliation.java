@@ -1,9 +1,9 @@
 package io.leasehold.raft.internal.session;
 
+import io.leasehold.raft.internal.meters.ClientMetrics;
+import io.leasehold.raft.internal.meters.ClientMetrics.RenewalOutcome;
 import io.leasehold.raft.internal.runtime.ClientRuntime;
 import io.leasehold.raft.internal.transport.Transport;
-import io.leasehold.raft.meters.ClientMetrics;
-import io.leasehold.raft.meters.ClientMetrics.RenewalOutcome;
 import io.leasehold.store.core.BatchReply;
 import io.leasehold.store.core.Command;
 import io.leasehold.store.core.Event;

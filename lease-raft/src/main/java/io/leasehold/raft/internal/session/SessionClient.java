@@ -1,11 +1,11 @@
 package io.leasehold.raft.internal.session;
 
 import io.leasehold.Subscription;
+import io.leasehold.raft.internal.meters.ClientMetrics;
+import io.leasehold.raft.internal.meters.ClientMetrics.Limit;
+import io.leasehold.raft.internal.meters.ClientMetrics.RenewalOutcome;
 import io.leasehold.raft.internal.runtime.ClientRuntime;
 import io.leasehold.raft.internal.transport.Transport;
-import io.leasehold.raft.meters.ClientMetrics;
-import io.leasehold.raft.meters.ClientMetrics.Limit;
-import io.leasehold.raft.meters.ClientMetrics.RenewalOutcome;
 import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.BatchReply;
 import io.leasehold.store.core.Command;

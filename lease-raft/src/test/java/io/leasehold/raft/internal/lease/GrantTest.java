@@ -3,11 +3,11 @@ package io.leasehold.raft.internal.lease;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.raft.ClientFixture;
+import io.leasehold.raft.internal.meters.ClientMetrics;
 import io.leasehold.raft.internal.runtime.ClientRuntime;
 import io.leasehold.raft.internal.session.ClientSettings;
 import io.leasehold.raft.internal.session.LiveSession;
 import io.leasehold.raft.internal.session.RenewalSchedule;
-import io.leasehold.raft.meters.ClientMetrics;
 import io.leasehold.store.core.SessionId;
 import io.leasehold.time.VirtualTime;
 import java.time.Duration;

@@ -1,0 +1,53 @@
+package io.leasehold.raft.internal.config;
+
+import io.leasehold.internal.text.DurationText;
+import io.leasehold.raft.internal.session.ClientSettings;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/** The defaults and limits of the settings that members and remote clients share. */
+public final class ClientLimits {
+
+  public static final ClientSettings DEFAULTS =
+      new ClientSettings(
+          0.2, Duration.ofSeconds(5), Duration.ofSeconds(30), Duration.ofSeconds(2), 100_000);
+
+  private ClientLimits() {}
+
+  public static ClientSettings checked(
+      double margin,
+      Duration requestTimeout,
+      Duration sessionTtl,
+      Duration closeTimeout,
+      int callsMax) {
+    if (!(margin >= 0.01 && margin <= 0.9)) {
+      throw new IllegalArgumentException("margin must be from 0.01 to 0.9: " + margin);
+    }
+    if (callsMax < 1) {
+      throw new IllegalArgumentException("callsMax must be at least 1: " + callsMax);
+    }
+    return new ClientSettings(
+        margin,
+        within("requestTimeout", requestTimeout, Duration.ofMillis(50), Duration.ofHours(1)),
+        within("sessionTtl", sessionTtl, Duration.ofSeconds(1), Duration.ofHours(1)),
+        within("closeTimeout", closeTimeout, Duration.ZERO, Duration.ofMinutes(1)),
+        callsMax);
+  }
+
+  public static void require(String field, @Nullable Object value) {
+    if (value == null) {
+      throw new IllegalArgumentException(field + " must not be null");
+    }
+  }
+
+  private static Duration within(String field, Duration value, Duration least, Duration most) {
+    require(field, value);
+    if (value.compareTo(least) < 0 || value.compareTo(most) > 0) {
+      throw new IllegalArgumentException(
+          "%s must be from %s to %s: %s"
+              .formatted(
+                  field, DurationText.of(least), DurationText.of(most), DurationText.of(value)));
+    }
+    return value;
+  }
+}
