@@ -2,6 +2,7 @@ package io.leasehold.harness;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leasehold.server.ServerInterface;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -1,11 +1,10 @@
 /**
  * The replicated lease table. Applications use this package's configuration, status and report
  * types, such as {@link io.leasehold.store.Member} and {@link io.leasehold.store.StoreStatus}.
- * {@link io.leasehold.store.protocol.LeaseStore} and the {@code core} package are the low-level interface
- * for lease-raft. All other subpackages are internal and may change in any version.
+ * {@link io.leasehold.store.protocol.LeaseStore} and the {@code core} package are the low-level
+ * interface for lease-raft. All other subpackages are internal and may change in any version.
  */
 @NullMarked
 package io.leasehold.store;
 
-import io.leasehold.store.protocol.LeaseStore;
 import org.jspecify.annotations.NullMarked;

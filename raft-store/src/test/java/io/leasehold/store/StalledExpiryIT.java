@@ -29,7 +29,8 @@ final class StalledExpiryIT {
   private static final Duration TTL = Duration.ofSeconds(1);
 
   @TempDir Path root;
-  private final RecordedLog log = RecordedLog.of("io.leasehold.store.member.expiry.StalledExpiryWarning");
+  private final RecordedLog log =
+      RecordedLog.of("io.leasehold.store.member.expiry.StalledExpiryWarning");
   private final CompletableFuture<Void> unblocked = new CompletableFuture<>();
   private final Client client = new Client(1);
   private StoreCluster cluster;

@@ -2,7 +2,7 @@ package io.leasehold.bench.clients;
 
 import io.leasehold.bench.compare.Certificates;
 import io.leasehold.bench.process.Commands;
-import io.leasehold.harness.node.NodeLog;
+import io.leasehold.server.node.NodeLog;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.Security;

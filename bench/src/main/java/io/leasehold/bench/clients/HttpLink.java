@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
-import io.leasehold.harness.HostPort;
-import io.leasehold.harness.wire.Wire;
+import io.leasehold.server.HostPort;
+import io.leasehold.server.wire.Wire;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Locale;

@@ -3,7 +3,7 @@ package io.leasehold.bench.clients;
 import io.leasehold.bench.cluster.ClusterPlan;
 import io.leasehold.bench.compare.Certificates;
 import io.leasehold.bench.process.Commands;
-import io.leasehold.harness.node.NodeLog;
+import io.leasehold.server.node.NodeLog;
 import io.leasehold.store.Member;
 import java.io.IOException;
 import java.lang.management.BufferPoolMXBean;

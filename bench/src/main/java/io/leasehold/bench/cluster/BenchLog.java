@@ -2,7 +2,7 @@ package io.leasehold.bench.cluster;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.LoggerContext;
-import io.leasehold.harness.node.NodeLog;
+import io.leasehold.server.node.NodeLog;
 import org.slf4j.LoggerFactory;
 
 /** What a process that measures logs: results go to standard output, errors to standard error. */

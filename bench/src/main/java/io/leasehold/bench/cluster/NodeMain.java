@@ -2,8 +2,8 @@ package io.leasehold.bench.cluster;
 
 import io.leasehold.Lease;
 import io.leasehold.LeaseSettings;
-import io.leasehold.harness.node.NodeLog;
 import io.leasehold.raft.RaftLeases;
+import io.leasehold.server.node.NodeLog;
 import io.leasehold.store.Member;
 import java.io.BufferedReader;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.leasehold.bench.compare;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.leasehold.harness.wire.Wire;
+import io.leasehold.server.wire.Wire;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

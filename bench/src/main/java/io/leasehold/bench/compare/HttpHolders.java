@@ -3,7 +3,7 @@ package io.leasehold.bench.compare;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.leasehold.bench.compare.HttpCluster.Request;
 import io.leasehold.harness.process.Patience;
-import io.leasehold.harness.wire.Wire;
+import io.leasehold.server.wire.Wire;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpClient;

@@ -2,8 +2,8 @@ package io.leasehold.bench.compare;
 
 import io.leasehold.bench.compare.HttpHolders.Results;
 import io.leasehold.bench.process.SystemGuard;
-import io.leasehold.harness.node.NodeLog;
 import io.leasehold.harness.process.WorkFolder;
+import io.leasehold.server.node.NodeLog;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import java.io.IOException;

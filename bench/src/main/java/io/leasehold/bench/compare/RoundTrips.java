@@ -4,9 +4,9 @@ import static java.util.Objects.requireNonNull;
 
 import io.leasehold.bench.process.SystemGuard;
 import io.leasehold.bench.stats.Median;
-import io.leasehold.harness.node.NodeLog;
 import io.leasehold.harness.process.WorkFolder;
 import io.leasehold.internal.text.DurationText;
+import io.leasehold.server.node.NodeLog;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import java.io.IOException;

@@ -4,12 +4,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.leasehold.bench.process.Jvm;
 import io.leasehold.bench.process.SystemGuard;
-import io.leasehold.harness.HostPort;
-import io.leasehold.harness.client.NodeClient;
-import io.leasehold.harness.node.NodeLog;
 import io.leasehold.harness.process.FreePorts;
 import io.leasehold.harness.process.Patience;
 import io.leasehold.harness.process.WorkFolder;
+import io.leasehold.server.HostPort;
+import io.leasehold.server.client.NodeClient;
+import io.leasehold.server.node.NodeLog;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

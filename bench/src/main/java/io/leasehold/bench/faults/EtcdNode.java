@@ -5,10 +5,10 @@ import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.leasehold.bench.process.Commands;
-import io.leasehold.harness.client.NodeClient;
-import io.leasehold.harness.node.NodeLog;
 import io.leasehold.harness.process.FreePorts;
-import io.leasehold.harness.wire.Wire;
+import io.leasehold.server.client.NodeClient;
+import io.leasehold.server.node.NodeLog;
+import io.leasehold.server.wire.Wire;
 import io.leasehold.store.Member;
 import java.io.IOException;
 import java.net.URI;

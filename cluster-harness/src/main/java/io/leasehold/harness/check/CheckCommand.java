@@ -1,7 +1,7 @@
 package io.leasehold.harness.check;
 
 import io.leasehold.harness.check.history.UnreadableHistoryException;
-import io.leasehold.harness.cli.ExtraCommand;
+import io.leasehold.server.cli.ExtraCommand;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;

@@ -1,10 +1,10 @@
 package io.leasehold.harness.demo;
 
-import io.leasehold.harness.client.NodeClient;
 import io.leasehold.harness.process.LocalCluster;
 import io.leasehold.harness.process.NodePlan;
-import io.leasehold.harness.wire.AcquireAnswer;
-import io.leasehold.harness.wire.LeaseRow;
+import io.leasehold.server.client.NodeClient;
+import io.leasehold.server.wire.AcquireAnswer;
+import io.leasehold.server.wire.LeaseRow;
 import io.leasehold.store.config.StoreConfig;
 import io.leasehold.store.member.StoreNode;
 import java.nio.file.Path;

@@ -1,8 +1,8 @@
 package io.leasehold.harness.demo;
 
-import io.leasehold.harness.client.NodeClient;
 import io.leasehold.harness.process.Patience;
-import io.leasehold.harness.wire.AcquireAnswer;
+import io.leasehold.server.client.NodeClient;
+import io.leasehold.server.wire.AcquireAnswer;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;

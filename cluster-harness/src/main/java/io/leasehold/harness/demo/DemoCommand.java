@@ -1,6 +1,6 @@
 package io.leasehold.harness.demo;
 
-import io.leasehold.harness.cli.ExtraCommand;
+import io.leasehold.server.cli.ExtraCommand;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;

@@ -1,7 +1,7 @@
 package io.leasehold.harness.demo;
 
-import io.leasehold.harness.cli.ExtraCommand;
 import io.leasehold.harness.process.Requirement;
+import io.leasehold.server.cli.ExtraCommand;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;

@@ -1,9 +1,9 @@
 package io.leasehold.harness.demo;
 
-import io.leasehold.harness.client.NodeClient;
 import io.leasehold.harness.process.NodeProcess;
-import io.leasehold.harness.wire.HolderView;
-import io.leasehold.harness.wire.LeaseRow;
+import io.leasehold.server.client.NodeClient;
+import io.leasehold.server.wire.HolderView;
+import io.leasehold.server.wire.LeaseRow;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

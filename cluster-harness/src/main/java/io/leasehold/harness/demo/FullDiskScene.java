@@ -1,8 +1,8 @@
 package io.leasehold.harness.demo;
 
-import io.leasehold.harness.client.NodeCallException;
-import io.leasehold.harness.client.NodeClient;
 import io.leasehold.harness.process.Patience;
+import io.leasehold.server.client.NodeCallException;
+import io.leasehold.server.client.NodeClient;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;

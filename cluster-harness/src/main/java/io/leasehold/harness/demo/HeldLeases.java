@@ -1,7 +1,7 @@
 package io.leasehold.harness.demo;
 
-import io.leasehold.harness.client.NodeClient;
-import io.leasehold.harness.wire.AcquireAnswer;
+import io.leasehold.server.client.NodeClient;
+import io.leasehold.server.wire.AcquireAnswer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

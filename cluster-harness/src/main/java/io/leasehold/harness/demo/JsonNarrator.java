@@ -1,6 +1,6 @@
 package io.leasehold.harness.demo;
 
-import io.leasehold.harness.wire.Wire;
+import io.leasehold.server.wire.Wire;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.LinkedHashMap;

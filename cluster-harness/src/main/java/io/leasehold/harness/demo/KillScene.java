@@ -1,8 +1,8 @@
 package io.leasehold.harness.demo;
 
-import io.leasehold.harness.client.NodeClient;
-import io.leasehold.harness.wire.AcquireAnswer;
-import io.leasehold.harness.wire.LeaseRow;
+import io.leasehold.server.client.NodeClient;
+import io.leasehold.server.wire.AcquireAnswer;
+import io.leasehold.server.wire.LeaseRow;
 import java.time.Duration;
 
 /** Kills the holder's process, and checks that the waiter gets the lease only after the TTL. */

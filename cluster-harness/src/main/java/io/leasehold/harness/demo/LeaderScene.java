@@ -1,9 +1,9 @@
 package io.leasehold.harness.demo;
 
-import io.leasehold.harness.client.NodeClient;
 import io.leasehold.harness.process.Patience;
-import io.leasehold.harness.wire.AcquireAnswer;
-import io.leasehold.harness.wire.HandleView;
+import io.leasehold.server.client.NodeClient;
+import io.leasehold.server.wire.AcquireAnswer;
+import io.leasehold.server.wire.HandleView;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

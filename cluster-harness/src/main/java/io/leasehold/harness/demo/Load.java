@@ -1,7 +1,7 @@
 package io.leasehold.harness.demo;
 
-import io.leasehold.harness.client.NodeCallException;
-import io.leasehold.harness.client.NodeClient;
+import io.leasehold.server.client.NodeCallException;
+import io.leasehold.server.client.NodeClient;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

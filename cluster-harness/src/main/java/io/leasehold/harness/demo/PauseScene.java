@@ -1,10 +1,10 @@
 package io.leasehold.harness.demo;
 
-import io.leasehold.harness.client.NodeClient;
 import io.leasehold.harness.process.Patience;
-import io.leasehold.harness.wire.AcquireAnswer;
-import io.leasehold.harness.wire.EventView;
-import io.leasehold.harness.wire.HandleView;
+import io.leasehold.server.client.NodeClient;
+import io.leasehold.server.wire.AcquireAnswer;
+import io.leasehold.server.wire.EventView;
+import io.leasehold.server.wire.HandleView;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -2,10 +2,10 @@ package io.leasehold.harness.demo;
 
 import io.leasehold.harness.drill.Sequence;
 import io.leasehold.harness.drill.SequenceRun;
-import io.leasehold.harness.node.NodeLog;
 import io.leasehold.harness.process.Requirement;
 import io.leasehold.harness.process.WorkFolder;
 import io.leasehold.internal.concurrent.Threads;
+import io.leasehold.server.node.NodeLog;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

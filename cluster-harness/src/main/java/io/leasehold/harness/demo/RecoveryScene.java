@@ -2,11 +2,11 @@ package io.leasehold.harness.demo;
 
 import static java.util.stream.Collectors.toMap;
 
-import io.leasehold.harness.client.NodeClient;
 import io.leasehold.harness.process.LocalCluster;
 import io.leasehold.harness.process.NodePlan;
 import io.leasehold.harness.process.WorkFolder;
-import io.leasehold.harness.wire.LeaseRow;
+import io.leasehold.server.client.NodeClient;
+import io.leasehold.server.wire.LeaseRow;
 import io.leasehold.store.BackupReport;
 import io.leasehold.store.RecoveryReport;
 import io.leasehold.store.config.StoreConfig;

@@ -1,11 +1,11 @@
 package io.leasehold.harness.demo;
 
-import io.leasehold.harness.HostPort;
-import io.leasehold.harness.client.NodeClient;
 import io.leasehold.harness.process.FreePorts;
 import io.leasehold.harness.process.LocalCluster;
 import io.leasehold.harness.process.NodePlan;
 import io.leasehold.harness.process.Patience;
+import io.leasehold.server.HostPort;
+import io.leasehold.server.client.NodeClient;
 import io.leasehold.store.Member;
 import java.nio.file.Path;
 import java.time.Duration;

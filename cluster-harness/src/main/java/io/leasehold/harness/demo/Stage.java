@@ -1,12 +1,12 @@
 package io.leasehold.harness.demo;
 
-import io.leasehold.harness.client.Digests;
-import io.leasehold.harness.client.NodeCallException;
-import io.leasehold.harness.client.NodeClient;
 import io.leasehold.harness.process.LocalCluster;
 import io.leasehold.harness.process.NodePlan;
-import io.leasehold.harness.wire.AcquireAnswer;
-import io.leasehold.harness.wire.DigestView;
+import io.leasehold.server.client.Digests;
+import io.leasehold.server.client.NodeCallException;
+import io.leasehold.server.client.NodeClient;
+import io.leasehold.server.wire.AcquireAnswer;
+import io.leasehold.server.wire.DigestView;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

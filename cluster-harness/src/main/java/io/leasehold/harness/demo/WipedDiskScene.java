@@ -1,11 +1,11 @@
 package io.leasehold.harness.demo;
 
-import io.leasehold.harness.client.NodeCallException;
-import io.leasehold.harness.client.NodeClient;
 import io.leasehold.harness.process.NodePlan;
 import io.leasehold.harness.process.Patience;
 import io.leasehold.harness.process.WorkFolder;
-import io.leasehold.harness.wire.StatusView;
+import io.leasehold.server.client.NodeCallException;
+import io.leasehold.server.client.NodeClient;
+import io.leasehold.server.wire.StatusView;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package io.leasehold.harness.neighbours;
 
-import io.leasehold.harness.HostPort;
+import io.leasehold.server.HostPort;
 import io.leasehold.store.Member;
 import io.leasehold.store.protocol.AdminProtocol;
 import io.leasehold.store.protocol.ClientProtocol;

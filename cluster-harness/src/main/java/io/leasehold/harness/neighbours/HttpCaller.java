@@ -3,8 +3,8 @@ package io.leasehold.harness.neighbours;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.leasehold.harness.HostPort;
-import io.leasehold.harness.wire.Wire;
+import io.leasehold.server.HostPort;
+import io.leasehold.server.wire.Wire;
 import java.io.BufferedInputStream;
 import java.io.EOFException;
 import java.io.IOException;

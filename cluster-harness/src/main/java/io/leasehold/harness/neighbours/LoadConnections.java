@@ -1,7 +1,7 @@
 package io.leasehold.harness.neighbours;
 
-import io.leasehold.harness.HostPort;
 import io.leasehold.internal.concurrent.Threads;
+import io.leasehold.server.HostPort;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;

@@ -4,8 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.leasehold.Lease;
 import io.leasehold.LeaseSettings;
-import io.leasehold.harness.HostPort;
-import io.leasehold.harness.Main;
 import io.leasehold.harness.process.FreePorts;
 import io.leasehold.harness.process.NodePlan;
 import io.leasehold.harness.process.NodeProcess;
@@ -13,6 +11,8 @@ import io.leasehold.harness.process.Patience;
 import io.leasehold.harness.process.Program;
 import io.leasehold.raft.RemoteLeases;
 import io.leasehold.raft.RemoteLeasesConfig;
+import io.leasehold.server.HostPort;
+import io.leasehold.server.Main;
 import io.leasehold.store.Member;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.leasehold.harness.process.Patience;
 import io.leasehold.harness.process.Program;
-import io.leasehold.harness.wire.Wire;
+import io.leasehold.server.wire.Wire;
 import java.io.BufferedReader;
 import java.io.BufferedWriter;
 import java.io.IOException;

@@ -1,9 +1,9 @@
 package io.leasehold.harness.neighbours;
 
-import io.leasehold.harness.HostPort;
-import io.leasehold.harness.node.NodeLog;
-import io.leasehold.harness.wire.Wire;
 import io.leasehold.internal.concurrent.Threads;
+import io.leasehold.server.HostPort;
+import io.leasehold.server.node.NodeLog;
+import io.leasehold.server.wire.Wire;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;

@@ -1,7 +1,7 @@
 package io.leasehold.harness.neighbours;
 
-import io.leasehold.harness.HostPort;
 import io.leasehold.harness.drill.Credential;
+import io.leasehold.server.HostPort;
 import io.leasehold.store.TlsFiles;
 import java.io.IOException;
 import java.io.InputStream;

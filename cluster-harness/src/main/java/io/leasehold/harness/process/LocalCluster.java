@@ -1,9 +1,9 @@
 package io.leasehold.harness.process;
 
-import io.leasehold.harness.HostPort;
-import io.leasehold.harness.client.NodeCallException;
-import io.leasehold.harness.client.NodeClient;
-import io.leasehold.harness.wire.StatusView;
+import io.leasehold.server.HostPort;
+import io.leasehold.server.client.NodeCallException;
+import io.leasehold.server.client.NodeClient;
+import io.leasehold.server.wire.StatusView;
 import io.leasehold.store.Member;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package io.leasehold.harness.process;
 
-import io.leasehold.harness.HostPort;
 import io.leasehold.internal.text.DurationFormat;
+import io.leasehold.server.HostPort;
 import io.leasehold.store.Member;
 import io.leasehold.store.member.storage.StoreLocation;
 import java.nio.file.Path;

@@ -1,8 +1,8 @@
 package io.leasehold.harness.process;
 
-import io.leasehold.harness.Main;
-import io.leasehold.harness.client.NodeClient;
-import io.leasehold.harness.node.NodeLog;
+import io.leasehold.server.Main;
+import io.leasehold.server.client.NodeClient;
+import io.leasehold.server.node.NodeLog;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

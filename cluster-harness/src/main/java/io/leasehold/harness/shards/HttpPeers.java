@@ -1,8 +1,8 @@
 package io.leasehold.harness.shards;
 
-import io.leasehold.harness.HostPort;
-import io.leasehold.harness.client.NodeClient;
-import io.leasehold.harness.wire.Wire;
+import io.leasehold.server.HostPort;
+import io.leasehold.server.client.NodeClient;
+import io.leasehold.server.wire.Wire;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;

@@ -1,6 +1,6 @@
 package io.leasehold.harness.shards;
 
-import io.leasehold.harness.wire.Wire;
+import io.leasehold.server.wire.Wire;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;

@@ -2,12 +2,12 @@ package io.leasehold.harness.shards;
 
 import static java.util.stream.Collectors.toMap;
 
-import io.leasehold.harness.HostPort;
-import io.leasehold.harness.MemberList;
-import io.leasehold.harness.node.NodeLog;
 import io.leasehold.internal.text.DurationText;
 import io.leasehold.raft.MemberConfig;
 import io.leasehold.raft.RaftLeases;
+import io.leasehold.server.HostPort;
+import io.leasehold.server.MemberList;
+import io.leasehold.server.node.NodeLog;
 import io.leasehold.store.Member;
 import io.leasehold.time.ExecutorTimer;
 import java.io.IOException;

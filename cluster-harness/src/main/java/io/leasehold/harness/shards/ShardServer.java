@@ -1,7 +1,7 @@
 package io.leasehold.harness.shards;
 
-import io.leasehold.harness.HostPort;
-import io.leasehold.harness.wire.Wire;
+import io.leasehold.server.HostPort;
+import io.leasehold.server.wire.Wire;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;

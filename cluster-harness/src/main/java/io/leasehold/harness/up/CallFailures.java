@@ -1,6 +1,6 @@
 package io.leasehold.harness.up;
 
-import io.leasehold.harness.client.NodeCallException;
+import io.leasehold.server.client.NodeCallException;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 

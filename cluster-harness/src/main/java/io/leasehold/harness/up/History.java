@@ -1,9 +1,9 @@
 package io.leasehold.harness.up;
 
 import io.leasehold.harness.up.ClusterView.HistoryEntry;
-import io.leasehold.harness.wire.EventText;
-import io.leasehold.harness.wire.EventView;
 import io.leasehold.internal.text.Quoted;
+import io.leasehold.server.wire.EventText;
+import io.leasehold.server.wire.EventView;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.Deque;

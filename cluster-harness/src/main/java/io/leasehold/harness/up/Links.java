@@ -1,8 +1,8 @@
 package io.leasehold.harness.up;
 
-import io.leasehold.harness.HostPort;
 import io.leasehold.harness.chaos.relay.LinkCondition;
 import io.leasehold.harness.chaos.relay.Relay;
+import io.leasehold.server.HostPort;
 import io.leasehold.store.Member;
 import java.io.IOException;
 import java.io.UncheckedIOException;

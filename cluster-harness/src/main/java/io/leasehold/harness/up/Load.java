@@ -1,8 +1,8 @@
 package io.leasehold.harness.up;
 
-import io.leasehold.harness.client.NodeClient;
-import io.leasehold.harness.wire.AcquireAnswer;
-import io.leasehold.harness.wire.EventView;
+import io.leasehold.server.client.NodeClient;
+import io.leasehold.server.wire.AcquireAnswer;
+import io.leasehold.server.wire.EventView;
 import io.leasehold.time.Timer;
 import java.time.Duration;
 import java.util.List;

@@ -1,10 +1,10 @@
 package io.leasehold.harness.up;
 
-import io.leasehold.harness.client.NodeClient;
 import io.leasehold.harness.up.ClusterView.NodeView;
-import io.leasehold.harness.wire.EventView;
-import io.leasehold.harness.wire.HealthView;
-import io.leasehold.harness.wire.StatusView;
+import io.leasehold.server.client.NodeClient;
+import io.leasehold.server.wire.EventView;
+import io.leasehold.server.wire.HealthView;
+import io.leasehold.server.wire.StatusView;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;

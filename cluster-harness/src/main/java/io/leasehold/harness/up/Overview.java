@@ -1,9 +1,9 @@
 package io.leasehold.harness.up;
 
 import io.leasehold.harness.up.ClusterView.Sample;
-import io.leasehold.harness.wire.EventView;
-import io.leasehold.harness.wire.LeaseRow;
-import io.leasehold.harness.wire.StatusView;
+import io.leasehold.server.wire.EventView;
+import io.leasehold.server.wire.LeaseRow;
+import io.leasehold.server.wire.StatusView;
 import io.leasehold.time.Timer;
 import java.time.Duration;
 import java.util.ArrayDeque;

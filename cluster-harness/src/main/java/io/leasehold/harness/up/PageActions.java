@@ -1,14 +1,14 @@
 package io.leasehold.harness.up;
 
-import io.leasehold.harness.client.NodeCallException;
-import io.leasehold.harness.client.NodeClient;
-import io.leasehold.harness.http.Exchange;
-import io.leasehold.harness.http.Refusal;
-import io.leasehold.harness.http.RequestFields;
 import io.leasehold.harness.up.ClusterView.Claim;
-import io.leasehold.harness.wire.AcquireAnswer;
 import io.leasehold.internal.text.DurationFormat;
 import io.leasehold.internal.text.Quoted;
+import io.leasehold.server.client.NodeCallException;
+import io.leasehold.server.client.NodeClient;
+import io.leasehold.server.http.Exchange;
+import io.leasehold.server.http.Refusal;
+import io.leasehold.server.http.RequestFields;
+import io.leasehold.server.wire.AcquireAnswer;
 import io.leasehold.time.Timer;
 import java.time.Duration;
 import java.util.Map;

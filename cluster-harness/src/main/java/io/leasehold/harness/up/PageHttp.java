@@ -1,10 +1,10 @@
 package io.leasehold.harness.up;
 
-import io.leasehold.harness.HostPort;
-import io.leasehold.harness.http.Exchange;
-import io.leasehold.harness.http.HttpPort;
-import io.leasehold.harness.http.HttpStartException;
-import io.leasehold.harness.http.Refusal;
+import io.leasehold.server.HostPort;
+import io.leasehold.server.http.Exchange;
+import io.leasehold.server.http.HttpPort;
+import io.leasehold.server.http.HttpStartException;
+import io.leasehold.server.http.Refusal;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.leasehold.harness.up;
 
-import io.leasehold.harness.http.Exchange;
 import io.leasehold.harness.up.ClusterView.HistoryEntry;
 import io.leasehold.harness.up.ClusterView.Sample;
-import io.leasehold.harness.wire.Wire;
+import io.leasehold.server.http.Exchange;
+import io.leasehold.server.wire.Wire;
 import io.leasehold.time.Timer;
 import io.vertx.core.http.HttpServerResponse;
 import java.time.Duration;

@@ -2,12 +2,12 @@ package io.leasehold.harness.up;
 
 import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
-import io.leasehold.harness.node.NodeExtension;
-import io.leasehold.harness.wire.EventView;
-import io.leasehold.harness.wire.HolderView;
-import io.leasehold.harness.wire.LeaseRow;
 import io.leasehold.partition.PartitionContext;
 import io.leasehold.partition.Partitions;
+import io.leasehold.server.node.NodeExtension;
+import io.leasehold.server.wire.EventView;
+import io.leasehold.server.wire.HolderView;
+import io.leasehold.server.wire.LeaseRow;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

@@ -1,11 +1,11 @@
 package io.leasehold.harness.up;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.leasehold.harness.HostPort;
-import io.leasehold.harness.client.NodeClient;
 import io.leasehold.harness.process.LocalCluster;
 import io.leasehold.harness.process.NodePlan;
 import io.leasehold.harness.process.NodeProcess;
+import io.leasehold.server.HostPort;
+import io.leasehold.server.client.NodeClient;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

@@ -1,7 +1,7 @@
 package io.leasehold.harness.up;
 
-import io.leasehold.harness.HostPort;
 import io.leasehold.harness.process.FreePorts;
+import io.leasehold.server.HostPort;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;

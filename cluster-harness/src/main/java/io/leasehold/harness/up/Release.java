@@ -2,8 +2,8 @@ package io.leasehold.harness.up;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.leasehold.harness.client.NodeClient;
 import io.leasehold.harness.up.ClusterView.Claim;
+import io.leasehold.server.client.NodeClient;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 

@@ -3,7 +3,7 @@ package io.leasehold.harness.up;
 import static java.util.Comparator.comparing;
 import static java.util.Objects.requireNonNullElse;
 
-import io.leasehold.harness.wire.LeaseRow;
+import io.leasehold.server.wire.LeaseRow;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;

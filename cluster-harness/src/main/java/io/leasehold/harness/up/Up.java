@@ -1,7 +1,7 @@
 package io.leasehold.harness.up;
 
-import io.leasehold.harness.HostPort;
-import io.leasehold.harness.http.HttpPort;
+import io.leasehold.server.HostPort;
+import io.leasehold.server.http.HttpPort;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -20,7 +20,7 @@ public final class Up {
    * @param folder the persistent data directory; empty for a temporary one
    * @param reports a directory of chaos reports; empty for their default location
    * @throws IllegalArgumentException if an argument is invalid; the message is one sentence
-   * @throws io.leasehold.harness.http.HttpStartException if the HTTP address cannot be bound
+   * @throws io.leasehold.server.http.HttpStartException if the HTTP address cannot be bound
    * @throws IllegalStateException if a node does not start; the message has its stderr or log path
    */
   public static void run(

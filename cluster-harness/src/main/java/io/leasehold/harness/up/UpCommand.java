@@ -1,8 +1,8 @@
 package io.leasehold.harness.up;
 
-import io.leasehold.harness.HostPort;
-import io.leasehold.harness.cli.ExtraCommand;
-import io.leasehold.harness.http.HttpStartException;
+import io.leasehold.server.HostPort;
+import io.leasehold.server.cli.ExtraCommand;
+import io.leasehold.server.http.HttpStartException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;

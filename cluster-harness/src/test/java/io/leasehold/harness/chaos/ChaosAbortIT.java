@@ -2,10 +2,10 @@ package io.leasehold.harness.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leasehold.harness.Main;
 import io.leasehold.harness.check.HistoryChecker;
 import io.leasehold.harness.check.Judgement;
 import io.leasehold.harness.process.Program;
+import io.leasehold.server.Main;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintWriter;

@@ -6,11 +6,11 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.leasehold.harness.Main;
-import io.leasehold.harness.client.NodeClient;
 import io.leasehold.harness.process.LocalCluster;
 import io.leasehold.harness.process.NodePlan;
 import io.leasehold.harness.process.Program;
+import io.leasehold.server.Main;
+import io.leasehold.server.client.NodeClient;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.leasehold.harness.Main;
-import io.leasehold.harness.client.NodeClient;
-import io.leasehold.harness.node.NodeLog;
 import io.leasehold.harness.process.LocalCluster;
 import io.leasehold.harness.process.NodePlan;
 import io.leasehold.harness.process.Program;
+import io.leasehold.server.Main;
+import io.leasehold.server.client.NodeClient;
+import io.leasehold.server.node.NodeLog;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.RandomAccessFile;

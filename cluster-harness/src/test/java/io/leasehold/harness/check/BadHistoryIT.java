@@ -3,8 +3,8 @@ package io.leasehold.harness.check;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leasehold.harness.Main;
 import io.leasehold.harness.process.Program;
+import io.leasehold.server.Main;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.leasehold.harness.Main;
 import io.leasehold.harness.process.Program;
-import io.leasehold.harness.wire.Wire;
+import io.leasehold.server.Main;
+import io.leasehold.server.wire.Wire;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

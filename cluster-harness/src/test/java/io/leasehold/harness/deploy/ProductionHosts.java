@@ -3,7 +3,7 @@ package io.leasehold.harness.deploy;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leasehold.harness.Main;
+import io.leasehold.server.Main;
 import io.leasehold.testing.FreePorts;
 import java.io.IOException;
 import java.net.URI;

@@ -2,8 +2,8 @@ package io.leasehold.harness.drill;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leasehold.harness.Main;
 import io.leasehold.harness.process.Program;
+import io.leasehold.server.Main;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

@@ -7,10 +7,10 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.leasehold.harness.client.NodeCallException;
-import io.leasehold.harness.client.NodeClient;
-import io.leasehold.harness.wire.HealthView;
-import io.leasehold.harness.wire.StatusView;
+import io.leasehold.server.client.NodeCallException;
+import io.leasehold.server.client.NodeClient;
+import io.leasehold.server.wire.HealthView;
+import io.leasehold.server.wire.StatusView;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.prometheusmetrics.PrometheusNamingConvention;
 import java.io.IOException;

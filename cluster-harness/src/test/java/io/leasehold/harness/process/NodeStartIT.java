@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assumptions.assumeThat;
 import static org.awaitility.Awaitility.await;
 
-import io.leasehold.harness.HostPort;
-import io.leasehold.harness.client.NodeCallException;
-import io.leasehold.harness.client.NodeClient;
+import io.leasehold.server.HostPort;
+import io.leasehold.server.client.NodeCallException;
+import io.leasehold.server.client.NodeClient;
 import io.leasehold.store.Member;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.leasehold.harness.HostPort;
 import io.leasehold.harness.process.PythonWorkers.Write;
-import io.leasehold.harness.wire.Wire;
+import io.leasehold.server.HostPort;
+import io.leasehold.server.wire.Wire;
 import io.leasehold.servers.Programs;
 import java.io.BufferedReader;
 import java.io.IOException;

@@ -3,7 +3,7 @@ package io.leasehold.harness.process;
 import static java.util.stream.Collectors.joining;
 import static org.awaitility.Awaitility.await;
 
-import io.leasehold.harness.HostPort;
+import io.leasehold.server.HostPort;
 import io.leasehold.servers.Programs;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -7,10 +7,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.leasehold.harness.Main;
 import io.leasehold.harness.chaos.Shims;
 import io.leasehold.raft.ClusterAdmin;
 import io.leasehold.raft.RemoteLeasesConfig;
+import io.leasehold.server.Main;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;

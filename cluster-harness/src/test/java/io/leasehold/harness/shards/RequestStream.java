@@ -1,7 +1,7 @@
 package io.leasehold.harness.shards;
 
-import io.leasehold.harness.HostPort;
-import io.leasehold.harness.wire.Wire;
+import io.leasehold.server.HostPort;
+import io.leasehold.server.wire.Wire;
 import io.leasehold.time.ExecutorTimer;
 import java.net.URI;
 import java.net.http.HttpClient;

@@ -1,11 +1,11 @@
 package io.leasehold.harness.shards;
 
-import io.leasehold.harness.HostPort;
-import io.leasehold.harness.client.NodeClient;
 import io.leasehold.harness.process.FreePorts;
 import io.leasehold.harness.process.NodePlan;
 import io.leasehold.harness.process.Program;
-import io.leasehold.harness.wire.Wire;
+import io.leasehold.server.HostPort;
+import io.leasehold.server.client.NodeClient;
+import io.leasehold.server.wire.Wire;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;

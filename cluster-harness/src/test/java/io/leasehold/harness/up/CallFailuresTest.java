@@ -2,8 +2,8 @@ package io.leasehold.harness.up;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leasehold.harness.HostPort;
-import io.leasehold.harness.client.NodeClient;
+import io.leasehold.server.HostPort;
+import io.leasehold.server.client.NodeClient;
 import io.leasehold.testing.FreePorts;
 import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.Test;

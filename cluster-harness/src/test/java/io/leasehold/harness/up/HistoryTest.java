@@ -4,7 +4,7 @@ import static java.util.Comparator.comparingLong;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.harness.up.ClusterView.HistoryEntry;
-import io.leasehold.harness.wire.EventView;
+import io.leasehold.server.wire.EventView;
 import java.util.HashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;

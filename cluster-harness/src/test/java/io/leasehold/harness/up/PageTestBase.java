@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.leasehold.harness.Browser;
-import io.leasehold.harness.HostPort;
+import io.leasehold.server.HostPort;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

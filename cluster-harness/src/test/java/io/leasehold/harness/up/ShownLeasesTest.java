@@ -2,8 +2,8 @@ package io.leasehold.harness.up;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leasehold.harness.wire.HolderView;
-import io.leasehold.harness.wire.LeaseRow;
+import io.leasehold.server.wire.HolderView;
+import io.leasehold.server.wire.LeaseRow;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;

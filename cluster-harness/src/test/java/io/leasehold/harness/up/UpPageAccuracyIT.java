@@ -3,7 +3,7 @@ package io.leasehold.harness.up;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.leasehold.harness.client.NodeClient;
+import io.leasehold.server.client.NodeClient;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;

@@ -4,8 +4,8 @@ import static java.util.stream.Collectors.toMap;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.leasehold.harness.HostPort;
-import io.leasehold.harness.client.NodeClient;
+import io.leasehold.server.HostPort;
+import io.leasehold.server.client.NodeClient;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

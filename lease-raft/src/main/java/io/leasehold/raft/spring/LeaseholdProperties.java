@@ -1,6 +1,5 @@
 package io.leasehold.raft.spring;
 
-import static io.leasehold.raft.internal.member.MemberInternals.storeConfig;
 import static io.leasehold.raft.internal.config.Setting.DIR;
 import static io.leasehold.raft.internal.config.Setting.ID;
 import static io.leasehold.raft.internal.config.Setting.LOCKS_ALLOW_IN_TRANSACTION;
@@ -9,6 +8,7 @@ import static io.leasehold.raft.internal.config.Setting.LOCKS_PREFIX;
 import static io.leasehold.raft.internal.config.Setting.LOCKS_TTL;
 import static io.leasehold.raft.internal.config.Setting.METERS_BY_LEASE;
 import static io.leasehold.raft.internal.config.Setting.ROLE;
+import static io.leasehold.raft.internal.member.MemberInternals.storeConfig;
 import static io.leasehold.raft.spring.LeaseholdPropertyException.checked;
 
 import io.leasehold.LeaseSettings;

@@ -1,4 +1,7 @@
-/** A member's settings, with their defaults and checks. Clients read the same keys, so this package uses nothing of a member. */
+/**
+ * A member's settings, with their defaults and checks. Clients read the same keys, so this package
+ * uses nothing of a member.
+ */
 @NullMarked
 package io.leasehold.store.config;
 

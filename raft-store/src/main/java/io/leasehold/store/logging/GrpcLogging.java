@@ -6,7 +6,8 @@ import java.util.logging.Logger;
 /** Keeps gRPC's start quiet. Remote clients use it too, so it must not depend on Ratis itself. */
 public final class GrpcLogging {
 
-  public static final String TCP_METRICS_CLASS = "org.apache.ratis.thirdparty.io.grpc.netty.TcpMetrics";
+  public static final String TCP_METRICS_CLASS =
+      "org.apache.ratis.thirdparty.io.grpc.netty.TcpMetrics";
 
   /** Logs at every start. The reference keeps its level from being garbage collected. */
   private static final Logger TCP_METRICS = Logger.getLogger(TCP_METRICS_CLASS);

@@ -1,4 +1,7 @@
-/** A member: everything that needs Ratis or RocksDB. {@link io.leasehold.store.member.StoreNode} starts one. A remote client uses nothing below this package. */
+/**
+ * A member: everything that needs Ratis or RocksDB. {@link io.leasehold.store.member.StoreNode}
+ * starts one. A remote client uses nothing below this package.
+ */
 @NullMarked
 package io.leasehold.store.member;
 

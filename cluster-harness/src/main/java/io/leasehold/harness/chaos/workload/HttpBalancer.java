@@ -1,7 +1,7 @@
 package io.leasehold.harness.chaos.workload;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.leasehold.harness.wire.Wire;
+import io.leasehold.server.wire.Wire;
 import io.leasehold.store.Member;
 import java.net.URI;
 import java.net.http.HttpClient;

@@ -2,12 +2,12 @@ package io.leasehold.harness.chaos.workload;
 
 import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
-import io.leasehold.harness.HostPort;
 import io.leasehold.harness.check.history.HistoryWriter;
 import io.leasehold.raft.MemberConfig;
 import io.leasehold.raft.RaftLeases;
 import io.leasehold.raft.RemoteLeases;
 import io.leasehold.raft.RemoteLeasesConfig;
+import io.leasehold.server.HostPort;
 import io.leasehold.store.Member;
 import io.leasehold.store.TlsFiles;
 import java.io.BufferedReader;

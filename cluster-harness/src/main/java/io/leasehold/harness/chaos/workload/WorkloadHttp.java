@@ -1,9 +1,9 @@
 package io.leasehold.harness.chaos.workload;
 
-import io.leasehold.harness.HostPort;
-import io.leasehold.harness.http.HttpAccess;
-import io.leasehold.harness.http.NodeHttp;
 import io.leasehold.raft.RaftLeases;
+import io.leasehold.server.HostPort;
+import io.leasehold.server.http.HttpAccess;
+import io.leasehold.server.http.NodeHttp;
 import io.leasehold.store.Member;
 import io.leasehold.store.TlsFiles;
 import io.leasehold.store.tls.HttpsCertificate;

@@ -13,7 +13,7 @@ import io.leasehold.harness.check.history.HistoryEvent.Watched;
 import io.leasehold.harness.check.history.HistoryHeader;
 import io.leasehold.harness.check.history.HistoryWriter;
 import io.leasehold.harness.check.history.HttpOwners;
-import io.leasehold.harness.wire.Wire;
+import io.leasehold.server.wire.Wire;
 import io.leasehold.time.VirtualTime;
 import java.nio.file.Path;
 import java.time.Duration;

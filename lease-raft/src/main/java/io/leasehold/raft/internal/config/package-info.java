@@ -1,4 +1,7 @@
-/** Reads settings from properties, variables, flags and Spring. {@link io.leasehold.raft.internal.config.Setting} lists the keys. */
+/**
+ * Reads settings from properties, variables, flags and Spring. {@link
+ * io.leasehold.raft.internal.config.Setting} lists the keys.
+ */
 @NullMarked
 package io.leasehold.raft.internal.config;
 

@@ -1,6 +1,7 @@
 /**
- * Publishes a node's metrics through Micrometer; {@link io.leasehold.raft.internal.meters.NodeMeter} lists
- * them. These classes are internal, but the meters' names, tags and units are stable.
+ * Publishes a node's metrics through Micrometer; {@link
+ * io.leasehold.raft.internal.meters.NodeMeter} lists them. These classes are internal, but the
+ * meters' names, tags and units are stable.
  */
 @Internal
 @NullMarked

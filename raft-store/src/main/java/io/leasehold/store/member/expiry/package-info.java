@@ -1,4 +1,7 @@
-/** Decides when leases expire. The leader's {@link io.leasehold.store.member.expiry.ExpiryProposer} appends the entries that remove them. */
+/**
+ * Decides when leases expire. The leader's {@link io.leasehold.store.member.expiry.ExpiryProposer}
+ * appends the entries that remove them.
+ */
 @NullMarked
 package io.leasehold.store.member.expiry;
 

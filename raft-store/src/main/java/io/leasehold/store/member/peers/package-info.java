@@ -1,4 +1,7 @@
-/** Finds the other members, connects to them and polls their state. Start with {@link io.leasehold.store.member.peers.PeerPolls}. */
+/**
+ * Finds the other members, connects to them and polls their state. Start with {@link
+ * io.leasehold.store.member.peers.PeerPolls}.
+ */
 @NullMarked
 package io.leasehold.store.member.peers;
 

@@ -179,7 +179,8 @@ public final class RatisSettings {
   }
 
   /**
-   * {@link io.leasehold.store.member.storage.SnapshotTaker} takes snapshots and purges the log instead.
+   * {@link io.leasehold.store.member.storage.SnapshotTaker} takes snapshots and purges the log
+   * instead.
    */
   private static void snapshots(RaftProperties properties) {
     RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(properties, false);

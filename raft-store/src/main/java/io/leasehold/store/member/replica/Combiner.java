@@ -202,7 +202,10 @@ public final class Combiner implements LeaseStore.Watcher {
     }
   }
 
-  /** See {@link io.leasehold.store.protocol.LeaseStore#proposeCombined}. The delay is capped at a second. */
+  /**
+   * See {@link io.leasehold.store.protocol.LeaseStore#proposeCombined}. The delay is capped at a
+   * second.
+   */
   public CompletionStage<BatchReply> propose(Batch batch, int attempt, Duration maxDelay) {
     ByteString bytes = UnsafeByteOperations.unsafeWrap(codec.encode(batch));
     try {

@@ -11,7 +11,8 @@ import io.leasehold.store.member.ratis.patches.replication.PeerTimers;
 import java.util.concurrent.CompletableFuture;
 
 /** Implements {@link LeaderWatch}'s network with real connections. */
-public record MemberLinks(Roster roster, Routes routes, PeerTimers timers) implements LeaderWatch.Network {
+public record MemberLinks(Roster roster, Routes routes, PeerTimers timers)
+    implements LeaderWatch.Network {
 
   @Override
   public void onBroken(Member member, Runnable task) {

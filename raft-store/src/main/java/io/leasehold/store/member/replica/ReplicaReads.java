@@ -63,9 +63,9 @@ final class ReplicaReads {
   }
 
   /**
-   * See {@link io.leasehold.store.protocol.LeaseStore#digestAt}. The view of a future index is opened on the
-   * apply thread, before the next entry. The caller never opens it, because that may wait for the
-   * disk.
+   * See {@link io.leasehold.store.protocol.LeaseStore#digestAt}. The view of a future index is
+   * opened on the apply thread, before the next entry. The caller never opens it, because that may
+   * wait for the disk.
    */
   CompletableFuture<TableDigest> digestAt(long index) {
     Thread caller = Thread.currentThread();

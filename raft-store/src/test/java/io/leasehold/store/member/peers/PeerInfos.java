@@ -15,7 +15,8 @@ public final class PeerInfos {
 
   private PeerInfos() {}
 
-  public static PeerInfo of(RaftPeerId peer, boolean listener, long changedAt, Optional<RaftGroup> group) {
+  public static PeerInfo of(
+      RaftPeerId peer, boolean listener, long changedAt, Optional<RaftGroup> group) {
     return new PeerInfo(
         peer,
         listener,

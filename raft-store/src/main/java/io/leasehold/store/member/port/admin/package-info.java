@@ -1,17 +1,12 @@
 /**
  * Internal: administrative requests and their audit log. Clients share {@link
- * io.leasehold.store.protocol.AdminProtocol}, {@link io.leasehold.store.protocol.AdminEndpoint}, {@link
- * io.leasehold.store.protocol.CheckTimeout}, {@link io.leasehold.store.protocol.FailureTolerance} and
- * {@link io.leasehold.store.protocol.AdminCodec}.
+ * io.leasehold.store.protocol.AdminProtocol}, {@link io.leasehold.store.protocol.AdminEndpoint},
+ * {@link io.leasehold.store.protocol.CheckTimeout}, {@link
+ * io.leasehold.store.protocol.FailureTolerance} and {@link io.leasehold.store.protocol.AdminCodec}.
  */
 @Internal
 @NullMarked
 package io.leasehold.store.member.port.admin;
 
 import io.leasehold.Internal;
-import io.leasehold.store.protocol.AdminCodec;
-import io.leasehold.store.protocol.AdminEndpoint;
-import io.leasehold.store.protocol.AdminProtocol;
-import io.leasehold.store.protocol.CheckTimeout;
-import io.leasehold.store.protocol.FailureTolerance;
 import org.jspecify.annotations.NullMarked;

@@ -8,6 +8,4 @@
 package io.leasehold.store.member.port.clients;
 
 import io.leasehold.Internal;
-import io.leasehold.store.protocol.ClientProtocol;
-import io.leasehold.store.protocol.SessionRange;
 import org.jspecify.annotations.NullMarked;

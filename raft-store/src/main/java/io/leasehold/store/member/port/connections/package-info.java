@@ -1,6 +1,7 @@
 /**
- * Protects a member's ports. {@link io.leasehold.store.member.port.connections.ConnectionFilter} applies TLS and
- * limits to connections, and {@link io.leasehold.store.member.port.connections.CallerGuard} authorizes requests.
+ * Protects a member's ports. {@link io.leasehold.store.member.port.connections.ConnectionFilter}
+ * applies TLS and limits to connections, and {@link
+ * io.leasehold.store.member.port.connections.CallerGuard} authorizes requests.
  */
 @Internal
 @NullMarked

@@ -47,18 +47,21 @@ public final class RatisNames {
   public static final PrivateName ROLE_ELECTION = required(field(ROLE, "leaderElection"));
   public static final PrivateName ELECTION_THREAD = required(field(ELECTION, "daemon"));
   public static final PrivateName ELECTION_VIEW = required(field(ELECTION, "server"));
-  public static final PrivateName ELECTION_METRICS = required(field(SERVER, "leaderElectionMetrics"));
+  public static final PrivateName ELECTION_METRICS =
+      required(field(SERVER, "leaderElectionMetrics"));
   public static final PrivateName ELECTION_TIMER =
       required(field(RATIS + "server.metrics.LeaderElectionMetrics", "electionTime"));
   public static final PrivateName INIT_ELECTION = required(methodName(VIEW, "initElection"));
   public static final PrivateName CHANGE_TO_LEADER = required(methodName(VIEW, "changeToLeader"));
   public static final PrivateName REJECTED = required(methodName(VIEW, "rejected"));
-  public static final PrivateName ROUND_TIMEOUT = optional(methodName(VIEW, "getRandomElectionTimeout"));
+  public static final PrivateName ROUND_TIMEOUT =
+      optional(methodName(VIEW, "getRandomElectionTimeout"));
   public static final PrivateName SKIP_PRE_VOTE = optional(field(ELECTION, "skipPreVote"));
 
   // ConfigurationHistory
   public static final PrivateName SERVER_STATE = required(field(SERVER, "state"));
-  public static final PrivateName CONFIGURATION_MANAGER = required(field(STATE, "configurationManager"));
+  public static final PrivateName CONFIGURATION_MANAGER =
+      required(field(STATE, "configurationManager"));
   public static final PrivateName CONFIGURATIONS =
       required(field(RATIS + "server.impl.ConfigurationManager", "configurations"));
   public static final PrivateName UPDATE_CONFIGURATION =
@@ -107,7 +110,8 @@ public final class RatisNames {
   public static final PrivateName APPENDER_DAEMON = optional(field(APPENDER, "daemon"));
   public static final PrivateName APPENDER_THREAD =
       optional(field(RATIS + "server.leader.LogAppenderDaemon", "daemon"));
-  public static final PrivateName LOG_LOCK = optional(field(RATIS + "server.raftlog.RaftLogBase", "lock"));
+  public static final PrivateName LOG_LOCK =
+      optional(field(RATIS + "server.raftlog.RaftLogBase", "lock"));
 
   // RaftChannels and EventLoops
   static final PrivateName ENTRIES_CHANNEL = optional(field(CLIENT, "channel"));

@@ -1,7 +1,8 @@
 /**
  * Internal: the lease table on disk. The apply thread uses {@link
  * io.leasehold.store.member.storage.table.RocksLeaseTable}, and other threads use {@link
- * io.leasehold.store.member.storage.table.TableReader}. No RocksDB type or exception leaves this package.
+ * io.leasehold.store.member.storage.table.TableReader}. No RocksDB type or exception leaves this
+ * package.
  */
 @Internal
 @NullMarked

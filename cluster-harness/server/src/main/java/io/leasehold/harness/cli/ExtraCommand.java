@@ -1,6 +1,0 @@
-package io.leasehold.harness.cli;
-
-import java.util.concurrent.Callable;
-
-/** A picocli command that another jar adds through {@link java.util.ServiceLoader}. */
-public interface ExtraCommand extends Callable<Integer> {}

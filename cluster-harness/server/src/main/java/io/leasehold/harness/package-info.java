@@ -1,5 +1,0 @@
-/** The entry point of the command line, and the value types that its commands share. */
-@NullMarked
-package io.leasehold.harness;
-
-import org.jspecify.annotations.NullMarked;

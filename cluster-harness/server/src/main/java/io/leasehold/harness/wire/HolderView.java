@@ -1,8 +1,0 @@
-package io.leasehold.harness.wire;
-
-/**
- * The holder of a lease.
- *
- * @param node the owner's process
- */
-public record HolderView(String owner, String node) {}

@@ -1,8 +1,0 @@
-package io.leasehold.harness.wire;
-
-/**
- * The response to a release.
- *
- * @param released whether this node held the lease for the owner
- */
-public record ReleaseAnswer(boolean released) {}

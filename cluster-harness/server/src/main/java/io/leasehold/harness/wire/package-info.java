@@ -1,8 +1,0 @@
-/**
- * The JSON of the HTTP API and the command line, as records whose component names are the field
- * names.
- */
-@NullMarked
-package io.leasehold.harness.wire;
-
-import org.jspecify.annotations.NullMarked;

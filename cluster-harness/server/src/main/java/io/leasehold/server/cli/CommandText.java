@@ -1,0 +1,41 @@
+package io.leasehold.server.cli;
+
+import io.leasehold.internal.text.DurationText;
+import io.leasehold.server.HostPort;
+import io.leasehold.server.MemberList;
+import io.leasehold.store.Member;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import picocli.CommandLine;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.TypeConversionException;
+
+/** Converts option values, and reports an invalid one in one line. */
+final class CommandText {
+
+  private CommandText() {}
+
+  /** The members of a cluster, as one option value. */
+  record Members(List<Member> list) {}
+
+  /** Registers the converters for the option types of this project. */
+  static void register(CommandLine commandLine) {
+    commandLine.registerConverter(Duration.class, validating(DurationText::parseMillis));
+    commandLine.registerConverter(Path.class, validating(LocaleInput::checkedPath));
+
+    commandLine.registerConverter(HostPort.class, validating(HostPort::parse));
+    commandLine.registerConverter(HttpAddress.class, validating(HttpAddress::parse));
+    commandLine.registerConverter(Members.class, validating(t -> new Members(MemberList.parse(t))));
+  }
+
+  static <T> ITypeConverter<T> validating(ITypeConverter<T> converter) {
+    return text -> {
+      try {
+        return converter.convert(text);
+      } catch (IllegalArgumentException e) {
+        throw new TypeConversionException(e.getMessage());
+      }
+    };
+  }
+}

@@ -1,0 +1,60 @@
+package io.leasehold.server.node;
+
+import io.leasehold.store.logging.QueuedLogger;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/**
+ * Creates a file when the node first serves. The systemd unit waits for the file, and removes it
+ * when the process exits. Java 17 lacks the Unix datagram sockets that sd_notify needs.
+ */
+final class ReadyFile {
+
+  static final String VARIABLE = "READY_FILE_LEASEHOLD";
+
+  private static final QueuedLogger LOG = QueuedLogger.of(ReadyFile.class);
+  private static final long POLL_MILLIS = 200;
+
+  private ReadyFile() {}
+
+  /** Starts to poll in the background, if the environment names a file. */
+  static void createIfRequested(Backend backend) {
+    String file = System.getenv(VARIABLE);
+    if (file != null && !file.isEmpty()) {
+      Executor delayed = CompletableFuture.delayedExecutor(POLL_MILLIS, TimeUnit.MILLISECONDS);
+      createOnceServing(Path.of(file), backend::serves, delayed);
+    }
+  }
+
+  /** Runs one check at a time on the executor, until one passes. */
+  static void createOnceServing(
+      Path file, Supplier<CompletionStage<Boolean>> check, Executor delayed) {
+    var unused =
+        CompletableFuture.supplyAsync(check, delayed)
+            .thenCompose(result -> result)
+            .exceptionally(failure -> false)
+            .thenAccept(
+                serves -> {
+                  if (serves) {
+                    delayed.execute(() -> create(file));
+                  } else {
+                    createOnceServing(file, check, delayed);
+                  }
+                });
+  }
+
+  private static void create(Path file) {
+    try {
+      Files.writeString(file, "");
+    } catch (IOException e) {
+      LOG.warn(
+          "cannot create the ready file: {}; set {} to a writable path", e.toString(), VARIABLE);
+    }
+  }
+}

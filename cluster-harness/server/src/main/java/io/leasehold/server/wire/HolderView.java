@@ -1,0 +1,8 @@
+package io.leasehold.server.wire;
+
+/**
+ * The holder of a lease.
+ *
+ * @param node the owner's process
+ */
+public record HolderView(String owner, String node) {}

@@ -1,0 +1,140 @@
+package io.leasehold.server.run;
+
+import static io.leasehold.server.run.Runs.CURRENT_JDK;
+import static io.leasehold.server.run.Runs.await;
+import static io.leasehold.server.run.Runs.send;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.leasehold.harness.process.FreePorts;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer.OrderAnnotation;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests that {@code run} stops all processes of a real command before the next holder starts. */
+@EnabledOnOs(OS.LINUX)
+@TestMethodOrder(OrderAnnotation.class)
+final class RunStopIT extends RunTestBase {
+
+  /**
+   * A {@code run} whose cluster is unreachable. It starts before all tests, so that its connection
+   * attempts time out while the other tests run.
+   */
+  private static EarlyRun early;
+
+  private record EarlyRun(int port, Runs runs, CompletableFuture<Integer> exitCode) {}
+
+  @BeforeAll
+  static void startEarlyRun(@TempDir Path directory) {
+    int latePort = FreePorts.find(1).get(0);
+    Runs runs = new Runs(latePort, directory);
+    early = new EarlyRun(latePort, runs, runs.run(runs.stubborn("--wait=5m --ttl=2s")));
+  }
+
+  @AfterAll
+  static void stopEarlyRun() {
+    early.runs().close();
+  }
+
+  @Test
+  void revocationStopsEveryProcessBeforeTheHandOver() throws Exception {
+    CompletableFuture<Integer> run = runs.run(runs.stubborn("--ttl=5s"));
+    List<ProcessHandle> tree = runs.awaitTree();
+    Path second = directory.resolve("second");
+    assertThat(runs.run("--wait=100ms", "--", "touch", second.toString()).join()).isEqualTo(75);
+    assertThat(second).doesNotExist();
+    var survivors = member.survivorsAtHandOver(runs.lease(), tree);
+
+    member.revoke(runs.lease(), "maintenance");
+
+    assertThat(survivors.join()).isEmpty();
+    assertThat(run.join()).isEqualTo(76);
+    assertThat(directory.resolve("terminated")).exists();
+    assertThat(runs.err()).contains("held by another owner", "was lost", "maintenance");
+  }
+
+  @Test
+  void leftoverProcessesAreStoppedBeforeTheRelease() throws Exception {
+    CompletableFuture<Integer> run = runs.run(runs.stubborn("--kill-after=200ms"));
+    List<ProcessHandle> tree = runs.awaitTree();
+    var survivors = member.survivorsAtHandOver(runs.lease(), tree);
+
+    tree.get(2).destroy();
+
+    assertThat(survivors.join()).isEmpty();
+    assertThat(run.join()).isZero();
+  }
+
+  @Test
+  void sigtermStopsEveryProcessAndThenReleases() throws Exception {
+    Process run = runs.spawn(runs.stubborn("--kill-after=200ms --ttl=1h"));
+    var survivors = member.survivorsAtHandOver(runs.lease(), runs.awaitTree());
+
+    run.destroy();
+
+    assertThat(survivors.join()).isEmpty();
+    assertThat(run.waitFor()).isEqualTo(143);
+    assertThat(directory.resolve("terminated")).exists();
+  }
+
+  @Test
+  void sigkillToTheGroupStopsEveryProcessAndLeavesTheLeaseToExpire() throws Exception {
+    Process run = runs.spawn(runs.stubborn("--ttl=1h"));
+    List<ProcessHandle> tree = runs.awaitTree();
+
+    send(-run.pid(), "KILL");
+
+    await().until(() -> tree.stream().noneMatch(ProcFs::isRunning));
+    assertThat(member.status(runs.lease())).isPresent();
+  }
+
+  @Test
+  void watchdogIgnoresExportedShellOptionsWhereShIsBash() throws Exception {
+    String script = "mount --bind /bin/bash /bin/sh && exec env SHELLOPTS=errexit \"$@\"";
+    List<String> launcher = List.of("unshare", "-Urm", "sh", "-c", script, "sh");
+    Process probe = new ProcessBuilder(Tools.concat(launcher, List.of("true"))).start();
+    assumeTrue(probe.waitFor() == 0, "user namespaces are not available");
+    Process run = runs.spawn(launcher, CURRENT_JDK, runs.stubborn("--ttl=1h"));
+    List<ProcessHandle> tree = runs.awaitTree();
+
+    run.destroyForcibly();
+
+    await().until(() -> tree.stream().noneMatch(ProcFs::isRunning));
+  }
+
+  @Test
+  void pausedRunHasItsProcessesKilledBeforeTheHandOver() throws Exception {
+    Process run = runs.spawn(runs.stubborn("--ttl=3s"));
+    List<ProcessHandle> tree = runs.awaitTree();
+
+    send(run.pid(), "STOP");
+
+    assertThat(member.survivorsAtHandOver(runs.lease(), tree).join()).isEmpty();
+    send(run.pid(), "CONT");
+    assertThat(run.waitFor()).isEqualTo(76);
+  }
+
+  @Test
+  @Order(Integer.MAX_VALUE)
+  void unreachableClusterIsRetriedWhileWaitingButStopsARunningCommand() throws Exception {
+    await().until(() -> early.runs().err().contains("retrying"));
+    List<ProcessHandle> tree;
+    try (RunMember late = new RunMember(directory, early.port())) {
+      tree = early.runs().awaitTree();
+      assertThat(late.status(early.runs().lease())).isPresent();
+    }
+
+    assertThat(early.exitCode().get(1, TimeUnit.MINUTES)).isEqualTo(76);
+    assertThat(tree).noneMatch(ProcFs::isRunning);
+  }
+}
