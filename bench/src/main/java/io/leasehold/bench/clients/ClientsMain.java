@@ -1,8 +1,8 @@
 package io.leasehold.bench.clients;
 
+import io.leasehold.bench.cluster.BenchLog;
 import io.leasehold.bench.compare.Certificates;
 import io.leasehold.bench.process.Commands;
-import io.leasehold.server.node.NodeLog;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.Security;
@@ -41,7 +41,7 @@ final class ClientsMain {
       System.setProperty("jdk.net.hosts.file", Path.of(args[2], HOSTS_FILE).toString());
       Security.setProperty("networkaddress.cache.negative.ttl", "0");
     }
-    NodeLog.toFile(Path.of(args[2], args[1] + ".log"), "INFO");
+    BenchLog.toFile(Path.of(args[2], args[1] + ".log"));
     FleetStore store = FleetStore.named(args[0]).orElseThrow();
     Certificates tls = args.length > 5 ? new Certificates(Path.of(args[5])) : null;
     ClientsMain clients =

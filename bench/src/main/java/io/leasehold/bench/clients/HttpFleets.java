@@ -4,10 +4,10 @@ import io.leasehold.bench.clients.HttpFleet.Tally;
 import io.leasehold.bench.clients.HttpLink.Outcome;
 import io.leasehold.bench.cluster.BenchLog;
 import io.leasehold.bench.process.ClassPaths;
-import io.leasehold.bench.process.Jvm;
 import io.leasehold.bench.process.SystemGuard;
 import io.leasehold.harness.process.FreePorts;
 import io.leasehold.harness.process.Patience;
+import io.leasehold.harness.process.Program;
 import io.leasehold.harness.process.WorkFolder;
 import io.leasehold.server.HostPort;
 import io.leasehold.server.Main;
@@ -278,8 +278,10 @@ public final class HttpFleets implements Callable<Integer> {
       // CpuTime needs a fixed set of compiler threads.
       List<String> options = new ArrayList<>(List.of("-XX:-UseDynamicNumberOfCompilerThreads"));
       jvmOptions.forEach(option -> options.add(option.replace("{}", id)));
-      String classPath = jar == null ? ClassPaths.OWN : jar;
-      return start(Jvm.launcher(options, classPath, Main.class, arguments.toArray()), id);
+      List<String> command =
+          Program.command(options, Main.class, Optional.ofNullable(jar).map(Path::of));
+      arguments.forEach(argument -> command.add(argument.toString()));
+      return start(new ProcessBuilder(command), id);
     }
 
     private Process start(ProcessBuilder program, String name) throws IOException {

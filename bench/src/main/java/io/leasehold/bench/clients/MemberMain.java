@@ -1,9 +1,9 @@
 package io.leasehold.bench.clients;
 
+import io.leasehold.bench.cluster.BenchLog;
 import io.leasehold.bench.cluster.ClusterPlan;
 import io.leasehold.bench.compare.Certificates;
 import io.leasehold.bench.process.Commands;
-import io.leasehold.server.node.NodeLog;
 import io.leasehold.store.Member;
 import java.io.IOException;
 import java.lang.management.BufferPoolMXBean;
@@ -26,7 +26,7 @@ final class MemberMain {
     Commands.haltWithParent();
     String id = args[1];
     ClusterPlan plan = new ClusterPlan(Member.parseAll(args[2]), Path.of(args[3]));
-    NodeLog.toFile(plan.folder().resolve(id + ".log"), "INFO");
+    BenchLog.toFile(plan.folder().resolve(id + ".log"));
     Certificates tls = args.length > 5 ? new Certificates(Path.of(args[5])) : null;
     try (FleetStore.Server server =
         FleetStore.named(args[0]).orElseThrow().start(plan, id, Integer.parseInt(args[4]), tls)) {

@@ -3,7 +3,6 @@ package io.leasehold.bench.cluster;
 import io.leasehold.Lease;
 import io.leasehold.LeaseSettings;
 import io.leasehold.raft.RaftLeases;
-import io.leasehold.server.node.NodeLog;
 import io.leasehold.store.Member;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -70,7 +69,7 @@ final class NodeMain {
     }
     ClusterPlan plan = new ClusterPlan(members, Path.of(args[1]));
     String id = args[0];
-    NodeLog.toFile(plan.folder().resolve(id + ".log"), "INFO");
+    BenchLog.toFile(plan.folder().resolve(id + ".log"));
     long startNanos = System.nanoTime();
     try (RaftLeases leases = RaftLeases.start(plan.configOf(id).withRequestTimeout(CALL_LIMIT))) {
       new NodeMain(leases, id, startNanos).serve();

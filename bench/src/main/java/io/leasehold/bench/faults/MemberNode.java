@@ -3,12 +3,12 @@ package io.leasehold.bench.faults;
 import io.leasehold.Lease;
 import io.leasehold.LeaseLimits;
 import io.leasehold.LeaseSettings;
+import io.leasehold.bench.cluster.BenchLog;
 import io.leasehold.bench.process.Commands;
 import io.leasehold.bench.process.ReleaseOnClose;
 import io.leasehold.bench.stats.Median;
 import io.leasehold.raft.MemberConfig;
 import io.leasehold.raft.RaftLeases;
-import io.leasehold.server.node.NodeLog;
 import io.leasehold.store.Member;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -41,7 +41,7 @@ final class MemberNode implements NodeCommands.Store {
   public static void main(String[] args) throws IOException {
     Commands.haltWithParent();
     String id = args[0];
-    NodeLog.toFile(Path.of(args[2], id + ".log"), "INFO");
+    BenchLog.toFile(Path.of(args[2], id + ".log"));
     RaftLeases leases =
         RaftLeases.start(
             MemberConfig.of("faults", id, Member.parseAll(args[1]), Path.of(args[2], id))

@@ -1,5 +1,6 @@
 package io.leasehold.bench.scale;
 
+import io.leasehold.bench.cluster.BenchLog;
 import io.leasehold.bench.cluster.ClusterPlan;
 import io.leasehold.bench.process.ClassPaths;
 import io.leasehold.bench.process.Commands;
@@ -94,7 +95,11 @@ public final class RollingUpgrade implements Callable<Integer> {
         oldJar.toRealPath()
             + File.pathSeparator
             + ClassPaths.extract(
-                first.folder(), ScaleNode.class, Commands.class, ReleaseOnClose.class);
+                first.folder(),
+                ScaleNode.class,
+                BenchLog.class,
+                Commands.class,
+                ReleaseOnClose.class);
     ClusterPlan plan = moved ? growAndStop(first, oldClassPath) : first;
     List<String> seeds = new ArrayList<>();
     for (int place = 0; place < 3; place++) {

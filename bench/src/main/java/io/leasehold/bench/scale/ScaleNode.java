@@ -4,13 +4,13 @@ import io.leasehold.Lease;
 import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
 import io.leasehold.TimedLease;
+import io.leasehold.bench.cluster.BenchLog;
 import io.leasehold.bench.process.Commands;
 import io.leasehold.bench.process.ReleaseOnClose;
 import io.leasehold.raft.MemberConfig;
 import io.leasehold.raft.RaftLeases;
 import io.leasehold.raft.RemoteLeases;
 import io.leasehold.raft.RemoteLeasesConfig;
-import io.leasehold.server.node.NodeLog;
 import io.leasehold.store.Member;
 import io.leasehold.store.TableDigest;
 import java.io.IOException;
@@ -28,8 +28,8 @@ import java.util.function.Supplier;
 
 /**
  * A member, or a group of remote clients, that serves commands until standard input closes. It uses
- * only {@link Commands}, {@link ReleaseOnClose} and released API, so it also runs on an earlier
- * release's harness jar.
+ * only {@link BenchLog}, {@link Commands}, {@link ReleaseOnClose} and released API, so it also runs
+ * on an earlier release's harness jar.
  */
 final class ScaleNode {
 
@@ -60,7 +60,7 @@ final class ScaleNode {
    */
   public static void main(String[] args) throws IOException {
     String id = args[0];
-    NodeLog.toFile(Path.of(args[1], id + ".log"), "INFO");
+    BenchLog.toFile(Path.of(args[1], id + ".log"));
     int number = Integer.parseInt(args[4]);
     List<LeaseProvider> providers =
         args[2].equals("member")

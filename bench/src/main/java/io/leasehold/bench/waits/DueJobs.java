@@ -1,5 +1,6 @@
 package io.leasehold.bench.waits;
 
+import io.leasehold.bench.cluster.BenchLog;
 import io.leasehold.bench.cluster.ClusterPlan;
 import io.leasehold.bench.process.ChildProcess;
 import io.leasehold.bench.process.ClassPaths;
@@ -87,7 +88,8 @@ public final class DueJobs implements Callable<Integer> {
       try (WorkFolder work = WorkFolder.create("jobs")) {
         run("this", ClassPaths.OWN, work.path());
         if (otherJar != null) {
-          Path classes = ClassPaths.extract(work.path(), JobsNode.class, Commands.class);
+          Path classes =
+              ClassPaths.extract(work.path(), JobsNode.class, BenchLog.class, Commands.class);
           run("other", otherJar.toRealPath() + File.pathSeparator + classes, work.path());
         }
       }

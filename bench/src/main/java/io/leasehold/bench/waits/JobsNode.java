@@ -2,10 +2,10 @@ package io.leasehold.bench.waits;
 
 import io.leasehold.LeaseSettings;
 import io.leasehold.TimedLease;
+import io.leasehold.bench.cluster.BenchLog;
 import io.leasehold.bench.process.Commands;
 import io.leasehold.raft.MemberConfig;
 import io.leasehold.raft.RaftLeases;
-import io.leasehold.server.node.NodeLog;
 import io.leasehold.singleton.Singleton;
 import io.leasehold.store.Member;
 import java.io.IOException;
@@ -44,7 +44,7 @@ final class JobsNode {
   /** Arguments: node id, members, and the parent of the data directories. */
   public static void main(String[] args) throws IOException {
     String id = args[0];
-    NodeLog.toFile(Path.of(args[2], id + ".log"), "INFO");
+    BenchLog.toFile(Path.of(args[2], id + ".log"));
     try (RaftLeases leases =
         RaftLeases.start(
             MemberConfig.of("jobs", id, Member.parseAll(args[1]), Path.of(args[2], id)))) {

@@ -1,5 +1,6 @@
 package io.leasehold.bench.waits;
 
+import io.leasehold.bench.cluster.BenchLog;
 import io.leasehold.bench.process.ClassPaths;
 import io.leasehold.bench.process.Commands;
 import io.leasehold.bench.process.ReleaseOnClose;
@@ -294,7 +295,9 @@ public final class Waits implements Callable<Integer> {
   }
 
   private static String classPath(Path jar, Path work) throws IOException {
-    Path classes = ClassPaths.extract(work, WaitsNode.class, Commands.class, ReleaseOnClose.class);
+    Path classes =
+        ClassPaths.extract(
+            work, WaitsNode.class, BenchLog.class, Commands.class, ReleaseOnClose.class);
     return jar.toRealPath() + File.pathSeparator + classes;
   }
 }

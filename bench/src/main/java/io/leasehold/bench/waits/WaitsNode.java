@@ -4,12 +4,12 @@ import io.leasehold.Lease;
 import io.leasehold.LeaseEvent;
 import io.leasehold.LeaseSettings;
 import io.leasehold.TimedLease;
+import io.leasehold.bench.cluster.BenchLog;
 import io.leasehold.bench.process.Commands;
 import io.leasehold.bench.process.ReleaseOnClose;
 import io.leasehold.raft.MemberConfig;
 import io.leasehold.raft.NodeHealth;
 import io.leasehold.raft.RaftLeases;
-import io.leasehold.server.node.NodeLog;
 import io.leasehold.store.Member;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -46,7 +46,7 @@ final class WaitsNode {
   /** Arguments: node id, members, and the parent of the data directories. */
   public static void main(String[] args) throws IOException {
     String id = args[0];
-    NodeLog.toFile(Path.of(args[2], id + ".log"), "INFO");
+    BenchLog.toFile(Path.of(args[2], id + ".log"));
     MemberConfig config =
         MemberConfig.of("waits", id, Member.parseAll(args[1]), Path.of(args[2], id))
             .withRequestTimeout(Duration.ofMinutes(1));

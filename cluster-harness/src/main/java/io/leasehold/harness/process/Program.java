@@ -32,7 +32,10 @@ public final class Program {
     return command(jvmOptions, program, Optional.empty());
   }
 
-  /** As {@link #command(List, Class)}, but loads the program from a jar if one is given. */
+  /**
+   * As {@link #command(List, Class)}, but runs a jar if one is given. Its manifest then names the
+   * main class, which differs between releases.
+   */
   public static List<String> command(
       List<String> jvmOptions, Class<?> program, Optional<Path> jar) {
     List<Path> classes =
@@ -53,10 +56,12 @@ public final class Program {
                         "-Xlog:cds=off",
                         "-Xlog:cds+dynamic=off")));
     command.addAll(jvmOptions);
-    command.add("-cp");
+    command.add(jar.isPresent() ? "-jar" : "-cp");
     command.add(
         classes.stream().map(Path::toString).collect(Collectors.joining(File.pathSeparator)));
-    command.add(program.getName());
+    if (jar.isEmpty()) {
+      command.add(program.getName());
+    }
     return command;
   }
 
