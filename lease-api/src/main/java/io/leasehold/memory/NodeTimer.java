@@ -2,7 +2,7 @@ package io.leasehold.memory;
 
 import static java.util.Objects.requireNonNull;
 
-import io.leasehold.internal.concurrent.TimerDecorator;
+import io.leasehold.internal.time.TimerDecorator;
 import io.leasehold.time.Ticker;
 import io.leasehold.time.Timer;
 import io.leasehold.time.VirtualTime;

@@ -1,7 +1,7 @@
 package io.leasehold.singleton;
 
-import io.leasehold.internal.concurrent.Periodic;
-import io.leasehold.internal.concurrent.Ticks;
+import io.leasehold.internal.time.Periodic;
+import io.leasehold.internal.time.Ticks;
 import io.leasehold.time.Timer;
 import java.time.Duration;
 import java.time.Instant;

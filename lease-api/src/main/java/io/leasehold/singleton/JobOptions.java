@@ -2,8 +2,8 @@ package io.leasehold.singleton;
 
 import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
-import io.leasehold.internal.concurrent.Ticks;
-import io.leasehold.internal.concurrent.TimerDecorator;
+import io.leasehold.internal.time.Ticks;
+import io.leasehold.internal.time.TimerDecorator;
 import io.leasehold.time.Timer;
 import java.time.Duration;
 import java.time.Instant;

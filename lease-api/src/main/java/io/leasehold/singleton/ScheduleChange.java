@@ -1,7 +1,7 @@
 package io.leasehold.singleton;
 
 import io.leasehold.LeaseStatus;
-import io.leasehold.internal.concurrent.Ticks;
+import io.leasehold.internal.time.Ticks;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.leasehold.singleton;
 
-import io.leasehold.internal.concurrent.Ticks;
+import io.leasehold.internal.time.Ticks;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;

@@ -5,7 +5,7 @@ import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseStatus;
 import io.leasehold.TimedLease;
 import io.leasehold.internal.concurrent.Futures;
-import io.leasehold.internal.concurrent.Ticks;
+import io.leasehold.internal.time.Ticks;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;

@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
-import io.leasehold.internal.concurrent.Ticks;
+import io.leasehold.internal.time.Ticks;
 import io.leasehold.singleton.Singleton;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.leasehold.store.config.StoreConfig;
 import io.leasehold.store.member.StoreNode;
-import io.leasehold.store.member.health.Watchdog;
+import io.leasehold.store.member.membership.Watchdog;
 import io.leasehold.testing.RecordedLog;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.leasehold.store.member.StoreNode;
-import io.leasehold.store.member.health.Watchdog;
 import io.leasehold.store.member.membership.Membership;
+import io.leasehold.store.member.membership.Watchdog;
 import io.leasehold.testing.RecordedLog;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.leasehold.Lease;
-import io.leasehold.internal.concurrent.Ticks;
+import io.leasehold.internal.time.Ticks;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

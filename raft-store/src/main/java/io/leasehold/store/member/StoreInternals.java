@@ -1,11 +1,11 @@
 package io.leasehold.store.member;
 
 import io.leasehold.Internal;
-import io.leasehold.store.logging.AuditLog;
 import io.leasehold.store.member.port.admin.BackupSender;
 import io.leasehold.store.member.port.admission.Accounts;
 import io.leasehold.store.member.port.admission.UsageReport;
 import io.leasehold.store.member.storage.ReleasesFile;
+import io.leasehold.store.protocol.AuditLog;
 import java.util.function.Consumer;
 
 /**

@@ -14,7 +14,7 @@ import io.leasehold.internal.provider.NameFilter;
 import io.leasehold.raft.internal.transport.Transport;
 import io.leasehold.store.core.Command;
 import io.leasehold.store.core.Reply;
-import io.leasehold.store.logging.AuditLog;
+import io.leasehold.store.protocol.AuditLog;
 import io.leasehold.store.protocol.LeaseReading;
 import io.leasehold.store.protocol.LeaseStore;
 import java.time.Duration;

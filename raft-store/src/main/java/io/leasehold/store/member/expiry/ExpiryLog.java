@@ -1,7 +1,7 @@
 package io.leasehold.store.member.expiry;
 
-import io.leasehold.internal.concurrent.Ticks;
 import io.leasehold.internal.provider.TimedOwner;
+import io.leasehold.internal.time.Ticks;
 import io.leasehold.store.core.Event;
 import io.leasehold.store.logging.QueuedLogger;
 import io.leasehold.time.Ticker;

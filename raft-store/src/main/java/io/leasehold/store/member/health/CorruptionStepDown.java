@@ -2,7 +2,7 @@ package io.leasehold.store.member.health;
 
 import io.leasehold.store.config.StoreConfig;
 import io.leasehold.store.logging.QueuedLogger;
-import io.leasehold.store.member.membership.LeaderView;
+import io.leasehold.store.member.peers.LeaderView;
 import io.leasehold.time.Ticker;
 import java.time.Duration;
 import java.util.Optional;
@@ -31,7 +31,8 @@ public final class CorruptionStepDown {
   private Duration pause = FIRST_PAUSE;
   private long nextNanos;
 
-  CorruptionStepDown(StoreConfig config, BooleanSupplier isDamaged, Server server, Ticker ticker) {
+  public CorruptionStepDown(
+      StoreConfig config, BooleanSupplier isDamaged, Server server, Ticker ticker) {
     this.config = config;
     this.isDamaged = isDamaged;
     this.server = server;
@@ -40,7 +41,7 @@ public final class CorruptionStepDown {
   }
 
   /** The local Raft server. */
-  interface Server {
+  public interface Server {
 
     /** Empty unless this node is the leader. */
     Optional<LeaderView> lead();

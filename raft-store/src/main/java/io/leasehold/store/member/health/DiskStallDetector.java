@@ -53,7 +53,7 @@ public final class DiskStallDetector {
   private Duration avoidance = FIRST_AVOIDANCE;
   private volatile long avoidsUntilNanos;
 
-  DiskStallDetector(
+  public DiskStallDetector(
       StoreConfig config, FlushingServer server, SlowDiskPolicy slowDisk, Ticker ticker) {
     this.nodeId = config.nodeId();
     this.directory = config.folder();

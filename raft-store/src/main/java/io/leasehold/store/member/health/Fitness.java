@@ -36,7 +36,7 @@ public final class Fitness {
   /**
    * @param interval the intended time between calls of {@link #tick}
    */
-  Fitness(LogProgress log, Duration interval, Ticker ticker) {
+  public Fitness(LogProgress log, Duration interval, Ticker ticker) {
     this.log = log;
     this.intervalNanos = interval.toNanos();
     this.ticker = ticker;

@@ -32,11 +32,11 @@ public final class MissingFilesWarning {
   private List<Path> suspected = List.of();
   private volatile Optional<String> warning = Optional.empty();
 
-  interface Search {
+  public interface Search {
     List<Path> missing() throws IOException;
   }
 
-  MissingFilesWarning(String node, Path root, Search search, BooleanSupplier isOnlyVoter) {
+  public MissingFilesWarning(String node, Path root, Search search, BooleanSupplier isOnlyVoter) {
     this.node = node;
     this.root = root;
     this.search = search;

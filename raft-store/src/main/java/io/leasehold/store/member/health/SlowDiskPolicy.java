@@ -1,6 +1,7 @@
 package io.leasehold.store.member.health;
 
-import io.leasehold.store.member.membership.LeaderView;
+import io.leasehold.store.member.peers.LeaderView;
+import io.leasehold.store.member.peers.ReplicaCondition;
 import io.leasehold.store.member.storage.files.RecentDurations;
 import io.leasehold.store.member.storage.files.SyncTimes;
 import io.leasehold.time.Ticker;
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * times faster. A member with a damaged table is passed over, as is one that recently gave up
  * leadership because of its disk; see {@link DiskStallDetector}.
  */
-final class SlowDiskPolicy {
+public final class SlowDiskPolicy {
 
   /** A faster sync is not worth an election. */
   static final Duration SLOW_SYNC = Duration.ofMillis(25);
@@ -78,7 +79,7 @@ final class SlowDiskPolicy {
    * @param peers polls the other members, and completes with the healthy ones by name
    * @param tickInterval the intended time between calls of {@link #tick}
    */
-  SlowDiskPolicy(
+  public SlowDiskPolicy(
       SyncTimes syncs,
       Supplier<CompletableFuture<Map<String, ReplicaCondition>>> peers,
       Duration tickInterval,

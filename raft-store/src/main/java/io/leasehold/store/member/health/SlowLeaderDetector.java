@@ -3,7 +3,7 @@ package io.leasehold.store.member.health;
 import io.leasehold.internal.text.DurationText;
 import io.leasehold.store.config.StoreConfig;
 import io.leasehold.store.logging.QueuedLogger;
-import io.leasehold.store.member.membership.LeaderWait;
+import io.leasehold.store.member.peers.LeaderWait;
 import io.leasehold.store.member.ratis.ForwardedProposals;
 import io.leasehold.time.Ticker;
 import java.time.Duration;
@@ -92,7 +92,7 @@ public final class SlowLeaderDetector {
     void campaign(String leader);
   }
 
-  SlowLeaderDetector(
+  public SlowLeaderDetector(
       StoreConfig config, ForwardedProposals proposals, Cluster cluster, Ticker ticker) {
     this.node = config.nodeId();
     this.unit =
@@ -116,7 +116,7 @@ public final class SlowLeaderDetector {
   }
 
   /** Notes another member's report; empty if that member does not wait, or is not fit. */
-  void heard(String member, Optional<LeaderWait> theirs) {
+  public void heard(String member, Optional<LeaderWait> theirs) {
     refresh();
     LeaderWait wait = theirs.filter(known -> known.term() == term).orElse(null);
     if (wait == null || !isFollower()) {
@@ -267,7 +267,7 @@ public final class SlowLeaderDetector {
    * Whether a member has just been replaced. It has the longest log, and could otherwise win again
    * after a failed campaign. Thread-safe.
    */
-  boolean rejectsPreVoteOf(String member) {
+  public boolean rejectsPreVoteOf(String member) {
     return verdictWithin(unit.multipliedBy(BAN_UNITS))
         .filter(last -> last.leader().equals(member))
         .isPresent();

@@ -6,6 +6,7 @@ import io.leasehold.store.config.StoreConfig;
 import io.leasehold.store.member.peers.Delay;
 import io.leasehold.store.member.peers.MemberLink;
 import io.leasehold.store.member.peers.PeerInfo;
+import io.leasehold.store.member.peers.Roster;
 import io.leasehold.store.member.port.connections.MemberFailures.OutdatedMemberException;
 import io.leasehold.store.member.ratis.patches.HostResolverProvider;
 import io.leasehold.store.member.storage.PeerIdentity;

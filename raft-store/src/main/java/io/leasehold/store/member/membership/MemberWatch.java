@@ -1,7 +1,8 @@
 package io.leasehold.store.member.membership;
 
 import io.leasehold.internal.text.DurationText;
-import io.leasehold.store.member.health.PauseDetector;
+import io.leasehold.store.member.peers.LeaderView;
+import io.leasehold.store.member.peers.PauseDetector;
 import io.leasehold.store.member.peers.PeerInfo;
 import io.leasehold.store.member.port.connections.MemberFailures;
 import io.leasehold.time.Ticker;

@@ -7,6 +7,7 @@ import io.leasehold.store.member.peers.ConfiguredMember;
 import io.leasehold.store.member.peers.Delay;
 import io.leasehold.store.member.peers.MemberLink;
 import io.leasehold.store.member.peers.PeerInfo;
+import io.leasehold.store.member.peers.Roster;
 import io.leasehold.store.member.storage.PeerIdentity;
 import io.leasehold.store.member.storage.Peers;
 import io.leasehold.store.protocol.ProposeException;

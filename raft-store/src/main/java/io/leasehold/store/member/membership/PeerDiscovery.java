@@ -5,6 +5,7 @@ import io.leasehold.store.logging.QueuedLogger;
 import io.leasehold.store.member.peers.Callers;
 import io.leasehold.store.member.peers.PeerInfo;
 import io.leasehold.store.member.peers.PeerQuestion;
+import io.leasehold.store.member.peers.Roster;
 import io.leasehold.store.member.port.connections.MemberFailures;
 import io.leasehold.store.member.storage.NodeIdentity;
 import io.leasehold.time.Timer;

@@ -1,6 +1,7 @@
 package io.leasehold.store.member.membership;
 
 import io.leasehold.store.member.peers.ConfiguredMember;
+import io.leasehold.store.member.peers.LeaderView;
 import io.leasehold.store.member.peers.PeerInfo;
 import io.leasehold.time.Ticker;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package io.leasehold.store.member.membership;
 
 import io.leasehold.store.logging.QueuedLogger;
-import io.leasehold.store.member.health.Watchdog;
+import io.leasehold.store.member.peers.Roster;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

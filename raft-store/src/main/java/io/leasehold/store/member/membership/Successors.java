@@ -3,6 +3,7 @@ package io.leasehold.store.member.membership;
 import io.leasehold.store.Member;
 import io.leasehold.store.member.peers.MemberLink;
 import io.leasehold.store.member.peers.PeerInfo;
+import io.leasehold.store.member.peers.Roster;
 import io.leasehold.time.Timer;
 import java.time.Duration;
 import java.util.Map;

@@ -216,7 +216,7 @@ public final class MemberLink implements AutoCloseable {
   }
 
   /** Drops the connection and fails pending requests. The next request reconnects. */
-  void disconnect() {
+  public void disconnect() {
     ManagedChannel dropped;
     synchronized (lock) {
       dropped = channel;

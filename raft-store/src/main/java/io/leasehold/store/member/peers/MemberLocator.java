@@ -51,23 +51,23 @@ public final class MemberLocator {
   }
 
   /** Records the addresses that a member uses. */
-  void reported(String member, RaftGroup group) {
+  public void reported(String member, RaftGroup group) {
     reports.put(member, group);
   }
 
   /** Forgets former members. */
-  void retain(Collection<String> members) {
+  public void retain(Collection<String> members) {
     reports.keySet().retainAll(members);
     attempts.keySet().retainAll(members);
   }
 
   /** Notes that a member has responded at its saved address. */
-  void reached(String member) {
+  public void reached(String member) {
     attempts.remove(member);
   }
 
   /** Tries the next other address of a member that has not responded. */
-  void missed(ConfiguredMember member) {
+  public void missed(ConfiguredMember member) {
     List<Member> candidates = candidates(member);
     Attempt last = attempts.get(member.member().id());
     if (candidates.isEmpty() || (last != null && ticker.nanos() - last.nanos() < PAUSE.toNanos())) {

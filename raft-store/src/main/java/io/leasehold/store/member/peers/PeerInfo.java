@@ -1,7 +1,6 @@
 package io.leasehold.store.member.peers;
 
 import io.leasehold.store.Member;
-import io.leasehold.store.member.health.ReplicaCondition;
 import io.leasehold.store.member.membership.ReplacementLimit;
 import java.net.InetAddress;
 import java.time.Duration;

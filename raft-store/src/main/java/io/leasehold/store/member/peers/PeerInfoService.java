@@ -4,8 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.leasehold.internal.text.Quoted;
 import io.leasehold.store.Member;
-import io.leasehold.store.member.health.ReplicaCondition;
-import io.leasehold.store.member.membership.LeaderWait;
 import io.leasehold.store.member.port.connections.CallerGuard;
 import io.leasehold.store.member.port.connections.MemberFailures;
 import io.leasehold.store.member.storage.PeerIdentity;

@@ -1,7 +1,5 @@
 package io.leasehold.store.member.peers;
 
-import io.leasehold.store.member.health.PauseDetector;
-import io.leasehold.store.member.membership.LeaderView;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,7 +3,6 @@ package io.leasehold.store.member.peers;
 import io.leasehold.internal.concurrent.Threads;
 import io.leasehold.store.Member;
 import io.leasehold.store.logging.QueuedLogger;
-import io.leasehold.store.member.membership.Roster;
 import io.leasehold.store.member.peers.Reconnector.Connection;
 import io.leasehold.store.member.peers.Reconnector.Found;
 import io.leasehold.store.member.peers.Reconnector.Search;
@@ -34,12 +33,19 @@ public record PeerNetwork(
     ServerView local,
     Roster roster,
     MemberChannels channels,
-    PeerPolls polls,
+    Polls polls,
     PeerTimers timers,
     LogAppenders appenders)
     implements Reconnector.Network {
 
   private static final QueuedLogger LOG = QueuedLogger.of(PeerNetwork.class);
+
+  /** This node's polls of its peers. */
+  public interface Polls {
+    CompletableFuture<Optional<PeerInfo>> poll(MemberLink link, Duration limit);
+
+    PeerQuestion question();
+  }
 
   /** Creates the reconnector that uses this network. */
   public Reconnector reconnector(Reconnector.Server server, Ticker ticker, Executor timer) {

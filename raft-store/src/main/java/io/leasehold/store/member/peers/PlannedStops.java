@@ -43,7 +43,7 @@ public final class PlannedStops {
    * Ends a stop once a later run of the member serves. The leader's view of it may be slightly
    * older, so the stop lasts for as long as any other unreported silence.
    */
-  void heard(PeerInfo member) {
+  public void heard(PeerInfo member) {
     if (member.condition().problem().isPresent()) {
       return;
     }
@@ -62,7 +62,7 @@ public final class PlannedStops {
   }
 
   /** Forgets former members. */
-  void retain(Collection<RaftPeerId> members) {
+  public void retain(Collection<RaftPeerId> members) {
     stops.keySet().retainAll(members);
   }
 }

@@ -183,7 +183,7 @@ public final class Routes {
   }
 
   /** Records such a response at the address that was {@linkplain #reached reached} last. */
-  synchronized void sighted(Member member, PeerInfo response, long askedNanos) {
+  public synchronized void sighted(Member member, PeerInfo response, long askedNanos) {
     route(member)
         .map(route -> route.reached)
         .ifPresent(ip -> sighted(member, response, ip, askedNanos));

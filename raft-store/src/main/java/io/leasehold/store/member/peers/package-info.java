@@ -1,6 +1,6 @@
 /**
  * Finds the other members, connects to them and polls their state. Start with {@link
- * io.leasehold.store.member.peers.PeerPolls}.
+ * io.leasehold.store.member.membership.PeerPolls}.
  */
 @NullMarked
 package io.leasehold.store.member.peers;

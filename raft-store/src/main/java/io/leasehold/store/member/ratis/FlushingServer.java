@@ -1,6 +1,6 @@
 package io.leasehold.store.member.ratis;
 
-import io.leasehold.store.member.membership.LeaderView;
+import io.leasehold.store.member.peers.LeaderView;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

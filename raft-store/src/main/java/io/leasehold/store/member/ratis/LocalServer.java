@@ -2,9 +2,9 @@ package io.leasehold.store.member.ratis;
 
 import io.leasehold.store.StoreStatus;
 import io.leasehold.store.logging.QueuedLogger;
-import io.leasehold.store.member.health.Watchdog;
-import io.leasehold.store.member.membership.LeaderView;
 import io.leasehold.store.member.membership.Membership;
+import io.leasehold.store.member.membership.Watchdog;
+import io.leasehold.store.member.peers.LeaderView;
 import io.leasehold.store.member.ratis.patches.RatisInternals;
 import io.leasehold.store.member.ratis.patches.RoleSnapshot;
 import io.leasehold.store.member.ratis.patches.RoleThreads;

@@ -1,7 +1,7 @@
 package io.leasehold.store.member.ratis;
 
 import io.leasehold.store.StoreStatus.Role;
-import io.leasehold.store.member.membership.LeaderView;
+import io.leasehold.store.member.peers.LeaderView;
 import java.time.Duration;
 import java.util.Optional;
 

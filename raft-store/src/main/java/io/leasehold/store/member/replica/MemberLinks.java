@@ -2,9 +2,9 @@ package io.leasehold.store.member.replica;
 
 import io.leasehold.internal.concurrent.Threads;
 import io.leasehold.store.Member;
-import io.leasehold.store.member.membership.Roster;
 import io.leasehold.store.member.peers.MemberLink;
 import io.leasehold.store.member.peers.PortProbe;
+import io.leasehold.store.member.peers.Roster;
 import io.leasehold.store.member.peers.Routes;
 import io.leasehold.store.member.ratis.patches.election.LeaderWatch;
 import io.leasehold.store.member.ratis.patches.replication.PeerTimers;

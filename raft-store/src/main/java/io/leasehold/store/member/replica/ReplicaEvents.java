@@ -5,7 +5,7 @@ import io.leasehold.store.core.EntryOutcome;
 import io.leasehold.store.member.expiry.ExpiryLog;
 import io.leasehold.store.member.expiry.ExpiryProposer;
 import io.leasehold.store.member.membership.Membership;
-import io.leasehold.store.member.membership.Roster;
+import io.leasehold.store.member.peers.Roster;
 import io.leasehold.store.member.port.admission.Accounts;
 import io.leasehold.store.member.ratis.LeaseStateMachine;
 import io.leasehold.store.member.ratis.LocalServer;

@@ -10,7 +10,6 @@ import io.leasehold.store.member.ratis.patches.files.InstallLeftovers;
 import io.leasehold.store.member.ratis.patches.files.LogTail;
 import io.leasehold.store.member.ratis.patches.files.VoteFile;
 import io.leasehold.store.member.ratis.patches.files.VoteWriter;
-import io.leasehold.store.member.storage.backup.SupersededLog;
 import io.leasehold.store.member.storage.files.Layout;
 import io.leasehold.store.member.storage.files.Remedies;
 import io.leasehold.store.member.storage.table.RocksLeaseTable;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.store.Member;
 import io.leasehold.store.config.StoreConfig;
-import io.leasehold.store.member.membership.LeaderView;
+import io.leasehold.store.member.peers.LeaderView;
 import io.leasehold.time.VirtualTime;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -4,7 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.store.Member;
 import io.leasehold.store.config.StoreConfig;
-import io.leasehold.store.member.membership.LeaderView;
+import io.leasehold.store.member.peers.LeaderView;
+import io.leasehold.store.member.peers.ReplicaCondition;
 import io.leasehold.store.member.ratis.FlushingServer;
 import io.leasehold.store.member.storage.files.SyncTimes;
 import io.leasehold.time.VirtualTime;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.store.Member;
 import io.leasehold.store.config.StoreConfig;
-import io.leasehold.store.member.membership.LeaderWait;
+import io.leasehold.store.member.peers.LeaderWait;
 import io.leasehold.store.member.ratis.ForwardedProposals;
 import io.leasehold.store.member.ratis.LogProgress;
 import io.leasehold.store.member.replica.ReplicaMonitor;

@@ -2,7 +2,8 @@ package io.leasehold.store.member.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leasehold.store.member.health.PauseDetector;
+import io.leasehold.store.member.peers.LeaderView;
+import io.leasehold.store.member.peers.PauseDetector;
 import io.leasehold.store.member.peers.PeerInfo;
 import io.leasehold.store.member.peers.PeerInfos;
 import io.leasehold.time.VirtualTime;

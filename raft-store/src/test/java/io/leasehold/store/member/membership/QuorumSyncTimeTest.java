@@ -2,10 +2,10 @@ package io.leasehold.store.member.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leasehold.store.member.health.PauseDetector;
-import io.leasehold.store.member.health.ReplicaCondition;
+import io.leasehold.store.member.peers.PauseDetector;
 import io.leasehold.store.member.peers.PeerInfo;
 import io.leasehold.store.member.peers.PeerInfos;
+import io.leasehold.store.member.peers.ReplicaCondition;
 import io.leasehold.time.VirtualTime;
 import java.io.IOException;
 import java.time.Duration;

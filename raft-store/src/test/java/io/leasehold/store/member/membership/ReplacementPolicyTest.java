@@ -9,6 +9,7 @@ import io.leasehold.store.member.membership.ReplacementPolicy.Replace;
 import io.leasehold.store.member.membership.ReplacementPolicy.Step;
 import io.leasehold.store.member.membership.ReplacementPolicy.Waiting;
 import io.leasehold.store.member.peers.ConfiguredMember;
+import io.leasehold.store.member.peers.LeaderView;
 import io.leasehold.store.member.peers.PeerInfo;
 import io.leasehold.store.member.peers.PeerInfos;
 import io.leasehold.time.VirtualTime;

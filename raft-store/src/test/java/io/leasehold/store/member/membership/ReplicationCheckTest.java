@@ -4,8 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.store.Member;
 import io.leasehold.store.config.StoreConfig;
-import io.leasehold.store.member.health.Watchdog;
+import io.leasehold.store.member.peers.LeaderView;
 import io.leasehold.store.member.peers.MemberLink;
+import io.leasehold.store.member.peers.Roster;
 import io.leasehold.store.member.peers.TestChannels;
 import io.leasehold.time.VirtualTime;
 import java.nio.file.Path;

@@ -1,6 +1,5 @@
 package io.leasehold.store.member.peers;
 
-import io.leasehold.store.member.health.ReplicaCondition;
 import io.leasehold.time.Ticker;
 import java.time.Duration;
 import java.util.Map;

@@ -3,8 +3,6 @@ package io.leasehold.store.member.peers;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.store.Member;
-import io.leasehold.store.member.health.ReplicaCondition;
-import io.leasehold.store.member.membership.LeaderWait;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -1,6 +1,5 @@
 package io.leasehold.store.member.peers;
 
-import io.leasehold.store.member.health.ReplicaCondition;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;

@@ -2,8 +2,6 @@ package io.leasehold.store.member.peers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leasehold.store.member.health.PauseDetector;
-import io.leasehold.store.member.membership.LeaderView;
 import io.leasehold.time.VirtualTime;
 import java.time.Duration;
 import java.util.List;

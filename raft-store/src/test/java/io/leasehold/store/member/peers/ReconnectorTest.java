@@ -8,8 +8,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.leasehold.store.Member;
 import io.leasehold.store.config.StoreConfig;
 import io.leasehold.store.member.membership.FakeGroup;
-import io.leasehold.store.member.membership.LeaderView;
-import io.leasehold.store.member.membership.Roster;
 import io.leasehold.store.member.peers.Reconnector.Connection;
 import io.leasehold.store.member.peers.Reconnector.Found;
 import io.leasehold.store.member.peers.Reconnector.Search;

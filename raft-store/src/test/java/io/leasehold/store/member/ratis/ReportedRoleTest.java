@@ -3,7 +3,7 @@ package io.leasehold.store.member.ratis;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.store.StoreStatus.Role;
-import io.leasehold.store.member.membership.LeaderView;
+import io.leasehold.store.member.peers.LeaderView;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

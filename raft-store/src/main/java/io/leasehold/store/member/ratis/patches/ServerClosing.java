@@ -2,7 +2,6 @@ package io.leasehold.store.member.ratis.patches;
 
 import io.leasehold.internal.concurrent.Threads;
 import io.leasehold.store.logging.QueuedLogger;
-import io.leasehold.store.member.ratis.patches.files.LogWorkerStop;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Arrays;

@@ -1,4 +1,4 @@
-package io.leasehold.store.member.membership;
+package io.leasehold.store.member.peers;
 
 import java.time.Duration;
 

@@ -1,4 +1,4 @@
-package io.leasehold.store.member.health;
+package io.leasehold.store.member.peers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,10 +1,9 @@
-package io.leasehold.store.member.ratis.patches.files;
+package io.leasehold.store.member.ratis.patches;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
-import io.leasehold.store.member.ratis.patches.RatisNames;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;

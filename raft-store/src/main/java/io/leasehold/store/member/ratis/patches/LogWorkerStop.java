@@ -1,7 +1,6 @@
-package io.leasehold.store.member.ratis.patches.files;
+package io.leasehold.store.member.ratis.patches;
 
 import io.leasehold.store.logging.QueuedLogger;
-import io.leasehold.store.member.ratis.patches.RatisNames;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;

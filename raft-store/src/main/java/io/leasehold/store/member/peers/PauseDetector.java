@@ -1,4 +1,4 @@
-package io.leasehold.store.member.health;
+package io.leasehold.store.member.peers;
 
 import io.leasehold.internal.text.DurationText;
 import io.leasehold.store.logging.QueuedLogger;

@@ -1,8 +1,8 @@
-package io.leasehold.store.member.membership;
+package io.leasehold.store.member.peers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leasehold.store.member.membership.LeaderView.Follower;
+import io.leasehold.store.member.peers.LeaderView.Follower;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;

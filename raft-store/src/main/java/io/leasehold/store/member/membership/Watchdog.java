@@ -1,16 +1,16 @@
-package io.leasehold.store.member.health;
+package io.leasehold.store.member.membership;
 
 import io.leasehold.internal.concurrent.Threads;
 import io.leasehold.store.Member;
 import io.leasehold.store.config.StoreConfig;
 import io.leasehold.store.logging.QueuedLogger;
-import io.leasehold.store.member.membership.LeaderView;
-import io.leasehold.store.member.membership.Membership;
-import io.leasehold.store.member.membership.Roster;
 import io.leasehold.store.member.peers.ConfiguredMember;
 import io.leasehold.store.member.peers.DualStackWarning;
+import io.leasehold.store.member.peers.LeaderView;
+import io.leasehold.store.member.peers.PauseDetector;
 import io.leasehold.store.member.peers.PeerLivenessLog;
 import io.leasehold.store.member.peers.Reconnector;
+import io.leasehold.store.member.peers.Roster;
 import io.leasehold.time.Ticker;
 import java.net.InetAddress;
 import java.time.Duration;

@@ -1,6 +1,7 @@
-package io.leasehold.store.member.health;
+package io.leasehold.store.member.membership;
 
 import io.leasehold.internal.text.DurationText;
+import io.leasehold.store.member.peers.PauseDetector;
 import io.leasehold.time.Ticker;
 import java.time.Duration;
 import java.util.Collections;

@@ -1,9 +1,7 @@
-package io.leasehold.store.member.membership;
+package io.leasehold.store.member.peers;
 
 import io.leasehold.store.Member;
 import io.leasehold.store.config.StoreConfig;
-import io.leasehold.store.member.peers.ConfiguredMember;
-import io.leasehold.store.member.peers.MemberLink;
 import io.leasehold.store.member.storage.PeerIdentity;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -96,7 +94,7 @@ public final class Roster implements AutoCloseable {
   }
 
   /** Returns the peers with their current addresses. Those in the log may predate a move. */
-  List<RaftPeer> located(Collection<RaftPeer> peers) {
+  public List<RaftPeer> located(Collection<RaftPeer> peers) {
     return peers.stream()
         .map(peer -> RaftPeer.newBuilder(peer).setAddress(addressOf.apply(peer)).build())
         .toList();
@@ -192,12 +190,12 @@ public final class Roster implements AutoCloseable {
   }
 
   /** Returns a member's entry in another configuration. */
-  Optional<ConfiguredMember> configuredIn(RaftConfiguration group, String name) {
+  public Optional<ConfiguredMember> configuredIn(RaftConfiguration group, String name) {
     return entries(group).stream().filter(entry -> entry.member().id().equals(name)).findFirst();
   }
 
   /** Returns all members' entries, sorted by name. */
-  List<ConfiguredMember> configured() {
+  public List<ConfiguredMember> configured() {
     return List.copyOf(content.entries().values());
   }
 

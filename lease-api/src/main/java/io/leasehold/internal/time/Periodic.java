@@ -1,6 +1,7 @@
-package io.leasehold.internal.concurrent;
+package io.leasehold.internal.time;
 
 import io.leasehold.Internal;
+import io.leasehold.internal.concurrent.FullHeap;
 import io.leasehold.time.Timer;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;

@@ -1,12 +1,17 @@
-package io.leasehold.store.member.peers;
+package io.leasehold.store.member.membership;
 
 import io.leasehold.store.config.StoreConfig;
-import io.leasehold.store.member.health.ReplicaCondition;
-import io.leasehold.store.member.membership.LeaderWait;
-import io.leasehold.store.member.membership.LostData;
-import io.leasehold.store.member.membership.MemberWatch;
-import io.leasehold.store.member.membership.ReplacementLimit;
-import io.leasehold.store.member.membership.Roster;
+import io.leasehold.store.member.peers.ConfiguredMember;
+import io.leasehold.store.member.peers.LeaderWait;
+import io.leasehold.store.member.peers.MemberLink;
+import io.leasehold.store.member.peers.MemberLocator;
+import io.leasehold.store.member.peers.PeerInfo;
+import io.leasehold.store.member.peers.PeerNetwork;
+import io.leasehold.store.member.peers.PeerQuestion;
+import io.leasehold.store.member.peers.PlannedStops;
+import io.leasehold.store.member.peers.ReplicaCondition;
+import io.leasehold.store.member.peers.Roster;
+import io.leasehold.store.member.peers.Routes;
 import io.leasehold.store.member.ratis.patches.ServerView;
 import io.leasehold.store.member.ratis.patches.replication.PeerTimers;
 import io.leasehold.store.member.storage.PeerIdentity;
@@ -29,7 +34,7 @@ import java.util.function.Supplier;
  * derives from these polls, so it can be too high for about 6 s after a host has vanished, and for
  * about 10 s after a replica gets stuck. It can be 0 for a member's first 5 s.
  */
-public final class PeerPolls {
+public final class PeerPolls implements PeerNetwork.Polls {
 
   private final StoreConfig config;
   private final ServerView local;
@@ -186,7 +191,8 @@ public final class PeerPolls {
   }
 
   /** Polls one member between the regular rounds, and completes with its response, if any. */
-  CompletableFuture<Optional<PeerInfo>> poll(MemberLink link, Duration limit) {
+  @Override
+  public CompletableFuture<Optional<PeerInfo>> poll(MemberLink link, Duration limit) {
     Map<String, PeerInfo> answers = new ConcurrentHashMap<>();
     return poll(link, question(), limit, answers)
         .handle((done, failure) -> Optional.ofNullable(answers.get(link.member().id())));
@@ -272,6 +278,7 @@ public final class PeerPolls {
   }
 
   /** Returns a request that also describes this node. */
+  @Override
   public PeerQuestion question() {
     return new PeerQuestion(replacementLimit.ages(), Optional.of(self.get()), false);
   }

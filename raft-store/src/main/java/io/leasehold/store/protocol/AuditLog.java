@@ -1,4 +1,4 @@
-package io.leasehold.store.logging;
+package io.leasehold.store.protocol;
 
 import io.leasehold.LeaseUnavailableException;
 import io.leasehold.internal.concurrent.Futures;
@@ -6,7 +6,7 @@ import io.leasehold.internal.concurrent.LogQueue;
 import io.leasehold.internal.text.Quoted;
 import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.Command;
-import io.leasehold.store.protocol.ProposeException;
+import io.leasehold.store.logging.QueuedLogger;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;

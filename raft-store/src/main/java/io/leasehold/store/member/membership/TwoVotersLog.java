@@ -1,4 +1,4 @@
-package io.leasehold.store.member.health;
+package io.leasehold.store.member.membership;
 
 import io.leasehold.store.Member;
 import io.leasehold.time.Ticker;

@@ -1,14 +1,17 @@
-package io.leasehold.store.member.health;
+package io.leasehold.store.member.replica;
 
 import io.leasehold.store.Member;
 import io.leasehold.store.config.StoreConfig;
-import io.leasehold.store.member.membership.LeaderView;
-import io.leasehold.store.member.membership.Roster;
-import io.leasehold.store.member.peers.PeerPolls;
+import io.leasehold.store.member.health.CorruptionStepDown;
+import io.leasehold.store.member.health.DiskStallDetector;
+import io.leasehold.store.member.health.MissingFilesWarning;
+import io.leasehold.store.member.health.SlowDiskPolicy;
+import io.leasehold.store.member.membership.PeerPolls;
+import io.leasehold.store.member.peers.LeaderView;
+import io.leasehold.store.member.peers.Roster;
 import io.leasehold.store.member.ratis.LeaseStateMachine;
 import io.leasehold.store.member.ratis.LocalServer;
 import io.leasehold.store.member.ratis.patches.election.ElectionTrigger;
-import io.leasehold.store.member.replica.ReplicaMonitor;
 import io.leasehold.store.member.storage.DataDirectory;
 import io.leasehold.store.member.storage.RestartFiles;
 import io.leasehold.store.member.storage.SnapshotTaker;

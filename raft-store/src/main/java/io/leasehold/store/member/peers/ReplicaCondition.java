@@ -1,6 +1,5 @@
-package io.leasehold.store.member.health;
+package io.leasehold.store.member.peers;
 
-import io.leasehold.store.member.membership.LeaderWait;
 import java.time.Duration;
 import java.util.Optional;
 

@@ -1,4 +1,4 @@
-package io.leasehold.internal.concurrent;
+package io.leasehold.internal.time;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 

@@ -1,4 +1,4 @@
-package io.leasehold.store.member.membership;
+package io.leasehold.store.member.peers;
 
 import static io.leasehold.store.member.membership.FakeGroup.listener;
 import static io.leasehold.store.member.membership.FakeGroup.peer;
@@ -7,8 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.store.Member;
 import io.leasehold.store.config.StoreConfig;
-import io.leasehold.store.member.peers.MemberLink;
-import io.leasehold.store.member.peers.TestChannels;
+import io.leasehold.store.member.membership.FakeGroup;
 import io.leasehold.time.VirtualTime;
 import java.nio.file.Path;
 import java.util.List;

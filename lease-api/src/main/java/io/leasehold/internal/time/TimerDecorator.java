@@ -1,4 +1,4 @@
-package io.leasehold.internal.concurrent;
+package io.leasehold.internal.time;
 
 import io.leasehold.Internal;
 import io.leasehold.time.Timer;

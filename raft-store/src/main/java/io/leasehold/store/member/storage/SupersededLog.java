@@ -1,8 +1,7 @@
-package io.leasehold.store.member.storage.backup;
+package io.leasehold.store.member.storage;
 
 import io.leasehold.store.logging.QueuedLogger;
 import io.leasehold.store.member.ratis.patches.files.LogTail;
-import io.leasehold.store.member.storage.SnapshotCheck;
 import io.leasehold.store.member.storage.files.SnapshotNames;
 import io.leasehold.store.member.storage.table.TableException;
 import java.io.IOException;

@@ -1,4 +1,4 @@
-package io.leasehold.store.member.membership;
+package io.leasehold.store.member.peers;
 
 import io.leasehold.store.member.storage.PeerIdentity;
 import java.time.Duration;

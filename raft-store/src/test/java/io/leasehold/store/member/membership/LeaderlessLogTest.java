@@ -1,7 +1,8 @@
-package io.leasehold.store.member.health;
+package io.leasehold.store.member.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leasehold.store.member.peers.PauseDetector;
 import io.leasehold.time.VirtualTime;
 import java.time.Duration;
 import java.util.ArrayList;

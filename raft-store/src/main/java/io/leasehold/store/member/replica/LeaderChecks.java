@@ -1,9 +1,11 @@
-package io.leasehold.store.member.health;
+package io.leasehold.store.member.replica;
 
 import io.leasehold.store.config.StoreConfig;
-import io.leasehold.store.member.membership.LeaderWait;
-import io.leasehold.store.member.membership.Roster;
-import io.leasehold.store.member.peers.PeerPolls;
+import io.leasehold.store.member.health.Fitness;
+import io.leasehold.store.member.health.SlowLeaderDetector;
+import io.leasehold.store.member.membership.PeerPolls;
+import io.leasehold.store.member.peers.LeaderWait;
+import io.leasehold.store.member.peers.Roster;
 import io.leasehold.store.member.peers.Routes;
 import io.leasehold.store.member.ratis.ForwardedProposals;
 import io.leasehold.store.member.ratis.LocalServer;
@@ -11,10 +13,6 @@ import io.leasehold.store.member.ratis.Proposer;
 import io.leasehold.store.member.ratis.patches.election.ElectionTrigger;
 import io.leasehold.store.member.ratis.patches.election.LeaderWatch;
 import io.leasehold.store.member.ratis.patches.replication.PeerTimers;
-import io.leasehold.store.member.replica.Followers;
-import io.leasehold.store.member.replica.MemberLinks;
-import io.leasehold.store.member.replica.NodeTimer;
-import io.leasehold.store.member.replica.ReplicaMonitor;
 import io.leasehold.store.member.storage.PeerIdentity;
 import io.leasehold.time.Ticker;
 import java.time.Duration;
