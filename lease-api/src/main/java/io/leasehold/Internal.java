@@ -7,11 +7,13 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Marks a type that is public only so that Leasehold's packages can share it. Such types are not
- * meant for applications and are left out of the Javadoc. On a package, it applies to all types in
- * that package.
+ * Marks a method or constructor of a user's type that is public only for Leasehold's own packages.
+ * Applications must not call it. It also has the tag {@code hidden}, which omits it from the
+ * Javadoc.
+ *
+ * @hidden
  */
 @Documented
 @Retention(RetentionPolicy.CLASS)
-@Target({ElementType.TYPE, ElementType.PACKAGE})
+@Target({ElementType.METHOD, ElementType.CONSTRUCTOR})
 public @interface Internal {}

@@ -1,23 +1,23 @@
 package io.leasehold;
 
-import static com.tngtech.archunit.base.DescribedPredicate.alwaysTrue;
-import static com.tngtech.archunit.core.domain.JavaClass.Predicates.equivalentTo;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeTests;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import io.leasehold.internal.singleton.SingletonListener;
+import io.leasehold.singleton.SingletonContext;
 
 @AnalyzeClasses(packages = "io.leasehold", importOptions = DoNotIncludeTests.class)
 final class PackageCyclesTest {
 
-  /** The pattern includes the root package, whose marker for internal types any package may use. */
   @ArchTest
   static final ArchRule packagesHaveNoCycles =
       slices()
           .matching("io.(**)")
           .should()
           .beFreeOfCycles()
-          .ignoreDependency(alwaysTrue(), equivalentTo(Internal.class));
+          // The listener of a singleton receives its context.
+          .ignoreDependency(SingletonListener.class, SingletonContext.class);
 }

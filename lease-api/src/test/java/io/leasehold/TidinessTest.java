@@ -54,7 +54,7 @@ final class TidinessTest {
     RestrictedTechnique.PRIVATE_ACCESS.isUsedOnlyBy(MAIN);
     RestrictedTechnique.STACK_INSPECTION.isUsedOnlyBy(MAIN, "concurrent.Threads");
     RestrictedTechnique.THREAD_LOCAL.isUsedOnlyBy(
-        MAIN, "holder.CallbackThreads", "holder.Lockable");
+        MAIN, "provider.CallbackThreads", "provider.Lockable");
     RestrictedTechnique.OUT_OF_MEMORY_HANDLER.isUsedOnlyBy(
         MAIN,
         "concurrent.FullHeap",
@@ -62,8 +62,8 @@ final class TidinessTest {
         "concurrent.ThreadContext",
         "concurrent.Threads",
         "concurrent.VirtualThreads",
-        "holder.Callbacks",
-        "holder.RequestThread");
+        "provider.Callbacks",
+        "claims.RequestThread");
   }
 
   @ArchTest

@@ -100,7 +100,7 @@ final class ColdStart {
   /**
    * Like {@link #acquiresMax}, but up to four times as high, for a {@linkplain Founding founder}.
    * Founders do not watch partitions, so their grants cause events only for workers that joined
-   * later . Among n workers, there are at most n * n / 4 pairs of a founder and such a watcher.
+   * later. Among n workers, there are at most n * n / 4 pairs of a founder and such a watcher.
    */
   static int founderAcquiresMax(int count, int workers) {
     return Math.min(ACQUIRES_MAX, 4 * acquiresMax(count, workers));

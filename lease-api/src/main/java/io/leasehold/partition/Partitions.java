@@ -3,6 +3,7 @@ package io.leasehold.partition;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
+import io.leasehold.Internal;
 import io.leasehold.InvalidLeaseArgumentException;
 import io.leasehold.LeaseLimits;
 import io.leasehold.LeaseProvider;
@@ -14,7 +15,6 @@ import io.leasehold.internal.partition.LeaseNames;
 import io.leasehold.internal.partition.Registration;
 import io.leasehold.internal.provider.RandomIds;
 import io.leasehold.internal.singleton.ShutdownGrace;
-import io.leasehold.internal.singleton.SingletonListener;
 import io.leasehold.singleton.Singleton;
 import io.leasehold.time.ExecutorTimer;
 import io.leasehold.time.Timer;
@@ -75,7 +75,7 @@ public final class Partitions implements AutoCloseable {
   private final Restartable runs;
   private final Set<Thread> taskThreads;
 
-  public final ShutdownGrace grace;
+  private final ShutdownGrace grace;
 
   private Partitions(Builder options, Supplier<Worker> newWorker, Set<Thread> taskThreads) {
     LeaseProvider provider = options.provider;
@@ -85,7 +85,10 @@ public final class Partitions implements AutoCloseable {
         ShutdownGrace.ofAll(
             options.grace,
             options.timer,
-            () -> workers.latest().stream().flatMap(worker -> worker.slots.singletons()));
+            () ->
+                workers.latest().stream()
+                    .flatMap(worker -> worker.slots.singletons())
+                    .map(Singleton::graceOf));
     this.taskThreads = taskThreads;
     this.runs = new Restartable(settings.name(), () -> begin(newWorker.get(), provider));
   }
@@ -94,6 +97,16 @@ public final class Partitions implements AutoCloseable {
     workers.add(worker);
     worker.begin(provider);
     return worker::shutdown;
+  }
+
+  /**
+   * Returns the grace, or none for a mock.
+   *
+   * @hidden
+   */
+  @Internal
+  public static ShutdownGrace graceOf(Partitions worker) {
+    return Optional.ofNullable(worker.grace).orElse(ShutdownGrace.NONE);
   }
 
   /**
@@ -458,7 +471,8 @@ public final class Partitions implements AutoCloseable {
               settings.withOwner(LeaseNames.workerId(settings.owner(), random.nextLong())),
               new Registration(count, cap, priority, settings.value()),
               (lease, listener) ->
-                  SingletonListener.attach(Singleton.builder(provider, lease), listener)
+                  Singleton.builder(provider, lease)
+                      .listener(listener)
                       .retryInterval(retry)
                       .timer(used)
                       .random(jitter.split()),

@@ -192,7 +192,7 @@ final class Worker implements PartitionStatistics {
    */
   private CompletionStage<Void> stopWork() {
     // Leaving stops the singletons before their own hooks can omit a grace.
-    slots.singletons().map(ShutdownGrace::of).forEach(ShutdownGrace::beforeBlockingStop);
+    slots.singletons().map(Singleton::graceOf).forEach(ShutdownGrace::beforeBlockingStop);
     events.execute(this::close);
     return CompletableFuture.completedFuture(null);
   }

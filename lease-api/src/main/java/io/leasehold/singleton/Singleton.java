@@ -2,6 +2,7 @@ package io.leasehold.singleton;
 
 import static java.util.Objects.requireNonNull;
 
+import io.leasehold.Internal;
 import io.leasehold.LeaseEvent;
 import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
@@ -82,7 +83,7 @@ public final class Singleton implements AutoCloseable {
   /** Null without a schedule. */
   private final @Nullable JobPlan job;
 
-  public final ShutdownGrace grace;
+  private final ShutdownGrace grace;
 
   /** Null before the first start. */
   private volatile @Nullable Start latest;
@@ -148,6 +149,16 @@ public final class Singleton implements AutoCloseable {
     RESTING,
     /** Closed. */
     CLOSED
+  }
+
+  /**
+   * Returns the grace, or none for a mock.
+   *
+   * @hidden
+   */
+  @Internal
+  public static ShutdownGrace graceOf(Singleton singleton) {
+    return Optional.ofNullable(singleton.grace).orElse(ShutdownGrace.NONE);
   }
 
   /**
@@ -497,6 +508,12 @@ public final class Singleton implements AutoCloseable {
       return this;
     }
 
+    /**
+     * Reports to a listener instead of the log.
+     *
+     * @hidden
+     */
+    @Internal
     public Builder listener(SingletonListener other) {
       this.listener = other;
       return this;

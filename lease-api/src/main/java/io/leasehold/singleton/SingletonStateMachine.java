@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * <p>An {@link Error} can drop any event, so {@link #reconcile} periodically compares the state
  * with the lease and the task.
  */
-public final class SingletonStateMachine {
+final class SingletonStateMachine implements ShutdownGrace.Machine {
 
   /** The maximum wait of each acquire, after which the singleton queues again. */
   private static final Duration QUEUE_WAIT = Duration.ofHours(1);
@@ -156,6 +156,7 @@ public final class SingletonStateMachine {
   }
 
   /** Returns whether a task that got its full grace is still running, and is not yet stuck. */
+  @Override
   public boolean usesGrace() {
     TaskRun current = taskRun;
     return current != null
@@ -186,6 +187,7 @@ public final class SingletonStateMachine {
   }
 
   /** Ends a grace that has begun, and omits any later one. */
+  @Override
   public void endGrace(String why) {
     graceWithdrawn = true;
     events.execute(

@@ -31,7 +31,8 @@ final class SlotsTest {
     Singleton.Builder builder =
         Singleton.builder(group.cluster.node("a"), Group.settings("a").withName("p" + partition));
     started =
-        SingletonListener.attach(builder, listener)
+        builder
+            .listener(listener)
             .timer(group.time)
             .startAsync(
                 context -> {

@@ -23,7 +23,7 @@ public enum RestrictedTechnique {
    * Asserts that exactly the listed classes use this technique.
    *
    * @param users top-level classes with the last part of their package, such as {@code
-   *     holder.Lockable}. Each includes its nested classes
+   *     provider.Lockable}. Each includes its nested classes
    */
   public void isUsedOnlyBy(JavaClasses library, String... users) {
     assertThat(

@@ -1,5 +1,6 @@
 package io.leasehold.raft;
 
+import io.leasehold.Internal;
 import java.util.List;
 import java.util.Optional;
 
@@ -11,6 +12,12 @@ public final class ClusterStatus {
   private final List<MemberStatus> members;
   private final int failureTolerance;
 
+  /**
+   * For this library only.
+   *
+   * @hidden
+   */
+  @Internal
   public ClusterStatus(
       String cluster, String reportedBy, List<MemberStatus> members, int failureTolerance) {
     this.cluster = cluster;

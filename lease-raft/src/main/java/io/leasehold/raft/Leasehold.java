@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.leasehold.LeaseProvider;
 import io.leasehold.raft.internal.config.ConfigReader;
 import io.leasehold.raft.internal.config.RoleChoice;
+import io.leasehold.raft.internal.config.RoleLog;
 import io.leasehold.raft.internal.config.Setting;
 import io.leasehold.raft.internal.config.SettingSource;
 import io.leasehold.raft.internal.config.SettingValues;
@@ -128,7 +129,7 @@ public final class Leasehold {
      * RemoteLeases#connect}. Only a member keeps the JVM running.
      */
     public LeaseProvider start() {
-      choice.ifPresent(made -> made.log(dir));
+      choice.ifPresent(made -> new RoleLog(made).log(dir));
       return role == Role.MEMBER ? startMember() : startClient();
     }
 

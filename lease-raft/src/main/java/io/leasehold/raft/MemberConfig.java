@@ -3,6 +3,7 @@ package io.leasehold.raft;
 import static io.leasehold.raft.internal.config.ClientLimits.checked;
 import static io.leasehold.raft.internal.config.ClientLimits.require;
 
+import io.leasehold.Internal;
 import io.leasehold.raft.internal.config.ClientLimits;
 import io.leasehold.raft.internal.config.ConfigReader;
 import io.leasehold.raft.internal.config.TextSource;
@@ -506,7 +507,9 @@ public final class MemberConfig {
    * Returns the replica's settings, once no more are added.
    *
    * @throws IllegalArgumentException if the client port has settings but no number
+   * @hidden
    */
+  @Internal
   public StoreConfig store() {
     // The quotas and the work budget also apply to the server's HTTP port.
     ClientPortConfig closed =

@@ -1,5 +1,6 @@
 package io.leasehold.raft;
 
+import io.leasehold.Internal;
 import io.leasehold.store.Member;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -14,6 +15,12 @@ public final class MemberStatus {
   private final Optional<String> unreachable;
   private final int release;
 
+  /**
+   * For this library only.
+   *
+   * @hidden
+   */
+  @Internal
   public MemberStatus(
       Member member,
       boolean listener,

@@ -2,6 +2,7 @@ package io.leasehold.raft;
 
 import static java.util.Objects.requireNonNull;
 
+import io.leasehold.Internal;
 import io.leasehold.store.StoreStatus;
 import java.util.ArrayList;
 import java.util.List;
@@ -57,12 +58,22 @@ public record NodeHealth(State state, List<String> reasons, StoreStatus status) 
     return String.join("; ", reasons);
   }
 
-  /** Derives the health from local status only, without contacting a quorum. */
+  /**
+   * Derives the health from local status only, without contacting a quorum.
+   *
+   * @hidden
+   */
+  @Internal
   public static NodeHealth of(StoreStatus status) {
     return withWarnings(status, reasonNotToServe(status));
   }
 
-  /** Adds the result of a quorum check, unless the node has stopped, which is the real cause. */
+  /**
+   * Adds the result of a quorum check, unless the node has stopped, which is the real cause.
+   *
+   * @hidden
+   */
+  @Internal
   public static NodeHealth of(StoreStatus status, Optional<String> noQuorum) {
     return noQuorum.isEmpty() || status.failure().isPresent()
         ? of(status)

@@ -2,6 +2,7 @@ package io.leasehold.raft;
 
 import static java.util.Objects.requireNonNull;
 
+import io.leasehold.Internal;
 import io.leasehold.Lease;
 import io.leasehold.LeaseException;
 import io.leasehold.LeaseIndeterminateException;
@@ -16,6 +17,7 @@ import io.leasehold.internal.provider.RandomIds;
 import io.leasehold.raft.internal.admin.EndpointAdmin;
 import io.leasehold.raft.internal.hold.Holds;
 import io.leasehold.raft.internal.lease.WarmUp;
+import io.leasehold.raft.internal.member.MemberInternals;
 import io.leasehold.raft.internal.meters.ClientMetrics;
 import io.leasehold.raft.internal.meters.IdentityMeters;
 import io.leasehold.raft.internal.meters.NodeMeters;
@@ -63,7 +65,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RaftLeases implements LeaseProvider {
 
-  public final LeaseStore store;
+  final LeaseStore store;
   private final ClientRuntime runtime;
   private final ClientProvider provider;
   private final HealthCheck healthCheck;
@@ -249,12 +251,28 @@ public final class RaftLeases implements LeaseProvider {
     return onCallbacks(VirtualThreads.callOnPlatform(healthCheck::run));
   }
 
+  /**
+   * Returns what the server and Spring need beyond this class' methods. Calls nothing on a mock.
+   *
+   * @hidden
+   */
+  @Internal
+  public static MemberInternals internalsOf(RaftLeases leases) {
+    return new MemberInternals(
+        leases.store,
+        leases.store,
+        leases.holds,
+        leases::catchUp,
+        leases::onCallbacks,
+        leases::isClosed);
+  }
+
   /** Completes with whether the local replica has caught up with a majority. */
-  public CompletionStage<Boolean> catchUp(String purpose) {
+  private CompletionStage<Boolean> catchUp(String purpose) {
     return provider.client().admin().read(purpose).handle((caughtUp, failure) -> failure == null);
   }
 
-  public <T> CompletionStage<T> onCallbacks(CompletionStage<T> source) {
+  private <T> CompletionStage<T> onCallbacks(CompletionStage<T> source) {
     return runtime.relay(source, RaftLeases::toLeaseException);
   }
 
@@ -275,15 +293,11 @@ public final class RaftLeases implements LeaseProvider {
     return store.watch(new LeaderWatcher(runtime.callbacks(), handler));
   }
 
-  public Optional<Holds> holds() {
-    return holds;
-  }
-
-  public StoreNode storeNode() {
+  StoreNode storeNode() {
     return (StoreNode) store;
   }
 
-  public boolean isClosed() {
+  boolean isClosed() {
     return provider.isClosed();
   }
 

@@ -3,7 +3,6 @@ package io.leasehold.raft;
 import static io.leasehold.raft.internal.config.ClientLimits.checked;
 import static io.leasehold.raft.internal.config.ClientLimits.require;
 
-import io.leasehold.internal.text.Quoted;
 import io.leasehold.raft.internal.config.ClientLimits;
 import io.leasehold.raft.internal.config.ConfigReader;
 import io.leasehold.raft.internal.config.TextSource;
@@ -59,7 +58,7 @@ public final class RemoteLeasesConfig {
   public static RemoteLeasesConfig of(String cluster, String seeds) {
     require("seeds", seeds);
     return new RemoteLeasesConfig(
-        checkName("cluster", cluster),
+        ClientLimits.checkName("cluster", cluster),
         Address.parseAll(seeds),
         true,
         null,
@@ -100,17 +99,6 @@ public final class RemoteLeasesConfig {
     return new ConfigReader(TextSource.ofVariables(variables)).readClient();
   }
 
-  public static String checkName(String field, String value) {
-    require(field, value);
-    if (!value.matches("[A-Za-z0-9._-]{1,128}")) {
-      throw new IllegalArgumentException(
-          field
-              + " must be 1 to 128 letters, digits, dots, underscores or hyphens: "
-              + Quoted.line(value));
-    }
-    return value;
-  }
-
   /** Returns the cluster name. */
   public String cluster() {
     return cluster;
@@ -142,7 +130,13 @@ public final class RemoteLeasesConfig {
   /** Returns a copy with a name for the inspector, logs and meters. It need not be unique. */
   public RemoteLeasesConfig withName(String newName) {
     return new RemoteLeasesConfig(
-        cluster, seeds, discovery, checkName("name", newName), tls, insecureNetwork, settings);
+        cluster,
+        seeds,
+        discovery,
+        ClientLimits.checkName("name", newName),
+        tls,
+        insecureNetwork,
+        settings);
   }
 
   /** Returns the TLS files; empty for plaintext. */

@@ -1,11 +1,14 @@
 package io.leasehold.raft;
 
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static io.leasehold.tidiness.Uses.aClockOfThisMachine;
 
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
@@ -90,7 +93,8 @@ final class ArchitectureTest {
           .layer("spring")
           .definedBy("io.leasehold.raft.spring")
           .layer("raft")
-          .definedBy("io.leasehold.raft")
+          .definedBy(
+              "io.leasehold.raft", "..internal.admin", "..internal.config", "..internal.member")
           .layer("network")
           .definedBy("io.leasehold.raft.internal.network")
           .layer("remote")
@@ -106,7 +110,7 @@ final class ArchitectureTest {
           .layer("runtime")
           .definedBy("io.leasehold.raft.internal.runtime")
           .layer("meters")
-          .definedBy("io.leasehold.raft.meters")
+          .definedBy("io.leasehold.raft.internal.meters")
           .whereLayer("meters")
           .mayNotAccessAnyLayer()
           .whereLayer("spring")
@@ -139,13 +143,30 @@ final class ArchitectureTest {
           .because("the same code must work without a local replica");
 
   @ArchTest
+  static void remoteClientReachesNothingOfAMember(JavaClasses ignored) {
+    JavaClasses libraries =
+        new ClassFileImporter()
+            .withImportOption(new ImportOption.DoNotIncludeTests())
+            .importPackages("io.leasehold.raft", "io.leasehold.store");
+    noClasses()
+        .that()
+        .belongToAnyOf(RemoteLeases.class)
+        .should()
+        .transitivelyDependOnClassesThat(
+            resideInAnyPackage("io.leasehold.store.member..", "org.rocksdb..", "org.apache.ratis..")
+                .and(resideOutsideOfPackage("org.apache.ratis.thirdparty..")))
+        .because("lease-client has neither RocksDB nor the Ratis server")
+        .check(libraries);
+  }
+
+  @ArchTest
   static final ArchRule internalClassesFormNoCycle =
       slices().assignedFrom(new TopLevelClasses()).should().beFreeOfCycles();
 
   private static final class TopLevelClasses implements SliceAssignment {
     @Override
     public SliceIdentifier getIdentifierOf(JavaClass type) {
-      return type.getName().startsWith("io.leasehold.raft.internal.")
+      return type.getName().matches("io.leasehold.raft.internal.(?!config|meters).+")
           ? SliceIdentifier.of(type.getName().replaceFirst("[$].*", ""))
           : SliceIdentifier.ignore();
     }

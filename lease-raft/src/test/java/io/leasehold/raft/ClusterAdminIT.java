@@ -9,7 +9,6 @@ import io.leasehold.Lease;
 import io.leasehold.LeaseException;
 import io.leasehold.LeaseSettings;
 import io.leasehold.LeaseUnavailableException;
-import io.leasehold.raft.internal.member.MemberInternals;
 import io.leasehold.store.BackupReport;
 import io.leasehold.store.FreeMembers;
 import io.leasehold.store.Member;
@@ -296,7 +295,7 @@ final class ClusterAdminIT {
     Member absent = FreeMembers.named("n4");
     CompletionStage<Void> added = running.get("n1").admin().addMember(absent);
     CompletionStage<Void> addedDirectly =
-        new MemberInternals(running.get("n1")).administer(store -> store.addMember(absent));
+        RaftLeases.internalsOf(running.get("n1")).administer(store -> store.addMember(absent));
 
     stop("n1");
 

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.leasehold.LeaseIndeterminateException;
 import io.leasehold.LeaseUnavailableException;
 import io.leasehold.raft.internal.lease.ClientDriver;
-import io.leasehold.raft.internal.member.MemberInternals;
 import io.leasehold.raft.internal.meters.ClientMetrics;
 import io.leasehold.raft.internal.runtime.ClientRuntime;
 import io.leasehold.raft.internal.session.ClientSettings;
@@ -45,7 +44,7 @@ final class MembersChangeTest {
           List.of());
 
   private Throwable failure(Function<LeaseStore, CompletionStage<Void>> request) {
-    CompletionStage<Void> change = new MemberInternals(leases).administer(request);
+    CompletionStage<Void> change = RaftLeases.internalsOf(leases).administer(request);
     time.advance(Duration.ZERO);
     return change.handle((done, failure) -> failure).toCompletableFuture().join();
   }

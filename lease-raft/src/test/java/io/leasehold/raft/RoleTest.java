@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.leasehold.raft.internal.config.RoleChoice;
+import io.leasehold.raft.internal.config.RoleLog;
 import io.leasehold.store.Member;
 import io.leasehold.store.TlsFiles;
 import io.leasehold.store.TlsPassword;
@@ -135,8 +136,8 @@ final class RoleTest {
     assertThat(auto("shop-1").warning(Optional.of(dir))).isEmpty();
   }
 
-  private static RoleChoice auto(String id) {
-    return new RoleChoice(Role.AUTO, id, Member.parseAll(MEMBERS));
+  private static RoleLog auto(String id) {
+    return new RoleLog(new RoleChoice(Role.AUTO, id, Member.parseAll(MEMBERS)));
   }
 
   private static Map<String, String> shared(String more) {

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.leasehold.LeaseUnavailableException;
 import io.leasehold.lock.LeaseScope;
-import io.leasehold.raft.internal.member.MemberInternals;
 import io.leasehold.store.BackupReport;
 import io.leasehold.store.FreeMembers;
 import io.leasehold.store.member.storage.backup.BackupFile;
@@ -45,7 +44,7 @@ final class SingleNodeIT {
     try (RaftLeases leases = RaftLeases.startSingleNode(root.resolve("old"));
         LeaseScope lease = LeaseScope.acquire(leases, "printer", MINUTE, MINUTE)) {
       token = lease.fencingToken();
-      new MemberInternals(leases).backup(backup).toCompletableFuture().join();
+      RaftLeases.internalsOf(leases).backup(backup).toCompletableFuture().join();
     }
     MemberConfig config =
         MemberConfig.of("shop", "n1", FreeMembers.three().subList(0, 1), root.resolve("new"))

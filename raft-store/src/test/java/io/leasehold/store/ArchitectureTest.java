@@ -35,23 +35,23 @@ final class ArchitectureTest {
   @ArchTest
   static void onlyListedClassesUseRestrictedTechniques(JavaClasses classes) {
     RestrictedTechnique.PRIVATE_ACCESS.isUsedOnlyBy(
-        classes, "workaround.AtomicElections", "workaround.PrivateName");
+        classes, "election.AtomicElections", "patches.PrivateName");
     RestrictedTechnique.STACK_INSPECTION.isUsedOnlyBy(
-        classes, "workaround.LogAppenders", "workaround.RatisThreads", "workaround.ServerClosing");
+        classes, "replication.LogAppenders", "patches.RatisThreads", "patches.ServerClosing");
     RestrictedTechnique.THREAD_LOCAL.isUsedOnlyBy(classes);
     RestrictedTechnique.OUT_OF_MEMORY_HANDLER.isUsedOnlyBy(
         classes,
-        "directory.FailureKind",
-        "guard.ConnectionTagger",
-        "guard.HandshakeThreads",
+        "storage.FailureKind",
+        "connections.ConnectionTagger",
+        "tls.HandshakeThreads",
         "logging.QueuedLogger",
         "replica.NodeTimer",
         "replica.Supervisor",
         "replica.WatchHub",
         "tls.FileWatch",
-        "workaround.AppendCompletions",
-        "workaround.AppenderStart",
-        "workaround.ServerClosing");
+        "replication.AppendCompletions",
+        "replication.AppenderStart",
+        "patches.ServerClosing");
   }
 
   @ArchTest
@@ -73,8 +73,7 @@ final class ArchitectureTest {
               "java.util.function",
               "java.util.regex",
               "java.util.stream")
-          .because("the outcome must depend only on the state, the command and the entry")
-          .allowEmptyShould(true);
+          .because("the outcome must depend only on the state, the command and the entry");
 
   @ArchTest
   static final ArchRule coreUsesNoClockOrRandomness =
@@ -94,8 +93,7 @@ final class ArchitectureTest {
           .orShould()
           .dependOnClassesThat()
           .haveFullyQualifiedName("java.lang.Thread")
-          .because("lease time and unique values come from the log entry")
-          .allowEmptyShould(true);
+          .because("lease time and unique values come from the log entry");
 
   /** The iteration order of the unmodifiable sets and maps of the JDK differs from JVM to JVM. */
   @ArchTest
@@ -110,77 +108,85 @@ final class ArchitectureTest {
           .orShould()
           .dependOnClassesThat()
           .haveFullyQualifiedName("java.util.IdentityHashMap")
-          .because("replicas must produce the same changes in the same order: use lists and trees")
-          .allowEmptyShould(true);
+          .because("replicas must produce the same changes in the same order: use lists and trees");
 
   @ArchTest
   static final ArchRule codecDoesNotDependOnStorageOrRaft =
       noClasses()
           .that()
-          .resideInAPackage("io.leasehold.store.codec..")
+          .resideInAPackage("io.leasehold.store.protocol.codec..")
           .should()
           .dependOnClassesThat(
               resideInAnyPackage(
-                      "io.leasehold.store.rocks..",
-                      "io.leasehold.store.ratis..",
+                      "io.leasehold.store.member.storage.table..",
+                      "io.leasehold.store.member.ratis..",
                       "org.rocksdb..",
                       "org.apache.ratis..")
                   .and(resideOutsideOfPackage("org.apache.ratis.thirdparty.com.google.protobuf")))
-          .because("the encoding is independent of storage and transport")
-          .allowEmptyShould(true);
+          .because("the encoding is independent of storage and transport");
 
   @ArchTest
   static final ArchRule tableDoesNotDependOnRaft =
       noClasses()
           .that()
-          .resideInAPackage("io.leasehold.store.rocks..")
+          .resideInAPackage("io.leasehold.store.member.storage.table..")
           .should()
           .dependOnClassesThat()
-          .resideInAnyPackage("io.leasehold.store.ratis..", "org.apache.ratis..")
-          .because("the table is tested without a server")
-          .allowEmptyShould(true);
+          .resideInAnyPackage("io.leasehold.store.member.ratis..", "org.apache.ratis..")
+          .because("the table is tested without a server");
 
   @ArchTest
   static final ArchRule onlyTheTableDependsOnRocksDb =
       noClasses()
           .that()
-          .resideOutsideOfPackage("io.leasehold.store.rocks..")
+          .resideOutsideOfPackage("io.leasehold.store.member.storage.table..")
           .should()
           .dependOnClassesThat()
           .resideInAPackage("org.rocksdb..")
-          .because("RocksDB failures are handled in one package, rocks")
-          .allowEmptyShould(true);
+          .because("RocksDB failures are handled in one package");
 
   @ArchTest
-  static final ArchRule packagesAreFreeOfCycles =
-      slices()
-          .matching("io.leasehold.store.(*)..")
+  static final ArchRule onlyAMemberUsesAMemberOrRatis =
+      noClasses()
+          .that()
+          .resideOutsideOfPackage("io.leasehold.store.member..")
           .should()
-          .beFreeOfCycles()
-          .because("each package can then be understood from the lower ones alone");
+          .dependOnClassesThat(
+              resideInAnyPackage("io.leasehold.store.member..", "org.apache.ratis..")
+                  .and(resideOutsideOfPackage("org.apache.ratis.thirdparty..")))
+          .because("remote clients share the other packages, and have no Ratis server");
 
   /** Each package may depend only on those after it. */
   @ArchTest
   static void packagesAreLayered(JavaClasses classes) {
     String[] order =
         Stream.of(
-                "replica",
-                "ratis",
-                "clients",
-                "admin",
-                "admission",
-                "members",
-                "guard",
+                "member",
+                "member.replica",
+                "member.expiry",
+                "member.health",
+                "member.ratis",
+                "member.port.clients",
+                "member.port.admin",
+                "member.port.admission",
+                "member.membership",
+                "member.peers",
+                "member.port.connections",
+                "member.storage.backup",
+                "member.storage",
+                "member.ratis.patches.election",
+                "member.ratis.patches.replication",
+                "member.ratis.patches.files",
+                "member.ratis.patches",
+                "member.storage.files",
+                "member.ratis.meters",
+                "member.storage.table",
+                "protocol..",
                 "tls",
-                "directory",
-                "workaround",
-                "disk",
-                "meters",
-                "rocks",
-                "codec",
+                "config",
                 "logging",
                 "core")
-            .map(name -> "io.leasehold.store." + name + "..")
+            .map(name -> "io.leasehold.store." + name)
             .toArray(String[]::new);
     for (int i = 1; i < order.length; i++) {
       noClasses()
@@ -202,7 +208,7 @@ final class ArchitectureTest {
     @Override
     public SliceIdentifier getIdentifierOf(JavaClass type) {
       return type.getPackageName()
-              .matches("io.leasehold.store.(replica|ratis|members|directory|workaround|disk)")
+              .matches("io.leasehold.store.member.(?!port|storage.table|ratis.meters).+")
           ? SliceIdentifier.of(type.getName().replaceFirst("[$].*", ""))
           : SliceIdentifier.ignore();
     }

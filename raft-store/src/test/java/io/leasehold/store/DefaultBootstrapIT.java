@@ -83,7 +83,7 @@ final class DefaultBootstrapIT {
 
   static final class LeftOn {
     public static void main(String[] args) throws Exception {
-      try (RecordedLog log = RecordedLog.of("io.leasehold.store.members");
+      try (RecordedLog log = RecordedLog.of("io.leasehold.store.member.membership");
           StoreCluster cluster = cluster("shop", "n1")) {
         bootstrapAndAcquire(cluster);
         cluster.stopAll();

@@ -1,16 +1,12 @@
 package io.leasehold.bench.process;
 
-import io.leasehold.Internal;
 import io.leasehold.harness.process.Requirement;
 import java.util.Optional;
 import picocli.CommandLine;
 
 /**
  * Makes a benchmark refuse to run on a system that lacks what it needs. Its help works everywhere.
- *
- * @hidden
  */
-@Internal
 public final class SystemGuard {
 
   private SystemGuard() {}

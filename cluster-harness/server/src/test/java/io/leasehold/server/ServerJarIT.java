@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 final class ServerJarIT {
 
   private static final String JAR = "target/leasehold-server.jar";
-  private static final String PACKAGE = "io/leasehold/harness/";
+  private static final String PACKAGE = "io/leasehold/server/";
 
   @Test
   void containsNoFaultInjectorOrOtherTestTooling() throws IOException {
@@ -19,6 +19,7 @@ final class ServerJarIT {
           .filteredOn(name -> name.matches(PACKAGE + ".+"))
           .map(name -> name.substring(PACKAGE.length()))
           .containsExactlyInAnyOrder("cli/", "client/", "http/", "node/", "run/", "wire/");
+      assertThat(jar.getEntry("io/leasehold/harness/")).isNull();
       assertThat(jar.getEntry("META-INF/services/io.leasehold.server.cli.ExtraCommand")).isNull();
     }
   }

@@ -9,7 +9,7 @@ import com.tngtech.archunit.junit.ArchTests;
 import io.leasehold.tidiness.HouseRules;
 import io.leasehold.tidiness.LoggingRule;
 
-@AnalyzeClasses(packages = "io.leasehold.harness")
+@AnalyzeClasses(packages = "io.leasehold.server")
 final class TidinessTest {
 
   @ArchTest static final ArchTests houseRules = ArchTests.in(HouseRules.class);
@@ -19,6 +19,6 @@ final class TidinessTest {
     LoggingRule.LINES_ARE_QUEUED.check(
         new ClassFileImporter()
             .withImportOption(new DoNotIncludeTests())
-            .importPackages("io.leasehold.harness"));
+            .importPackages("io.leasehold.server"));
   }
 }

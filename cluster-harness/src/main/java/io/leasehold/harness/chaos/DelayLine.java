@@ -3,7 +3,6 @@ package io.leasehold.harness.chaos;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
-import io.leasehold.Internal;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -23,7 +22,6 @@ import org.jspecify.annotations.Nullable;
  * {@linkplain #startIn routes between network namespaces}, or {@linkplain #prefix runs a process
  * tree} and also delays its syncs. Needs a C compiler and {@code /dev/net/tun}. Not thread-safe.
  */
-@Internal
 public final class DelayLine implements AutoCloseable {
 
   /** The network device that returns its packets after their delay. */

@@ -1,17 +1,11 @@
 package io.leasehold.harness.process;
 
-import io.leasehold.Internal;
 import io.leasehold.internal.platform.OperatingSystem;
 import java.util.Optional;
 import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
 
-/**
- * The systems on which a command, drill or benchmark can run.
- *
- * @hidden
- */
-@Internal
+/** The systems on which a command, drill or benchmark can run. */
 public enum Requirement {
   /** Every system except Windows. */
   POSIX,

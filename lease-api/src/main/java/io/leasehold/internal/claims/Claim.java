@@ -1,6 +1,5 @@
 package io.leasehold.internal.claims;
 
-import io.leasehold.Internal;
 import io.leasehold.LeaseLost;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -10,10 +9,7 @@ import java.util.concurrent.CompletionStage;
  * One acquire attempt and the resulting grant, with a unique identity in the store. Methods are
  * called with no lock held and should not block, which would delay other requests; their stages may
  * complete on any thread. Thread-safe.
- *
- * @hidden
  */
-@Internal
 public interface Claim {
 
   /**

@@ -1,15 +1,9 @@
 package io.leasehold.internal.claims;
 
-import io.leasehold.Internal;
 import io.leasehold.LeaseSettings;
 import io.leasehold.Subscription;
 
-/**
- * A store with one record per lease. Thread-safe.
- *
- * @hidden
- */
-@Internal
+/** A store with one record per lease. Thread-safe. */
 public interface ClaimStore {
 
   /** Returns a new claim. No request is sent. */

@@ -1,16 +1,11 @@
 package io.leasehold.internal.claims;
 
-import io.leasehold.Internal;
-
 /**
  * Thrown by a {@link Claim} when the store rejected a request for a reason that an operator has to
  * fix, such as missing permissions. The request had no effect. An acquire, even a waiting one,
  * fails immediately with a {@link io.leasehold.LeaseUnavailableException} that has this message and
  * cause.
- *
- * @hidden
  */
-@Internal
 public final class RequestRejectedException extends RuntimeException {
 
   private static final long serialVersionUID = 1L;

@@ -1,6 +1,5 @@
 package io.leasehold.internal.claims;
 
-import io.leasehold.Internal;
 import io.leasehold.InvalidLeaseArgumentException;
 import io.leasehold.Lease;
 import io.leasehold.LeaseInspector;
@@ -20,12 +19,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
-/**
- * A provider on a {@link ClaimStore}. It has no inspector, reclaim or FIFO queue. Thread-safe.
- *
- * @hidden
- */
-@Internal
+/** A provider on a {@link ClaimStore}. It has no inspector, reclaim or FIFO queue. Thread-safe. */
 public final class StoreLeases implements LeaseProvider {
 
   private static final Duration CLOSE_LIMIT = Duration.ofSeconds(3);

@@ -1,6 +1,5 @@
 package io.leasehold.internal.concurrent;
 
-import io.leasehold.Internal;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
@@ -8,10 +7,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs event handlers sequentially on a strand, and then their user callbacks outside it, where
  * they may block. Thread-safe.
- *
- * @hidden
  */
-@Internal
 public final class EventQueue {
 
   private final Strand strand = new Strand();

@@ -1,16 +1,12 @@
 package io.leasehold.internal.concurrent;
 
-import io.leasehold.Internal;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 
 /**
  * Retries a step after an {@link OutOfMemoryError}. Used for the few steps that no other mechanism
  * would repeat.
- *
- * @hidden
  */
-@Internal
 public final class FullHeap {
 
   private static final long RETRY_NANOS = Duration.ofMillis(100).toNanos();

@@ -1,6 +1,5 @@
 package io.leasehold.internal.concurrent;
 
-import io.leasehold.Internal;
 import java.time.Duration;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
@@ -8,12 +7,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/**
- * Helpers for completion stages.
- *
- * @hidden
- */
-@Internal
+/** Helpers for completion stages. */
 public final class Futures {
 
   /** Removes every enclosing {@link CompletionException} that has a cause. */

@@ -1,7 +1,6 @@
 package io.leasehold.internal.concurrent;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.leasehold.Internal;
 import io.leasehold.Subscription;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -28,10 +27,7 @@ import org.jspecify.annotations.Nullable;
  * while its log is blocked or slow. Lines that an appender fails to write may not even be counted,
  * because Logback does not pass such failures on. A request does not wait for its audit line, so in
  * these cases a change can take effect without a record.
- *
- * @hidden
  */
-@Internal
 public final class LogQueue {
 
   /** The number of waiting lines at which further ones are dropped. */

@@ -1,6 +1,5 @@
 package io.leasehold.internal.concurrent;
 
-import io.leasehold.Internal;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -9,10 +8,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Makes single-use work restartable. Each start creates a new run, which begins only after the
  * previous one has ended. Thread-safe; no lock is held while a run starts or stops.
- *
- * @hidden
  */
-@Internal
 public final class Restartable {
 
   private static final System.Logger LOGGER = ShutdownSafeLogger.of(Restartable.class);

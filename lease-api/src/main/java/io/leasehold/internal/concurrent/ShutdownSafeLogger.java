@@ -1,6 +1,5 @@
 package io.leasehold.internal.concurrent;
 
-import io.leasehold.Internal;
 import io.leasehold.internal.text.Quoted;
 import java.text.MessageFormat;
 import java.util.Locale;
@@ -12,10 +11,7 @@ import org.jspecify.annotations.Nullable;
  * hooks. By default that API writes to {@code java.util.logging}, whose own hook removes all
  * handlers as the JVM exits. From then on this logger uses SLF4J, if the application has it.
  * Resource bundles are ignored, and invisible characters are escaped. Thread-safe.
- *
- * @hidden
  */
-@Internal
 public final class ShutdownSafeLogger implements System.Logger {
 
   private static final LogQueue QUEUE = LogQueue.SHARED;

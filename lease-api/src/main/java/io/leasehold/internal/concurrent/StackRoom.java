@@ -1,7 +1,5 @@
 package io.leasehold.internal.concurrent;
 
-import io.leasehold.Internal;
-
 /**
  * Tests the caller's free stack before it changes state that other threads share.
  *
@@ -15,10 +13,7 @@ import io.leasehold.Internal;
  * larger. For example, a caller with 4 KB left would enter an idle strand, and run a task that
  * schedules a timeout. The timer's own check would then throw within that task, which stops the
  * whole client.
- *
- * @hidden
  */
-@Internal
 public final class StackRoom {
 
   private static final int BYTES_PER_CALL = 8 * Long.BYTES;

@@ -2,7 +2,6 @@ package io.leasehold.internal.concurrent;
 
 import static java.util.Objects.requireNonNull;
 
-import io.leasehold.Internal;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
@@ -23,10 +22,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>An {@link Error} never leaves the strand claimed. If it ends a drain, the next call reports it
  * and runs the remaining tasks.
- *
- * @hidden
  */
-@Internal
 public final class Strand implements Executor {
 
   private static final System.Logger LOGGER = ShutdownSafeLogger.of(Strand.class);

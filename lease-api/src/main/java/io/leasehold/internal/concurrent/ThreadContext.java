@@ -1,6 +1,5 @@
 package io.leasehold.internal.concurrent;
 
-import io.leasehold.Internal;
 import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -17,10 +16,7 @@ import org.jspecify.annotations.Nullable;
  * class keeps a few spare threads, which are constructed but not started. Each one replenishes the
  * spares when it starts, before its task can change a value. Unstarted threads are ordinary
  * garbage, so there is nothing to close.
- *
- * @hidden
  */
-@Internal
 public final class ThreadContext {
 
   private static final String NAME = "lease-spares";

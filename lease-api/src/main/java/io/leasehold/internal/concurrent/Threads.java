@@ -1,6 +1,5 @@
 package io.leasehold.internal.concurrent;
 
-import io.leasehold.Internal;
 import java.security.AccessController;
 import java.security.PrivilegedAction;
 import java.util.concurrent.ThreadFactory;
@@ -11,10 +10,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Creates the library's threads. Every thread has a name and is returned unstarted. It inherits
  * from the calling thread, so use {@link ThreadContext} for a thread that may run application code.
- *
- * @hidden
  */
-@Internal
 public final class Threads {
 
   /** Returns a daemon thread. */

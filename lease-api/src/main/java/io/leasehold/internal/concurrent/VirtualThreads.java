@@ -1,6 +1,5 @@
 package io.leasehold.internal.concurrent;
 
-import io.leasehold.Internal;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
@@ -17,10 +16,7 @@ import java.util.function.Supplier;
  * <p>A call costs one switch to a platform thread of the provider. A member's status, health and
  * administrative methods start a short-lived thread instead. The caller does the work itself only
  * after the provider has closed, or if the process lacks threads.
- *
- * @hidden
  */
-@Internal
 public final class VirtualThreads {
 
   private static final MethodHandle IS_VIRTUAL = findIsVirtual();

@@ -1,6 +1,5 @@
 package io.leasehold.internal.partition;
 
-import io.leasehold.Internal;
 import io.leasehold.LeaseLimits;
 import io.leasehold.LeaseStatus;
 import java.util.ArrayList;
@@ -26,9 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param workers the registered workers, oldest first, and then the other holders of partitions
  * @param partitions the held partitions in ascending order, including those beyond the count
  * @param unowned the free partitions in ascending order; empty if the count is unknown
- * @hidden
  */
-@Internal
 public record GroupStatus(
     String group,
     @Nullable Integer count,

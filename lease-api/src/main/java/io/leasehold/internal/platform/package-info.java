@@ -1,7 +1,5 @@
-/** Internal: durable file operations, and the differences between operating systems. */
-@Internal
+/** Durable file operations, and the differences between operating systems. */
 @NullMarked
 package io.leasehold.internal.platform;
 
-import io.leasehold.Internal;
 import org.jspecify.annotations.NullMarked;

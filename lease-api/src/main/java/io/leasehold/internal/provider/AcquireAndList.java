@@ -1,6 +1,5 @@
 package io.leasehold.internal.provider;
 
-import io.leasehold.Internal;
 import io.leasehold.Lease;
 import io.leasehold.LeaseInspector;
 import io.leasehold.LeaseStatus;
@@ -12,10 +11,7 @@ import java.util.function.Supplier;
 /**
  * Acquires a lease, and lists leases as of its grant or later. An inspector implements this if it
  * can do both in one round trip. Thread-safe.
- *
- * @hidden
  */
-@Internal
 public interface AcquireAndList {
 
   /**
@@ -23,7 +19,6 @@ public interface AcquireAndList {
    *
    * @param granted the result of {@link Lease#acquire(Duration)}
    * @param listing supplies the page; call it only after {@code granted} has completed normally
-   * @hidden
    */
   record Calls(
       CompletionStage<Boolean> granted, Supplier<CompletionStage<List<LeaseStatus>>> listing) {}

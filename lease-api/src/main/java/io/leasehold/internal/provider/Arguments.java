@@ -1,16 +1,10 @@
 package io.leasehold.internal.provider;
 
-import io.leasehold.Internal;
 import io.leasehold.InvalidLeaseArgumentException;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Argument checks that all providers share.
- *
- * @hidden
- */
-@Internal
+/** Argument checks that all providers share. */
 public final class Arguments {
 
   private Arguments() {}

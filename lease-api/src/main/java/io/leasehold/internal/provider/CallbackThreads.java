@@ -1,6 +1,5 @@
 package io.leasehold.internal.provider;
 
-import io.leasehold.Internal;
 import io.leasehold.internal.concurrent.ThreadContext;
 import java.time.Duration;
 import java.util.concurrent.Executor;
@@ -9,12 +8,7 @@ import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-/**
- * An unbounded pool of daemon threads for user callbacks, which may block. Thread-safe.
- *
- * @hidden
- */
-@Internal
+/** An unbounded pool of daemon threads for user callbacks, which may block. Thread-safe. */
 public final class CallbackThreads implements Executor, AutoCloseable {
 
   private static final Duration IDLE = Duration.ofSeconds(5);

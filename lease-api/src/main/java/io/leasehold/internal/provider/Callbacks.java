@@ -1,6 +1,5 @@
 package io.leasehold.internal.provider;
 
-import io.leasehold.Internal;
 import io.leasehold.time.Timer;
 import java.time.Duration;
 import java.util.Deque;
@@ -9,12 +8,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/**
- * Queues user callbacks under a lock, to be dispatched after unlocking. Thread-safe.
- *
- * @hidden
- */
-@Internal
+/** Queues user callbacks under a lock, to be dispatched after unlocking. Thread-safe. */
 public final class Callbacks {
 
   private static final Duration RETRY_DELAY = Duration.ofMillis(50);

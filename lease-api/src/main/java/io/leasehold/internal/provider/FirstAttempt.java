@@ -1,16 +1,10 @@
 package io.leasehold.internal.provider;
 
-import io.leasehold.Internal;
 import io.leasehold.LeaseIndeterminateException;
 import io.leasehold.LeaseUnavailableException;
 import io.leasehold.internal.text.Quoted;
 
-/**
- * The log message of a recipe whose first acquire has failed.
- *
- * @hidden
- */
-@Internal
+/** The log message of a recipe whose first acquire has failed. */
 public final class FirstAttempt {
 
   private FirstAttempt() {}

@@ -1,6 +1,5 @@
 package io.leasehold.internal.provider;
 
-import io.leasehold.Internal;
 import io.leasehold.Lease;
 import io.leasehold.LeaseLimits;
 import io.leasehold.LeaseLost;
@@ -11,12 +10,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
-/**
- * A lease handle that validates arguments and delegates to shared state. Thread-safe.
- *
- * @hidden
- */
-@Internal
+/** A lease handle that validates arguments and delegates to shared state. Thread-safe. */
 public final class HoldHandle implements Lease {
 
   private final LeaseSettings settings;

@@ -1,6 +1,5 @@
 package io.leasehold.internal.provider;
 
-import io.leasehold.Internal;
 import io.leasehold.Lease;
 import io.leasehold.LeaseSettings;
 import io.leasehold.LeaseUnavailableException;
@@ -22,9 +21,7 @@ import org.jspecify.annotations.Nullable;
  * the client's lock.
  *
  * @param <H> the backend's state type
- * @hidden
  */
-@Internal
 public final class HoldTable<H extends SharedHold> {
 
   private final Map<Key, Entry<H>> entries = new HashMap<>();

@@ -3,7 +3,6 @@ package io.leasehold.internal.provider;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
-import io.leasehold.Internal;
 import io.leasehold.Lease;
 import io.leasehold.LeaseSettings;
 import io.leasehold.internal.text.DurationText;
@@ -19,10 +18,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A lock enters, acquires the lease and calls {@link #hold}. If that grant ends, the next lock
  * evicts it, because it might never be unlocked. A lock must therefore {@link #pin} its grant
  * before any further request, so that the request cannot affect a successor's grant.
- *
- * @hidden
  */
-@Internal
 public final class LockGate {
 
   /** A wait without a time limit. */
@@ -40,12 +36,7 @@ public final class LockGate {
   /** Whoever clears this reference takes over the permit. */
   private final AtomicReference<@Nullable Hold> evictable = new AtomicReference<>();
 
-  /**
-   * One grant of a lock, and the thread that acquired it.
-   *
-   * @hidden
-   */
-  @Internal
+  /** One grant of a lock, and the thread that acquired it. */
   public record Hold(Lease lease, long token, Thread thread) {
 
     /** Returns whether this grant is still valid. */

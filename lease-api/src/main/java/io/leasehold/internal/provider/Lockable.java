@@ -1,6 +1,5 @@
 package io.leasehold.internal.provider;
 
-import io.leasehold.Internal;
 import io.leasehold.Lease;
 import io.leasehold.LeaseSettings;
 import io.leasehold.internal.concurrent.ShutdownSafeLogger;
@@ -18,10 +17,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A lock has only a {@link Lease}, which may be an application's decorator. A decorator hides
  * the handle's type, need not forward new methods, and may replace any argument or result. So the
  * state identifies itself through a thread-local, during a call of {@link Lease#fencingToken()}.
- *
- * @hidden
  */
-@Internal
 public abstract class Lockable {
 
   private static final ThreadLocal<@Nullable List<Lockable>> LOOKUP = new ThreadLocal<>();

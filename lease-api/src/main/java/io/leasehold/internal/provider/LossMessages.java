@@ -1,13 +1,6 @@
 package io.leasehold.internal.provider;
 
-import io.leasehold.Internal;
-
-/**
- * The loss messages that all backends share.
- *
- * @hidden
- */
-@Internal
+/** The loss messages that all backends share. */
 public final class LossMessages {
 
   /** For a lease that a close does not try to release. */

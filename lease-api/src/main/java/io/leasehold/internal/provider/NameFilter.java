@@ -1,6 +1,5 @@
 package io.leasehold.internal.provider;
 
-import io.leasehold.Internal;
 import io.leasehold.LeaseLimits;
 
 /**
@@ -8,9 +7,7 @@ import io.leasehold.LeaseLimits;
  * io.leasehold.InvalidLeaseArgumentException}.
  *
  * @param text a lease name if {@code exact}, and otherwise a prefix, which may be empty
- * @hidden
  */
-@Internal
 public record NameFilter(String text, boolean exact) {
 
   public NameFilter {

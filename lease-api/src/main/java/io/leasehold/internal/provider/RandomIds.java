@@ -1,6 +1,5 @@
 package io.leasehold.internal.provider;
 
-import io.leasehold.Internal;
 import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
 import java.util.Random;
@@ -10,10 +9,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Unguessable random numbers for calls that must not block. The default {@link SecureRandom} can
  * read a device at any call, so it only supplies a seed when a provider starts. Thread-safe.
- *
- * @hidden
  */
-@Internal
 public final class RandomIds {
 
   /** For recipes and claims. Draws from the generator of the provider that started last. */

@@ -1,15 +1,11 @@
 package io.leasehold.internal.provider;
 
-import io.leasehold.Internal;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Tracks the delivery of a grant to the calls that acquired or confirmed it. Each call can be
  * cancelled before delivery. If all are, the grant has no user and must be released. Thread-safe.
- *
- * @hidden
  */
-@Internal
 public final class Recipients {
 
   private final AtomicInteger pending = new AtomicInteger();

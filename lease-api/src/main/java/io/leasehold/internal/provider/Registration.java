@@ -1,17 +1,11 @@
 package io.leasehold.internal.provider;
 
-import io.leasehold.Internal;
 import io.leasehold.LeaseLost;
 import io.leasehold.Subscription;
 import io.leasehold.internal.concurrent.Strand;
 import java.util.function.Consumer;
 
-/**
- * A registered loss handler, called for one loss at a time and in order. Thread-safe.
- *
- * @hidden
- */
-@Internal
+/** A registered loss handler, called for one loss at a time and in order. Thread-safe. */
 public final class Registration implements Subscription {
 
   private final Consumer<LeaseLost> handler;

@@ -1,6 +1,5 @@
 package io.leasehold.internal.provider;
 
-import io.leasehold.Internal;
 import io.leasehold.Lease;
 import io.leasehold.LeaseException;
 import io.leasehold.internal.concurrent.Futures;
@@ -16,10 +15,7 @@ import java.util.concurrent.CompletionException;
  *
  * <p>The provider retries the release, for that grant's token only. Calling {@link Lease#release()}
  * again here could release a later grant.
- *
- * @hidden
  */
-@Internal
 public final class ReleaseAfterWork {
 
   private static final System.Logger LOGGER = ShutdownSafeLogger.of(ReleaseAfterWork.class);

@@ -1,6 +1,5 @@
 package io.leasehold.internal.provider;
 
-import io.leasehold.Internal;
 import io.leasehold.LeaseLost;
 import io.leasehold.LeaseSettings;
 import io.leasehold.Subscription;
@@ -12,10 +11,7 @@ import java.util.function.Consumer;
 /**
  * The state shared by a provider's handles for one lease name and owner. The methods match those of
  * {@link io.leasehold.Lease} and receive validated arguments. Thread-safe.
- *
- * @hidden
  */
-@Internal
 public interface SharedHold {
 
   /** As {@link io.leasehold.Lease#acquire(Duration)}, with the settings of the handle. */

@@ -1,6 +1,5 @@
 package io.leasehold.internal.provider;
 
-import io.leasehold.Internal;
 import io.leasehold.Subscription;
 import io.leasehold.internal.concurrent.ShutdownSafeLogger;
 import io.leasehold.time.Ticker;
@@ -16,10 +15,7 @@ import java.util.function.Consumer;
  * Detects a machine suspend, which stops the monotonic clock on Linux and macOS, by polling a clock
  * that keeps running. A grant may appear valid for up to one polling period after the resume.
  * Thread-safe; the checks run on the timer.
- *
- * @hidden
  */
-@Internal
 public final class SuspendDetector implements Subscription {
 
   private static final System.Logger LOGGER = ShutdownSafeLogger.of(SuspendDetector.class);
@@ -36,9 +32,7 @@ public final class SuspendDetector implements Subscription {
    * Time that the monotonic clock has missed.
    *
    * @param description a sentence for a loss message
-   * @hidden
    */
-  @Internal
   public record Suspend(Duration duration, String description) {}
 
   /** Compares the monotonic clock with one that keeps running. */

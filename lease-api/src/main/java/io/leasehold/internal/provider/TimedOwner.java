@@ -1,14 +1,10 @@
 package io.leasehold.internal.provider;
 
-import io.leasehold.Internal;
 import java.util.HexFormat;
 
 /**
  * The stored owner of a timed lease on Raft: the application's owner, a slash and 16 hex digits.
- *
- * @hidden
  */
-@Internal
 public final class TimedOwner {
 
   private static final int DIGITS = 16;

@@ -1,14 +1,10 @@
 package io.leasehold.internal.provider;
 
-import io.leasehold.Internal;
 import io.leasehold.LeaseSettings;
 
 /**
  * Computes a grant's local validity, which is less than the TTL so that the holder gives up first.
- *
- * @hidden
  */
-@Internal
 public final class Trust {
 
   /**

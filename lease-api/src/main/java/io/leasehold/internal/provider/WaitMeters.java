@@ -1,16 +1,12 @@
 package io.leasehold.internal.provider;
 
-import io.leasehold.Internal;
 import io.leasehold.Lease;
 import java.util.concurrent.CompletionStage;
 
 /**
  * Implemented by the handles of a provider with meters. A recipe's caller may wait by holding a
  * lease, which the provider could otherwise not tell from a holder's. Thread-safe.
- *
- * @hidden
  */
-@Internal
 public interface WaitMeters {
 
   /** Returns the meters of a handle; they do nothing if its provider has none. */

@@ -1,12 +1,10 @@
 package io.leasehold.internal.singleton;
 
-import io.leasehold.Internal;
 import io.leasehold.LeaseLimits;
 import io.leasehold.internal.concurrent.Futures;
 import io.leasehold.internal.text.DurationText;
 import io.leasehold.internal.time.TimerDecorator;
 import io.leasehold.singleton.Singleton;
-import io.leasehold.singleton.SingletonStateMachine;
 import io.leasehold.time.Timer;
 import java.time.Duration;
 import java.util.Optional;
@@ -18,11 +16,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * The {@linkplain Singleton.Builder#shutdownGrace grace} of a singleton, or of a worker's
  * partitions. It lets a blocking close wait for the grace, and a framework shorten it. Thread-safe.
- *
- * @hidden
  */
-@Internal
 public final class ShutdownGrace {
+
+  /** A started singleton. */
+  public interface Machine {
+    boolean usesGrace();
+
+    void endGrace(String why);
+  }
 
   /** Fits the 30 s that Spring and Kubernetes allow by default. */
   private static final Duration DEFAULT = Duration.ofSeconds(20);
@@ -32,20 +34,15 @@ public final class ShutdownGrace {
 
   private final @Nullable Duration configured;
   private final boolean onVirtualTime;
-  private final Supplier<Stream<SingletonStateMachine>> machines;
+  private final Supplier<Stream<? extends Machine>> machines;
 
   public ShutdownGrace(
       @Nullable Duration configured,
       @Nullable Timer timer,
-      Supplier<Stream<SingletonStateMachine>> machines) {
+      Supplier<Stream<? extends Machine>> machines) {
     this.configured = configured;
     this.onVirtualTime = TimerDecorator.virtualTimeBehind(timer).isPresent();
     this.machines = machines;
-  }
-
-  /** Returns a singleton's grace. */
-  public static ShutdownGrace of(Singleton singleton) {
-    return Optional.ofNullable(singleton.grace).orElse(NONE);
   }
 
   /**
@@ -56,9 +53,9 @@ public final class ShutdownGrace {
   public static ShutdownGrace ofAll(
       @Nullable Duration configured,
       @Nullable Timer timer,
-      Supplier<Stream<Singleton>> singletons) {
+      Supplier<Stream<ShutdownGrace>> graces) {
     return new ShutdownGrace(
-        configured, timer, () -> singletons.get().flatMap(it -> of(it).machines.get()));
+        configured, timer, () -> graces.get().flatMap(it -> it.machines.get()));
   }
 
   /** Returns a builder's argument, or rejects it. */
@@ -112,7 +109,7 @@ public final class ShutdownGrace {
    */
   public boolean awaitStop(Future<?> stopped, Duration ttl) {
     return Futures.awaitUninterruptibly(stopped, ttl)
-        || (machines.get().anyMatch(SingletonStateMachine::usesGrace)
+        || (machines.get().anyMatch(Machine::usesGrace)
             && Futures.awaitUninterruptibly(stopped, length()));
   }
 }

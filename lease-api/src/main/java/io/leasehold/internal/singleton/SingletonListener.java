@@ -1,7 +1,5 @@
 package io.leasehold.internal.singleton;
 
-import io.leasehold.Internal;
-import io.leasehold.singleton.Singleton;
 import io.leasehold.singleton.SingletonContext;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -9,16 +7,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Receives the events of one singleton, one at a time. The default listener logs them. Methods must
  * not block.
- *
- * @hidden
  */
-@Internal
 public interface SingletonListener {
-
-  /** Returns a builder whose singleton reports to a listener instead of the log. */
-  static Singleton.Builder attach(Singleton.Builder builder, SingletonListener listener) {
-    return builder.listener(listener);
-  }
 
   /** Reports that another started singleton has the same provider, name and owner. */
   default void sharesGrant() {}

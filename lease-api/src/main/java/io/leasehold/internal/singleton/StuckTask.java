@@ -1,13 +1,6 @@
 package io.leasehold.internal.singleton;
 
-import io.leasehold.Internal;
-
-/**
- * The advice that singletons, jobs and partitions log for a task that ignores its cancellation.
- *
- * @hidden
- */
-@Internal
+/** The advice that singletons, jobs and partitions log for a task that ignores its cancellation. */
 public final class StuckTask {
 
   /** Must agree with docs/troubleshooting.md and the alerts. */

@@ -1,15 +1,9 @@
 package io.leasehold.internal.text;
 
-import io.leasehold.Internal;
 import java.math.BigDecimal;
 import java.time.Duration;
 
-/**
- * Formats durations. {@link io.leasehold.internal.text.DurationText#parse} reads every form.
- *
- * @hidden
- */
-@Internal
+/** Formats durations. {@link io.leasehold.internal.text.DurationText#parse} reads every form. */
 public final class DurationFormat {
   private DurationFormat() {}
 

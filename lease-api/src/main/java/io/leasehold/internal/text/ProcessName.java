@@ -1,6 +1,5 @@
 package io.leasehold.internal.text;
 
-import io.leasehold.Internal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -9,12 +8,7 @@ import java.util.Map;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
-/**
- * Generates a name that tells an operator where a process runs.
- *
- * @hidden
- */
-@Internal
+/** Generates a name that tells an operator where a process runs. */
 public final class ProcessName {
   private static final int HOST_LENGTH_MAX = 64;
 

@@ -1,14 +1,9 @@
 package io.leasehold.internal.text;
 
-import io.leasehold.Internal;
-
 /**
  * Sanitizes untrusted text for logs and messages: escapes line breaks and terminal control
  * characters, and limits the length.
- *
- * @hidden
  */
-@Internal
 public final class Quoted {
 
   private static final int QUOTE_MAX = 80;

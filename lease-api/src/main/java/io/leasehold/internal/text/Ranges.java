@@ -1,15 +1,9 @@
 package io.leasehold.internal.text;
 
-import io.leasehold.Internal;
 import java.util.List;
 import java.util.StringJoiner;
 
-/**
- * Formats numbers as ranges, such as {@code 0-3, 7}.
- *
- * @hidden
- */
-@Internal
+/** Formats numbers as ranges, such as {@code 0-3, 7}. */
 public final class Ranges {
 
   private static final int RANGES_MAX = 16;

@@ -1,6 +1,5 @@
 package io.leasehold.internal.time;
 
-import io.leasehold.Internal;
 import io.leasehold.internal.concurrent.FullHeap;
 import io.leasehold.time.Timer;
 import java.time.Duration;
@@ -8,10 +7,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Repeats a task until it is cancelled, even if the task throws or the heap is full. Thread-safe.
- *
- * @hidden
  */
-@Internal
 public final class Periodic implements Timer.Cancellable {
 
   private final AtomicLong rounds = new AtomicLong();

@@ -2,7 +2,6 @@ package io.leasehold.internal.time;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.leasehold.Internal;
 import io.leasehold.InvalidLeaseArgumentException;
 import io.leasehold.LeaseLimits;
 import io.leasehold.internal.text.DurationText;
@@ -23,10 +22,7 @@ import java.util.regex.Pattern;
  *
  * <p>A calendar picks among the ticks of a one-second period, so their numbers are seconds since
  * 1970. Its ticks have later deadlines, which their claims outlast in the same way.
- *
- * @hidden
  */
-@Internal
 public final class Ticks {
 
   /** The time that a claim may take, if it is requested at the last moment. */

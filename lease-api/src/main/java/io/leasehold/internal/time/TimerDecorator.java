@@ -1,6 +1,5 @@
 package io.leasehold.internal.time;
 
-import io.leasehold.Internal;
 import io.leasehold.time.Timer;
 import io.leasehold.time.VirtualTime;
 import java.util.Optional;
@@ -8,10 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A timer that delegates to another. A singleton looks through it to detect {@link VirtualTime}.
- *
- * @hidden
  */
-@Internal
 public interface TimerDecorator extends Timer {
 
   /** Returns the timer that measures the delays. */

@@ -41,7 +41,7 @@ public final class LeaseholdAutoConfiguration {
   @Lazy(false)
   RaftLeases raftLeases(
       MemberConfig config, LeaseholdProperties properties, ObjectProvider<MeterRegistry> meters) {
-    properties.checkPrefixes(config);
+    properties.checkBean(config);
     RaftLeases.Builder builder = RaftLeases.builder(config);
     RegistryBean.of(meters).ifPresent(builder::meters);
     if (properties.metersByLease()) {

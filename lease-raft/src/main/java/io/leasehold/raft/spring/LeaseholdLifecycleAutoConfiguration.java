@@ -1,6 +1,5 @@
 package io.leasehold.raft.spring;
 
-import io.leasehold.Internal;
 import io.leasehold.partition.Partitions;
 import io.leasehold.singleton.Singleton;
 import org.springframework.boot.LazyInitializationExcludeFilter;
@@ -13,12 +12,9 @@ import org.springframework.context.annotation.DependsOn;
  * Starts and stops {@link Singleton} and {@link Partitions} beans with the context. It has no
  * condition, because those beans work with any provider, also if {@code leasehold.enabled} is
  * false.
- *
- * @hidden
  */
-@Internal
 @AutoConfiguration
-public final class LeaseholdLifecycleAutoConfiguration {
+final class LeaseholdLifecycleAutoConfiguration {
 
   // The starter and the stopper are not autowire candidates, so that injecting an application's own
   // lifecycle bean stays unambiguous.

@@ -1,6 +1,5 @@
 package io.leasehold.raft.spring;
 
-import io.leasehold.Internal;
 import io.leasehold.raft.RaftLeases;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -13,18 +12,13 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Lazy;
 
-/**
- * Fails Boot's liveness probe when a restart can help the failed member.
- *
- * @hidden
- */
-@Internal
+/** Fails Boot's liveness probe when a restart can help the failed member. */
 @AutoConfiguration(
     after = {LeaseholdAutoConfiguration.class, ApplicationAvailabilityAutoConfiguration.class})
 @ConditionalOnSingleCandidate(RaftLeases.class)
 @ConditionalOnBean(ApplicationAvailability.class)
 @Conditional(ProbeSwitch.Liveness.class)
-public final class LeaseholdLivenessAutoConfiguration {
+final class LeaseholdLivenessAutoConfiguration {
 
   @Bean(destroyMethod = "close")
   @Lazy(false)

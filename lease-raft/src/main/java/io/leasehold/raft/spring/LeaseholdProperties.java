@@ -8,7 +8,6 @@ import static io.leasehold.raft.internal.config.Setting.LOCKS_PREFIX;
 import static io.leasehold.raft.internal.config.Setting.LOCKS_TTL;
 import static io.leasehold.raft.internal.config.Setting.METERS_BY_LEASE;
 import static io.leasehold.raft.internal.config.Setting.ROLE;
-import static io.leasehold.raft.internal.member.MemberInternals.storeConfig;
 import static io.leasehold.raft.spring.LeaseholdPropertyException.checked;
 
 import io.leasehold.LeaseSettings;
@@ -18,6 +17,7 @@ import io.leasehold.raft.MemberConfig;
 import io.leasehold.raft.RemoteLeasesConfig;
 import io.leasehold.raft.Role;
 import io.leasehold.raft.internal.config.ConfigReader;
+import io.leasehold.raft.internal.config.RoleLog;
 import io.leasehold.raft.internal.config.Setting;
 import io.leasehold.raft.internal.config.SettingValues;
 import io.leasehold.raft.internal.config.Syntax;
@@ -65,19 +65,30 @@ final class LeaseholdProperties {
     return checked(
         () -> {
           MemberConfig config = reader.readMemberWithoutTls();
-          SpringTls tls = tls(files -> TlsCheck.ofMember(storeConfig(config), files, Instant::now));
+          SpringTls tls = tls(files -> TlsCheck.ofMember(config.store(), files, Instant::now));
           return tls.files(Role.MEMBER).map(config::withTls).orElse(config);
         });
   }
 
-  /** Fails if client-prefixes is given but not in effect, which would permit every name. */
-  void checkPrefixes(MemberConfig config) {
-    if (config.clientPort().isPresent()
-        && config.clientPrefixes().isEmpty()
-        && values.has(Setting.CLIENT_PREFIXES)) {
+  /** Fails if a protective property is given, but the application's own bean leaves it out. */
+  void checkBean(MemberConfig config) {
+    if (config.clientPort().isPresent() && config.clientPrefixes().isEmpty()) {
+      rejectIgnored(Setting.CLIENT_PREFIXES, "withClientPrefixes");
+    }
+    if (config.clientQuotas().isEmpty()) {
+      rejectIgnored(Setting.CLIENT_QUOTAS, "withClientQuotas");
+    }
+    if (config.fencingTokenFloor() == 0
+        && values.get(Setting.FENCING_TOKEN_FLOOR, text -> !text.matches("0+")).orElse(false)) {
+      rejectIgnored(Setting.FENCING_TOKEN_FLOOR, "withFencingTokenFloor");
+    }
+  }
+
+  private void rejectIgnored(Setting setting, String method) {
+    if (values.has(setting)) {
       throw new LeaseholdPropertyException(
-          "the application's MemberConfig bean ignores %s; call withClientPrefixes on it"
-              .formatted(values.describe(List.of(Setting.CLIENT_PREFIXES))),
+          "the application's MemberConfig bean ignores %s; call %s on it"
+              .formatted(values.describe(List.of(setting)), method),
           null);
     }
   }
@@ -99,7 +110,7 @@ final class LeaseholdProperties {
     return checked(
         () -> {
           values.checkSyntax(ROLE::equals);
-          source.choice().ifPresent(choice -> choice.log(values.get(DIR, Path::of)));
+          source.choice().ifPresent(choice -> new RoleLog(choice).log(values.get(DIR, Path::of)));
           return values.explaining(provider);
         });
   }

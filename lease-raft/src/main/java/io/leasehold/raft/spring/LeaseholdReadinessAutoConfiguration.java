@@ -1,6 +1,5 @@
 package io.leasehold.raft.spring;
 
-import io.leasehold.Internal;
 import io.leasehold.LeaseProvider;
 import org.jspecify.annotations.NullMarked;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -12,19 +11,14 @@ import org.springframework.boot.availability.ApplicationAvailability;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
 
-/**
- * Fails Boot's readiness probe while the cluster does not accept the member.
- *
- * @hidden
- */
-@Internal
+/** Fails Boot's readiness probe while the cluster does not accept the member. */
 @NullMarked
 @AutoConfiguration(
     after = {LeaseholdAutoConfiguration.class, LeaseholdRemoteAutoConfiguration.class},
     before = ApplicationAvailabilityAutoConfiguration.class)
 @ConditionalOnBean(LeaseProvider.class) // after AOT processing, a client can become a member
 @Conditional(ProbeSwitch.Readiness.class)
-public final class LeaseholdReadinessAutoConfiguration {
+final class LeaseholdReadinessAutoConfiguration {
 
   @Bean
   @ConditionalOnMissingBean(ApplicationAvailability.class)

@@ -1,7 +1,6 @@
 package io.leasehold.raft.spring;
 
 import io.leasehold.raft.RaftLeases;
-import io.leasehold.raft.internal.member.MemberInternals;
 import io.leasehold.time.ExecutorTimer;
 import java.time.Duration;
 import java.util.List;
@@ -58,7 +57,7 @@ final class MemberLiveness implements AutoCloseable {
       for (String name : names) {
         if (availability.getLivenessState() == LivenessState.CORRECT
             && beans.getSingleton(name) instanceof RaftLeases member
-            && new MemberInternals(member).restartCanHelp()) {
+            && RaftLeases.internalsOf(member).restartCanHelp()) {
           AvailabilityChangeEvent.publish(events, member, LivenessState.BROKEN);
         }
       }

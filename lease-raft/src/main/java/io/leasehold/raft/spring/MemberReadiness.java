@@ -2,7 +2,6 @@ package io.leasehold.raft.spring;
 
 import io.leasehold.LeaseProvider;
 import io.leasehold.raft.RaftLeases;
-import io.leasehold.raft.internal.member.MemberInternals;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -39,7 +38,7 @@ final class MemberReadiness extends ApplicationAvailabilityBean {
       // Only members that exist already, so that a lazy one is not started early.
       for (String name : names) {
         if (beans.getSingleton(name) instanceof RaftLeases member
-            && !new MemberInternals(member).isAccepted()) {
+            && !RaftLeases.internalsOf(member).isAccepted()) {
           return new AvailabilityChangeEvent<>(
               member, stateType.cast(ReadinessState.REFUSING_TRAFFIC));
         }

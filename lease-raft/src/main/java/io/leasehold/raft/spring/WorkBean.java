@@ -1,6 +1,5 @@
 package io.leasehold.raft.spring;
 
-import io.leasehold.internal.partition.PartitionGrace;
 import io.leasehold.internal.singleton.ShutdownGrace;
 import io.leasehold.partition.Partitions;
 import io.leasehold.singleton.Singleton;
@@ -19,11 +18,11 @@ record WorkBean(
   static Optional<WorkBean> of(String name, Object bean) {
     if (bean instanceof Singleton singleton) {
       return Optional.of(
-          new WorkBean(name, singleton::start, singleton::stop, ShutdownGrace.of(singleton)));
+          new WorkBean(name, singleton::start, singleton::stop, Singleton.graceOf(singleton)));
     }
     if (bean instanceof Partitions partitions) {
       return Optional.of(
-          new WorkBean(name, partitions::start, partitions::stop, PartitionGrace.of(partitions)));
+          new WorkBean(name, partitions::start, partitions::stop, Partitions.graceOf(partitions)));
     }
     return Optional.empty();
   }

@@ -20,8 +20,6 @@ import io.leasehold.raft.ClusterAdmin;
 import io.leasehold.raft.MemberConfig;
 import io.leasehold.raft.NodeHealth;
 import io.leasehold.raft.RaftLeases;
-import io.leasehold.raft.internal.member.MemberHolds;
-import io.leasehold.raft.internal.member.MemberInternals;
 import io.leasehold.singleton.Singleton;
 import io.leasehold.singleton.SingletonContext;
 import io.leasehold.store.FreeMembers;
@@ -184,7 +182,7 @@ final class BlockedStoreIT {
       var unusedDigest =
           returns(
               () ->
-                  new MemberInternals(member)
+                  RaftLeases.internalsOf(member)
                       .administer(replica -> replica.digestAt(0))); // has no timeout
       var unusedWatch = returns(() -> member.inspector().watch("kept", events::add));
       assertAllEnd(
@@ -192,7 +190,7 @@ final class BlockedStoreIT {
               () ->
                   Map.of(
                       "snapshot",
-                      new MemberInternals(member).administer(LeaseStore::snapshot),
+                      RaftLeases.internalsOf(member).administer(LeaseStore::snapshot),
                       "find",
                       member.inspector().find("kept"),
                       "status",
@@ -229,7 +227,7 @@ final class BlockedStoreIT {
             "digest",
             returns(
                 () ->
-                    new MemberInternals(member)
+                    RaftLeases.internalsOf(member)
                         .administer(replica -> replica.digestAt(Long.MAX_VALUE)))));
   }
 
@@ -303,7 +301,8 @@ final class BlockedStoreIT {
     calls.put("timed release", timed.release());
     calls.put(
         "hold",
-        MemberHolds.of(member)
+        RaftLeases.internalsOf(member)
+            .holds()
             .orElseThrow()
             .acquire(settings("c", TTL), Duration.ZERO, Optional.empty()));
     calls.put("find", inspector.find("a"));
@@ -395,7 +394,7 @@ final class BlockedStoreIT {
   }
 
   private static StoreNode store(RaftLeases node) {
-    return new MemberInternals(node).store().store();
+    return RaftLeases.internalsOf(node).store().store();
   }
 
   private static LeaseSettings settings(String name, Duration ttl) {

@@ -272,7 +272,7 @@ enum PlantedFault {
 
   private static Patch leader(String type, String original, String replacement) {
     return patch(
-        "../raft-store/src/main/java/io/leasehold/store/ratis", type, original, replacement);
+        "../raft-store/src/main/java/io/leasehold/store/member/ratis", type, original, replacement);
   }
 
   private static Patch table(String original, String replacement) {

@@ -117,6 +117,18 @@ final class PrefixPropertiesTest {
         .hasMessageContaining("withClientPrefixes");
   }
 
+  @Test
+  void configurationBeanThatIgnoresTheTokenFloorOrQuotasFails() {
+    MemberConfig bean = MemberConfig.fromProperties(MEMBER);
+
+    assertThatThrownBy(() -> bind(source("fencing-token-floor=500")).checkBean(bean))
+        .hasMessageContaining("withFencingTokenFloor");
+    assertThatThrownBy(() -> bind(source("client-quotas=leases=5")).checkBean(bean))
+        .hasMessageContaining("withClientQuotas");
+    bind(source("fencing-token-floor=500")).checkBean(bean.withFencingTokenFloor(500));
+    bind(source("fencing-token-floor=0")).checkBean(bean);
+  }
+
   private static PropertySource<?> source(String entries) {
     return new MapPropertySource(
         "test",
@@ -128,7 +140,7 @@ final class PrefixPropertiesTest {
   private static MemberConfig read(PropertySource<?> source) {
     LeaseholdProperties properties = bind(source);
     MemberConfig config = properties.member();
-    properties.checkPrefixes(config);
+    properties.checkBean(config);
     return config;
   }
 

@@ -199,7 +199,7 @@ final class SpringNodeIT {
       HealthIndicator health =
           application.getBean("leaseholdHealthIndicator", HealthIndicator.class);
       await("the node is healthy").until(() -> isUp(health));
-      MemberInternals member = new MemberInternals(application.getBean(RaftLeases.class));
+      MemberInternals member = RaftLeases.internalsOf(application.getBean(RaftLeases.class));
 
       try (Subscription held = StoreLock.LOG_WRITE.hold(member.store().store())) {
         await("the indicator names the cause")
@@ -241,7 +241,7 @@ final class SpringNodeIT {
   @Test
   void restartCannotHelpAfterADependencyConflict() {
     try (ConfigurableApplicationContext application = run(PlainApplication.class)) {
-      MemberInternals member = new MemberInternals(application.getBean(RaftLeases.class));
+      MemberInternals member = RaftLeases.internalsOf(application.getBean(RaftLeases.class));
 
       member.store().store().abort(new NoSuchMethodError("simulated"));
 

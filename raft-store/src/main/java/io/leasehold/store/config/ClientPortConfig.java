@@ -1,11 +1,10 @@
 package io.leasehold.store.config;
 
-import io.leasehold.Internal;
 import io.leasehold.LeaseLimits;
 import io.leasehold.internal.text.Quoted;
 import io.leasehold.store.Member;
 import io.leasehold.store.TlsIdentity;
-import io.leasehold.store.member.port.admission.WorkBudget;
+import io.leasehold.store.protocol.Work;
 import java.util.Collections;
 import java.util.Map;
 import java.util.Optional;
@@ -19,9 +18,7 @@ import java.util.function.Consumer;
  * HTTP port. Immutable and validated on construction; {@code MemberConfig} documents the settings.
  *
  * @param port the listen port; 0 if it is closed
- * @hidden
  */
-@Internal
 public record ClientPortConfig(
     int port,
     Optional<String> bindHost,
@@ -49,7 +46,7 @@ public record ClientPortConfig(
           Set.of(),
           Map.of(),
           Quotas.NONE,
-          WorkBudget.DEFAULT_UNITS,
+          Work.DEFAULT_BUDGET,
           2_000,
           256,
           10_000);

@@ -1,6 +1,5 @@
 package io.leasehold.store.config;
 
-import io.leasehold.Internal;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
@@ -13,12 +12,7 @@ import org.apache.commons.io.input.BOMInputStream;
 import org.apache.ratis.thirdparty.com.google.common.base.CharMatcher;
 import org.apache.ratis.thirdparty.com.google.common.net.HostAndPort;
 
-/**
- * Reads text that a person has saved or pasted.
- *
- * @hidden
- */
-@Internal
+/** Reads text that a person has saved or pasted. */
 public final class InputText {
 
   private static final CharMatcher PADDING = CharMatcher.whitespace().or(CharMatcher.is('\uFEFF'));

@@ -1,6 +1,5 @@
 package io.leasehold.store.config;
 
-import io.leasehold.Internal;
 import io.leasehold.internal.platform.PlatformFiles;
 import io.leasehold.internal.text.DurationText;
 import io.leasehold.internal.text.Quoted;
@@ -30,9 +29,7 @@ import org.jspecify.annotations.Nullable;
  * @param bootstrap empty for the default of {@link #mayBootstrap}
  * @param ephemeralPort whether the port was chosen at random, so that no existing cluster can call
  *     this node
- * @hidden
  */
-@Internal
 public record StoreConfig(
     String cluster,
     String nodeId,

@@ -2,7 +2,6 @@ package io.leasehold.store.core;
 
 import static java.util.Objects.requireNonNull;
 
-import io.leasehold.Internal;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
@@ -13,10 +12,7 @@ import java.util.stream.Collectors;
 /**
  * The properties of a type of command, for the code that carries commands without applying them.
  * There are no defaults, so a new command type must specify every property.
- *
- * @hidden
  */
-@Internal
 public final class CommandKind<C extends Command> {
 
   /** The permitted sender of a command. */
@@ -207,7 +203,7 @@ public final class CommandKind<C extends Command> {
 
   /**
    * Returns the oldest entry format that can carry the command. A new command must raise the
-   * format; the leader appends it only once all members read that format.
+   * format, which needs a gate (docs/internals/releasing.md).
    */
   public int format(Command command) {
     return format.applyAsInt(type.cast(command));

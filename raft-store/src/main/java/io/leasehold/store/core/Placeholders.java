@@ -1,16 +1,12 @@
 package io.leasehold.store.core;
 
-import io.leasehold.Internal;
 import java.util.List;
 import java.util.regex.Pattern;
 
 /**
  * No-op commands that serve as read barriers or replace rejected commands. Members and clients of
  * other releases recognise their wire forms and replies, so none of these may change.
- *
- * @hidden
  */
-@Internal
 public final class Placeholders {
 
   /** A read barrier: reading at its log index is linearizable. No grant has token 0. */

@@ -2,17 +2,11 @@ package io.leasehold.store.core;
 
 import static java.util.Objects.requireNonNull;
 
-import io.leasehold.Internal;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/**
- * A reply's effect on its session's grants and claims.
- *
- * @hidden
- */
-@Internal
+/** A reply's effect on its session's grants and claims. */
 public enum ReplyKind {
   GRANTED(Reply.Granted.class),
   RELEASED(Reply.Released.class),

@@ -1,6 +1,5 @@
 package io.leasehold.store.logging;
 
-import io.leasehold.Internal;
 import io.leasehold.internal.concurrent.LogQueue;
 import io.leasehold.internal.text.Quoted;
 import org.jspecify.annotations.Nullable;
@@ -14,10 +13,7 @@ import org.slf4j.helpers.MessageFormatter;
  * Logs to SLF4J through the {@link LogQueue}, so that no caller waits for an appender. The methods
  * take SLF4J's patterns and a trailing exception, and format on the calling thread. Invisible
  * characters are escaped. Thread-safe.
- *
- * @hidden
  */
-@Internal
 public final class QueuedLogger {
 
   private static final LogQueue QUEUE = LogQueue.SHARED;

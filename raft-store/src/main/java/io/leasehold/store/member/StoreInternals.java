@@ -1,6 +1,5 @@
 package io.leasehold.store.member;
 
-import io.leasehold.Internal;
 import io.leasehold.store.member.port.admin.BackupSender;
 import io.leasehold.store.member.port.admission.Accounts;
 import io.leasehold.store.member.port.admission.UsageReport;
@@ -8,12 +7,7 @@ import io.leasehold.store.member.storage.ReleasesFile;
 import io.leasehold.store.protocol.AuditLog;
 import java.util.function.Consumer;
 
-/**
- * The parts of a store that the server's HTTP port shares with the client port.
- *
- * @hidden
- */
-@Internal
+/** The parts of a store that the server's HTTP port shares with the client port. */
 public record StoreInternals(StoreNode store) {
 
   /** Returns the audit log of this process. */

@@ -1,13 +1,6 @@
 package io.leasehold.store.protocol;
 
-import io.leasehold.Internal;
-
-/**
- * Identifies this build's release. The Maven version is the same in all releases.
- *
- * @hidden
- */
-@Internal
+/** Identifies this build's release. The Maven version is the same in all releases. */
 public final class Release {
 
   public static final int NUMBER = 15;

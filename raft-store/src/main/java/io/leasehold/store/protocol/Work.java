@@ -12,6 +12,9 @@ import java.time.Duration;
  */
 public record Work(Kind kind, int units) {
 
+  /** The units that a port admits at once by default. */
+  public static final int DEFAULT_BUDGET = 4_096;
+
   /** An acquire or a revocation over HTTP. */
   public static final Work CALL = new Work(Kind.CALLS, 16);
 

@@ -12,7 +12,7 @@ import io.leasehold.raft.ClusterStatus;
 import io.leasehold.raft.MemberStatus;
 import io.leasehold.raft.RemoteLeases;
 import io.leasehold.raft.RemoteLeasesConfig;
-import io.leasehold.raft.internal.admin.AdminInternals;
+import io.leasehold.raft.internal.admin.EndpointAdmin;
 import io.leasehold.server.client.Digests;
 import io.leasehold.server.wire.DigestView;
 import io.leasehold.server.wire.LeaseRow;
@@ -71,7 +71,7 @@ final class ClientPortConnection implements Connection {
   }
 
   ClusterUsage clients() {
-    return await(new AdminInternals(admin()).clients());
+    return await(((EndpointAdmin) admin()).clients());
   }
 
   private ClusterStatus clusterStatus() {

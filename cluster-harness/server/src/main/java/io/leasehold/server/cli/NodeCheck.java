@@ -25,7 +25,6 @@ import io.leasehold.raft.internal.config.RoleChoice;
 import io.leasehold.raft.internal.config.Setting;
 import io.leasehold.raft.internal.config.Setting.Scope;
 import io.leasehold.raft.internal.config.SettingSource.Value;
-import io.leasehold.raft.internal.member.MemberInternals;
 import io.leasehold.server.HostPort;
 import io.leasehold.store.config.StoreConfig;
 import io.leasehold.store.member.health.ConfigWarnings;
@@ -91,7 +90,7 @@ record NodeCheck(
 
   private Optional<String> checkMember(Map<Setting, Object> derived) {
     MemberConfig member = reader.readMember();
-    StoreConfig store = MemberInternals.storeConfig(member);
+    StoreConfig store = member.store();
     derived.putAll(
         Map.of(
             BOOTSTRAP,

@@ -5,6 +5,7 @@ import io.leasehold.raft.RemoteLeasesConfig;
 import io.leasehold.raft.Role;
 import io.leasehold.raft.internal.config.ConfigReader;
 import io.leasehold.raft.internal.config.RoleChoice;
+import io.leasehold.raft.internal.config.RoleLog;
 import io.leasehold.raft.internal.config.Setting;
 import io.leasehold.raft.internal.config.SettingValues;
 import io.leasehold.raft.internal.config.Syntax;
@@ -143,7 +144,7 @@ final class NodeCommand implements Callable<Integer> {
     PrintWriter out = spec.commandLine().getOut();
     if (check) {
       new NodeCheck(reader, http, out, this::warn).run(choice.chosen());
-      choice.warning(Optional.empty()).ifPresent(this::warn);
+      new RoleLog(choice).warning(Optional.empty()).ifPresent(this::warn);
       protection.certificate().flatMap(HttpsCertificate::warning).ifPresent(this::warn);
       if (http != null) {
         var unused = settings.apply(http, token).protectedBy(protection).access();
@@ -161,7 +162,7 @@ final class NodeCommand implements Callable<Integer> {
     return NodeMain.run(
         new ProcessSettings(id, dir, logLevel.name(), logTo == LogTarget.STDERR, endWithStdin),
         () -> {
-          choice.log(Optional.of(dir));
+          new RoleLog(choice).log(Optional.of(dir));
           return sources.hasOnlyFlags() ? node : node.explainedBy(values);
         },
         exitOnFailure,

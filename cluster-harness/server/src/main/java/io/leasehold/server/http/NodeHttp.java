@@ -3,7 +3,7 @@ package io.leasehold.server.http;
 import io.leasehold.LeaseProvider;
 import io.leasehold.raft.ClientHealth;
 import io.leasehold.raft.NodeHealth;
-import io.leasehold.raft.internal.member.MemberHolds;
+import io.leasehold.raft.RaftLeases;
 import io.leasehold.server.HostPort;
 import io.leasehold.server.wire.HealthView;
 import io.leasehold.store.member.port.admission.Accounts;
@@ -54,7 +54,11 @@ public final class NodeHttp implements AutoCloseable {
     meters.bind(handles, events, port);
     AuditLog audit = member.map(MemberControl::auditLog).orElseGet(() -> AuditLog.ofProcess(node));
     Optional<HoldRequests> holds =
-        MemberHolds.of(leases).map(each -> new HoldRequests(each, leases.inspector(), meters));
+        leases instanceof RaftLeases local // A remote client may use only its own sessions.
+            ? RaftLeases.internalsOf(local)
+                .holds()
+                .map(each -> new HoldRequests(each, leases.inspector(), meters))
+            : Optional.empty();
     this.routes =
         new Routes(
             admission,

@@ -3,7 +3,6 @@ package io.leasehold.server.http;
 import io.leasehold.LeaseInspector;
 import io.leasehold.LeaseProvider;
 import io.leasehold.raft.RaftLeases;
-import io.leasehold.raft.internal.member.MemberInternals;
 import io.leasehold.store.config.ClientPortConfig;
 import io.leasehold.store.core.StoreState;
 import io.leasehold.store.member.port.admission.Accounts;
@@ -21,7 +20,7 @@ record PortLimits(Accounts accounts, LongSupplier leases) {
   /** Returns a member's limits, or the defaults for another provider. */
   static PortLimits of(LeaseProvider provider) {
     if (provider instanceof RaftLeases member) {
-      Accounts accounts = new MemberInternals(member).store().accounts();
+      Accounts accounts = RaftLeases.internalsOf(member).store().accounts();
       return new PortLimits(accounts, accounts::leasesInStore);
     }
     return new PortLimits(

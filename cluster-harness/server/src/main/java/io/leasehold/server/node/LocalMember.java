@@ -32,13 +32,13 @@ final class LocalMember implements Backend, MemberControl {
   LocalMember(MemberConfig config, MeterRegistry meters) {
     this.config = config;
     this.leases = RaftLeases.builder(config).meters(meters).start();
-    this.internals = new MemberInternals(leases);
+    this.internals = RaftLeases.internalsOf(leases);
     ServiceLoader.load(NodeExtension.class).forEach(each -> each.start(config.id(), leases));
   }
 
-  private LocalMember(MemberConfig config, MemberInternals view) {
-    this.config = config;
-    this.leases = view.leases();
+  private LocalMember(LocalMember member, MemberInternals view) {
+    this.config = member.config;
+    this.leases = member.leases;
     this.internals = view;
   }
 
@@ -126,7 +126,7 @@ final class LocalMember implements Backend, MemberControl {
 
   @Override
   public MemberControl onBehalfOf(AuditLog caller) {
-    return new LocalMember(config, internals.onBehalfOf(caller));
+    return new LocalMember(this, internals.onBehalfOf(caller));
   }
 
   @Override

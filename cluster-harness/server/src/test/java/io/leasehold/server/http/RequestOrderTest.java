@@ -5,7 +5,6 @@ import static org.awaitility.Awaitility.await;
 
 import io.leasehold.LeaseStatus;
 import io.leasehold.server.http.BusyNode.Connection;
-import io.leasehold.store.member.port.admission.WorkBudget;
 import io.leasehold.store.protocol.Work;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -350,7 +349,7 @@ final class RequestOrderTest {
 
   /** Makes acquires wait for admission until the returned task runs. */
   private Runnable fillBudget() throws IOException {
-    int calls = WorkBudget.DEFAULT_UNITS / Work.CALL.units();
+    int calls = Work.DEFAULT_BUDGET / Work.CALL.units();
     return node.occupy(calls, SHARED, "DELETE /leases/other", "find");
   }
 

@@ -2,7 +2,6 @@ package io.leasehold.harness.chaos.workload;
 
 import io.leasehold.harness.check.history.HistoryEvent.Digest;
 import io.leasehold.raft.RaftLeases;
-import io.leasehold.raft.internal.member.MemberInternals;
 import java.time.Duration;
 
 /**
@@ -48,7 +47,7 @@ final class ReplicaWatch {
       return;
     }
     var unused =
-        new MemberInternals(leases)
+        RaftLeases.internalsOf(leases)
             .administer(store -> store.digestAt(0))
             .thenAccept(
                 digest ->

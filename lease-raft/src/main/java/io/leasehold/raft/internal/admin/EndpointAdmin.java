@@ -53,7 +53,7 @@ public final class EndpointAdmin implements ClusterAdmin {
         response -> toStatus(response.getStatus()));
   }
 
-  CompletionStage<ClusterUsage> clients() {
+  public CompletionStage<ClusterUsage> clients() {
     return call(
         AdminRequest.newBuilder().setClients(AdminRequest.Empty.getDefaultInstance()),
         AdminResponse::getClients);

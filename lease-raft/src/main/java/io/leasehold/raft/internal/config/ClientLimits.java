@@ -1,6 +1,7 @@
 package io.leasehold.raft.internal.config;
 
 import io.leasehold.internal.text.DurationText;
+import io.leasehold.internal.text.Quoted;
 import io.leasehold.raft.internal.session.ClientSettings;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -47,6 +48,17 @@ public final class ClientLimits {
           "%s must be from %s to %s: %s"
               .formatted(
                   field, DurationText.of(least), DurationText.of(most), DurationText.of(value)));
+    }
+    return value;
+  }
+
+  public static String checkName(String field, String value) {
+    require(field, value);
+    if (!value.matches("[A-Za-z0-9._-]{1,128}")) {
+      throw new IllegalArgumentException(
+          field
+              + " must be 1 to 128 letters, digits, dots, underscores or hyphens: "
+              + Quoted.line(value));
     }
     return value;
   }

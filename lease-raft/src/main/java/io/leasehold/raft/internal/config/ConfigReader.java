@@ -21,7 +21,6 @@ import static io.leasehold.raft.internal.config.Setting.TLS_TRUSTED;
 import static io.leasehold.raft.internal.config.Setting.TLS_TRUSTED_PASSWORD;
 import static io.leasehold.raft.internal.config.Setting.TLS_TRUSTED_PASSWORD_FILE;
 
-import io.leasehold.Internal;
 import io.leasehold.raft.MemberConfig;
 import io.leasehold.raft.RemoteLeasesConfig;
 import io.leasehold.raft.Role;
@@ -40,12 +39,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Builds configurations from any source, and checks the rules that involve several settings.
- *
- * @hidden
- */
-@Internal
+/** Builds configurations from any source, and checks the rules that involve several settings. */
 public record ConfigReader(SettingValues values) {
 
   public ConfigReader(SettingSource source) {
@@ -123,7 +117,7 @@ public record ConfigReader(SettingValues values) {
           "missing required settings: %s or %s"
               .formatted(values.source().name(CLIENT_PORT), values.source().name(CONNECT)));
     }
-    String cluster = read(CLUSTER, text -> RemoteLeasesConfig.checkName("cluster", text));
+    String cluster = read(CLUSTER, text -> ClientLimits.checkName("cluster", text));
     List<Member> members = derived ? read(MEMBERS, Member::parseAll) : List.of();
     RemoteLeasesConfig config =
         read(

@@ -1,14 +1,8 @@
 package io.leasehold.raft.internal.config;
 
-import io.leasehold.Internal;
 import java.time.Duration;
 
-/**
- * Derives an election timeout that the properties leave out.
- *
- * @hidden
- */
-@Internal
+/** Derives an election timeout that the properties leave out. */
 public final class ElectionTimeouts {
 
   private static final Duration LEAST = Duration.ofSeconds(1);

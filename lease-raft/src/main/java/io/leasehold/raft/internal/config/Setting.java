@@ -23,7 +23,6 @@ import static io.leasehold.raft.internal.config.Syntax.RULES;
 import static io.leasehold.raft.internal.config.Syntax.SECRET;
 import static io.leasehold.raft.internal.config.Syntax.SEEDS;
 
-import io.leasehold.Internal;
 import io.leasehold.raft.MemberConfig;
 import io.leasehold.raft.RemoteLeasesConfig;
 import io.leasehold.raft.Role;
@@ -38,10 +37,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The table of all settings. Properties, variables, flags, help and Spring's metadata derive from
  * it. Setters run in the order of the rows; {@link ConfigReader} combines the rows that have none.
- *
- * @hidden
  */
-@Internal
 @SuppressWarnings("ImmutableEnumChecker") // The functions are stateless.
 public enum Setting {
   STRICT(READER, BOOLEAN, "true", "Fail the start on an unknown or unused key; false only warns."),

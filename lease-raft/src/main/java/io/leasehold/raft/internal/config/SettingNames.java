@@ -1,6 +1,5 @@
 package io.leasehold.raft.internal.config;
 
-import io.leasehold.Internal;
 import io.leasehold.internal.text.Quoted;
 import java.util.Comparator;
 import java.util.Locale;
@@ -9,12 +8,7 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/**
- * Recognizes the names of settings, and the other names that share their prefix.
- *
- * @hidden
- */
-@Internal
+/** Recognizes the names of settings, and the other names that share their prefix. */
 public final class SettingNames {
 
   /**

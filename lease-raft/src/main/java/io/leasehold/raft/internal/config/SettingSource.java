@@ -1,17 +1,11 @@
 package io.leasehold.raft.internal.config;
 
-import io.leasehold.Internal;
 import io.leasehold.internal.text.Quoted;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
-/**
- * Gives the text of settings and their origin. A source hides its own notation from the reader.
- *
- * @hidden
- */
-@Internal
+/** Gives the text of settings and their origin. A source hides its own notation from the reader. */
 public interface SettingSource {
 
   /**

@@ -1,6 +1,5 @@
 package io.leasehold.raft.internal.config;
 
-import io.leasehold.Internal;
 import io.leasehold.internal.text.Quoted;
 import io.leasehold.raft.internal.config.SettingSource.Value;
 import io.leasehold.store.StoreStartException;
@@ -27,10 +26,7 @@ import java.util.stream.Stream;
 /**
  * Parses the values of a source. An error is an {@link IllegalArgumentException} that names the
  * key, the value and its origin.
- *
- * @hidden
  */
-@Internal
 public final class SettingValues {
 
   private static final QueuedLogger LOG = QueuedLogger.of(SettingValues.class);

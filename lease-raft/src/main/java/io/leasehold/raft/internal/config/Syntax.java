@@ -1,6 +1,5 @@
 package io.leasehold.raft.internal.config;
 
-import io.leasehold.Internal;
 import io.leasehold.internal.platform.PlatformFiles;
 import io.leasehold.internal.text.DurationText;
 import io.leasehold.raft.Role;
@@ -23,9 +22,7 @@ import java.util.stream.Stream;
  *
  * @param label the placeholder in the help
  * @param type the type in Spring's metadata
- * @hidden
  */
-@Internal
 public record Syntax<V>(String label, Class<?> type, Function<String, V> parser) {
 
   public static final Syntax<String> NAME = new Syntax<>("NAME", String.class, text -> text);

@@ -1,6 +1,5 @@
 package io.leasehold.raft.internal.config;
 
-import io.leasehold.Internal;
 import io.leasehold.raft.internal.config.Setting.Scope;
 import io.leasehold.store.config.InputText;
 import java.util.ArrayList;
@@ -19,12 +18,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.springframework.beans.factory.annotation.Value;
 
-/**
- * Settings from properties, environment variables or flags. Not thread-safe.
- *
- * @hidden
- */
-@Internal
+/** Settings from properties, environment variables or flags. Not thread-safe. */
 public final class TextSource implements SettingSource {
 
   /** {@code Properties.load} leaves a byte order mark on the first key, as UTF-8 or as Latin-1. */

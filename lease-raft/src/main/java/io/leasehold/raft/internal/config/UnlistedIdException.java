@@ -5,16 +5,12 @@ import static io.leasehold.raft.internal.config.Setting.CONNECT;
 import static io.leasehold.raft.internal.config.Setting.ROLE;
 import static io.leasehold.raft.internal.config.Setting.TLS_CLIENT_KEY;
 
-import io.leasehold.Internal;
 import org.jspecify.annotations.NullMarked;
 
 /**
  * A member's id is not in the member list, as when one more instance of an application starts. The
  * message includes the remedy.
- *
- * @hidden
  */
-@Internal
 @NullMarked
 public final class UnlistedIdException extends IllegalArgumentException {
 

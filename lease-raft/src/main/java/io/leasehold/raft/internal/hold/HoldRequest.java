@@ -140,8 +140,12 @@ abstract sealed class HoldRequest permits HoldAcquisition, RepeatableAcquisition
           if (reply instanceof Reply.Refused refused) {
             discard(session);
             reject(refused.reason());
-          } else {
+          } else if (!(reply instanceof Reply.NotHeld)) {
             next.accept(batch);
+          } else {
+            // The no-op that a member of release 14 substitutes until it knows its peers' formats.
+            discard(session);
+            reject("the member does not know yet that all members accept this request; retry");
           }
         });
   }

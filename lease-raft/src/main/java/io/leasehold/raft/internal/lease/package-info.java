@@ -2,9 +2,7 @@
  * The state machine of each lease (acquire, queue, grant, deadline, loss), watches and timed
  * leases. {@code LeaseClient} assembles them.
  */
-@Internal
 @NullMarked
 package io.leasehold.raft.internal.lease;
 
-import io.leasehold.Internal;
 import org.jspecify.annotations.NullMarked;

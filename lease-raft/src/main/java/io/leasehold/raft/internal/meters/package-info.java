@@ -3,9 +3,7 @@
  * io.leasehold.raft.internal.meters.NodeMeter} lists them. These classes are internal, but the
  * meters' names, tags and units are stable.
  */
-@Internal
 @NullMarked
 package io.leasehold.raft.internal.meters;
 
-import io.leasehold.Internal;
 import org.jspecify.annotations.NullMarked;

@@ -88,8 +88,8 @@ final class ConnectFailures {
           "this port uses another protocol, such as HTTP/1.1 or TLS; %s, and configure TLS on both sides or neither"
               .formatted(CHECK_PORT);
       case OTHER_SERVICE ->
-          "this port does not offer the request; %s; if the member's release is too old, %s"
-              .formatted(CHECK_PORT, Release.COLD_UPGRADE);
+          "this port does not offer the request (%s); %s; if the member's release is too old, %s"
+              .formatted(detail, CHECK_PORT, Release.COLD_UPGRADE);
       case OWN_CERTIFICATE ->
           "the server rejected this client's certificate, and its log says why; check that this is a client port, not a Raft port, and that the certificate names a client of this cluster and comes from a CA that the members trust";
       case PEER_CERTIFICATE -> ConnectCause.certificateProblem(status);

@@ -17,9 +17,7 @@
  * deadline. A rejected renewal is retried after an eighth of the spread, but within a third of the
  * budget. The interval between the pings for an overdue request never shrinks.
  */
-@Internal
 @NullMarked
 package io.leasehold.raft.internal.remote;
 
-import io.leasehold.Internal;
 import org.jspecify.annotations.NullMarked;

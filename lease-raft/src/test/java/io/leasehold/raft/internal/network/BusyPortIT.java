@@ -49,7 +49,10 @@ final class BusyPortIT {
   private static TlsFiles ofClient;
 
   private final List<AutoCloseable> opened = new ArrayList<>();
-  @AutoClose private final RecordedLog log = RecordedLog.of("io.leasehold.store.guard");
+
+  @AutoClose
+  private final RecordedLog log = RecordedLog.of("io.leasehold.store.member.port.connections");
+
   @AutoClose private PausablePort port;
   private GrpcNetwork network;
   private Address address;

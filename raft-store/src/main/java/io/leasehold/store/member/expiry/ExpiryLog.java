@@ -17,7 +17,8 @@ import java.util.function.LongSupplier;
  */
 public final class ExpiryLog {
 
-  private static final QueuedLogger LOG = QueuedLogger.of(ExpiryLog.class);
+  /** Operators configure this logger by the name that docs/troubleshooting.md gives. */
+  private static final QueuedLogger LOG = QueuedLogger.of("io.leasehold.store.replica.ExpiryLog");
 
   private static final long NOT_BEGUN = Long.MAX_VALUE;
 

@@ -2,9 +2,7 @@
  * The data directory: node identity, startup checks, snapshots, backup and recovery. Start with
  * {@link io.leasehold.store.member.storage.DataDirectory}.
  */
-@Internal
 @NullMarked
 package io.leasehold.store.member.storage;
 
-import io.leasehold.Internal;
 import org.jspecify.annotations.NullMarked;

@@ -20,7 +20,9 @@ final class ExpiryLogTest {
 
   private final VirtualTime time = new VirtualTime();
   private final ExpiryLog log = new ExpiryLog("n1", time);
-  @AutoClose private final RecordedLog logged = RecordedLog.of(ExpiryLog.class);
+
+  @AutoClose
+  private final RecordedLog logged = RecordedLog.of("io.leasehold.store.replica.ExpiryLog");
 
   @Test
   void expiriesReplayedDuringCatchUpAreNotLogged() {

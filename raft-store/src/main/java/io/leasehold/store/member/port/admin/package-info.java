@@ -1,12 +1,10 @@
 /**
- * Internal: administrative requests and their audit log. Clients share {@link
+ * Administrative requests and their audit log. Clients share {@link
  * io.leasehold.store.protocol.AdminProtocol}, {@link io.leasehold.store.protocol.AdminEndpoint},
  * {@link io.leasehold.store.protocol.CheckTimeout}, {@link
  * io.leasehold.store.protocol.FailureTolerance} and {@link io.leasehold.store.protocol.AdminCodec}.
  */
-@Internal
 @NullMarked
 package io.leasehold.store.member.port.admin;
 
-import io.leasehold.Internal;
 import org.jspecify.annotations.NullMarked;

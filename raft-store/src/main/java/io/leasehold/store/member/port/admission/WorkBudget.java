@@ -17,8 +17,6 @@ import java.util.function.Consumer;
  */
 public final class WorkBudget {
 
-  public static final int DEFAULT_UNITS = 4_096;
-
   /** When a rejected caller should try again. */
   public static final Duration RETRY_AFTER = Duration.ofSeconds(1);
 

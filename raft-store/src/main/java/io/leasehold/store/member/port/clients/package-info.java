@@ -1,11 +1,9 @@
 /**
- * Internal: the client port, through which a member serves processes that are not members. Clients
- * share {@link io.leasehold.store.protocol.ClientProtocol} and {@link
+ * The client port, through which a member serves processes that are not members. Clients share
+ * {@link io.leasehold.store.protocol.ClientProtocol} and {@link
  * io.leasehold.store.protocol.SessionRange}.
  */
-@Internal
 @NullMarked
 package io.leasehold.store.member.port.clients;
 
-import io.leasehold.Internal;
 import org.jspecify.annotations.NullMarked;

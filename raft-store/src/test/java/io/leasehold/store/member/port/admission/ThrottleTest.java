@@ -20,7 +20,7 @@ final class ThrottleTest {
   private final VirtualTime time = new VirtualTime();
   private Duration commitTime = Duration.ZERO;
   private final Overload overload = new Overload(() -> commitTime, time);
-  private final WorkBudget budget = new WorkBudget(WorkBudget.DEFAULT_UNITS, overload, time);
+  private final WorkBudget budget = new WorkBudget(Work.DEFAULT_BUDGET, overload, time);
   private final Throttle throttle = budget.throttle();
   private final List<String> rejections = new ArrayList<>();
   private Duration unitTime = Duration.ZERO;
@@ -97,7 +97,7 @@ final class ThrottleTest {
 
     offer(batchesPerStep / 2, 10);
 
-    assertThat(throttle.limit()).isEqualTo(WorkBudget.DEFAULT_UNITS);
+    assertThat(throttle.limit()).isEqualTo(Work.DEFAULT_BUDGET);
     assertThat(rejections).isEmpty();
     assertThat(overload.isActive()).isFalse();
   }

@@ -51,8 +51,7 @@ final class WorkBudgetTest {
 
   @Test
   void smallListingsPassLargeOnesWithinAnEighthOfTheBudget() {
-    budget =
-        new WorkBudget(WorkBudget.DEFAULT_UNITS, new Overload(() -> Duration.ZERO, time), time);
+    budget = new WorkBudget(Work.DEFAULT_BUDGET, new Overload(() -> Duration.ZERO, time), time);
     Work page = Work.listing(1_000, 10_000);
     for (String name : List.of("a1", "a2", "a3")) {
       admit(Work.listing(10_000, 10_000), name, new Demand());
@@ -141,8 +140,7 @@ final class WorkBudgetTest {
 
   @Test
   void smallRequestDoesNotPassALargeOneWithItsKey() {
-    budget =
-        new WorkBudget(WorkBudget.DEFAULT_UNITS, new Overload(() -> Duration.ZERO, time), time);
+    budget = new WorkBudget(Work.DEFAULT_BUDGET, new Overload(() -> Duration.ZERO, time), time);
     admitInOrder(Work.listing(20_000, 20_000), "a1", "key");
     admitInOrder(Work.listing(20_000, 20_000), "a2", "key");
     admitInOrder(Work.listing(1, 20_000), "a3", "key");

@@ -112,7 +112,7 @@ final class RatisNamesTest {
 
     @Override
     protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
-      if (!name.matches("io.leasehold.store.(replica|workaround).*")) {
+      if (!name.matches("io.leasehold.store.member.(replica|health|ratis.patches).*")) {
         return super.loadClass(name, resolve);
       }
       try (InputStream in = getResourceAsStream(name.replace('.', '/') + ".class")) {
