@@ -1,4 +1,4 @@
-/** Internal decoding and sanitizing of external text. */
+/** Durations, ranges and quoted text in messages. */
 @NullMarked
 package io.leasehold.internal.text;
 

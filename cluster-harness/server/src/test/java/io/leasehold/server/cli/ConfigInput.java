@@ -6,6 +6,7 @@ import io.leasehold.raft.spring.LeaseholdAutoConfiguration;
 import io.leasehold.raft.spring.LeaseholdRemoteAutoConfiguration;
 import io.leasehold.store.TlsFiles;
 import io.leasehold.store.TlsPassword;
+import io.leasehold.store.config.StoreConfig;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -112,6 +113,7 @@ enum ConfigInput {
       if (method.getDeclaringClass() == config.getClass()
           && method.getParameterCount() == 0
           && method.getReturnType() != config.getClass()
+          && method.getReturnType() != StoreConfig.class // internal
           && !method.getName().matches("hashCode|toString")) {
         try {
           add(method.getName(), method.invoke(config), values);

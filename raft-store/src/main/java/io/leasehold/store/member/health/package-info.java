@@ -1,6 +1,5 @@
 /**
- * Detects a sick member or leader, such as one with a stalled disk or a paused process, and checks
- * the host at startup.
+ * Detects a sick member or leader, such as one with a stalled disk, and checks the host at startup.
  */
 @NullMarked
 package io.leasehold.store.member.health;

@@ -1,5 +1,5 @@
 /**
- * Cluster bootstrap, membership changes and connections to peers. Start with {@link
+ * Cluster bootstrap and membership changes. Start with {@link
  * io.leasehold.store.member.membership.Membership}.
  */
 @NullMarked

@@ -1,6 +1,6 @@
 /**
- * Finds the other members, connects to them and polls their state. Start with {@link
- * io.leasehold.store.member.membership.PeerPolls}.
+ * Knows the other members and their addresses, and connects to them. Start with {@link
+ * io.leasehold.store.member.peers.Roster}.
  */
 @NullMarked
 package io.leasehold.store.member.peers;

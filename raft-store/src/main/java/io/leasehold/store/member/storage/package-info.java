@@ -1,6 +1,6 @@
 /**
- * The data directory: node identity, startup checks, snapshots, backup and recovery. Start with
- * {@link io.leasehold.store.member.storage.DataDirectory}.
+ * The data directory: node identity, startup checks and snapshots. Start with {@link
+ * io.leasehold.store.member.storage.DataDirectory}.
  */
 @NullMarked
 package io.leasehold.store.member.storage;

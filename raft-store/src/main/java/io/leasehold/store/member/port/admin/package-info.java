@@ -1,9 +1,4 @@
-/**
- * Administrative requests and their audit log. Clients share {@link
- * io.leasehold.store.protocol.AdminProtocol}, {@link io.leasehold.store.protocol.AdminEndpoint},
- * {@link io.leasehold.store.protocol.CheckTimeout}, {@link
- * io.leasehold.store.protocol.FailureTolerance} and {@link io.leasehold.store.protocol.AdminCodec}.
- */
+/** Serves administrative requests, and rejects changes that would leave no quorum. */
 @NullMarked
 package io.leasehold.store.member.port.admin;
 

@@ -1,8 +1,4 @@
-/**
- * The client port, through which a member serves processes that are not members. Clients share
- * {@link io.leasehold.store.protocol.ClientProtocol} and {@link
- * io.leasehold.store.protocol.SessionRange}.
- */
+/** The client port, through which a member serves processes that are not members. */
 @NullMarked
 package io.leasehold.store.member.port.clients;
 
