@@ -28,7 +28,11 @@ paths:
         With `"renewal": "caller"`, each request or `requestId` is a separate holder, and the lease expires unless the caller renews it.
         With `"renewal": "node"`, this node renews the lease until it is released, even after the caller has gone.
         A caller that disconnects leaves the queue, unless it has sent a `requestId`.
-        With node renewal, a later release by the same owner ends the acquire.
+        With node renewal, a later release by the same owner ends the acquire, and acquiring a held lease again keeps its TTL and value.
+
+
+        With caller renewal, each hold or waiter uses a session. Acquires without an identity get 503 while the store has
+        20,000 sessions of any kind.
 
 
         With caller renewal and no `requestId`, `validMillis` is 0.8 times the sum of the TTL and the time waited,
@@ -94,7 +98,8 @@ paths:
       summary: Release a lease
       description: >-
         A release by `owner` also ends the acquires with node renewal that this node has read before it,
-        from the same owner and identity. It ends those that wait for admission even if it gets 403 or 503.
+        from the same owner and identity. After a response with status 200, none of them leaves the owner with the lease.
+        It ends those that wait for admission even if it gets 403 or 503.
         Requests on different connections can arrive in any order,
         so close the connection of an acquire that you give up.
 
@@ -480,7 +485,14 @@ components:
       scheme: bearer
       description: >-
         The content of `--http-token-file`, or a token in `--http-identities-file`. A node without TLS on loopback may have none.
-        Where an operation shows the token as optional, only `--http-protect-reads=false` makes it so.
+        Where an operation shows the token as optional, only `--http-protect-reads=false` makes it so. That flag cannot be
+        combined with identities. Send the token with open reads too, so that they do not share the budgets of callers without one.
+
+
+        An identity needs one of its `client-prefixes` to acquire, read or release a lease by its owner. Lists and `/events` need a
+        prefix that overlaps the requested one, and leave other leases out. Any valid token may read `/status`, and renew or release
+        with a `holdId`. A revocation needs `client-revokers` and the prefix, or `client-admins`. `/transfer`, `/members`, `/digest`,
+        `/snapshot` and `/backup` need `client-admins`.
 
 
         When a token is removed from the identities file, its event streams end within 10 s. Requests in progress
@@ -552,7 +564,7 @@ components:
       description: |
         - 400: bad input, which `field` names.
         - 401: the token is missing or wrong, its identity was removed while the request waited, or the node has TLS and no token.
-        - 403: a cross-origin request, or a foreign `Host` on loopback. With the field `name`, the caller's identity or a node in the client role lacks a right.
+        - 403: a cross-origin request, or on loopback a `Host` other than a loopback address, `localhost` or the `--http` host. With the field `name`, the caller's identity or a node in the client role lacks a right.
         - 404, 405: an unknown path, or a wrong method.
         - 413: the body exceeds 16 KiB. Above 16 MiB, the node closes the connection instead.
       content:
@@ -620,7 +632,7 @@ components:
         reclaim:
           type: boolean
           default: false
-          description: "Takes the lease from an earlier process of the same owner, which must have stopped."
+          description: "Immediately takes the lease from an earlier holder with the same owner, even a live one, so that holder must have stopped."
         releaseOnShutdown:
           type: boolean
           default: false
@@ -649,7 +661,7 @@ components:
         validMillis:
           type: integer
           format: int64
-          description: "How long the hold is valid, counted from when the caller sent this request."
+          description: "How long the hold is valid, counted from when the caller sent this request. It is the TTL less the member's `margin`."
         holder: {$ref: "#/components/schemas/Holder", description: "The other holder, if it is known. Omitted with `requestId`."}
         queued: {type: boolean, description: "With `requestId`, if not acquired: whether a repeat within the TTL keeps the caller's place."}
     RenewRequest:
@@ -664,7 +676,9 @@ components:
       properties:
         alive:
           type: boolean
-          description: "False if the hold is lost, revoked or unknown; that is final. The other fields are then omitted."
+          description: >-
+            False if the hold is lost, revoked or unknown, as with a wrong lease name or a malformed id; that is final. The other
+            fields are then omitted. Release the hold, because a safely revoked lease otherwise stays held until it expires.
         fencingToken: {type: integer, format: int64}
         validMillis:
           type: integer

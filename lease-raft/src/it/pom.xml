@@ -29,6 +29,7 @@
     <module>quickstart</module>
     <module>rolling</module>
     <module>kafka</module>
+    <module>stores</module>
   </modules>
 
   <properties>
