@@ -14,7 +14,17 @@ import java.util.function.Supplier;
  *
  * <p>The threads that run a provider's handlers, observers and dependent stages have the context
  * class loader and the inheritable thread-locals of the code that built the provider. They inherit
- * nothing from later callers. Remote clients share such threads; see docs/embedding.md.
+ * nothing from later callers. A recipe's task has the context that built the recipe. Its
+ * asynchronous tasks, {@code onCancel} actions and dependent stages have that of the recipe or the
+ * provider, whichever supplies the thread. A semaphore or read-write lease captures nothing when it
+ * is built, and a timeout has its caller's context.
+ *
+ * <p>Remote clients with the same context class loader share their threads, which keep the first
+ * client's values until all of those clients have closed. Callback threads are reused, so a
+ * callback must undo its changes to thread-locals and to the class loader. Your own {@code
+ * threadFactory}, {@code timer} or {@code callbackExecutor} determines the context of its threads.
+ * A virtual thread that waits for a carrier does not delay renewals, unless the process lacks
+ * threads.
  *
  * <p>Code that runs within a call has the caller's context instead. Examples are a stage that is
  * already complete, and a recipe's {@code onCancel} actions in {@code stepDown} or {@code close}.

@@ -14,7 +14,7 @@
  * }
  * }</pre>
  *
- * <p>{@code docs/contract.md} specifies the behaviour of a backend, and {@code
+ * <p>{@code docs/internals/contract.md} specifies the behaviour of a backend, and {@code
  * io.leasehold.contract.LeaseContract} in this module's test jar checks it. Methods neither accept
  * nor return null unless documented.
  */

@@ -9,7 +9,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Compiles backends.md here, because only this module has the backends' client libraries. */
+/** Compiles the backends' examples here, because only this module has their client libraries. */
 final class BackendExamplesTest {
 
   private static final String CONTEXT =
@@ -25,8 +25,11 @@ final class BackendExamplesTest {
 
   @Test
   void examplesCompile(@TempDir Path directory) throws IOException {
-    List<Path> page = List.of(Path.of("../docs/backends.md"));
+    List<Path> page = List.of(Path.of("../docs/integrations.md"));
 
-    assertThat(DocumentedJava.assertCompiles(page, CONTEXT, directory)).isPositive();
+    assertThat(
+            DocumentedJava.assertCompiles(
+                page, code -> code.contains("Leases.on(client"), CONTEXT, directory))
+        .isEqualTo(2);
   }
 }

@@ -28,9 +28,33 @@ import io.leasehold.time.ExecutorTimer;
  * <p>Use etcd 3.4.31, 3.5.13, 3.6 or later: with older versions, a stalled leader can give a lease
  * two holders. On first use, the provider queries each member at its advertised client URL and
  * warns about an older one. Restoring an etcd snapshot lowers the tokens unless the revision is
- * bumped; see docs/backends.md.
+ * bumped; see docs/integrations.md. A member that is unreachable for 30 s stays unchecked.
  *
- * <p>Differences from docs/contract.md:
+ * <p>An unanswered request is sent up to four times, so leases survive a silent follower. After 512
+ * requests without any response, the provider holds further ones back, because jetcd keeps every
+ * request until it has a connection. It drops a request that has waited for its lease's TTL, or for
+ * 30 s. If a call of jetcd blocks, holders are still notified at their deadlines. Up to 250,000
+ * requests and 250,000 watch calls are then queued, and further ones are dropped.
+ *
+ * <p>This backend and that for Kubernetes handle failures as follows:
+ *
+ * <ul>
+ *   <li>With bad credentials, a missing permission or an unknown namespace, an acquire fails
+ *       immediately with a {@code LeaseUnavailableException} that gives the server's reason.
+ *   <li>After another error before any write, {@code acquire()} fails with that exception, and
+ *       {@code acquire(maxWait)} retries.
+ *   <li>A write with an unknown outcome, or without a response within 80% of the TTL (at most 30
+ *       s), fails with {@code LeaseIndeterminateException}. A possible grant is released in the
+ *       background.
+ *   <li>A renewal is retried every tenth of the TTL. At the deadline, the lease is lost as {@code
+ *       UNREACHABLE}.
+ *   <li>A release is retried for one TTL, and then fails. A lock's {@code unlock()} waits as long,
+ *       and logs a warning.
+ *   <li>If {@code close()} cannot release a lease that is marked with {@code releaseOnClose()}, the
+ *       lease is lost as {@code CLOSED} after 3 s, or at its deadline if that is earlier.
+ * </ul>
+ *
+ * <p>Differences from docs/internals/contract.md:
  *
  * <ul>
  *   <li>etcd's TTLs are whole seconds with a minimum (2 s by default), so a lease can expire later
@@ -43,6 +67,7 @@ import io.leasehold.time.ExecutorTimer;
  *   <li>There is no inspector (R75 to R86). {@code etcdctl get --prefix leasehold/} lists the
  *       holders. {@code etcdctl del leasehold/printer} frees a lease immediately, which is unsafe:
  *       the holder gets {@link io.leasehold.LeaseLost.Reason#REVOKED} only at its next renewal.
+ *       Revoking the etcd lease does the same, and is reported as {@code EXPIRED}.
  * </ul>
  */
 public final class EtcdLeases {

@@ -24,8 +24,8 @@
  * <p>An object store such as S3 cannot compare tokens. Read the object, and stop if its token is
  * greater than yours. Otherwise rewrite it with your token in its body, on the condition that its
  * ETag is unchanged, and send the latest ETag with each later write. A token in the metadata fences
- * nothing, because it does not change the ETag. See docs/other-stores.md, which also covers Kafka,
- * MongoDB and Redis.
+ * nothing, because it does not change the ETag. docs/fencing.md links to this recipe, and to those
+ * for Kafka, MongoDB and Redis.
  *
  * <p>A token belongs to one lease, so a resource guarded by several leases needs a gate for each.
  */

@@ -44,7 +44,7 @@ final class AbandonedLeaseLog {
           ("Lease %s was not acquired, although its renewTime is %s old, with a TTL of %s: the API"
                   + " server did not confirm that holder %s is gone. Synchronize the clocks, and"
                   + " allow dry-run updates and managedFields on leases; or call acquire(maxWait)"
-                  + " with twice the TTL. See docs/backends.md")
+                  + " with twice the TTL. See docs/integrations.md")
               .formatted(
                   Quoted.text(lease),
                   DurationFormat.rounded(age),

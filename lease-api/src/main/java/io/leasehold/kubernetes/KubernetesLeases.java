@@ -25,20 +25,29 @@ import java.util.concurrent.Executors;
  * }</pre>
  *
  * <p>Each lease is one object in the format of client-go's leader election. The object has the
- * lease's name if Kubernetes allows it, and otherwise a hash, with the name in an annotation. It
- * remains after a release. Every write is conditional on the resource version.
+ * lease's name if Kubernetes allows it, and otherwise a hash, with the name in the annotation
+ * {@code leasehold.io/name}. It remains after a release. Every write is conditional on the resource
+ * version.
  *
  * <p>A process considers a lease expired once it has seen the object unchanged for the TTL on its
  * own monotonic clock. It does so immediately if the API server's clock shows no change for the TTL
  * plus 30 s, and its own wall clock agrees. That assumes that the two clocks are not both more than
- * 30 s wrong; see docs/backends.md.
+ * 30 s wrong, so one wrong clock cannot end a live holder's lease. The server's clock shows in the
+ * object's {@code managedFields} and in a dry-run update; two API servers that differ count as a
+ * wrong clock. The client compares its own with both {@code managedFields} and {@code renewTime}. A
+ * provider ignores forward steps of its own clock after its start, so a step of all clocks together
+ * misleads only one that starts before the holder's next renewal. Such a step, or a suspend, delays
+ * that provider's immediate takeover by its length.
+ *
+ * <p>Failures are handled as in {@link io.leasehold.etcd.EtcdLeases}. Acquires and releases rely on
+ * the client's own timeout and retries.
  *
  * <p>The local deadline is four fifths of the TTL after the last acknowledged renewal was sent,
  * measured with {@link System#nanoTime()}. Requests block threads named {@code lease-kubernetes}.
  * An unacknowledged renewal is retried every tenth of the TTL without waiting for the client's
  * request timeout.
  *
- * <p>Differences from docs/contract.md:
+ * <p>Differences from docs/internals/contract.md:
  *
  * <ul>
  *   <li>The fencing token is the object's {@code leaseTransitions}, which increases per lease, not

@@ -17,6 +17,16 @@ import org.apache.pekko.actor.setup.Setup;
  * shutdown, it keeps renewing until the system terminates. That wait is limited to the timeouts of
  * the phases {@code before-actor-system-terminate} and {@code actor-system-terminate}, or to the
  * longest TTL if that is shorter. A lease that is still held then is left to expire.
+ *
+ * <p>A shard's or singleton's lease is released after its actors have stopped.
+ *
+ * <p>A decision of the split brain resolver keeps its lease for {@code release-after}, and for at
+ * least {@code stable-after} plus {@code acquire-lease-delay-for-minority}, so that the other side
+ * cannot win too. Every decision needs a quorum of the store, even the winner's next one. The
+ * resolver has a reserve of two leases beyond {@code client-max-leases} and quotas, for which a
+ * client must be able to open one more session. Otherwise, and on etcd, the lease lasts for {@code
+ * release-after} plus {@code heartbeat-interval} after the winner has terminated. On Kubernetes, it
+ * lasts another 30 s if the winner exits without a release, because the resolver tries only once.
  */
 public final class LeaseholdSetup extends Setup {
 

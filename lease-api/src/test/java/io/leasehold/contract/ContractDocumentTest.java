@@ -63,6 +63,6 @@ final class ContractDocumentTest {
 
   private static String document() throws IOException {
     return Files.readString(
-        Path.of(System.getProperty("basedir", "."), "..", "docs", "contract.md"));
+        Path.of(System.getProperty("basedir", "."), "..", "docs", "internals", "contract.md"));
   }
 }

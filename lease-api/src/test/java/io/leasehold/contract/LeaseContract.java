@@ -19,9 +19,9 @@ import org.junit.jupiter.api.TestMethodOrder;
  * }
  * }</pre>
  *
- * <p>Rules are grouped into one interface per topic and numbered as in {@code docs/contract.md}. A
- * rule that needs a {@link ContractCluster.Capability} that the backend lacks is reported as
- * aborted, with the reason.
+ * <p>Rules are grouped into one interface per topic and numbered as in {@code
+ * docs/internals/contract.md}. A rule that needs a {@link ContractCluster.Capability} that the
+ * backend lacks is reported as aborted, with the reason.
  *
  * <p>IDEs and JUnit's console launcher show the number in the display name, as in {@code R5 the
  * same owner on two nodes is two holders}. Surefire reports method names unless configured as

@@ -1,7 +1,7 @@
 /**
  * A conformance test kit for lease backends. Extend {@link io.leasehold.contract.LeaseContract} and
  * supply a {@link io.leasehold.contract.ContractCluster}. Rules are numbered as in {@code
- * docs/contract.md}.
+ * docs/internals/contract.md}.
  */
 @NullMarked
 package io.leasehold.contract;

@@ -33,7 +33,7 @@ final class AbandonedLeaseIT {
       assertThat(warnings.messages())
           .singleElement()
           .asString()
-          .contains("renewTime", "acquire(maxWait)", "docs/backends.md");
+          .contains("renewTime", "acquire(maxWait)", "docs/integrations.md");
 
       try (LeaseProvider leases = KubernetesLeases.on(client, "default")) {
         assertThat(lease(leases).acquire(TIMEOUT)).succeedsWithin(TIMEOUT).isEqualTo(true);

@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 
-/** The replacement for Curator's latch in docs/migration.md. */
+/** The replacement for Curator's latch in docs/integrations.md. */
 final class LeaderLatchExampleTest extends JobTestBase {
 
   private Singleton latch(String node) {

@@ -62,6 +62,42 @@ import org.jspecify.annotations.Nullable;
  * RaftLeases leases = RaftLeases.start(MemberConfig.of("shop", "n1", members, directory));
  * Lease lease = leases.lease(LeaseSettings.of("invoices", "n1", Duration.ofSeconds(10)));
  * }</pre>
+ *
+ * <p>An interrupt of the calling thread can fail the start, which you can then repeat.
+ *
+ * <h2>JVM-wide effects</h2>
+ *
+ * <p>Until it closes, a member keeps the JVM running, has an MBean under {@code
+ * Ratis:service=RaftServer}, and has its {@code ratis.*} meters in Micrometer's global registry. It
+ * also filters the stack traces of malformed requests from two {@code java.util.logging} loggers of
+ * Ratis' gRPC; your own filters still apply. Providers share some threads, which end after the last
+ * provider has closed. These effects are permanent:
+ *
+ * <ul>
+ *   <li>RocksDB's and Netty's native libraries are loaded. RocksDB's background threads are shared
+ *       with its other users.
+ *   <li>The {@code TcpMetrics} logger of Ratis' gRPC is set to {@code WARNING} if it would inherit
+ *       {@code INFO}.
+ *   <li>Ratis sets the system property {@code
+ *       org.apache.ratis.thirdparty.io.netty.allocator.useCacheForAllThreads} to false if it is
+ *       unset.
+ *   <li>For its other users in this class loader too, Ratis no longer calls {@code System.exit},
+ *       reports its metrics through Leasehold's Micrometer adapter, and accepts host names that are
+ *       not valid in a URI. It loads classes by name through Leasehold's class loader, unless it
+ *       has already chosen another.
+ * </ul>
+ *
+ * <h2>Redeployment</h2>
+ *
+ * <p>Close every member before undeploying. Netty and protobuf keep thread-locals on the threads
+ * that called it, so Tomcat retains each old class loader, with tens of megabytes. To free the
+ * loaders, start and close the provider on short-lived threads, and wait 5 s after closing. Any
+ * other thread that called the member must end too. The native library stays loaded, which costs
+ * tens of megabytes per deployment, and the JDK's caches and shared threads can hold a few old
+ * loaders.
+ *
+ * <p>A servlet container may warn about Ratis' daemon threads {@code timer0} to {@code timer7}.
+ * They end at a garbage collection, 5 s or more after the last member has closed.
  */
 public final class RaftLeases implements LeaseProvider {
 

@@ -17,13 +17,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** Compiles the Java examples of the README and the manual, and checks the documented versions. */
 final class ReadmeTest {
 
-  /**
-   * The pages whose examples are compiled elsewhere, with the libraries that they need: in
-   * lease-api, and in the example applications. Of other-stores.md, they have only the Kafka and
-   * Redis code.
-   */
-  private static final Set<String> ELSEWHERE =
-      Set.of("backends.md", "other-stores.md", "quickstart.md");
+  /** The pages whose examples are compiled in the example applications. */
+  private static final Set<String> ELSEWHERE = Set.of("quickstart.md");
 
   private static final String CONTEXT =
       """
@@ -98,10 +93,13 @@ final class ReadmeTest {
 
       // The server's PrometheusExampleTest has the first library. No module has shedlock-spring.
       // The example applications compile and run ReportService, and the beans for spring-jdbc.
+      // BackendExamplesTest has the clients of etcd and Kubernetes.
       Predicate<String> selected =
           code ->
               Stream.of(
                       "PrometheusMeterRegistry",
+                      "EtcdLeases.on(",
+                      "KubernetesLeases.on(",
                       "@SchedulerLock",
                       "ReportService",
                       "FencedTransactions fenced")

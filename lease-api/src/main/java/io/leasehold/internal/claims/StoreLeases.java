@@ -108,7 +108,7 @@ public final class StoreLeases implements LeaseProvider {
   @Override
   public LeaseInspector inspector() {
     throw new UnsupportedOperationException(
-        "This backend has no inspector; use etcdctl or kubectl, see docs/backends.md");
+        "This backend has no inspector; use etcdctl or kubectl, see docs/integrations.md");
   }
 
   @Override

@@ -23,7 +23,7 @@ final class Ledger {
   Ledger(Postgres postgres) throws IOException, SQLException {
     this.postgres = postgres;
     postgres.execute(Manual.fencingTable());
-    postgres.execute(Manual.sql("other-stores.md", "create table ledger"));
+    postgres.execute(Manual.sql(Manual.readmeOf("kafka"), "create table ledger"));
     postgres.execute(
         """
         alter table ledger add arrival bigserial;

@@ -21,7 +21,7 @@ final class Outbox implements AutoCloseable {
   /** Any this many consecutive events have all keys. */
   static final int KEYS = 10;
 
-  private static final String PAGE = "other-stores.md";
+  private static final String PAGE = Manual.readmeOf("kafka");
 
   private final Connection connection;
   private final Server server;

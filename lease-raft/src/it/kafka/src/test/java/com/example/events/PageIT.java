@@ -13,31 +13,23 @@ import org.junit.jupiter.api.Test;
 
 final class PageIT {
 
-  @Test
-  void theManualShowsTheTestedTasks() throws IOException {
-    for (String type : List.of("OutboxRelay", "EventConsumer", "LedgerConsumer")) {
-      String source = source(type);
-
-      assertThat(Manual.java("other-stores.md", "class " + type))
-          .isEqualTo(source.substring(source.indexOf("import")));
-    }
-  }
+  private static final String PAGE = Manual.readmeOf("kafka");
 
   @Test
-  void theManualShowsTheTestedSetup() throws IOException {
+  void theReadmeShowsTheTestedSetup() throws IOException {
     for (String text :
         List.of("Admin.create", "new OutboxRelay", "new EventConsumer", "new LedgerConsumer")) {
-      assertThat(source("Tasks")).containsIgnoringWhitespaces(Manual.java("other-stores.md", text));
+      assertThat(source("Tasks")).containsIgnoringWhitespaces(Manual.java(PAGE, text));
     }
   }
 
   @Test
-  void theManualShowsTheTestedDependencies() throws IOException {
+  void theReadmeShowsTheTestedDependencies() throws IOException {
     String pom = Files.readString(Path.of("pom.xml"));
     String kafka = pom.replaceFirst("(?s).*<kafka.version>(.*?)<.*", "$1");
     List<String> printed =
         Pattern.compile("(?s)<dependency>.*?</dependency>")
-            .matcher(Manual.page("other-stores.md"))
+            .matcher(Manual.page(PAGE))
             .results()
             .map(MatchResult::group)
             .toList();

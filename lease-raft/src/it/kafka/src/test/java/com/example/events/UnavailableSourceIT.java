@@ -157,7 +157,7 @@ final class UnavailableSourceIT {
     broker.createTopic("events", PARTITIONS);
     broker.append("events", 0, List.of("1"));
     String timeout =
-        Manual.page("other-stores.md").replaceFirst("(?s).*PostgreSQL's JDBC.*?`(.*?)`.*", "$1");
+        Manual.page("fencing.md").replaceFirst("(?s).*`([^`]*)` to PostgreSQL's JDBC URL.*", "$1");
     try (Link link = Link.to(postgres.port())) {
       DataSource linked = Ledger.dataSource(Postgres.url(link.port()) + "&" + timeout);
       link.cutAt(data -> US_ASCII.decode(data).toString().contains("insert into ledger ("));

@@ -33,10 +33,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the script of other-stores.md in a real Redis that loses its last writes. */
+/** Runs the script of the README in a real Redis that loses its last writes. */
 final class RedisScriptIT {
 
-  private static final String PAGE = "other-stores.md";
+  private static final String PAGE = Manual.readmeOf("lifecycle-4.1");
 
   // These differ only in the 16th digit, which Lua's conversions to text would round away.
   private static final String FORMER = "1799000000000001";

@@ -18,16 +18,22 @@ abstract class MongoFence {
 
   void step(MongoClient mongo, long token) {
     var fencing = mongo.getDatabase("shop").getCollection("fencing");
-    var options = TransactionOptions.builder()
-        .readConcern(ReadConcern.SNAPSHOT).writeConcern(WriteConcern.MAJORITY).build();
+    var options =
+        TransactionOptions.builder()
+            .readConcern(ReadConcern.SNAPSHOT)
+            .writeConcern(WriteConcern.MAJORITY)
+            .build();
     try (ClientSession session = mongo.startSession()) {
-      session.withTransaction(() -> {
-        fencing.updateOne(session,
-            Filters.and(Filters.eq("_id", "invoices"), Filters.lte("token", token)),
-            Updates.combine(Updates.set("token", token), Updates.inc("writes", 1L)),
-            new UpdateOptions().upsert(true));
-        return writeBatch(session, loadCheckpoint(session)); // also saves the new checkpoint
-      }, options);
+      session.withTransaction(
+          () -> {
+            fencing.updateOne(
+                session,
+                Filters.and(Filters.eq("_id", "invoices"), Filters.lte("token", token)),
+                Updates.combine(Updates.set("token", token), Updates.inc("writes", 1L)),
+                new UpdateOptions().upsert(true));
+            return writeBatch(session, loadCheckpoint(session)); // also saves the new checkpoint
+          },
+          options);
     }
   }
 }

@@ -16,6 +16,11 @@ public final class Manual {
     return Files.readString(Path.of("../../../../docs", name));
   }
 
+  /** Returns the page name of an example's README. */
+  public static String readmeOf(String example) {
+    return "../lease-raft/src/it/" + example + "/README.md";
+  }
+
   /** Returns the first SQL block of a page that contains a text. */
   public static String sql(String page, String text) throws IOException {
     return block(page, "sql", text);
