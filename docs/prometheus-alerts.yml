@@ -264,6 +264,11 @@ groups:
       # - A run that lasts so long that the next tick is skipped counts as a hang until it succeeds.
       # - If the next tick is due before Prometheus has seen a success, the count starts at a later tick. A minutely
       #   job that is scraped and evaluated once a minute alerts about 4 min after its second failed tick.
+      # - The gap between ticks may exceed Prometheus' retention, but after a day without scrapes the rules can
+      #   forget earlier failures. While no instance is scraped, they count at most one more tick.
+      # - The alert is silent while the job is stopped on every instance, or its calendar has ended or throws.
+      # - A tick counts as failed if its process exits between the success and the next scrape.
+      # - If an instance's clock is over 30 s ahead of Prometheus' clock, the rules can miss ticks and stay silent.
       - alert: LeaseholdJobNotSucceeding
         expr: |
           time() - max by (cluster, singleton) (leasehold:job_second_tick_since_success:seconds) > clamp_max(

@@ -1,4 +1,4 @@
-# An autoscaled application: pods 0 to 2 are members, and further pods are clients. See ../deployment.md.
+# An autoscaled application: pods 0 to 2 are members, and further pods are clients. See ../scaling.md.
 apiVersion: v1
 kind: Service
 metadata:

@@ -1,4 +1,4 @@
-# Two application instances that embed a member, and a third voter. See ../deployment.md.
+# Two application instances that embed a member, and a third voter. See ../scaling.md.
 apiVersion: v1
 kind: Service
 metadata:
