@@ -15,6 +15,33 @@ import org.jspecify.annotations.Nullable;
  * for node {@code n1} of cluster {@code shop}, or through a {@link TlsIdentity}. It serves as both
  * client and server certificate.
  *
+ * <p>The files must be regular files, or links to them, of at most 1 MiB. Text may be UTF-8, or
+ * UTF-16 with a byte order mark. The format is detected from the content:
+ *
+ * <ul>
+ *   <li>A key is PEM (PKCS#8, PKCS#1 or SEC1) or DER (PKCS#8). A PEM key may be encrypted with
+ *       AES-CBC or 3DES, as PKCS#8 with up to 5,000,000 iterations or in OpenSSL's {@code DEK-Info}
+ *       form. OpenSSH keys and scrypt are not supported.
+ *   <li>Certificates are PEM, DER or PKCS#7, without OpenSSL's trust settings.
+ *   <li>A key and its certificates may share a PEM file, in any order, or a PKCS12 or JKS store
+ *       with exactly one private key. The store and its key must have the same password, which for
+ *       PKCS12 on JDK 17 must be ASCII.
+ *   <li>A PKCS12 or JKS trust store supplies its trusted entries or, if it has none, the issuers in
+ *       its key's chain. The JDK ignores certificates from {@code openssl pkcs12 -export -nokeys};
+ *       use the PEM file or {@code keytool -importcert}.
+ * </ul>
+ *
+ * <p>At each start and reload, a member's certificate must match the key, name this member, be
+ * valid now and be accepted by the member's own trusted file. A failed reload keeps the previous
+ * files, is retried every 5 s, and appears in the health after 30 s. If reading the files stalls, a
+ * member keeps serving, and a client cannot open another connection.
+ *
+ * <p>A client keeps all its previous files if the new ones are unreadable or the key does not
+ * match. It also keeps them if the new certificate is not valid now, is not a client's, or is not
+ * accepted by the client's own trusted file. It skips that second check if its previous certificate
+ * is no longer valid, or if the update removes a trusted CA. It checks only the dates if its
+ * trusted file did not accept the previous certificate either, as when clients have a separate CA.
+ *
  * @param key the node's private key: RSA, EC or EdDSA
  * @param certificates the node's certificate and any intermediate certificates
  * @param trusted the trusted CA certificates; preferably a CA dedicated to this cluster

@@ -12,30 +12,13 @@ import org.junit.jupiter.api.io.TempDir;
 /** Compiles the manual's example that needs Micrometer's registry for Prometheus. */
 final class PrometheusExampleTest {
 
-  private static final String CONTEXT =
-      """
-      import com.sun.net.httpserver.HttpServer;
-      import io.leasehold.raft.*;
-      import io.leasehold.singleton.*;
-      import io.micrometer.core.instrument.Metrics;
-      import io.micrometer.prometheusmetrics.*;
-      import java.net.InetSocketAddress;
-      import java.nio.charset.StandardCharsets;
-      class Context {
-        MemberConfig config;
-        io.leasehold.LeaseSettings settings;
-        SingletonTask task;
-        String host;
-        int port;
-      """;
-
   @Test
   void exportOfASingletonsMetersCompiles(@TempDir Path directory) throws IOException {
-    List<Path> pages = List.of(Path.of("../../docs/monitoring.md"));
+    List<Path> pages = List.of(Path.of("../../docs/deployment.md"));
 
     assertThat(
             DocumentedJava.assertCompiles(
-                pages, code -> code.contains("PrometheusMeterRegistry"), CONTEXT, directory))
+                pages, code -> code.contains("PrometheusMeterRegistry"), "", directory))
         .isPositive();
   }
 }

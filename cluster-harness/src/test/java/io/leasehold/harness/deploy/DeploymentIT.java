@@ -236,12 +236,13 @@ final class DeploymentIT {
         "leasehold-1", "kubectl() { echo kubectl \"$@\"; }\n" + commands + "echo exit $?");
   }
 
-  /** Returns the first group of the pattern's first match in deployment.md. */
+  /** Returns the first group of the pattern's first match in deployment.md or scaling.md. */
   static String inManual(String pattern) throws IOException {
-    Matcher match =
-        Pattern.compile(pattern)
-            .matcher(Files.readString(LocalPods.FILES.resolveSibling("deployment.md")));
-    assertThat(match.find()).as("deployment.md has %s", pattern).isTrue();
+    String pages =
+        Files.readString(LocalPods.FILES.resolveSibling("deployment.md"))
+            + Files.readString(LocalPods.FILES.resolveSibling("scaling.md"));
+    Matcher match = Pattern.compile(pattern).matcher(pages);
+    assertThat(match.find()).as("the manual has %s", pattern).isTrue();
     return match.group(1);
   }
 

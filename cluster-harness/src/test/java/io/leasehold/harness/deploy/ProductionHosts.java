@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
-/** Runs the code blocks of production.md, with a loopback address and a directory for each host. */
+/** Runs "Embedded members" of deployment.md, with a loopback address and a directory per host. */
 @NullMarked
 final class ProductionHosts implements AutoCloseable {
 
@@ -39,11 +39,17 @@ final class ProductionHosts implements AutoCloseable {
     this.directory = directory;
   }
 
-  /** Returns the page's only code block that contains the text. */
+  /** Returns the section's only code block that contains the text. */
   static String block(String text) throws IOException {
+    return block("deployment.md", "Embedded members", text);
+  }
+
+  private static String block(String page, String heading, String text) throws IOException {
+    String content = Files.readString(LocalPods.FILES.resolveSibling(page));
+    String section = content.substring(content.indexOf("\n## " + heading + "\n") + 1);
     List<String> blocks =
         Pattern.compile("(?s)```\\w+\n(.*?)```")
-            .matcher(Files.readString(LocalPods.FILES.resolveSibling("production.md")))
+            .matcher(section.split("\n## ", 2)[0])
             .results()
             .map(match -> match.group(1))
             .filter(block -> block.contains(text))
@@ -62,7 +68,8 @@ final class ProductionHosts implements AutoCloseable {
                 IDS.stream().map(id -> address(id) + " " + id + ".shop.example"))
             .toList());
     Files.writeString(directory.resolve("Shop.java"), block("class Shop"));
-    Files.writeString(directory.resolve("logback.xml"), block("<configuration>"));
+    Files.writeString(
+        directory.resolve("logback.xml"), block("monitoring.md", "Logging", "<configuration>"));
     run(0, block("secrets.sh") + block("javac").replaceFirst("mvn .*", ""));
     for (String id : IDS) {
       Path etc = Files.createDirectories(directory.resolve(id + "/etc"));

@@ -9,7 +9,6 @@ import java.io.IOException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -26,7 +25,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Follows production.md in plain Java. Only Linux has several loopback addresses by default. */
+/** Follows deployment.md in plain Java. Only Linux has several loopback addresses by default. */
 @NullMarked
 @EnabledOnOs(OS.LINUX)
 final class ProductionIT {
@@ -46,7 +45,7 @@ final class ProductionIT {
   }
 
   @Test
-  void dependenciesAndLogLevelsAreTheTestedOnes() throws IOException {
+  void dependenciesAreTheTestedOnes() throws IOException {
     assertThat(
             Pattern.compile("<artifactId>(.+)</artifactId><version>(.+)</version>")
                 .matcher(block("<dependency>"))
@@ -55,8 +54,6 @@ final class ProductionIT {
         .hasSize(4)
         .anyMatch(jar -> jar.startsWith("slf4j-api-2.")) // or kafka-clients can bring 1.7
         .allMatch(ProductionHosts.LIBRARIES::contains);
-    assertThat(Files.readString(LocalPods.FILES.resolveSibling("monitoring.md")))
-        .contains(block("<configuration>"));
   }
 
   @Test

@@ -53,7 +53,7 @@ public final class Overload {
   public Optional<String> warning() {
     return isActive()
         ? Optional.of(
-            "this member is overloaded, and rejects acquires so that renewals stay on time: give the members more CPU, or start fewer clients at once (docs/sizing.md, Fleets)")
+            "this member is overloaded, and rejects acquires so that renewals stay on time: give the members more CPU, or start fewer clients at once (docs/scaling.md, Fleets)")
         : Optional.empty();
   }
 }
