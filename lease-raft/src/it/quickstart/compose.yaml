@@ -5,6 +5,8 @@ x-shop: &shop
   stop_grace_period: 60s # longer than the job's grace
 x-cluster: &cluster
   LEASEHOLD_MEMBERS: n1=n1:7101, n2=n2:7101, n3=n3:7101
+  LEASEHOLD_CLIENT_PORT: "7201"
+  LEASEHOLD_CONNECT: n1:7201, n2:7201, n3:7201
   LEASEHOLD_DIR: /data
   LEASEHOLD_BOOTSTRAP: ${BOOTSTRAP:-false} # true only for the first start
   LEASEHOLD_INSECURE_NETWORK: "true" # no port is published
