@@ -14,10 +14,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Compiles and runs the guide's recipe examples exactly as they are printed. */
+/** Compiles and runs the examples of docs/locks.md exactly as they are printed. */
 final class GuideProgramsTest {
 
-  /** Wraps a code fragment in a program with the imports and provider that the guide assumes. */
+  /** Wraps a code fragment in a program with the imports and provider that the page assumes. */
   private static final String AROUND_FRAGMENT =
       """
       import io.leasehold.*;
@@ -61,7 +61,7 @@ final class GuideProgramsTest {
   private static String firstExample(String heading) throws IOException {
     return firstGroup(
         "(?m)^#+ " + heading + "\n.*?```java\n(.*?)```",
-        Files.readString(Path.of("..", "docs", "recipes.md")));
+        Files.readString(Path.of("..", "docs", "locks.md")));
   }
 
   private static String firstGroup(String regex, String text) {

@@ -48,7 +48,7 @@ import java.util.function.Consumer;
  * readers queued behind a writer, can overflow the stack; test those in real time.
  *
  * <p>To run a singleton, a job or partitions on virtual time, pass the node's {@link #timer} to the
- * builder and use an asynchronous task. See docs/guide.md.
+ * builder and use an asynchronous task. See docs/locks.md.
  *
  * <p>On the system clock, callbacks run on separate threads and may wait for each other.
  */

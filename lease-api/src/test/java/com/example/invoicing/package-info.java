@@ -1,4 +1,4 @@
-/** The consumer of docs/partitions.md, and the unit test that an application would give it. */
+/** The consumer of docs/tasks.md, and the unit test that an application would give it. */
 @NullMarked
 package com.example.invoicing;
 

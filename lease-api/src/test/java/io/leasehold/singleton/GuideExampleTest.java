@@ -12,7 +12,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the guide's test of a paused holder, as printed and without each half of its fencing. */
+/** Runs the manual's test of a paused holder, as printed and without each half of its fencing. */
 final class GuideExampleTest {
 
   private static final String PROGRAM =
@@ -62,7 +62,7 @@ final class GuideExampleTest {
   }
 
   private static String example() throws IOException {
-    String guide = Files.readString(Path.of("..", "docs", "guide.md"));
+    String guide = Files.readString(Path.of("..", "docs", "locks.md"));
     int start = guide.indexOf("```java", guide.indexOf("## Test your code")) + "```java".length();
     return guide.substring(start, guide.indexOf("```", start));
   }

@@ -86,7 +86,8 @@ final class ReadmeTest {
   void everyJavaExampleCompiles(@TempDir Path directory) throws IOException {
     try (Stream<Path> manual = Files.list(Path.of("../docs"))) {
       List<Path> pages =
-          Stream.concat(Stream.of(Path.of("../README.md")), manual)
+          Stream.concat(
+                  Stream.of(Path.of("../README.md"), Path.of("src/it/boot-3.5/README.md")), manual)
               .filter(page -> page.toString().endsWith(".md"))
               .filter(page -> !ELSEWHERE.contains(page.getFileName().toString()))
               .toList();

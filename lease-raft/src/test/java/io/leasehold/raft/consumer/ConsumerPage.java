@@ -6,13 +6,14 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** The code blocks of docs/partitions.md. */
+/** The code blocks of the complete consumer in docs/tasks.md. */
 record ConsumerPage(String tables, String consumer, String start) {
 
   static ConsumerPage read() throws IOException {
+    String page = Files.readString(Path.of("../docs/tasks.md"));
     List<String> blocks =
         Pattern.compile("(?s)```\\w+\n(.*?)```")
-            .matcher(Files.readString(Path.of("../docs/partitions.md")))
+            .matcher(page.substring(page.indexOf("### A complete consumer")))
             .results()
             .map(block -> block.group(1))
             .toList();

@@ -1,4 +1,4 @@
-/** Runs the consumer of docs/partitions.md in several processes, against PostgreSQL. */
+/** Runs the consumer of docs/tasks.md in several processes, against PostgreSQL. */
 @NullMarked
 package io.leasehold.raft.consumer;
 

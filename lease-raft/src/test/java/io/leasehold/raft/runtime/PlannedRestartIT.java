@@ -46,7 +46,7 @@ final class PlannedRestartIT {
     Path source =
         Files.writeString(
             root.resolve("Poller.java"),
-            block("guide.md", "java", "class Poller").replaceFirst("n1=[^\"]+", members));
+            block("tasks.md", "java", "class Poller").replaceFirst("n1=[^\"]+", members));
     Files.writeString(
         root.resolve("logback.xml"), block("monitoring.md", "xml", "<configuration>"));
     String classPath = System.getProperty("java.class.path");

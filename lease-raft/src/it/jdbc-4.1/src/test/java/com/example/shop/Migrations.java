@@ -16,7 +16,7 @@ final class Migrations {
         directory.resolve("V1__tables.sql"),
         Manual.fencingTable()
             + Manual.sql("jobs.md", "reports")
-            + Manual.sql("partitions.md", "checkpoints")
+            + Manual.sql("tasks.md", "checkpoints")
             + """
             create table counters (part int primary key, seq bigint not null);
             insert into counters select generate_series(0, 5), 0;

@@ -106,8 +106,8 @@ final class FencedShops implements AutoCloseable {
   }
 
   private void start(String id) throws IOException {
-    JavaProcess shop =
-        JavaProcess.start(directory, Map.of("LEASEHOLD_ID", id), command.toArray(String[]::new));
+    var variables = Map.of("LEASEHOLD_ID", id, "LEASEHOLD_CLIENT_PORT", "" + FreePorts.next());
+    JavaProcess shop = JavaProcess.start(directory, variables, command.toArray(String[]::new));
     started.add(shop);
     running.put(id, shop);
   }

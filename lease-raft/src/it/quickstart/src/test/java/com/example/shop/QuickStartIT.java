@@ -45,8 +45,7 @@ final class QuickStartIT {
         List.of(
             "src/main/java/com/example/shop/ShopApplication.java",
             "src/main/resources/application.yaml",
-            "src/test/java/com/example/shop/InMemoryLeasesConfiguration.java",
-            "compose.yaml")) {
+            "src/test/java/com/example/shop/InMemoryLeasesConfiguration.java")) {
       assertThat(page).contains(Files.readString(Path.of(file)));
     }
   }
@@ -54,19 +53,16 @@ final class QuickStartIT {
   @Test
   void jobsPagePrintsTheTestedExample() throws IOException {
     assertThat(Files.readString(DOCS.resolve("jobs.md")))
-        .contains(
-            reportsBlock("ReportJob", "import"),
-            reportsBlock("ReportService", "import"),
-            reportsBlock("ReportServiceTest", "@SpringBootTest"));
+        .contains(reportsBlock("ReportJob"), reportsBlock("ReportService"));
   }
 
-  private static String reportsBlock(String type, String from) throws IOException {
+  private static String reportsBlock(String type) throws IOException {
     String source = Files.readString(Path.of("src/test/java/com/example/reports", type + ".java"));
-    return "```java\n" + source.substring(source.indexOf(from)) + "```";
+    return "```java\n" + source.substring(source.indexOf("import")) + "```";
   }
 
   @Test
-  void threeMembersAndARemoteClientShareTheWork() throws Exception {
+  void threeMembersARemoteClientAndAFourthInstanceShareTheWork() throws Exception {
     int clientPort = FreePorts.next();
     startServices(clientPort, "true");
     await()
@@ -82,6 +78,18 @@ final class QuickStartIT {
         .atMost(JavaProcess.TIMEOUT)
         .untilAsserted(() -> assertThat(owners()).containsValue(client));
 
+    JavaProcess fourth =
+        JavaProcess.start(
+            directory,
+            "-jar",
+            JAR,
+            "--leasehold.id=n4",
+            "--leasehold.connect=127.0.0.1:" + clientPort);
+    started.add(fourth);
+    await()
+        .atMost(JavaProcess.TIMEOUT)
+        .untilAsserted(() -> assertThat(owners()).containsValue(fourth));
+
     JavaProcess stopped = started.get(2);
     stopped.terminate();
     assertThat(stopped.output()).containsOnlyOnce("leaving the group");
@@ -92,9 +100,7 @@ final class QuickStartIT {
 
   @Test
   void emptyVolumesFormNoClusterWithoutTheVariableOfTheFirstStart() throws Exception {
-    assertThat(DOCS.resolve("quickstart.md"))
-        .content()
-        .contains("BOOTSTRAP=true docker compose up");
+    assertThat(Path.of("README.md")).content().contains("BOOTSTRAP=true docker compose up");
 
     startServices(FreePorts.next(), "$1");
 
@@ -125,9 +131,8 @@ final class QuickStartIT {
     for (var service : file.get("services").entrySet()) {
       var variables = new HashMap<>((Map<String, String>) service.getValue().get("environment"));
       variables.replaceAll((name, value) -> value.replace("/data", service.getKey()));
-      if (service.getKey().equals("n1")) {
-        variables.put("LEASEHOLD_CLIENT_PORT", "" + clientPort);
-      }
+      int port = service.getKey().equals("n1") ? clientPort : FreePorts.next();
+      variables.replace("LEASEHOLD_CLIENT_PORT", "" + port);
       var command = new ArrayList<>((List<String>) service.getValue().get("command"));
       command.replaceAll(word -> word.replace("/shop.jar", JAR));
       command.set(0, "-Djdk.net.hosts.file=" + hosts); // in place of "java"
