@@ -26,8 +26,6 @@ updates:
       - dependency-name: 'org.springframework.boot:spring-boot-actuator'
       # Newer versions do not run on JDK 17.
       - dependency-name: 'com.google.errorprone:*'
-      # Newer versions have no open CP subsystem.
-      - dependency-name: 'com.hazelcast:*'
       # Version 2 is the line for Jackson 2.
       - dependency-name: 'com.networknt:json-schema-validator'
         update-types: ['version-update:semver-major']

@@ -20,7 +20,7 @@
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <maven.source.skip>true</maven.source.skip>
     <!-- Generated code, and the packages that predate these checks. New code goes into new packages. -->
-    <error-prone.excluded>.*/target/.*generated-(test-)?sources/.*|.*/io/leasehold/bench/((cluster|floor|load|peers)/)?[^/]*</error-prone.excluded>
+    <error-prone.excluded>.*/target/.*generated-(test-)?sources/.*|.*/io/leasehold/bench/((cluster|peers)/)?[^/]*</error-prone.excluded>
     <doclint>-Xdoclint:none</doclint>
     <module.name>io.leasehold.bench</module.name>
     <runnable.jar>benchmarks.jar</runnable.jar>
@@ -130,20 +130,12 @@
         <enforcer.skip>true</enforcer.skip>
         <curator.version>5.9.0</curator.version>
         <dropwizard-metrics.version>4.2.30</dropwizard-metrics.version>
-        <!-- The last one whose CP subsystem is open. -->
-        <hazelcast.version>5.4.0</hazelcast.version>
         <jetcd.version>0.8.7</jetcd.version>
         <jgroups-raft.version>1.1.4.Final</jgroups-raft.version>
-        <kafka.version>4.4.0</kafka.version>
         <snappy.version>1.1.10.8</snappy.version>
         <zookeeper.version>3.9.5</zookeeper.version>
       </properties>
       <dependencies>
-        <dependency>
-          <groupId>com.hazelcast</groupId>
-          <artifactId>hazelcast</artifactId>
-          <version>${hazelcast.version}</version>
-        </dependency>
         <dependency>
           <groupId>io.etcd</groupId>
           <artifactId>jetcd-core</artifactId>
@@ -164,18 +156,6 @@
           <groupId>org.apache.curator</groupId>
           <artifactId>curator-recipes</artifactId>
           <version>${curator.version}</version>
-        </dependency>
-        <dependency>
-          <!-- Only its assignor runs, which needs none of its compression libraries. -->
-          <groupId>org.apache.kafka</groupId>
-          <artifactId>kafka-clients</artifactId>
-          <version>${kafka.version}</version>
-          <exclusions>
-            <exclusion>
-              <groupId>*</groupId>
-              <artifactId>*</artifactId>
-            </exclusion>
-          </exclusions>
         </dependency>
         <dependency>
           <groupId>org.apache.zookeeper</groupId>

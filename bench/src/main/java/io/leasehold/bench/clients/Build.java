@@ -3,7 +3,6 @@ package io.leasehold.bench.clients;
 import io.leasehold.bench.process.ChildProcess;
 import io.leasehold.bench.process.ClassPaths;
 import io.leasehold.bench.process.CpuLimit;
-import io.leasehold.bench.process.Jvm;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -53,7 +52,7 @@ record Build(String store, String classPath, List<String> jvmOptions, List<Strin
     if (certificates != null) {
       all.add(certificates);
     }
-    ProcessBuilder launcher = Jvm.launcher(options, classPath, main, all.toArray());
+    ProcessBuilder launcher = ClassPaths.launcher(options, classPath, main, all.toArray());
     launcher.command().addAll(0, prefix);
     return new ChildProcess(name, launcher, MemberProcess.LIMIT);
   }

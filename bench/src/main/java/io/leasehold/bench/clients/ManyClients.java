@@ -73,11 +73,8 @@ public final class ManyClients implements Callable<Integer> {
           "Uses mutual TLS everywhere, with new certificates from openssl, or those that docs/deploy/secrets.sh wrote into DIR for: clients n1 n2 n3")
   @Nullable String tls;
 
-  @Option(names = "--losses-only", description = "Skips the scenario rest, and FirstLease.")
+  @Option(names = "--losses-only", description = "Skips the scenario rest.")
   boolean lossesOnly;
-
-  @Option(names = "--client-class-path", description = "First runs FirstLease with these jars.")
-  @Nullable String clientClassPath;
 
   @Option(
       names = "--balancer",
@@ -162,10 +159,7 @@ public final class ManyClients implements Callable<Integer> {
       System.err.println(e.getMessage());
       return 2;
     }
-    int exitCode =
-        clientClassPath == null || lossesOnly
-            ? 0
-            : FirstLease.run("--client-class-path", clientClassPath);
+    int exitCode = 0;
     for (int count : counts) {
       for (int round = 0; round < rounds; round++) {
         for (var store : selected.entrySet()) {

@@ -13,7 +13,7 @@ import java.util.Optional;
 /**
  * Three nodes in this process, on loopback, with their logs synced to disk. Safe for many threads.
  */
-public final class EmbeddedCluster implements ThreeNodes {
+public final class EmbeddedCluster implements AutoCloseable {
 
   private static final Duration ELECTION_LIMIT = Duration.ofSeconds(60);
 
@@ -42,7 +42,7 @@ public final class EmbeddedCluster implements ThreeNodes {
     }
   }
 
-  @Override
+  /** Returns a node that leads now, or that does not. Waits for an election to end. */
   public RaftLeases nodeAt(Place place) {
     return Quorum.await(Patience.until("an election", ELECTION_LIMIT, () -> find(place)));
   }
@@ -56,11 +56,6 @@ public final class EmbeddedCluster implements ThreeNodes {
 
   private static boolean leads(RaftLeases node) {
     return node.status().role() == Role.LEADER;
-  }
-
-  @Override
-  public List<Long> pids() {
-    return List.of(ProcessHandle.current().pid());
   }
 
   /** Stops the nodes, all at once: the last ones would wait in vain for a majority. */

@@ -13,10 +13,11 @@ import picocli.CommandLine.ParameterException;
  * @param classPath precedes the benchmark's own class path; empty except for another build
  * @param jvmOptions options for the workers
  */
-record Candidate(String name, Store store, String classPath, List<String> jvmOptions) {
+public record Candidate(String name, Store store, String classPath, List<String> jvmOptions) {
 
   /** Returns the stores, followed by the builds, which {@link #check} must accept. */
-  static List<Candidate> of(List<Store> stores, Map<String, String> builds, CommandLine cli) {
+  public static List<Candidate> of(
+      List<Store> stores, Map<String, String> builds, CommandLine cli) {
     check(builds, cli);
     List<Candidate> all = new ArrayList<>();
     stores.forEach(store -> all.add(new Candidate(store.name(), store, "", List.of())));

@@ -1,6 +1,5 @@
 package io.leasehold.bench.compare;
 
-import io.leasehold.bench.load.Contender;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;

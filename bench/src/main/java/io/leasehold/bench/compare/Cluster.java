@@ -18,7 +18,7 @@ final class Cluster implements Subject, AutoCloseable {
 
   private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
-  private static final Duration RECIPE_TIMEOUT = Duration.ofSeconds(90);
+  private static final Duration LATENCY_TIMEOUT = Duration.ofSeconds(90);
   private static final Duration HOLD_TIMEOUT = Duration.ofMinutes(30);
 
   /**
@@ -44,11 +44,6 @@ final class Cluster implements Subject, AutoCloseable {
 
   /** Starts the processes and waits for a leader. The caller closes the cluster in any case. */
   void start(Path parent, List<Scenario> scenarios) throws IOException, InterruptedException {
-    start(parent, scenarios, true);
-  }
-
-  private void start(Path parent, List<Scenario> scenarios, boolean limitCallerHeap)
-      throws IOException, InterruptedException {
     Store store = candidate.store();
     boolean tls = scenarios.get(0).setting == Scenario.Setting.TLS;
     boolean remote = scenarios.stream().filter(this::supports).anyMatch(Scenario::isRemote);
@@ -61,10 +56,7 @@ final class Cluster implements Subject, AutoCloseable {
     int count = store.isEmbedded() ? Site.NODES + (remote ? 1 : 0) : 1;
     for (int i = 0; i < count; i++) {
       workers.add(
-          new WorkerProcess(
-              candidate,
-              new Site(store.name(), i, folder, ports, clientPorts, tls),
-              limitCallerHeap || i < count - 1));
+          new WorkerProcess(candidate, new Site(store.name(), i, folder, ports, clientPorts, tls)));
     }
     for (WorkerProcess worker : workers) {
       worker.receive(Boolean.class, START_TIMEOUT);
@@ -89,26 +81,6 @@ final class Cluster implements Subject, AutoCloseable {
     }
   }
 
-  /**
-   * Starts the members and a JVM for remote callers, and returns the client ports. That JVM has the
-   * default heap, because each of Curator's waiters keeps a list of all the others.
-   */
-  int[] startForRecipes(Path parent) throws IOException, InterruptedException {
-    start(parent, List.of(Scenario.REMOTE_64), false);
-    WorkerProcess callers = workers.get(workers.size() - 1);
-    callers.send(new Worker.FindClientPorts());
-    return callers.receive(int[].class, TIMEOUT);
-  }
-
-  RecipeRound runRecipe(List<RecipeRow.Arrival> arrivals) throws IOException, InterruptedException {
-    leader(true);
-    WorkerProcess callers = workers.get(workers.size() - 1);
-    CpuTime before = cpu.read();
-    callers.send(new Worker.RunRecipe(arrivals, load.connections));
-    RecipeCalls.Outcome outcome = callers.receive(RecipeCalls.Outcome.class, RECIPE_TIMEOUT);
-    return new RecipeRound(arrivals, outcome, cpu.read().minus(before));
-  }
-
   /** Returns each round's median in milliseconds. The cluster must serve remote callers. */
   double[] runLatency(LatencyRow row, int rounds) throws IOException, InterruptedException {
     int leader = leader(false);
@@ -116,7 +88,7 @@ final class Cluster implements Subject, AutoCloseable {
     callers.send(new Worker.RunLatency(row, leader, rounds, load.window.toNanos()));
     double[] medians =
         callers.receive(
-            double[].class, load.window.plusSeconds(1).multipliedBy(rounds).plus(RECIPE_TIMEOUT));
+            double[].class, load.window.plusSeconds(1).multipliedBy(rounds).plus(LATENCY_TIMEOUT));
     if (leader(false) != leader) {
       throw new IOException("the leader changed");
     }

@@ -3,17 +3,15 @@ package io.leasehold.bench.compare;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
-import io.leasehold.bench.load.DiskProbe;
 import io.leasehold.bench.process.SystemGuard;
+import io.leasehold.harness.process.WorkFolder;
 import io.leasehold.internal.text.DurationText;
-import java.io.File;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -65,18 +63,6 @@ public final class Compare implements Callable<Integer> {
 
   @Option(names = "--rows", split = ",", paramLabel = "ROW", description = "Scenarios to measure.")
   private List<Scenario> rows = new ArrayList<>(List.of(Scenario.values()));
-
-  @Option(
-      names = "--recipes",
-      arity = "0..1",
-      split = ",",
-      paramLabel = "ROW",
-      showDefaultValue = CommandLine.Help.Visibility.NEVER,
-      description = {
-        "Measure the lock recipes instead of --rows: all or some of ${COMPLETION-CANDIDATES}.",
-        "The defaults are then 3 rounds, 30s of warm-up and 4 connections. A --build runs the contended rows only if --stores names it."
-      })
-  private List<RecipeRow> recipes = new ArrayList<>();
 
   @Option(names = "--rounds", description = "Rounds per row. Intervals need at least 6.")
   private int rounds = 9;
@@ -153,9 +139,6 @@ public final class Compare implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    if (isGiven("--recipes")) {
-      applyRecipeDefaults();
-    }
     validate();
     Path delayed = LoopbackDelays.inheritedFolder().orElse(null);
     if (delayed != null) {
@@ -172,35 +155,23 @@ public final class Compare implements Callable<Integer> {
         System.getProperty("os.version"),
         System.getProperty("java.version"),
         DiskProbe.appendMillis(folder));
-    if (recipes.isEmpty()) {
-      out.printf(
-          Locale.ROOT,
-          "Medians of %d rounds of %d ms, seed %d.%n"
-              + "Each ratio is %s's figure divided by that store's, with its 95 %% interval.%n%n",
-          rounds,
-          duration.toMillis(),
-          seed,
-          stores.get(0));
-    } else {
-      out.printf(
-          Locale.ROOT,
-          "%d clients, %d ms added to each response.%nMedians of the rounds, with their range. A call that is not granted counts as a wait of %d s.%n%n",
-          connections,
-          RecipeComparison.DELAY.toMillis(),
-          RecipeCalls.MAX_WAIT.toSeconds());
-    }
+    out.printf(
+        Locale.ROOT,
+        "Medians of %d rounds of %d ms, seed %d.%n"
+            + "Each ratio is %s's figure divided by that store's, with its 95 %% interval.%n%n",
+        rounds,
+        duration.toMillis(),
+        seed,
+        stores.get(0));
     boolean needsDelayLine =
-        !recipes.isEmpty()
-            || rows.stream().anyMatch(row -> row.setting == Scenario.Setting.DATA_CENTRE);
+        rows.stream().anyMatch(row -> row.setting == Scenario.Setting.DATA_CENTRE);
     boolean complete = needsDelayLine ? measureUnderDelayLine(folder) : measure(folder, null);
     out.println("Finished in " + Duration.ofNanos(System.nanoTime() - start).toSeconds() + " s.");
     if (!complete) {
       out.println("Some rounds are missing; see the logs in " + folder);
       return 1;
     }
-    try (Stream<Path> files = Files.walk(folder)) {
-      files.sorted(Comparator.reverseOrder()).map(Path::toFile).forEach(File::delete);
-    }
+    WorkFolder.remove(folder);
     return 0;
   }
 
@@ -209,10 +180,6 @@ public final class Compare implements Callable<Integer> {
     try {
       relaunch = LoopbackDelays.relaunch(folder, cli());
     } catch (IOException e) {
-      if (!recipes.isEmpty()) {
-        cli().getOut().println("Cannot delay the responses: " + e.getMessage());
-        return false;
-      }
       cli().getOut().println("Skipping the data-centre rows: " + e.getMessage() + "\n");
       rows.removeIf(row -> row.setting == Scenario.Setting.DATA_CENTRE);
       measure(folder, null);
@@ -249,41 +216,7 @@ public final class Compare implements Callable<Integer> {
             coldRounds,
             coldTime,
             seed);
-    if (!recipes.isEmpty()) {
-      return new RecipeComparison(plan, cli().getOut())
-          .run(
-              recipes.stream().distinct().sorted().toList(),
-              stores,
-              folder,
-              requireNonNull(delays));
-    }
     return new Comparison(plan, folder, delays, cli().getOut()).run(chart);
-  }
-
-  private void applyRecipeDefaults() {
-    List<String> capable = Store.all().stream().filter(Store::hasRecipes).map(Store::name).toList();
-    recipes = recipes.isEmpty() ? List.of(RecipeRow.values()) : recipes;
-    stores = isGiven("--stores") ? stores : capable;
-    rounds = isGiven("--rounds") ? rounds : 3;
-    warmUp = isGiven("--warm-up") ? warmUp : Duration.ofSeconds(30);
-    connections = isGiven("--connections") ? connections : 4;
-    for (String option :
-        List.of("--rows", "--duration", "--chart", "--cold-rounds", "--cold-time")) {
-      require(!isGiven(option), option + " does not apply to --recipes; remove it");
-    }
-    for (String name : stores) {
-      require(
-          capable.contains(name) || builds.containsKey(name),
-          "No recipes for store '"
-              + name
-              + "'; choose from "
-              + capable
-              + ", or build with -Ppeers");
-    }
-  }
-
-  private boolean isGiven(String option) {
-    return cli().getParseResult().hasMatchedOption(option);
   }
 
   private List<String> names() {

@@ -17,10 +17,21 @@ public record CpuTime(double total, double compiler) {
 
   private static final double TICKS_PER_SECOND = 100;
 
-  /** Positions in a stat file, counted from the field after the name. */
-  private static final int USER = 11;
+  /** Positions of user time in a stat file, counted from after the name. System time follows. */
+  private static final int OWN = 11;
 
-  private static final int SYSTEM = 12;
+  private static final int CHILDREN = 13;
+
+  /** Returns the seconds of this process' descendants that have ended and been waited for. */
+  public static double ofEndedChildren() throws IOException {
+    return seconds(Path.of("/proc/self"), CHILDREN);
+  }
+
+  private static double seconds(Path task, int field) throws IOException {
+    String stat = Files.readString(task.resolve("stat"));
+    String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
+    return (Long.parseLong(fields[field]) + Long.parseLong(fields[field + 1])) / TICKS_PER_SECOND;
+  }
 
   public CpuTime plus(CpuTime other) {
     return new CpuTime(total + other.total, compiler + other.compiler);
@@ -58,16 +69,14 @@ public record CpuTime(double total, double compiler) {
     }
 
     private static double seconds(List<Path> tasks) throws IOException {
-      long ticks = 0;
+      double sum = 0;
       for (Path task : tasks) {
         if (!Files.exists(task)) {
           throw new IOException("process " + task.getFileName() + " exited");
         }
-        String stat = Files.readString(task.resolve("stat"));
-        String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
-        ticks += Long.parseLong(fields[USER]) + Long.parseLong(fields[SYSTEM]);
+        sum += CpuTime.seconds(task, OWN);
       }
-      return ticks / TICKS_PER_SECOND;
+      return sum;
     }
   }
 }

@@ -1,6 +1,5 @@
 package io.leasehold.bench.compare;
 
-import io.leasehold.bench.load.Contender;
 import java.util.List;
 import java.util.Optional;
 
@@ -15,19 +14,19 @@ public interface Endpoint {
    */
   Contender contender(int connection, String lease, String owner);
 
-  /** Creates a client's recipes, if the store {@linkplain Store#hasRecipes has them}. */
-  default RecipeLock recipeLock(int connection, String name) {
-    throw new UnsupportedOperationException("this endpoint has no recipes");
-  }
-
   /** Starts to connect a new client, if the store {@linkplain Store#hasClients has clients}. */
   default MemberClient connect(int node) {
     throw new UnsupportedOperationException("this endpoint has no clients");
   }
 
-  /** The ports on which the members serve the clients of {@link #recipeLock}. */
+  /** The ports on which the members serve clients, if the store has any. */
   default List<Integer> clientPorts() {
-    throw new UnsupportedOperationException("this endpoint has no recipes");
+    throw new UnsupportedOperationException("this endpoint has no clients");
+  }
+
+  /** Kills a member that is a child process, and returns the step that launches it again. */
+  default Runnable kill(int node) {
+    throw new UnsupportedOperationException("this endpoint has no child processes");
   }
 
   /** The leader's node number, from 0, or empty during an election. Called on worker 0 only. */

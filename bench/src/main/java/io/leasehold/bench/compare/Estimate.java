@@ -7,12 +7,12 @@ import java.util.Arrays;
  * A median with a distribution-free confidence interval of at least 95 %, from the sign test. The
  * bounds are NaN for fewer than six values, because even their full range has less coverage.
  */
-record Estimate(double median, double low, double high) {
+public record Estimate(double median, double low, double high) {
 
   private static final double TAIL = 0.025;
 
   /** Estimates from up to 1,000 values, ignoring NaN. */
-  static Estimate of(double... values) {
+  public static Estimate of(double... values) {
     double[] sorted =
         Arrays.stream(values).filter(value -> !Double.isNaN(value)).sorted().toArray();
     int n = sorted.length;

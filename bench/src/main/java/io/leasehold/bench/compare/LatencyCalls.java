@@ -1,6 +1,5 @@
 package io.leasehold.bench.compare;
 
-import io.leasehold.bench.load.Contender;
 import io.leasehold.bench.stats.Median;
 import io.leasehold.harness.process.Patience;
 import java.time.Duration;

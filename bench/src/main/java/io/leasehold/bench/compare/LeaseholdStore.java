@@ -1,10 +1,5 @@
 package io.leasehold.bench.compare;
 
-import io.leasehold.LeaseSettings;
-import io.leasehold.bench.load.Contender;
-import io.leasehold.bench.load.NodeTarget;
-import io.leasehold.lock.LeaseSemaphore;
-import io.leasehold.lock.ReadWriteLease;
 import io.leasehold.raft.MemberConfig;
 import io.leasehold.raft.RaftLeases;
 import io.leasehold.raft.RemoteLeases;
@@ -21,11 +16,10 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** Leasehold with its default configuration. */
-final class LeaseholdStore implements Store {
+public final class LeaseholdStore implements Store {
 
-  private static final String CLUSTER = "bench";
+  public static final String CLUSTER = "bench";
   private static final List<String> IDS = List.of("n0", "n1", "n2");
-  private static final Duration TTL = Duration.ofSeconds(10);
 
   /** Outlasts the first requests of many clients in a new JVM, on two slow cores. */
   private static final Duration COLD_TIMEOUT = Duration.ofSeconds(30);
@@ -61,12 +55,9 @@ final class LeaseholdStore implements Store {
     if (node == Site.NODES) {
       return new Remote(site.clientPorts(), new HashMap<>());
     }
-    List<Member> members =
-        IntStream.range(0, Site.NODES)
-            .mapToObj(i -> new Member(IDS.get(i), Site.HOST, site.ports().get(i)))
-            .toList();
     MemberConfig config =
-        MemberConfig.of(CLUSTER, IDS.get(node), members, site.folder().resolve(IDS.get(node)));
+        MemberConfig.of(
+            CLUSTER, IDS.get(node), members(site.ports()), site.folder().resolve(IDS.get(node)));
     if (site.tls()) {
       Certificates files = site.certificates();
       config = config.withTls(new TlsFiles(files.key(node), files.certificate(node), files.ca()));
@@ -77,40 +68,11 @@ final class LeaseholdStore implements Store {
     return new Embedded(RaftLeases.start(config));
   }
 
-  private static RecipeLock recipes(RemoteLeases client, String name, String owner) {
-    LeaseSettings settings = LeaseSettings.of(name, owner, TTL);
-    ReadWriteLease lock = ReadWriteLease.of(client, settings);
-    LeaseSemaphore semaphore =
-        LeaseSemaphore.of(client, settings.withName(name + "-semaphore"), RecipeLock.PERMITS);
-    return (access, maxWait) ->
-        switch (access) {
-          case READ -> lock.acquireRead(maxWait);
-          case WRITE -> lock.acquireWrite(maxWait);
-          case PERMIT -> semaphore.acquire(maxWait);
-        };
-  }
-
-  private record Pinned(RemoteLeases client) implements MemberClient {
-
-    @Override
-    public Contender contender(String lease) {
-      return new NodeTarget.Handle(client.lease(LeaseSettings.of(lease, "client", TTL)));
-    }
-
-    @Override
-    public void read(String lease) {
-      var unused = client.inspector().find(lease).toCompletableFuture().join();
-    }
-
-    @Override
-    public RecipeLock recipeLock(String name) {
-      return recipes(client, name, "client");
-    }
-
-    @Override
-    public void close() {
-      client.close();
-    }
+  /** Returns the members that listen on these ports. */
+  public static List<Member> members(List<Integer> ports) {
+    return IntStream.range(0, Site.NODES)
+        .mapToObj(i -> new Member(IDS.get(i), Site.HOST, ports.get(i)))
+        .toList();
   }
 
   /** Each client gets all seeds and chooses its member itself. */
@@ -119,22 +81,18 @@ final class LeaseholdStore implements Store {
 
     @Override
     public Contender contender(int connection, String lease, String owner) {
-      return new NodeTarget.Handle(client(connection).lease(LeaseSettings.of(lease, owner, TTL)));
-    }
-
-    @Override
-    public RecipeLock recipeLock(int connection, String name) {
-      return recipes(client(connection), name, "client" + connection);
+      return LeaseholdClient.contender(client(connection), lease, owner);
     }
 
     @Override
     public MemberClient connect(int node) {
       String seed = Site.HOST + ":" + clientPorts.get(node);
-      return new Pinned(
+      RemoteLeases client =
           RemoteLeases.connect(
               RemoteLeasesConfig.of(CLUSTER, seed)
                   .withoutDiscovery()
-                  .withRequestTimeout(COLD_TIMEOUT)));
+                  .withRequestTimeout(COLD_TIMEOUT));
+      return new LeaseholdClient(client, client::admin, client::close);
     }
 
     private RemoteLeases client(int connection) {
@@ -158,7 +116,13 @@ final class LeaseholdStore implements Store {
 
     @Override
     public Contender contender(int connection, String lease, String owner) {
-      return new NodeTarget.Handle(node.lease(LeaseSettings.of(lease, owner, TTL)));
+      return LeaseholdClient.contender(node, lease, owner);
+    }
+
+    /** All clients share this member. */
+    @Override
+    public MemberClient connect(int ignored) {
+      return new LeaseholdClient(node, node::admin, () -> {});
     }
 
     @Override

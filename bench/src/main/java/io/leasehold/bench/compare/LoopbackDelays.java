@@ -1,9 +1,7 @@
 package io.leasehold.bench.compare;
 
-import io.leasehold.bench.load.DiskProbe;
-import io.leasehold.bench.process.ClassPaths;
-import io.leasehold.bench.process.Jvm;
 import io.leasehold.harness.chaos.DelayLine;
+import io.leasehold.harness.process.Program;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -54,7 +52,7 @@ final class LoopbackDelays {
     List<String> command = new ArrayList<>(DelayLine.compile(folder, 0).prefix());
     List<String> options = List.of("-XX:TieredStopAtLevel=1", "-D" + FOLDER + "=" + folder);
     Class<?> main = cli.getCommandSpec().userObject().getClass();
-    command.addAll(Jvm.launcher(options, ClassPaths.OWN, main).command());
+    command.addAll(Program.command(options, main));
     command.addAll(cli.getParseResult().originalArgs());
     return new ProcessBuilder(command).inheritIO();
   }
@@ -88,31 +86,6 @@ final class LoopbackDelays {
     if (network != routed) {
       Programs.run(folder, "ip rule " + (network ? "add" : "del") + " pref 1 iif lo lookup 1");
       routed = network;
-    }
-  }
-
-  /** Delays only the packets that are sent from these ports, and from those of earlier calls. */
-  void delayResponses(int[] ports, Duration delay) throws IOException {
-    packetNanos = delay.toNanos();
-    set(false, false);
-    for (int port : ports) {
-      Programs.run(folder, "ip rule add pref 1 iif lo sport " + port + " lookup 1");
-      requireDelayed(port);
-    }
-  }
-
-  /**
-   * Fails unless the port's responses are delayed. Connects several times, because a busy machine
-   * makes some undelayed attempts slow too.
-   */
-  private void requireDelayed(int port) throws IOException {
-    for (int i = 0; i < 10; i++) {
-      long start = System.nanoTime();
-      new Socket(Site.HOST, port).close();
-      if (System.nanoTime() - start < packetNanos) {
-        throw new IOException(
-            "Port " + port + " responded without the delay; check that 'ip rule' supports sport");
-      }
     }
   }
 

@@ -1,6 +1,5 @@
 package io.leasehold.bench.compare;
 
-import io.leasehold.bench.load.Contender;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 

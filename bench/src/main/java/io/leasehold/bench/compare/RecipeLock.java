@@ -7,7 +7,7 @@ import java.util.concurrent.TimeoutException;
 public interface RecipeLock {
 
   /** The size of the semaphore. */
-  int PERMITS = 64;
+  int PERMITS = 4;
 
   /** The requested kind of access. */
   enum Access {

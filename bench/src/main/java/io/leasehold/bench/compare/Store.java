@@ -47,11 +47,15 @@ public interface Store {
     return Optional.empty();
   }
 
+  /** Returns the store of this name. */
+  static Store named(String name) {
+    return all().stream().filter(store -> store.name().equals(name)).findFirst().orElseThrow();
+  }
+
   /** All stores on the class path, Leasehold first. */
   static List<Store> all() {
     List<Store> stores = new ArrayList<>(List.of(new LeaseholdStore()));
     ServiceLoader.load(Store.class).forEach(stores::add);
-    stores.add(new Floor());
     return stores;
   }
 }

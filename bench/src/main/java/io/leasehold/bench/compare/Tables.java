@@ -7,7 +7,7 @@ import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 
 /** Formats results as Markdown. */
-final class Tables {
+public final class Tables {
 
   private Tables() {}
 
@@ -54,21 +54,21 @@ final class Tables {
     return text.toString();
   }
 
-  static String header(String... titles) {
+  public static String header(String... titles) {
     return row(titles) + "| --- |" + " --: |".repeat(titles.length - 1) + "\n";
   }
 
-  static String row(String... cells) {
+  public static String row(String... cells) {
     return "| " + String.join(" | ", cells) + " |\n";
   }
 
-  static String number(double value, int decimals) {
+  public static String number(double value, int decimals) {
     return Double.isFinite(value)
         ? String.format(Locale.ROOT, "%,." + decimals + "f", value)
         : "n/a";
   }
 
-  static String ratio(Estimate ratio) {
+  public static String ratio(Estimate ratio) {
     String median = number(ratio.median(), 2);
     return Double.isNaN(ratio.low())
         ? median
@@ -76,7 +76,7 @@ final class Tables {
   }
 
   /** The median, followed by the range. */
-  static String spread(double[] values, int decimals) {
+  public static String spread(double[] values, int decimals) {
     double[] sorted = Arrays.stream(values).sorted().toArray();
     return "%s (%s to %s)"
         .formatted(

@@ -6,7 +6,6 @@ import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.leasehold.bench.cluster.BenchLog;
-import io.leasehold.bench.load.Contender;
 import io.leasehold.harness.process.Patience;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -45,8 +44,6 @@ final class Worker {
     @JsonSubTypes.Type(Prepare.class),
     @JsonSubTypes.Type(Run.class),
     @JsonSubTypes.Type(RunPaced.class),
-    @JsonSubTypes.Type(FindClientPorts.class),
-    @JsonSubTypes.Type(RunRecipe.class),
     @JsonSubTypes.Type(RunLatency.class)
   })
   sealed interface Request {}
@@ -66,12 +63,6 @@ final class Worker {
   /** Runs one cycle per period, and returns the {@link PacedCycles#run latencies}. */
   record RunPaced(CallerId caller, long start, long period, int cycles) implements Request {}
 
-  /** Returns the {@link Endpoint#clientPorts}. */
-  record FindClientPorts() implements Request {}
-
-  /** Runs calls and returns their {@link RecipeCalls.Outcome}. */
-  record RunRecipe(List<RecipeRow.Arrival> arrivals, int connections) implements Request {}
-
   /** Runs rounds of {@code nanos} each, and returns their {@link LatencyCalls#run medians}. */
   record RunLatency(LatencyRow row, int leader, int rounds, long nanos) implements Request {}
 
@@ -86,19 +77,12 @@ final class Worker {
 
   private final int number;
   private final Endpoint endpoint;
-  private final RecipeCalls recipeCalls;
   private final Map<CallerId, Contender> contenders = new HashMap<>();
   private final List<Contender> held = new ArrayList<>();
 
   private Worker(Site site) {
     number = site.worker();
-    endpoint =
-        Store.all().stream()
-            .filter(store -> store.name().equals(site.store()))
-            .findFirst()
-            .orElseThrow()
-            .open(site);
-    recipeCalls = new RecipeCalls(endpoint);
+    endpoint = Store.named(site.store()).open(site);
   }
 
   public static void main(String[] args) {
@@ -147,12 +131,6 @@ final class Worker {
     if (request instanceof RunPaced paced) {
       return new PacedCycles(System::nanoTime, LockSupport::parkNanos)
           .run(contender(paced.caller), paced.start, paced.period, paced.cycles);
-    }
-    if (request instanceof FindClientPorts) {
-      return endpoint.clientPorts();
-    }
-    if (request instanceof RunRecipe recipe) {
-      return recipeCalls.run(recipe.arrivals, recipe.connections);
     }
     if (request instanceof RunLatency latency) {
       return new LatencyCalls(endpoint, latency).run();

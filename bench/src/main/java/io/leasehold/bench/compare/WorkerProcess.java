@@ -3,7 +3,6 @@ package io.leasehold.bench.compare;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.leasehold.bench.process.ClassPaths;
-import io.leasehold.bench.process.Jvm;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -20,7 +19,7 @@ import java.util.stream.Stream;
 /** The coordinator's connection to a {@link Worker}. Confined to one thread. */
 final class WorkerProcess {
 
-  static final String HEAP = "-Xmx512m";
+  private static final String HEAP = "-Xmx512m";
 
   private final String name;
   private final Process process;
@@ -29,12 +28,12 @@ final class WorkerProcess {
   private int outstanding;
 
   /** Starts a worker, whose first response reports that its endpoint is open. */
-  WorkerProcess(Candidate candidate, Site site, boolean limitHeap) throws IOException {
+  WorkerProcess(Candidate candidate, Site site) throws IOException {
     name = site.folder().getFileName() + "-" + site.worker();
-    List<String> options = new ArrayList<>(limitHeap ? List.of(HEAP) : List.of());
+    List<String> options = new ArrayList<>(List.of(HEAP));
     candidate.jvmOptions().forEach(option -> options.add(option.replace("{}", name)));
     ProcessBuilder builder =
-        Jvm.launcher(options, ClassPaths.beforeOwn(candidate.classPath()), Worker.class)
+        ClassPaths.launcher(options, ClassPaths.beforeOwn(candidate.classPath()), Worker.class)
             .redirectError(site.folder().resolve(name + ".err").toFile());
     // CpuTime needs a fixed set of compiler threads, also in the worker's children.
     builder

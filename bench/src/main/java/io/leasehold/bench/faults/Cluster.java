@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
 import io.leasehold.bench.process.ChildProcess;
-import io.leasehold.bench.process.Jvm;
+import io.leasehold.bench.process.ClassPaths;
 import io.leasehold.harness.process.FreePorts;
 import io.leasehold.harness.process.Patience;
 import io.leasehold.store.Member;
@@ -75,7 +75,7 @@ final class Cluster implements AutoCloseable {
   void launch(String id, Subject build) throws IOException {
     Files.createDirectories(directory);
     ProcessBuilder launcher =
-        Jvm.launcher(
+        ClassPaths.launcher(
             List.of(), build.classPath(), build.main(), id, Member.textOf(members), directory);
     launcher.command().addAll(0, hosts.prefix(id));
     running.put(id, new ChildProcess(name() + " " + id, launcher, LIMIT));

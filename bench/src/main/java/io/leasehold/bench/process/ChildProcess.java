@@ -24,7 +24,7 @@ public final class ChildProcess implements AutoCloseable {
   /**
    * Starts the JVM. Its output, other than responses, goes to standard error.
    *
-   * @param launcher from {@link Jvm#launcher}
+   * @param launcher from {@link ClassPaths#launcher}
    */
   public ChildProcess(String name, ProcessBuilder launcher, Duration timeout) throws IOException {
     this.name = name;

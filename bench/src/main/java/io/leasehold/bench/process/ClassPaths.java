@@ -1,10 +1,12 @@
 package io.leasehold.bench.process;
 
+import io.leasehold.harness.process.Program;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 import java.util.zip.ZipFile;
@@ -19,6 +21,16 @@ public final class ClassPaths {
   /** Returns the given entries, if any, followed by this JVM's class path. */
   public static String beforeOwn(String entries) {
     return entries.isEmpty() ? OWN : entries + File.pathSeparator + OWN;
+  }
+
+  /** Returns a builder that runs the main class with the string form of each argument. */
+  public static ProcessBuilder launcher(
+      List<String> options, String classPath, Class<?> main, Object... arguments) {
+    List<String> command = Program.command(options, main);
+    // The command ends with this process' class path and the main class.
+    command.set(command.size() - 2, classPath);
+    Stream.of(arguments).forEach(argument -> command.add(argument.toString()));
+    return new ProcessBuilder(command);
   }
 
   /**

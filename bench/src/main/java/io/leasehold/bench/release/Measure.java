@@ -1,8 +1,7 @@
 package io.leasehold.bench.release;
 
-import io.leasehold.bench.load.DiskProbe;
-import io.leasehold.bench.process.ClassPaths;
-import io.leasehold.bench.process.Jvm;
+import io.leasehold.bench.compare.DiskProbe;
+import io.leasehold.harness.process.Program;
 import io.leasehold.harness.process.Requirement;
 import io.leasehold.harness.process.WorkFolder;
 import java.io.IOException;
@@ -127,8 +126,8 @@ public final class Measure implements Callable<Integer> {
     double syncMillis = DiskProbe.appendMillis(work.path());
     Path output = work.path().resolve("output");
     List<String> command =
-        new ArrayList<>(
-            List.of(Jvm.EXECUTABLE, "-Djava.io.tmpdir=" + work.path(), "-cp", ClassPaths.OWN));
+        Program.command(List.of("-Djava.io.tmpdir=" + work.path()), Measure.class);
+    command.remove(command.size() - 1);
     command.addAll(List.of(("io.leasehold.bench." + part.command()).split(" ", -1)));
     // A failed part must not replace the chart of the saved result.
     int chartOption = command.indexOf("--chart");

@@ -2,7 +2,7 @@ package io.leasehold.bench.scale;
 
 import io.leasehold.bench.cluster.ClusterPlan;
 import io.leasehold.bench.process.ChildProcess;
-import io.leasehold.bench.process.Jvm;
+import io.leasehold.bench.process.ClassPaths;
 import io.leasehold.harness.process.Patience;
 import io.leasehold.store.Member;
 import java.io.IOException;
@@ -49,7 +49,7 @@ final class ScaleProcess implements AutoCloseable {
       throws IOException {
     this.id = id;
     ProcessBuilder launcher =
-        Jvm.launcher(
+        ClassPaths.launcher(
             List.of("-Xmx3g"),
             classPath,
             ScaleNode.class,

@@ -1,6 +1,6 @@
 package io.leasehold.bench.peers;
 
-import io.leasehold.bench.load.Contender;
+import io.leasehold.bench.compare.Contender;
 import java.util.concurrent.CompletionStage;
 
 /**

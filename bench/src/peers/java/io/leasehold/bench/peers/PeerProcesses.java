@@ -1,5 +1,6 @@
 package io.leasehold.bench.peers;
 
+import io.leasehold.harness.process.Program;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -9,9 +10,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /** The processes of a peer, whose logs are in one folder. Confined to one thread. */
-final class PeerProcesses implements AutoCloseable {
+public final class PeerProcesses implements AutoCloseable {
 
   /** As much heap as our own nodes have by default. */
   private static final String HEAP = "-Xmx512m";
@@ -20,6 +22,7 @@ final class PeerProcesses implements AutoCloseable {
 
   private final Path folder;
   private final List<Process> processes = new ArrayList<>();
+  private final List<Supplier<Process>> launches = new ArrayList<>();
 
   PeerProcesses(Path folder) {
     this.folder = folder;
@@ -27,38 +30,34 @@ final class PeerProcesses implements AutoCloseable {
 
   /** Starts a program of the machine. */
   void start(String name, List<String> command) {
+    launches.add(() -> launch(name, command));
+    processes.add(launch(name, command));
+  }
+
+  /** Kills the process at this position, and returns the step that launches it again. */
+  public Runnable kill(int position) {
+    processes.get(position).destroyForcibly().onExit().join();
+    return () -> processes.set(position, launches.get(position).get());
+  }
+
+  private Process launch(String name, List<String> command) {
     try {
-      processes.add(
-          new ProcessBuilder(command)
-              .redirectErrorStream(true)
-              .redirectOutput(Redirect.to(folder.resolve(name + ".log").toFile()))
-              .start());
+      return new ProcessBuilder(command)
+          .redirectErrorStream(true)
+          .redirectOutput(Redirect.to(folder.resolve(name + ".log").toFile()))
+          .start();
     } catch (IOException e) {
       throw new UncheckedIOException(
-          "cannot start " + command.get(0) + "; is it installed? See docs/benchmarks.md", e);
+          "cannot start " + command.get(0) + "; is it installed? See docs/internals/measuring.md",
+          e);
     }
   }
 
   /** Starts a JVM that has the classes of this one, and should {@link #endWithParent()}. */
   void startJava(String name, Class<?> main, List<String> arguments) {
-    List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(List.of(HEAP, "-cp", System.getProperty("java.class.path"), main.getName()));
+    List<String> command = Program.command(List.of(HEAP), main);
     command.addAll(arguments);
     start(name, command);
-  }
-
-  /**
-   * Starts the members of a group but the first, which is this JVM's own.
-   *
-   * @param what each is told after its number
-   */
-  void startMembers(Class<?> main, int count, List<String> what) {
-    for (int i = 1; i < count; i++) {
-      List<String> arguments = new ArrayList<>(List.of(Integer.toString(i)));
-      arguments.addAll(what);
-      startJava("member" + i, main, arguments);
-    }
   }
 
   /** Lets this process live as long as the one that started it, whatever ends that. */
@@ -75,14 +74,6 @@ final class PeerProcesses implements AutoCloseable {
             },
             "parent");
     watch.start();
-  }
-
-  /** These processes and this one, where the callers are. */
-  List<Long> pids() {
-    List<Long> pids = new ArrayList<>();
-    pids.add(ProcessHandle.current().pid());
-    processes.forEach(process -> pids.add(process.pid()));
-    return pids;
   }
 
   @Override

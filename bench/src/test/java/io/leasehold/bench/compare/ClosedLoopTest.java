@@ -3,7 +3,6 @@ package io.leasehold.bench.compare;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
-import io.leasehold.bench.load.Contender;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;

@@ -2,6 +2,7 @@ package io.leasehold.bench.compare;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leasehold.bench.process.ClassPaths;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
@@ -22,19 +23,21 @@ final class CompareIT {
         Compare.commandLine()
             .setOut(new PrintWriter(out))
             .execute(
-                "--stores=floor,leasehold",
-                "--jvm-option=leasehold:-XX:NoSuchOption",
+                "--stores=leasehold,broken",
+                "--build=broken=" + ClassPaths.OWN,
+                "--jvm-option=broken:-XX:NoSuchOption",
+                "--jvm-option=-XX:TieredStopAtLevel=1",
                 "--rows=leader-64",
                 "--rounds=3",
                 "--duration=300ms",
-                "--warm-up=1ms",
+                "--warm-up=5s",
                 "--dir=" + folder,
                 "--chart=" + chart);
 
     assertThat(exit).isEqualTo(1);
     assertThat(out.toString())
-        .contains("leasehold did not start")
-        .containsPattern("\\| floor \\| [1-9].* \\| 0 \\|\n");
+        .contains("broken did not start")
+        .containsPattern("\\| leasehold \\| [1-9].* \\| 0 \\|\n");
     assertThat(chart).isNotEmptyFile();
   }
 }

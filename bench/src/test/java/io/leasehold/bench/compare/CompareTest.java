@@ -13,14 +13,11 @@ final class CompareTest {
   @CsvSource({
     "--stores=redis, Unknown store 'redis'",
     "--rows=leader-2, leader-64",
-    "--recipes=mutex, read-write",
-    "--recipes --stores=floor, No recipes for store 'floor'",
-    "--recipes --rows=dc-1, --rows does not apply",
     "--rounds=0, --rounds is 0",
     "--held=-1, --held is -1",
     "--duration=1ms, at least 50ms",
     "--build=old=missing.jar, No Leasehold classes in 'missing.jar'",
-    "--build=floor=old.jar, Invalid build name 'floor'",
+    "--build=leasehold=old.jar, Invalid build name 'leasehold'",
     "--jvm-option=old:-Xmx1g, Invalid JVM option",
     "--chart=missing/chart.png, Cannot write the chart"
   })

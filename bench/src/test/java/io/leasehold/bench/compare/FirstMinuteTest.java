@@ -2,7 +2,6 @@ package io.leasehold.bench.compare;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leasehold.bench.load.Contender;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

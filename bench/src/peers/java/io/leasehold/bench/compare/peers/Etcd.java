@@ -3,16 +3,21 @@ package io.leasehold.bench.compare.peers;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.ClientBuilder;
+import io.etcd.jetcd.options.GetOption;
+import io.etcd.jetcd.watch.WatchEvent.EventType;
 import io.leasehold.bench.compare.Certificates;
+import io.leasehold.bench.compare.Contender;
 import io.leasehold.bench.compare.Endpoint;
 import io.leasehold.bench.compare.HttpCluster;
 import io.leasehold.bench.compare.MemberClient;
 import io.leasehold.bench.compare.Site;
-import io.leasehold.bench.compare.Store;
-import io.leasehold.bench.load.Contender;
+import io.leasehold.bench.features.Feature;
+import io.leasehold.bench.features.Peer;
+import io.leasehold.bench.features.Via;
 import io.leasehold.bench.peers.EtcdContender;
 import io.leasehold.bench.peers.EtcdLease;
 import io.leasehold.bench.peers.EtcdServers;
+import io.leasehold.bench.peers.PeerProcesses;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -28,7 +33,7 @@ import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 
 /** Three etcd servers, and jetcd clients that each connect to one of them. */
-public final class Etcd implements Store {
+public final class Etcd implements Peer {
 
   private static final long TTL_SECONDS = 10;
 
@@ -48,12 +53,34 @@ public final class Etcd implements Store {
   }
 
   @Override
+  public boolean offers(Feature feature, Via via) {
+    return switch (feature) {
+      case LOCKS, WATCHES, BESIDE_WATCHES -> via == Via.REMOTE;
+      case QUEUE, LISTING -> via == Via.REMOTE || via == Via.COMMAND;
+      case BACKUP, STATUS, RUN, START -> via == Via.COMMAND;
+      case SEMAPHORE, READ_WRITE, PARTITIONS, JOBS -> false;
+    };
+  }
+
+  @Override
+  public String command(Feature feature, String address, String name) {
+    return "etcdctl --endpoints=%s ".formatted(address)
+        + switch (feature) {
+          case QUEUE, RUN -> "lock " + name + " true";
+          case LISTING -> "get --prefix " + Feature.STOCK;
+          case BACKUP -> "snapshot save " + name;
+          case STATUS -> "endpoint status --cluster";
+          default -> throw new IllegalArgumentException("etcdctl has no command for " + feature);
+        };
+  }
+
+  @Override
   public Endpoint open(Site site) {
     EtcdServers servers =
         site.tls()
             ? EtcdServers.start(site.folder(), "https", node -> tlsFlags(site.certificates(), node))
             : EtcdServers.start(site.folder());
-    return new Clients(site, servers.endpoints());
+    return new Clients(site, servers.endpoints(), servers.processes());
   }
 
   private static List<String> tlsFlags(Certificates files, int node) {
@@ -83,7 +110,35 @@ public final class Etcd implements Store {
 
     @Override
     public void read(String name) {
-      var unused = await(client.getKVClient().get(ByteSequence.from(name, StandardCharsets.UTF_8)));
+      var unused = await(client.getKVClient().get(key(name)));
+    }
+
+    @Override
+    public int list(String prefix) {
+      GetOption all = GetOption.builder().isPrefix(true).build();
+      return await(client.getKVClient().get(key(prefix), all)).getKvs().size();
+    }
+
+    @Override
+    public int contenders(String name) {
+      return list(name + "/");
+    }
+
+    @Override
+    public void watch(String name, Runnable onGrant) {
+      var unused =
+          client
+              .getWatchClient()
+              .watch(
+                  key(name),
+                  response ->
+                      response.getEvents().stream()
+                          .filter(event -> event.getEventType() == EventType.PUT)
+                          .forEach(event -> onGrant.run()));
+    }
+
+    private static ByteSequence key(String name) {
+      return ByteSequence.from(name, StandardCharsets.UTF_8);
     }
 
     @Override
@@ -96,11 +151,13 @@ public final class Etcd implements Store {
   private static final class Clients implements Endpoint {
     private final Site site;
     private final List<URI> servers;
+    private final PeerProcesses processes;
     private final Map<Integer, Session> sessions = new HashMap<>();
     private Optional<Integer> leader = Optional.empty();
     private long term;
 
-    Clients(Site site, List<URI> servers) {
+    Clients(Site site, List<URI> servers, PeerProcesses processes) {
+      this.processes = processes;
       this.site = site;
       this.servers = servers;
       IntStream.range(0, Site.NODES).forEach(this::session);
@@ -111,6 +168,16 @@ public final class Etcd implements Store {
       Session session = session(connection);
       return new EtcdContender(
           session.client, lease, owner, session.lease, () -> grant(session.client));
+    }
+
+    @Override
+    public List<Integer> clientPorts() {
+      return servers.stream().map(URI::getPort).toList();
+    }
+
+    @Override
+    public Runnable kill(int node) {
+      return processes.kill(node);
     }
 
     @Override

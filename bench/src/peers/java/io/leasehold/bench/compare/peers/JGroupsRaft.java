@@ -1,11 +1,11 @@
 package io.leasehold.bench.compare.peers;
 
 import io.leasehold.bench.compare.Certificates;
+import io.leasehold.bench.compare.Contender;
 import io.leasehold.bench.compare.Endpoint;
 import io.leasehold.bench.compare.Scenario;
 import io.leasehold.bench.compare.Site;
 import io.leasehold.bench.compare.Store;
-import io.leasehold.bench.load.Contender;
 import io.leasehold.bench.peers.JGroupsContender;
 import io.leasehold.bench.peers.JGroupsMember;
 import io.leasehold.harness.process.Patience;

@@ -1,12 +1,15 @@
 package io.leasehold.bench.compare.peers;
 
 import io.leasehold.bench.compare.Certificates;
+import io.leasehold.bench.compare.Contender;
 import io.leasehold.bench.compare.Endpoint;
 import io.leasehold.bench.compare.MemberClient;
 import io.leasehold.bench.compare.RecipeLock;
 import io.leasehold.bench.compare.Site;
-import io.leasehold.bench.compare.Store;
-import io.leasehold.bench.load.Contender;
+import io.leasehold.bench.features.Feature;
+import io.leasehold.bench.features.Peer;
+import io.leasehold.bench.features.Via;
+import io.leasehold.bench.peers.PeerProcesses;
 import io.leasehold.bench.peers.ZooKeeperClient;
 import io.leasehold.bench.peers.ZooKeeperContender;
 import io.leasehold.bench.peers.ZooKeeperServers;
@@ -28,11 +31,13 @@ import org.apache.curator.framework.recipes.locks.InterProcessReadWriteLock;
 import org.apache.curator.framework.recipes.locks.InterProcessSemaphoreV2;
 import org.apache.curator.framework.recipes.locks.Lease;
 import org.apache.curator.retry.RetryOneTime;
+import org.apache.zookeeper.AddWatchMode;
+import org.apache.zookeeper.Watcher.Event.EventType;
 import org.apache.zookeeper.client.FourLetterWordMain;
 import org.apache.zookeeper.common.X509Exception;
 
 /** Three ZooKeeper servers, and Curator clients that each connect to one of them. */
-public final class ZooKeeper implements Store {
+public final class ZooKeeper implements Peer {
 
   private static final Duration SESSION = Duration.ofSeconds(10);
   private static final String NETTY =
@@ -54,6 +59,16 @@ public final class ZooKeeper implements Store {
   }
 
   @Override
+  public boolean offers(Feature feature, Via via) {
+    return switch (feature) {
+      case LOCKS, QUEUE, SEMAPHORE, READ_WRITE, WATCHES, BESIDE_WATCHES, LISTING ->
+          via == Via.REMOTE;
+      case START -> via == Via.COMMAND;
+      case BACKUP, STATUS, RUN, PARTITIONS, JOBS -> false;
+    };
+  }
+
+  @Override
   public Endpoint open(Site site) {
     // TLS needs the Netty transport, and one busy client is twice as fast on it as on the default.
     System.setProperty("zookeeper.clientCnxnSocket", "org.apache.zookeeper.ClientCnxnSocketNetty");
@@ -63,8 +78,9 @@ public final class ZooKeeper implements Store {
     }
     ZooKeeperServers servers =
         ZooKeeperServers.start(
-            site.folder(), node -> site.tls() ? tlsSettings(site, node) : List.of(NETTY));
-    return new Clients(List.of(servers.connectString().split(",")));
+            site.folder(),
+            node -> site.tls() ? tlsSettings(site, node) : List.of(NETTY, "maxClientCnxns=0"));
+    return new Clients(List.of(servers.connectString().split(",")), servers.processes());
   }
 
   private static List<String> tlsSettings(Site site, int node) {
@@ -107,6 +123,40 @@ public final class ZooKeeper implements Store {
       var unused = client.checkExists().forPath("/" + lease);
     }
 
+    /** Reads only the names. */
+    @Override
+    public int list(String prefix) throws Exception {
+      List<String> names = client.getChildren().forPath("/leases");
+      return (int) names.stream().filter(name -> name.startsWith(prefix)).count();
+    }
+
+    @Override
+    public int contenders(String name) throws Exception {
+      String semaphore = "/" + name + "-semaphore";
+      int count = 0;
+      for (String path :
+          List.of("/queues/" + name, "/" + name, semaphore + "/locks", semaphore + "/leases")) {
+        var stat = client.checkExists().forPath(path);
+        count += stat == null ? 0 : stat.getNumChildren();
+      }
+      return count;
+    }
+
+    @Override
+    public void watch(String lease, Runnable onGrant) throws Exception {
+      client
+          .getZookeeperClient()
+          .getZooKeeper()
+          .addWatch(
+              "/leases/" + lease,
+              event -> {
+                if (event.getType() == EventType.NodeCreated) {
+                  onGrant.run();
+                }
+              },
+              AddWatchMode.PERSISTENT);
+    }
+
     @Override
     public RecipeLock recipeLock(String name) {
       // Each call has its own Curator recipe instance. Waiters that share an instance wake each
@@ -139,9 +189,11 @@ public final class ZooKeeper implements Store {
 
   private static final class Clients implements Endpoint {
     private final List<String> servers;
+    private final PeerProcesses processes;
     private final Map<Integer, CuratorFramework> clients = new HashMap<>();
 
-    Clients(List<String> servers) {
+    Clients(List<String> servers, PeerProcesses processes) {
+      this.processes = processes;
       this.servers = servers;
       IntStream.range(0, Site.NODES).forEach(this::client);
     }
@@ -152,8 +204,8 @@ public final class ZooKeeper implements Store {
     }
 
     @Override
-    public RecipeLock recipeLock(int connection, String name) {
-      return new Session(client(connection)).recipeLock(name);
+    public Runnable kill(int node) {
+      return processes.kill(node);
     }
 
     @Override

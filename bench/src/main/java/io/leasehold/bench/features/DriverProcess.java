@@ -1,0 +1,60 @@
+package io.leasehold.bench.features;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.leasehold.bench.compare.Candidate;
+import io.leasehold.bench.compare.Site;
+import io.leasehold.bench.process.ChildProcess;
+import io.leasehold.bench.process.ClassPaths;
+import java.io.IOException;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Controls a {@link Driver}. Not thread-safe. */
+final class DriverProcess implements AutoCloseable {
+
+  private final ChildProcess process;
+
+  DriverProcess(Candidate candidate, Site site, int httpPort) throws IOException {
+    ProcessBuilder launcher =
+        ClassPaths.launcher(
+            candidate.jvmOptions(),
+            ClassPaths.beforeOwn(candidate.classPath()),
+            Driver.class,
+            new ObjectMapper().writeValueAsString(site),
+            httpPort);
+    if (candidate.store() instanceof Peer) {
+      // For the servers that the driver starts.
+      launcher.environment().put("JDK_JAVA_OPTIONS", String.join(" ", candidate.jvmOptions()));
+    }
+    process = new ChildProcess(candidate.name(), launcher, Trial.LIMIT.multipliedBy(3));
+  }
+
+  String ask(Object... words) {
+    String response =
+        process.ask(Stream.of(words).map(Object::toString).collect(Collectors.joining(" ")));
+    if (response.startsWith(Driver.FAILED)) {
+      throw new IllegalStateException(response.substring(Driver.FAILED.length()));
+    }
+    return response;
+  }
+
+  Trial prepare(Feature feature, Via via, int size, String name, Scope scope) {
+    scope.first(() -> ask("close"));
+    ask("prepare", feature.name(), via.name(), size, name);
+    return new Trial(() -> ask("begin"), () -> ask("end"));
+  }
+
+  /** Returns the driver and its children, if it is running. */
+  Stream<ProcessHandle> processes() {
+    return ProcessHandle.of(process.pid()).stream()
+        .flatMap(driver -> Stream.concat(Stream.of(driver), driver.descendants()));
+  }
+
+  @Override
+  public void close() {
+    List<ProcessHandle> all = processes().toList();
+    process.close();
+    all.forEach(ProcessHandle::destroyForcibly);
+  }
+}

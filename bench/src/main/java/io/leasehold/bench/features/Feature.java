@@ -1,0 +1,62 @@
+package io.leasehold.bench.features;
+
+import java.util.List;
+import java.util.Locale;
+
+/** What is timed, with its usual size and the interfaces that offer it. */
+public enum Feature {
+  LOCKS(200, Via.EMBEDDED, Via.REMOTE, Via.HTTP),
+  QUEUE(30, Via.values()),
+  SEMAPHORE(30, Via.EMBEDDED, Via.REMOTE, Via.COMMAND),
+  READ_WRITE(30, Via.EMBEDDED, Via.REMOTE),
+  WATCHES(100, Via.values()),
+  BESIDE_WATCHES(1_000, Via.EMBEDDED, Via.REMOTE),
+  PARTITIONS(100, Via.EMBEDDED, Via.REMOTE),
+  JOBS(100, Via.EMBEDDED, Via.REMOTE, Via.COMMAND),
+  // The size of the following is the number of leases in the store.
+  LISTING(1_000, Via.values()),
+  BACKUP(1_000, Via.values()),
+  STATUS(1_000, Via.COMMAND),
+  RUN(1_000, Via.COMMAND),
+  START(1_000, Via.EMBEDDED, Via.COMMAND);
+
+  /** The prefix of the leases that fill the store. */
+  public static final String STOCK = "stock-";
+
+  /** A member serves at most 32 event streams. */
+  private static final int USUAL_STREAMS = 3;
+
+  private final int usual;
+
+  @SuppressWarnings("ImmutableEnumChecker") // List.of
+  private final List<Via> interfaces;
+
+  Feature(int usual, Via... interfaces) {
+    this.usual = usual;
+    this.interfaces = List.of(interfaces);
+  }
+
+  List<Via> interfaces() {
+    return interfaces;
+  }
+
+  boolean needsStock() {
+    return compareTo(LISTING) >= 0;
+  }
+
+  int size(Via via, boolean large) {
+    int small = usual;
+    if (via == Via.COMMAND && !needsStock()) {
+      small = 1; // Each caller is a process.
+    } else if (via == Via.HTTP && this == WATCHES) {
+      small = USUAL_STREAMS;
+    }
+    // Watches of other names should cost a lock nothing, so they are compared with none.
+    return large ? 10 * small : this == BESIDE_WATCHES ? 0 : small;
+  }
+
+  @Override
+  public String toString() {
+    return name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+}

@@ -1,0 +1,19 @@
+package io.leasehold.bench.features;
+
+import io.leasehold.bench.compare.Store;
+
+/** Another store that has some of the features. */
+public interface Peer extends Store {
+
+  boolean offers(Feature feature, Via via);
+
+  /**
+   * Returns the command for a feature that is offered on the command line, with spaces between its
+   * words.
+   *
+   * @param name a new name for a lease or a file
+   */
+  default String command(Feature feature, String address, String name) {
+    throw new UnsupportedOperationException(name() + " has no commands");
+  }
+}

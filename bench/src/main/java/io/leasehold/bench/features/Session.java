@@ -1,0 +1,81 @@
+package io.leasehold.bench.features;
+
+import static java.util.Objects.requireNonNull;
+
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.stream.Collectors;
+
+/** Runs the rounds on the deployments, and fills in the rows. Not thread-safe. */
+final class Session {
+
+  private final Map<String, Deployment> deployments;
+  private final PrintWriter progress;
+  private final Sampler sampler = new Sampler();
+  private final Random order = new Random(1);
+  private final List<String> failures = new ArrayList<>();
+  private int trials;
+
+  Session(Map<String, Deployment> deployments, PrintWriter progress) {
+    this.deployments = deployments;
+    this.progress = progress;
+  }
+
+  /** Returns a line for each sample that failed. */
+  List<String> run(List<Row> rows, int rounds) {
+    // Starts come last, because they discard a member's compiled code.
+    runRounds(rows.stream().filter(row -> row.feature() != Feature.START).toList(), rounds);
+    runRounds(rows.stream().filter(row -> row.feature() == Feature.START).toList(), rounds);
+    return failures;
+  }
+
+  /** Round 0 is not timed. It warms the JVMs up, and measures memory, which disturbs them. */
+  private void runRounds(List<Row> rows, int rounds) {
+    Map<String, List<Row>> groups =
+        rows.stream()
+            .collect(
+                Collectors.groupingBy(
+                    Row::title, LinkedHashMap::new, Collectors.toCollection(ArrayList::new)));
+    for (int round = 0; round <= rounds; round++) {
+      for (boolean large : List.of(round % 2 == 1, round % 2 == 0)) {
+        for (List<Row> stores : groups.values()) {
+          Collections.shuffle(stores, order);
+          for (Row row : stores) {
+            sample(row, large, round);
+          }
+        }
+      }
+    }
+  }
+
+  private void sample(Row row, boolean large, int round) {
+    Deployment deployment = requireNonNull(deployments.get(row.store()));
+    Figures figures = large ? row.large() : row.usual();
+    int size = row.feature().size(row.via(), large);
+    String label = "Round %d, %s, %s, size %d: ".formatted(round, row.title(), row.store(), size);
+    long start = System.nanoTime();
+    try (Scope scope = new Scope()) {
+      Trial trial = deployment.prepare(row.feature(), row.via(), size, "t" + ++trials + "-", scope);
+      if (round > 0) {
+        Sampler.Times times = sampler.time(deployment, trial);
+        figures.millis[round - 1] = times.millis();
+        figures.cpuMillis[round - 1] = times.cpuMillis();
+      } else if (row.via() == Via.COMMAND || row.feature() == Feature.START) {
+        figures.megabytes = sampler.newProcessMemory(trial, scope);
+      } else {
+        figures.megabytes = sampler.liveMemory(deployment, trial);
+      }
+    } catch (Exception e) {
+      failures.add(label + e);
+      progress.println(label + e);
+    }
+    progress.println(
+        label + Duration.ofNanos(System.nanoTime() - start).toMillis() + " ms with preparation");
+  }
+}

@@ -1,5 +1,0 @@
-/** Compares the waits and idle costs of this build with those of another. */
-@NullMarked
-package io.leasehold.bench.waits;
-
-import org.jspecify.annotations.NullMarked;

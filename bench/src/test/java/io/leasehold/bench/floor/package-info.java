@@ -1,4 +1,0 @@
-@NullMarked
-package io.leasehold.bench.floor;
-
-import org.jspecify.annotations.NullMarked;

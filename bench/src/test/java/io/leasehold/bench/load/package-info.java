@@ -1,4 +1,0 @@
-@NullMarked
-package io.leasehold.bench.load;
-
-import org.jspecify.annotations.NullMarked;
