@@ -25,8 +25,6 @@
     <module.name>io.leasehold.bench</module.name>
     <runnable.jar>benchmarks.jar</runnable.jar>
     <runnable.main>org.openjdk.jmh.Main</runnable.main>
-    <!-- The tests that measure whole processes take half a minute more. Include them with -DexcludedGroups=none. -->
-    <excludedGroups>processes</excludedGroups>
   </properties>
 
   <dependencies>

@@ -78,6 +78,7 @@ final class Sampler {
     return megabytes;
   }
 
+  @SuppressWarnings("BanJNDI") // The address comes from a child of this process.
   private MemoryMXBean heap(ProcessHandle process) throws IOException, AttachNotSupportedException {
     MemoryMXBean heap = heaps.get(process);
     if (heap == null) {

@@ -18,6 +18,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -41,6 +42,13 @@ public final class Measure implements Callable<Integer> {
 
   @Option(names = "--all", description = "All parts instead of the default ones. Takes hours.")
   private boolean all;
+
+  @Option(
+      names = "--beside",
+      paramLabel = "JAR",
+      description =
+          "An earlier build's cluster-harness.jar, which joins the features and the comparison.")
+  private @Nullable Path beside;
 
   @Option(names = "--list", description = "Show each part and its state, and measure nothing.")
   private boolean list;
@@ -120,7 +128,7 @@ public final class Measure implements Callable<Integer> {
   }
 
   /** Saves only a complete result, so an interrupted or failed part keeps its earlier one. */
-  private static boolean measure(Part part, String commit, String machine)
+  private boolean measure(Part part, String commit, String machine)
       throws IOException, InterruptedException {
     WorkFolder work = WorkFolder.create("measure");
     double syncMillis = DiskProbe.appendMillis(work.path());
@@ -129,6 +137,11 @@ public final class Measure implements Callable<Integer> {
         Program.command(List.of("-Djava.io.tmpdir=" + work.path()), Measure.class);
     command.remove(command.size() - 1);
     command.addAll(List.of(("io.leasehold.bench." + part.command()).split(" ", -1)));
+    String shown = part.command();
+    if (beside != null && part.pairsBuilds()) {
+      command.addAll(List.of((Part.BESIDE + beside).strip().split(" ", 2)));
+      shown += Part.BESIDE + "JAR";
+    }
     // A failed part must not replace the chart of the saved result.
     int chartOption = command.indexOf("--chart");
     Path newChart = work.path().resolve("chart.png");
@@ -153,7 +166,7 @@ public final class Measure implements Callable<Integer> {
             .filter(line -> !line.startsWith("Data and logs"))
             .map(line -> line.replace(work.path().toString(), "TMP"))
             .collect(Collectors.joining("\n"));
-    Result result = new Result(part.command(), commit, machine, run, text.strip());
+    Result result = new Result(shown, commit, machine, run, text.strip());
     if (exitCode > part.maxExitCode()
         || result.tables().stream().allMatch(table -> table.rows().isEmpty())) {
       System.err.println(part.name() + " exited with " + exitCode + "; see " + output);
@@ -162,6 +175,7 @@ public final class Measure implements Callable<Integer> {
     if (chart != null) {
       Files.copy(newChart, Path.of(chart), StandardCopyOption.REPLACE_EXISTING);
     }
+    System.out.println(result.output());
     result.write(Path.of(RESULTS), part.name());
     if (exitCode == 0) {
       work.close();

@@ -9,7 +9,8 @@ import java.util.regex.Pattern;
 final class Pages {
 
   /** Relative to the repository's root. */
-  static final List<String> ALL = List.of("README.md", "docs/benchmarks.md");
+  static final List<String> ALL =
+      List.of("README.md", "docs/benchmarks.md", "docs/internals/measuring.md");
 
   static final Pattern BLOCK = Pattern.compile("(?s)(<!-- results: ([^\\n>]+) -->).*?<!-- end -->");
 

@@ -7,16 +7,19 @@ import java.util.List;
  *
  * @param command the class below {@code io.leasehold.bench} and its arguments, separated by spaces
  * @param maxExitCode the greatest exit code that is still a result. The fleet programs exit with 1
- *     after a lost lease, and with 2 if an overloaded member does not start in time
+ *     after a lost lease, and with 2 if an overloaded member does not start in time. The features
+ *     exit with 1 after a failed sample
  */
 record Part(String name, String command, int maxExitCode) {
 
-  private static final String LOAD = "load.Main --no-cycles --no-floor --place follower ";
+  /** Precedes the jar of an earlier build in a command. */
+  static final String BESIDE = " --build earlier=";
 
   /** Every part from which the manual has a generated figure. */
   private static final List<String> DEFAULT =
       List.of(
           "comparison-short",
+          "features",
           "new-cluster",
           "kill-loopback",
           "jmh",
@@ -26,8 +29,7 @@ record Part(String name, String command, int maxExitCode) {
           "tls-400-limited",
           "plain-3000",
           "rollout",
-          "sick-instance",
-          "memory");
+          "sick-instance");
 
   /** In the order of a run. The README's figures come first. */
   static final List<Part> ALL =
@@ -35,6 +37,7 @@ record Part(String name, String command, int maxExitCode) {
           of(
               "comparison-short",
               "compare.Compare --warm-up 2m --chart bench/results/comparison-short.png --rows leader-64,leader-1,spread-64,remote-64 --stores leasehold,jgroups,zookeeper,etcd"),
+          new Part("features", "features.Features", 1),
           of("new-cluster", "compare.Compare --rows first-minute --cold-rounds 2"),
           of(
               "kill-loopback",
@@ -72,15 +75,6 @@ record Part(String name, String command, int maxExitCode) {
           of(
               "zones-hot",
               "compare.RoundTrips --settings zones --hot 90s --rounds 9 --rows acquire,follower-40,remote-64 --stores leasehold,zookeeper"),
-          of(
-              "read-write",
-              "compare.Compare --recipes uncontended-read,uncontended-write,read-write-light --warm-up 1m"),
-          of("recipes", "compare.Compare --recipes --warm-up 2m"),
-          of(
-              "in-memory",
-              "load.Main --in-memory --peers hazelcast --callers 64 --place leader --warm-up 30s --duration 8s --idle 0 --no-floor"),
-          of("waits", "waits.Waits --rounds 3"),
-          of("due-jobs", "waits.DueJobs"),
           of("kill-regions", "faults.Faults kill --rounds 10 --subjects current,etcd"),
           of("snapshot-regions", "faults.Faults snapshot --rounds 1"),
           of(
@@ -89,28 +83,8 @@ record Part(String name, String command, int maxExitCode) {
           of("rollout", "faults.Faults rollout"),
           of("slow-disk", "faults.Faults disk --rounds 2"),
           of("sick-instance", "faults.Faults sick --rounds 3"),
-          of("http-renewals", "compare.HttpRenewals --warm-up 40"),
           new Part("http-two-connections", "clients.HttpFleets", 1),
-          new Part("http-one-connection", "clients.HttpFleets --connections single", 1),
-          new Part("partitions", "clients.ManyPartitions --workers 10,100 --rounds 1", 1),
-          new Part(
-              "partitions-start",
-              "clients.ManyPartitions --cold-start --workers 50,100 --rounds 2",
-              1),
-          new Part(
-              "partitions-late",
-              "clients.ManyPartitions --cold-start --workers 100 --late 50 --rounds 1",
-              1),
-          new Part("large-sessions", "scale.SessionEnd --rounds 1", 1),
-          of(
-              "memory",
-              LOAD
-                  + "--holder-kills 5 --idle 1000 --renewals 100000 --settle 1m --idle-duration 20s"),
-          of(
-              "startup",
-              LOAD
-                  + "--idle 0 --starts 1 --recoveries 1000000 --snapshots 1000000 --node-options=-Xmx2g"),
-          of("soak", LOAD + "--idle 0 --soak 1h --settle 10s"));
+          new Part("http-one-connection", "clients.HttpFleets --connections single", 1));
 
   private static Part of(String name, String command) {
     return new Part(name, command, 0);
@@ -118,6 +92,11 @@ record Part(String name, String command, int maxExitCode) {
 
   private static Part fleet(String name, String options) {
     return new Part(name, "clients.ManyClients " + options, 2);
+  }
+
+  /** Whether an earlier build can run in the same rounds. */
+  boolean pairsBuilds() {
+    return command.startsWith("features.") || command.startsWith("compare.Compare ");
   }
 
   boolean isDefault() {

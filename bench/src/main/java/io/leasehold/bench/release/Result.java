@@ -42,7 +42,7 @@ record Result(String command, String commit, String machine, String run, String 
   }
 
   boolean isOf(Part part, String currentCommit, String currentMachine) {
-    return command.equals(part.command())
+    return command.replace(Part.BESIDE + "JAR", "").equals(part.command())
         && commit.equals(currentCommit)
         && machine.equals(currentMachine);
   }

@@ -14,14 +14,16 @@ import java.util.Map;
  *
  * <p>The view {@code conditions} names the commits and machines of a page's figures, and {@code
  * machine} only their processors. {@code headline} is the table of cycles and ratios, which {@code
- * medians} shows without intervals. {@code PART; ROW; COLUMN} is one cell without its range. {@code
- * PART; TABLE; ROW; COLUMN} also names the table, and {@code each ROW} lists all rows that start
- * so. {@code mark PART} is only the part's letter, for a figure in a sentence.
+ * medians} shows without intervals. {@code features} is the {@link FeatureSummary}. {@code PART;
+ * ROW; COLUMN} is one cell without its range. {@code PART; TABLE; ROW; COLUMN} also names the
+ * table, and {@code each ROW} lists all rows that start so. {@code mark PART} is only the part's
+ * letter, for a figure in a sentence.
  */
 record Views(Map<String, Result> results) {
 
   private static final List<String> PEERS = List.of("jgroups", "zookeeper", "etcd");
   private static final String HEADLINE_PART = "comparison-short";
+  private static final String FEATURES = "features";
   private static final String MARK = "mark ";
   private static final String EACH = "each ";
 
@@ -71,8 +73,17 @@ record Views(Map<String, Result> results) {
       case "machine" -> processors();
       case "headline" -> headline(true);
       case "medians" -> headline(false);
+      case FEATURES -> features();
       default -> figure(List.of(view.split("; ", -1)));
     };
+  }
+
+  private String features() {
+    if (!results.containsKey(FEATURES)) {
+      return "`bench/measure --parts features` fills in this table.";
+    }
+    String table = new FeatureSummary(result(FEATURES).tables().get(0)).markdown();
+    return table.replaceFirst("Feature", "Feature" + mark(FEATURES));
   }
 
   private String processors() {

@@ -24,12 +24,11 @@ final class SystemGuardIT {
     "Windows 11, compare.Compare, 2, which Windows lacks; run it in WSL",
     "Windows 11, faults.Faults kill --round-trip=0ms, 2, which Windows lacks; run it in WSL",
     "Windows 11, release.Measure, 2, which Windows lacks; run it in WSL",
-    "Windows 11, load.Main, 2, which Windows lacks; run it in WSL",
+    "Windows 11, features.Features, 2, which Windows lacks; run it in WSL",
     "Windows 11, faults.Faults kill --help, 0, --round-trip",
     "Mac OS X, clients.ManyClients, 2, which Mac OS X lacks; run it on Linux",
-    "Mac OS X, clients.ManyPartitions --cold-start, 2, which Mac OS X lacks; run it on Linux",
     "Mac OS X, faults.Faults disk, 2, which Mac OS X lacks; run it on Linux",
-    "Mac OS X, clients.FirstLease --rounds=0, 2, --rounds is 0"
+    "Mac OS X, scale.RollingUpgrade missing.jar, 1, missing.jar"
   })
   void onlyUnsupportedRunsAreRefused(String system, String line, int exitCode, String message)
       throws IOException, ClassNotFoundException {

@@ -21,6 +21,7 @@ final class SelectionTest {
         .extracting(Part::name)
         .containsExactly(
             "comparison-short",
+            "features",
             "new-cluster",
             "kill-loopback",
             "jmh",
@@ -30,8 +31,7 @@ final class SelectionTest {
             "tls-400-limited",
             "plain-3000",
             "rollout",
-            "sick-instance",
-            "memory");
+            "sick-instance");
   }
 
   @Test
@@ -46,17 +46,20 @@ final class SelectionTest {
   void allSelectsEveryPartThatThisCommitHasNotMeasured() {
     assertThat(ALL.pending(saved, "new", "m")).isEqualTo(Part.ALL);
 
-    saved.remove("soak");
+    saved.remove("http-one-connection");
 
-    assertThat(ALL.pending(saved, "old", "m")).extracting(Part::name).containsExactly("soak");
+    assertThat(ALL.pending(saved, "old", "m"))
+        .extracting(Part::name)
+        .containsExactly("http-one-connection");
     assertThat(DEFAULT.pending(saved, "old", "m")).isEmpty();
   }
 
   @Test
   void namedPartsRunEvenIfTheyAreSaved() {
-    assertThat(new Selection(List.of("soak", "jmh"), false).pending(saved, "old", "m"))
+    assertThat(
+            new Selection(List.of("http-one-connection", "jmh"), false).pending(saved, "old", "m"))
         .extracting(Part::name)
-        .containsExactly("jmh", "soak");
+        .containsExactly("jmh", "http-one-connection");
   }
 
   private static Map<String, Result> resultsOf(List<Part> parts, String commit) {

@@ -46,6 +46,19 @@ final class ViewsTest {
   }
 
   @Test
+  void featuresShowLargeTimesAndTheGreatestOfOurGrowths() {
+    String saved =
+        """
+        | Feature | Store | Size | Time, ms | Time's growth | CPU's growth | Memory's growth |
+        | queue, remote | leasehold | 30 → 300 | 10 → 1,234 | 8.00 (7.00 to 9.00) | 9.00 | 1.10 |
+        | queue, remote | etcd | 30 → 300 | 20 → 900 | 45.00 | 9.00 | 1.10 |
+        | queue, command | leasehold | 1 → 10 | 5 → 50 | 10.00 | 12.50 [9.00, 13.00] | 1.10 |""";
+
+    assertThat(new Views(Map.of("features", result("c1", saved))).render("features"))
+        .endsWith("| queue | 300 | – | 1,230 | – | 50 | – | 900 | – | 12.5 |\n");
+  }
+
+  @Test
   void figureCanNameItsTableOrListEachRow() {
     String kills = "| Phase | Lost |\n| kill n1 | 4 (1 to 9) |\n| settle | 7 |\n| kill n2 | 0 |";
     Views views =
