@@ -1,5 +1,7 @@
 package io.leasehold.singleton;
 
+import static java.util.Objects.requireNonNull;
+
 import io.leasehold.internal.time.Periodic;
 import io.leasehold.internal.time.Ticks;
 import io.leasehold.time.Timer;
@@ -19,6 +21,7 @@ final class CalendarSchedule implements Schedule {
 
   private final CalendarRule rule;
   private final Ticks seconds;
+  private final Guarantee guarantee;
   private final TickLog log;
 
   private volatile @Nullable Tick tick;
@@ -33,9 +36,10 @@ final class CalendarSchedule implements Schedule {
   /**
    * @param seconds the job's ticks with a period of one second, which name the claims
    */
-  CalendarSchedule(CalendarRule rule, Ticks seconds, TickLog log) {
+  CalendarSchedule(CalendarRule rule, Ticks seconds, Guarantee guarantee, TickLog log) {
     this.rule = rule;
     this.seconds = seconds;
+    this.guarantee = guarantee;
     this.log = log;
   }
 
@@ -65,7 +69,8 @@ final class CalendarSchedule implements Schedule {
 
   private void advance(Instant now) {
     Tick known = tick;
-    boolean farBehind = known != null && known.following().isBefore(now.minus(Tick.LATENESS_MAX));
+    boolean farBehind =
+        known != null && known.following().isBefore(now.minus(guarantee.latenessMax()));
     if (failing || now.isBefore(validFrom) || farBehind) {
       known = search(now);
       tick = known;
@@ -79,14 +84,46 @@ final class CalendarSchedule implements Schedule {
     }
   }
 
-  /** The rule only looks ahead, but a past tick is open only if it is nearer than the next one. */
+  /**
+   * Returns a tick that is not after the current one. The rule only looks ahead, but a past tick
+   * that runs at most once is open only if it is nearer than the next one.
+   */
   private @Nullable Tick search(Instant now) {
+    if (guarantee == Guarantee.AT_LEAST_ONCE) {
+      return searchBack(now);
+    }
     Duration ahead = Duration.between(now, rule.after(now));
-    return tickAt(rule.after(now.minus(Collections.min(List.of(ahead, Tick.LATENESS_MAX)))));
+    return tickAt(rule.after(now.minus(Collections.min(List.of(ahead, guarantee.latenessMax())))));
+  }
+
+  /** Looks back in doubling steps, so that a dense calendar needs few calls. */
+  private @Nullable Tick searchBack(Instant now) {
+    Duration limit = guarantee.latenessMax();
+    for (Duration back = Duration.ofSeconds(1); back.compareTo(limit) < 0; back = back.plus(back)) {
+      Instant found = rule.after(now.minus(back));
+      if (!found.isAfter(now)) {
+        return tickAt(found);
+      }
+    }
+    return tickAt(rule.after(now.minus(limit)));
   }
 
   private @Nullable Tick tickAt(Instant time) {
-    return time.equals(Tick.NEVER) ? null : new Tick(time, rule.after(time));
+    return time.equals(Tick.NEVER) ? null : new Tick(time, rule.after(time), guarantee);
+  }
+
+  @Override
+  public synchronized @Nullable Tick find(Instant time) {
+    Tick found = search(time);
+    while (found != null && !time.isBefore(found.closes())) {
+      found = tickAt(found.following());
+    }
+    return found;
+  }
+
+  @Override
+  public synchronized Tick tickOfClaim(long number) {
+    return requireNonNull(tickAt(seconds.timeOf(number)));
   }
 
   @Override
@@ -102,7 +139,7 @@ final class CalendarSchedule implements Schedule {
   @Override
   public Duration claimDuration(Tick claimed, Instant now) {
     Instant end =
-        Collections.min(List.of(claimed.following(), claimed.time().plus(Tick.LATENESS_MAX)));
+        Collections.min(List.of(claimed.following(), claimed.time().plus(guarantee.latenessMax())));
     return Ticks.claimDuration(end.plus(Ticks.CLAIM_ALLOWANCE), now);
   }
 

@@ -24,6 +24,7 @@ final class JobOptions {
   private @Nullable CalendarRule calendar;
   private @Nullable InstantSource clock;
   private @Nullable Duration timeout;
+  private Guarantee guarantee = Guarantee.AT_MOST_ONCE;
 
   JobOptions(LeaseProvider provider, LeaseSettings settings) {
     this.settings = settings;
@@ -70,25 +71,39 @@ final class JobOptions {
     timeout = Collections.min(List.of(limit, TIMEOUT_MAX));
   }
 
+  void atLeastOnce() {
+    guarantee = Guarantee.AT_LEAST_ONCE;
+  }
+
+  private IllegalStateException needsSchedule(String option) {
+    return new IllegalStateException(
+        "%s needs a schedule, which singleton %s lacks; call every, daily or calendar"
+            .formatted(option, settings.name()));
+  }
+
   /** Returns null for a singleton without a schedule. */
   @Nullable JobPlan plan(@Nullable Timer timer) {
     if (ticks == null) {
       if (timeout != null) {
-        throw new IllegalStateException(
-            "timeout needs a schedule, which singleton %s lacks; call every, daily or calendar"
-                .formatted(settings.name()));
+        throw needsSchedule("timeout");
+      }
+      if (guarantee == Guarantee.AT_LEAST_ONCE) {
+        throw needsSchedule("atLeastOnce");
       }
       return null;
     }
+    if (guarantee == Guarantee.AT_LEAST_ONCE) {
+      claims.requireInspector();
+    }
     InstantSource used = clock == null ? defaultClock(timer) : clock;
-    TickLog log = new TickLog(settings.name());
-    Schedule schedule = new PeriodSchedule(ticks);
+    TickLog log = new TickLog(settings.name(), guarantee);
+    Schedule schedule = new PeriodSchedule(ticks, guarantee);
     if (calendar != null) {
       calendar.check(used.instant());
-      schedule = new CalendarSchedule(calendar, ticks, log);
+      schedule = new CalendarSchedule(calendar, ticks, guarantee, log);
       var unused = schedule.current(used.instant()); // The statistics then have a next tick.
     }
-    return new JobPlan(schedule, used, claims, timeout, log);
+    return new JobPlan(schedule, guarantee, used, claims, timeout, log);
   }
 
   private static InstantSource defaultClock(@Nullable Timer timer) {

@@ -43,6 +43,7 @@ final class LiveStatistics implements SingletonStatistics {
   @Override
   public boolean failing() {
     return status.isFailing()
+        || startedJob().filter(it -> status.hasAbandonedRecently(it.clock())).isPresent()
         || startedJob().filter(it -> it.schedule().isFailing()).isPresent()
         || latestStartIs(SingletonStateMachine::isFailing);
   }

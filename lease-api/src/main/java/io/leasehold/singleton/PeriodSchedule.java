@@ -6,12 +6,22 @@ import java.time.Instant;
 import java.util.Optional;
 
 /** The schedule of {@link Singleton.Builder#every(Duration)}. */
-record PeriodSchedule(Ticks ticks) implements Schedule {
+record PeriodSchedule(Ticks ticks, Guarantee guarantee) implements Schedule {
 
   @Override
   public Tick current(Instant now) {
-    long number = ticks.at(now.minus(Tick.latenessFor(ticks.period()))) + 1;
-    return new Tick(ticks.timeOf(number), ticks.timeOf(number + 1));
+    long number = ticks.at(now.minus(guarantee.latenessFor(ticks.period()))) + 1;
+    return new Tick(ticks.timeOf(number), ticks.timeOf(number + 1), guarantee);
+  }
+
+  @Override
+  public Tick find(Instant time) {
+    return current(time);
+  }
+
+  @Override
+  public Tick tickOfClaim(long number) {
+    return current(ticks.timeOf(number));
   }
 
   @Override

@@ -18,6 +18,12 @@ interface Schedule {
    */
   @Nullable Tick current(Instant now);
 
+  /** Like {@link #current}, for any time, and without an effect. Throws if the calendar does. */
+  @Nullable Tick find(Instant time);
+
+  /** Returns the tick of a claim that this schedule explains. May call application code. */
+  Tick tickOfClaim(long number);
+
   /** Returns the next scheduled time, without calling application code. */
   Optional<Instant> nextAfter(Instant now);
 

@@ -24,7 +24,7 @@ final class ScheduleChange {
    * A claim can outlive its tick, because lease time pauses while the store is down. Another
    * period's numbers are further off than this.
    */
-  private static final Duration OWN_CLAIM_AGE_MAX = Duration.ofDays(30);
+  static final Duration OWN_CLAIM_AGE_MAX = Duration.ofDays(30);
 
   private final Schedule schedule;
   private final TickClaims claims;

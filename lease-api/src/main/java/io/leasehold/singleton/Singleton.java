@@ -346,7 +346,8 @@ public final class Singleton implements AutoCloseable {
      * <p>A tick starts at most once, provided that every wall clock is within 30 s of the true
      * time. It is not repeated after an exception, a cancellation or a crash. The holder claims a
      * tick up to half of the period late, and at most an hour; otherwise the tick is skipped. No
-     * failure ends the schedule. See docs/jobs.md.
+     * failure ends the schedule. {@link #atLeastOnce} repeats a tick until it is done. See
+     * docs/jobs.md.
      *
      * @throws IllegalArgumentException if the period is under a second, the name or owner leaves no
      *     room for the suffix of a tick's claim, or the provider has no {@linkplain
@@ -397,6 +398,38 @@ public final class Singleton implements AutoCloseable {
      */
     public Builder calendar(ZoneId zone, UnaryOperator<ZonedDateTime> next) {
       job.calendar(new CalendarRule(requireNonNull(zone, "zone"), requireNonNull(next, "next")));
+      return this;
+    }
+
+    /**
+     * Repeats each tick of the schedule until it is done. By default a tick starts at most once.
+     *
+     * <ul>
+     *   <li>A tick is done when its task has returned normally without being cancelled. For an
+     *       {@link AsyncSingletonTask}, its stage must complete in that way.
+     *   <li>After an exception or a {@link #timeout}, the tick runs again on the same node. The
+     *       delay doubles from a second to five minutes, and is shorter if ticks are frequent.
+     *       After a crash, a lost lease, the end of the {@linkplain #shutdownGrace grace} or an
+     *       outage, the next holder runs it.
+     *   <li>Every attempt has the same {@link SingletonContext#tickTime()}, so use that as the
+     *       idempotency key. Attempts never overlap while they hold the lease. As with any task,
+     *       one that has lost the lease and not yet stopped needs a fence.
+     *   <li>A tick is abandoned when the next one is due, or after 21 hours. An attempt that is
+     *       running then may still finish. The holder logs an abandoned tick as an error, and is
+     *       {@linkplain SingletonStatistics#failing failing}. If the job had no holder at that
+     *       time, the next one does so, provided that the records of recent ticks show the gap.
+     *   <li>A tick that is done is recorded in the store, and then never runs again, provided that
+     *       every wall clock is within 30 s of the true time. A crash or a lost lease between the
+     *       task's return and that record repeats the tick.
+     * </ul>
+     *
+     * <p>When a job is first deployed, gains this option or changes its schedule, its latest tick
+     * can run although it is up to 21 hours old, or has already run. Nodes with and without the
+     * option can share a job during a deployment; a tick that a node without it starts is not
+     * repeated while its claim lasts. See docs/billing.md.
+     */
+    public Builder atLeastOnce() {
+      job.atLeastOnce();
       return this;
     }
 
@@ -542,9 +575,10 @@ public final class Singleton implements AutoCloseable {
      * Returns a singleton that does nothing until {@link Singleton#start()}. Spring Boot starts
      * such a bean after the application's other beans.
      *
-     * @throws IllegalStateException if there is a timeout, but no schedule
+     * @throws IllegalStateException if there is a timeout or {@link #atLeastOnce}, but no schedule
      * @throws IllegalArgumentException if the calendar never had a time, such as 30 February, or
-     *     does not advance. A calendar that has ended only causes a warning
+     *     does not advance. A calendar that has ended only causes a warning. Also if {@link
+     *     #atLeastOnce} lacks an inspector
      */
     public Singleton build(SingletonTask task) {
       ThreadFactory factory =

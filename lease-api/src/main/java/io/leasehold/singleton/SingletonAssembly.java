@@ -9,6 +9,7 @@ import io.leasehold.internal.singleton.SingletonListener;
 import io.leasehold.time.ExecutorTimer;
 import io.leasehold.time.Timer;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.Supplier;
@@ -76,12 +77,17 @@ record SingletonAssembly(
     Timer.Cancellable announcement =
         timer.schedule(
             Duration.ZERO,
-            () ->
-                plan.schedule().nextAfter(plan.clock().instant()).ifPresent(plan.log()::scheduled));
+            () -> {
+              Instant now = plan.clock().instant();
+              status.started(now);
+              plan.schedule().nextAfter(now).ifPresent(plan.log()::scheduled);
+            });
+    TickLoop.Parts parts =
+        new TickLoop.Parts(plan, task, lease.settings(), timer, counts, status, exit);
     return new SingletonStateMachine(
         provider,
         lease,
-        grant -> new TickLoop(plan, task, lease, grant, timer, counts, status, exit).start(),
+        grant -> parts.newLoop(grant).start(),
         grace,
         listener,
         timer,

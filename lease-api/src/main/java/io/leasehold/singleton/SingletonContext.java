@@ -18,7 +18,8 @@ public interface SingletonContext {
 
   /**
    * Returns the scheduled time of this run of a {@linkplain Singleton.Builder#every(Duration)
-   * periodic} task, even if it started late.
+   * periodic} task, even if it started late. All {@linkplain Singleton.Builder#atLeastOnce
+   * attempts} of a tick have the same time.
    *
    * @throws IllegalStateException if the task is not periodic
    */

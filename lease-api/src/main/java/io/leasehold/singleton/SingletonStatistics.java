@@ -23,7 +23,8 @@ public interface SingletonStatistics {
    *
    * <p>A periodic task is failing from a tick that throws, times out, cannot be claimed, or is
    * skipped because an earlier run continues. This lasts until a run succeeds or this node no
-   * longer holds the lease. It is also failing while its calendar throws.
+   * longer holds the lease. It is also failing while its calendar throws, and for at least ten
+   * minutes after it has {@linkplain Singleton.Builder#atLeastOnce abandoned a tick}.
    */
   boolean failing();
 

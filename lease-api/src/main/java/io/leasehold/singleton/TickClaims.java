@@ -7,6 +7,7 @@ import io.leasehold.TimedLease;
 import io.leasehold.internal.concurrent.Futures;
 import io.leasehold.internal.time.Ticks;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -49,6 +50,25 @@ record TickClaims(LeaseProvider provider, String job, String owner) {
     return Ticks.isClaim(lease.name(), lease.owner()) && NUMBER.matcher(suffix).matches()
         ? OptionalLong.of(Long.parseLong(suffix))
         : OptionalLong.empty();
+  }
+
+  /** Reads whether a claim is held, by any node. Never throws. */
+  CompletableFuture<Boolean> exists(String name) {
+    return CompletableFuture.completedFuture(name)
+        .thenCompose(it -> provider.inspector().find(it))
+        .thenApply(Optional::isPresent);
+  }
+
+  /** Rejects a provider with which {@link #exists} cannot work. No request is sent. */
+  void requireInspector() {
+    try {
+      var unused = provider.inspector();
+    } catch (UnsupportedOperationException noInspector) {
+      throw new IllegalArgumentException(
+          "atLeastOnce needs an inspector, which %s lacks; forward inspector in a decorator"
+              .formatted(provider.getClass().getName()),
+          noInspector);
+    }
   }
 
   /** Returns a handle for a claim. No request is sent. */

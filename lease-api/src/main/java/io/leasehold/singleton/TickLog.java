@@ -7,9 +7,21 @@ import java.time.Duration;
 import java.time.Instant;
 
 /** The log of the job with this name. A healthy job logs its start, and nothing for its ticks. */
-record TickLog(String name) {
+record TickLog(String name, Guarantee guarantee) {
+
+  static final String TOO_LATE =
+      "it was too late; check for pauses, a slow store, steps of the clock and a failing calendar";
 
   private static final System.Logger LOGGER = ShutdownSafeLogger.of(Singleton.class);
+
+  /** Names the ticks from the first until before the next. */
+  static String ticks(Instant first, Instant next, boolean single) {
+    return "the tick of " + first + (single ? "" : " and all others before " + next);
+  }
+
+  static String stillRunning(Instant tick) {
+    return "the tick of " + tick + " was still running";
+  }
 
   void scheduled(Instant next) {
     LOGGER.log(
@@ -22,7 +34,8 @@ record TickLog(String name) {
   }
 
   void cancelled(Instant tick, String reason) {
-    warn("cancelled its tick of %s, which is not repeated: %s".formatted(tick, reason));
+    String outcome = guarantee == Guarantee.AT_MOST_ONCE ? "is not repeated" : "is not done yet";
+    warn("cancelled its tick of %s, which %s: %s".formatted(tick, outcome, reason));
   }
 
   void stuck(Instant tick, Duration since) {
@@ -33,6 +46,26 @@ record TickLog(String name) {
 
   void skipped(String ticks, String cause) {
     warn("skipped %s on this node, because %s".formatted(ticks, cause));
+  }
+
+  void abandoned(String ticks, String cause) {
+    LOGGER.log(
+        System.Logger.Level.ERROR,
+        "Singleton %s abandoned %s, because %s".formatted(name, ticks, cause));
+  }
+
+  void overdue(Instant tick) {
+    warn("is overdue with its tick of %s, whose running attempt is the last".formatted(tick));
+  }
+
+  void readFailed(Instant tick, Throwable cause) {
+    warn("cannot read whether its tick of %s is done, and retries: %s".formatted(tick, cause));
+  }
+
+  void recordFailed(Instant tick, Throwable cause) {
+    warn(
+        "cannot record its tick of %s as done, and retries; a successor would repeat the tick: %s"
+            .formatted(tick, cause));
   }
 
   void clockSetBack(Instant resumption) {

@@ -2,8 +2,7 @@ package io.leasehold.singleton;
 
 import static java.util.Objects.requireNonNull;
 
-import io.leasehold.Lease;
-import io.leasehold.TimedLease;
+import io.leasehold.LeaseSettings;
 import io.leasehold.internal.concurrent.EventQueue;
 import io.leasehold.internal.concurrent.Futures;
 import io.leasehold.internal.time.Periodic;
@@ -11,121 +10,143 @@ import io.leasehold.internal.time.Ticks;
 import io.leasehold.time.Timer;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Collections;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Claims and runs a job's ticks under one grant of its lease, until that grant is asked to finish
- * or is cancelled. {@link Ticks} explains why no tick starts twice.
+ * Follows a job's schedule and runs its ticks under one grant of its lease, until that grant is
+ * asked to finish or is cancelled. A subclass decides when a tick is claimed.
  *
  * <p>Every event only calls {@link #reconcile}, on an {@link EventQueue}. So does a periodic check,
  * which notices steps of the wall clock and dropped events.
  */
-final class TickLoop {
+abstract sealed class TickLoop permits AtMostOnceLoop, AtLeastOnceLoop {
 
-  private static final Duration RETRY_DELAY_MAX = Duration.ofSeconds(5);
+  final JobPlan job;
+  final Schedule schedule;
+  final TaskRun grant;
+  final JobStatus status;
+  final ExitHold exit;
 
-  private final JobPlan job;
-  private final Schedule schedule;
-  private final SingletonStateMachine.Work task;
-  private final Lease lease;
-  private final TaskRun grant;
-  private final Timer timer;
-  private final TaskCounts counts;
-  private final JobStatus status;
-  private final ExitHold exit;
-  private final ScheduleChange change;
+  private final Parts parts;
   private final Periodic checks;
   private final EventQueue events = new EventQueue();
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
   private Timer.Cancellable alarm = () -> {};
-  private @Nullable Claim pending;
-  private @Nullable TickRun running;
-  private CompletableFuture<?> release = CompletableFuture.completedFuture(null);
+  @Nullable TickRun running;
 
   /**
-   * Every tick before this time has started, was claimed elsewhere or was skipped. Never decreases;
-   * null until the schedule has given its first tick.
+   * No tick before this time will start under this grant. Never decreases; null until the schedule
+   * has given its first tick.
    */
-  private @Nullable Instant unsettled;
+  @Nullable Instant unsettled;
 
   /** The tick at {@link #unsettled}, once the schedule has reached it. */
-  private @Nullable Tick awaited;
+  @Nullable Tick awaited;
 
-  /** Why a claim of that tick has failed. */
-  private @Nullable Throwable claimFailure;
+  /** The earliest time for the next request about that tick. */
+  Instant retryAt = Instant.MIN;
 
-  /** Whether the latest claim of that tick was refused, so that another node presumably ran it. */
-  private boolean refused;
-
-  private Instant retryAt = Instant.MIN;
   private Instant latestTime = Instant.MIN;
   private boolean setBackLogged;
 
-  private record Claim(Tick tick, TimedLease lease, CompletableFuture<Boolean> granted) {}
-
-  TickLoop(
+  /** What the loops of one start share. */
+  record Parts(
       JobPlan job,
       SingletonStateMachine.Work task,
-      Lease lease,
-      TaskRun grant,
+      LeaseSettings settings,
       Timer timer,
       TaskCounts counts,
       JobStatus status,
       ExitHold exit) {
-    this.job = job;
-    this.schedule = job.schedule();
-    this.task = task;
-    this.lease = lease;
-    this.grant = grant;
-    this.timer = timer;
-    this.counts = counts;
-    this.status = status;
-    this.exit = exit;
-    this.change = new ScheduleChange(job, this::wake);
-    this.checks = new Periodic(timer, lease.settings().renewalInterval(), this::wake);
+
+    TickLoop newLoop(TaskRun grant) {
+      return switch (job.guarantee()) {
+        case AT_MOST_ONCE -> new AtMostOnceLoop(this, grant);
+        case AT_LEAST_ONCE -> new AtLeastOnceLoop(this, grant);
+      };
+    }
   }
 
+  TickLoop(Parts parts, TaskRun grant) {
+    this.parts = parts;
+    this.job = parts.job();
+    this.schedule = job.schedule();
+    this.grant = grant;
+    this.status = parts.status();
+    this.exit = parts.exit();
+    this.checks = new Periodic(parts.timer(), parts.settings().renewalInterval(), this::wake);
+  }
+
+  /** Handles the store's responses. */
+  abstract void resolveRequests();
+
+  /** Takes the next step towards the start of the awaited tick, which is open. */
+  abstract void pursue(Tick tick, Instant now);
+
+  /** Settles and reports the ticks before this time, which have closed. */
+  abstract void skipUntil(Instant next);
+
+  /** Returns whether a request is pending on which the start of a tick depends. */
+  abstract boolean awaitsResponse();
+
+  /** Returns whether a graceful stop must wait for the store. */
+  abstract boolean delaysStop();
+
+  /** Receives each time at which the schedule is read. */
+  void observe(Instant now) {}
+
+  /** Receives the result of each run. */
+  void runEnded(boolean succeeded) {}
+
+  /** Runs once, when the loop ends. */
+  void loopEnded() {}
+
   /** Returns a stage that completes once the grant is ending and no tick is running. */
-  CompletionStage<Void> start() {
+  final CompletionStage<Void> start() {
     checks.start();
     grant.onCancel(this::wake);
     grant.onFinishRequest(this::wake);
     // Not on this thread: if this method throws, the lease is released, so no tick may be running.
-    var unused = timer.schedule(Duration.ZERO, this::wake);
+    var unused = parts.timer().schedule(Duration.ZERO, this::wake);
     return ended;
   }
 
-  private void wake() {
+  final void wake() {
     events.execute(this::reconcile);
   }
 
-  private void wakeAfter(Duration delay) {
+  final void wakeAfter(Duration delay) {
     alarm.cancel();
-    alarm = timer.schedule(delay, this::wake);
+    alarm = wakeAlsoAfter(delay);
   }
 
-  private Instant now() {
+  /** Unlike {@link #wakeAfter}, keeps the loop's alarm. */
+  final Timer.Cancellable wakeAlsoAfter(Duration delay) {
+    return parts.timer().schedule(delay, this::wake);
+  }
+
+  final void wakeWhenDone(CompletableFuture<?> request) {
+    var unused = request.whenComplete((result, failure) -> wake());
+  }
+
+  /** Returns the cause of a request that has failed. */
+  static Throwable failureOf(CompletableFuture<?> request) {
+    return Futures.unwrap(request.handle((result, failure) -> failure).join());
+  }
+
+  final Instant now() {
     return job.clock().instant();
   }
 
-  private boolean isEnding() {
+  final boolean isEnding() {
     return grant.isCancelled() || grant.isFinishing();
   }
 
-  private boolean permitsStart(Tick tick) {
-    return now().isBefore(tick.startDeadline());
-  }
-
   private void reconcile() {
-    if (pending != null && (pending.granted().isDone() || !permitsStart(pending.tick()))) {
-      resolve(pending);
-    }
+    resolveRequests();
     TickRun run = running;
     if (run != null) {
       if (grant.checkAlive()) {
@@ -133,36 +154,32 @@ final class TickLoop {
       }
       if (run.poll()) {
         running = null;
-        run.finish(grant);
+        runEnded(run.finish(grant));
       }
     }
     if (isEnding()) {
       stop();
-    } else if (pending == null && grant.checkAlive()) {
-      claimIfDue();
+    } else if (!awaitsResponse() && grant.checkAlive()) {
+      pursueIfDue();
     }
   }
 
-  private void claimIfDue() {
+  private void pursueIfDue() {
     Tick tick = advance();
     Instant now = now();
-    if (tick == null
-        || !tick.equals(awaited)
-        || now.isBefore(tick.time())
-        || !now.isBefore(tick.closes())
-        || running != null) {
+    if (tick == null || !tick.equals(awaited) || !tick.isOpen(now) || running != null) {
       wakeAfter(schedule.untilChange(tick, now));
     } else if (now.isBefore(retryAt)) {
       wakeAfter(Duration.between(now, retryAt));
     } else {
-      claim(tick, now);
+      pursue(tick, now);
     }
   }
 
   /** Settles the ticks that have closed, and returns the schedule's current one. */
   private @Nullable Tick advance() {
     Instant now = now();
-    change.observe(now);
+    observe(now);
     latestTime = now.isAfter(latestTime) ? now : latestTime;
     Tick tick = schedule.current(now);
     if (tick == null) {
@@ -192,114 +209,42 @@ final class TickLoop {
     setBackLogged = behind;
   }
 
-  private void skipUntil(Instant next) {
-    if (refused && awaited != null && next.isAfter(awaited.time())) {
-      settleUntil(awaited.following());
-    }
-    if (unsettled == null) {
-      settleUntil(next);
-    } else if (next.isAfter(unsettled)) {
-      boolean single = awaited != null && awaited.following().equals(next);
-      String which =
-          single
-              ? "the tick of " + unsettled
-              : "the tick of " + unsettled + " and all others before " + next;
-      String cause =
-          "it was too late; check for pauses, a slow store, steps of the clock and a failing calendar";
-      if (running != null) {
-        cause = "the tick of " + running.time() + " was still running";
-        status.tickPrevented();
-      } else if (claimFailure != null) {
-        cause = "its claim failed: " + claimFailure.getMessage();
-        status.tickPrevented();
-      }
-      settleUntil(next);
-      job.log().skipped(which, cause);
-    }
+  /** Names the unsettled ticks before this time, for the log. */
+  final String ticksUntil(Instant next) {
+    return TickLog.ticks(
+        requireNonNull(unsettled), next, awaited != null && awaited.following().equals(next));
   }
 
-  private void settleUntil(Instant next) {
+  void settleUntil(Instant next) {
     unsettled = next;
     awaited = null;
-    claimFailure = null;
-    refused = false;
     retryAt = Instant.MIN;
   }
 
-  private void claim(Tick tick, Instant now) {
-    try {
-      if (!change.check(tick, now)) {
-        wakeAfter(schedule.untilChange(tick, now));
-        return;
-      }
-      TimedLease timed = job.claims().named(schedule.claimName(tick));
-      CompletableFuture<Boolean> granted =
-          timed.acquire(schedule.claimDuration(tick, now)).toCompletableFuture();
-      pending = new Claim(tick, timed, granted);
-      var unused = granted.whenComplete((result, failure) -> wake());
-    } catch (RuntimeException e) {
-      retry(tick, Futures.unwrap(e));
-      wake();
-    }
+  final void run(TaskRun context) {
+    running =
+        new TickRun(
+            job,
+            context,
+            parts.settings().ttl(),
+            parts.timer(),
+            parts.counts(),
+            status,
+            this::wake);
+    running.start(parts.task());
   }
 
-  /**
-   * Schedules another claim of the same tick, after a failure or else a refusal. A refused claim is
-   * tried again because its holder releases it if it cannot use it.
-   */
-  private void retry(Tick tick, @Nullable Throwable failure) {
-    claimFailure = failure;
-    refused = failure == null;
-    Duration delay = tick.lateness().dividedBy(10);
-    retryAt = now().plus(refused ? delay : Collections.min(List.of(delay, RETRY_DELAY_MAX)));
-  }
-
-  private void resolve(Claim claim) {
-    pending = null;
-    Tick tick = claim.tick();
-    if (!claim.granted().isDone()) {
-      retry(tick, new TimeoutException("the store did not respond in time"));
-    } else if (claim.granted().isCompletedExceptionally()) {
-      retry(tick, Futures.unwrap(claim.granted().handle((result, failure) -> failure).join()));
-    } else if (!claim.granted().join()) {
-      retry(tick, null);
-    } else if (change.mayHaveRun(tick)) {
-      // Keep the claim, so that a later holder skips the tick after the other claims have expired.
-      settleUntil(tick.following());
-      job.log().skipped("the tick of " + tick.time(), "it may have run under another schedule");
-    } else if (isEnding() || !grant.checkAlive()) {
-      giveBack(claim);
-    } else if (permitsStart(tick)) {
-      exit.begin().ifPresentOrElse(hold -> run(tick, hold), () -> giveBack(claim));
-    }
-  }
-
-  /** Releases the claim of a tick that has not started, so that the successor may have it. */
-  private void giveBack(Claim claim) {
-    retry(claim.tick(), null);
-    release = claim.lease().release().toCompletableFuture();
-    var unused = release.whenComplete((result, failure) -> wake());
-  }
-
-  private void run(Tick tick, Runnable allowExit) {
-    settleUntil(tick.following());
-    TaskRun context = grant.newTick(tick.time());
-    context.onCancel(allowExit); // A run that ends is cancelled too.
-    running = new TickRun(job, context, lease.settings().ttl(), timer, counts, status, this::wake);
-    running.start(task);
-  }
-
-  /** A graceful stop waits for a pending claim and its release, so that it costs no tick. */
   private void stop() {
     if (running != null) {
       if (grant.isCancelled()) {
         running.cancel(grant.cancelReason());
       }
-    } else if (!ended.isDone() && ((pending == null && release.isDone()) || !grant.isHeld())) {
+    } else if (!ended.isDone() && (!delaysStop() || !grant.isHeld())) {
       alarm.cancel();
       checks.cancel();
       status.grantEnded();
       events.defer(() -> ended.complete(null));
+      loopEnded();
     }
   }
 }

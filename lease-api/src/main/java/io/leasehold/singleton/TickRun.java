@@ -141,8 +141,8 @@ final class TickRun {
     }
   }
 
-  /** Records the result of the task, which has stopped. */
-  void finish(TaskRun grant) {
+  /** Records the result of the task, which has stopped, and returns whether it has succeeded. */
+  boolean finish(TaskRun grant) {
     status.tickStopped();
     alarm.cancel();
     noticeLoss();
@@ -165,6 +165,7 @@ final class TickRun {
     } finally {
       context.cancel();
     }
+    return !cancelled && failure == null;
   }
 
   private void countFailure() {

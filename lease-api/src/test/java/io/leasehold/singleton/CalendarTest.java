@@ -111,7 +111,8 @@ final class CalendarTest extends JobTestBase {
         new CalendarSchedule(
             CalendarRule.daily(LocalTime.MIDNIGHT, ZoneOffset.UTC),
             new Ticks(name, ofSeconds(1), Duration.ZERO),
-            new TickLog(name));
+            Guarantee.AT_MOST_ONCE,
+            new TickLog(name, Guarantee.AT_MOST_ONCE));
     Tick tick = requireNonNull(schedule.current(origin));
     Duration inAFastStore = schedule.claimDuration(tick, origin).multipliedBy(9).dividedBy(10);
 

@@ -1,0 +1,195 @@
+package io.leasehold.singleton;
+
+import static java.util.Objects.requireNonNull;
+
+import io.leasehold.internal.time.Ticks;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Attempts each tick until it succeeds or closes, and claims it afterwards. The claim is then the
+ * record that the tick is done.
+ *
+ * <p>An attempt starts only if a read under this grant has found no claim, and the tick is
+ * <em>afterwards</em> still open. A claim outlasts its tick on every clock, as {@link Ticks}
+ * explains, so an expired record cannot cause a repeat.
+ */
+final class AtLeastOnceLoop extends TickLoop {
+
+  private final TickRecorder recorder;
+
+  /** The ticks that closed before this grant; null before its first tick, and once reported. */
+  private @Nullable MissedTicks missed;
+
+  /** Whether the awaited tick has a claim. */
+  private @Nullable CompletableFuture<Boolean> lookup;
+
+  /** The tick of the latest attempt. */
+  private @Nullable Tick attempted;
+
+  // of the awaited tick
+  private int failedAttempts;
+  private int failedReads;
+
+  private Runnable allowExit = () -> {};
+
+  AtLeastOnceLoop(Parts parts, TaskRun grant) {
+    super(parts, grant);
+    this.recorder = new TickRecorder(this);
+  }
+
+  /** The loop goes on during a lookup, because it must notice when the tick closes. */
+  @Override
+  boolean awaitsResponse() {
+    return false;
+  }
+
+  @Override
+  boolean delaysStop() {
+    return recorder.isBusy() || missed != null;
+  }
+
+  @Override
+  void loopEnded() {
+    recorder.close();
+    allowExit.run();
+  }
+
+  @Override
+  void resolveRequests() {
+    recorder.reconcile();
+    if (missed != null && missed.isKnown()) {
+      MissedTicks known = missed;
+      missed = null;
+      known.describe().ifPresent(ticks -> abandon(ticks, "no instance recorded a success in time"));
+    }
+    if (running == null && !recorder.isBusy()) {
+      allowExit.run();
+    }
+  }
+
+  @Override
+  void pursue(Tick tick, Instant now) {
+    CompletableFuture<Boolean> sent = lookup;
+    if (sent == null) {
+      lookup = job.claims().exists(schedule.claimName(tick));
+      wakeAfter(schedule.untilChange(tick, now));
+      wakeWhenDone(lookup);
+    } else if (sent.isDone()) {
+      lookup = null;
+      if (sent.isCompletedExceptionally()) {
+        readFailed(tick, failureOf(sent));
+      } else {
+        act(tick, sent.join());
+      }
+      wake();
+    }
+  }
+
+  private void readFailed(Tick tick, Throwable cause) {
+    retryAfter(tick, tick.retryDelay(++failedReads));
+    status.tickPrevented();
+    if (failedReads == 1) {
+      job.log().readFailed(tick.time(), cause);
+    }
+  }
+
+  private void act(Tick tick, boolean recorded) {
+    if (recorded || tick.equals(status.unrecorded())) {
+      settleUntil(tick.following());
+      status.tickFoundDone();
+    } else if (tick.isOpen(now()) && !isEnding() && grant.checkAlive()) {
+      retryAfter(tick, tick.retryDelay(failedAttempts + 1)); // in case the attempt cannot begin
+      exit.begin().ifPresent(hold -> attempt(tick, hold));
+    }
+  }
+
+  private void attempt(Tick tick, Runnable hold) {
+    allowExit.run();
+    allowExit = hold;
+    attempted = tick;
+    TaskRun context = grant.newTick(tick.time());
+    // A run that ends is cancelled too, but then the exit must wait for its record.
+    context.onCancel(
+        () -> {
+          if (!context.hasStopped()) {
+            hold.run();
+          }
+        });
+    run(context);
+  }
+
+  @Override
+  void runEnded(boolean succeeded) {
+    Tick tick = requireNonNull(attempted);
+    boolean isAwaited = tick.equals(awaited);
+    if (succeeded) {
+      if (isAwaited) {
+        settleUntil(tick.following());
+      }
+      recorder.record(tick);
+    } else if (isAwaited && now().isBefore(tick.closes())) {
+      retryAfter(tick, tick.retryDelay(++failedAttempts));
+    } else {
+      if (isAwaited) {
+        settleUntil(tick.following());
+      }
+      abandon("the tick of " + tick.time(), "its last attempt did not succeed");
+    }
+    resolveRequests();
+  }
+
+  /** Wakes when the tick closes at the latest, to abandon it and start the next one on time. */
+  private void retryAfter(Tick tick, Duration delay) {
+    retryAt = Collections.min(List.of(now().plus(delay), tick.closes()));
+  }
+
+  @Override
+  void skipUntil(Instant next) {
+    if (running != null
+        && awaited != null
+        && awaited.equals(attempted)
+        && next.isAfter(awaited.time())) {
+      // The attempt's result decides whether its tick is abandoned.
+      settleUntil(awaited.following());
+      status.tickPrevented();
+      job.log().overdue(running.time());
+    }
+    if (unsettled == null) {
+      settleUntil(next);
+      missed = new MissedTicks(job, status, next, this::wake);
+    } else if (next.isAfter(unsettled)) {
+      String which = ticksUntil(next);
+      String cause = whyUnfinished();
+      settleUntil(next);
+      abandon(which, cause);
+    }
+  }
+
+  private String whyUnfinished() {
+    if (running != null) {
+      return TickLog.stillRunning(running.time());
+    }
+    if (failedAttempts > 0) {
+      return "no attempt succeeded in time";
+    }
+    return failedReads > 0 ? "its record could not be read" : TickLog.TOO_LATE;
+  }
+
+  private void abandon(String ticks, String cause) {
+    status.tickAbandoned(now());
+    job.log().abandoned(ticks, cause);
+  }
+
+  @Override
+  void settleUntil(Instant next) {
+    super.settleUntil(next);
+    lookup = null;
+    failedAttempts = 0;
+    failedReads = 0;
+  }
+}

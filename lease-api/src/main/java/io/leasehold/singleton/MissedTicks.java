@@ -1,0 +1,82 @@
+package io.leasehold.singleton;
+
+import io.leasehold.LeaseStatus;
+import io.leasehold.internal.time.Ticks;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+
+/**
+ * Finds the ticks that closed without a record before a grant began, since nobody may have reported
+ * them. Records expire, so a missing one counts only if an older one is still live, or its tick has
+ * just closed. Lease time pauses while the store is down, so the records survive an outage.
+ */
+final class MissedTicks {
+
+  private final JobPlan job;
+  private final Schedule schedule;
+  private final JobStatus status;
+  private final Instant next;
+  private final CompletableFuture<Optional<Tick>> firstMissed;
+
+  /**
+   * Starts to read the records.
+   *
+   * @param next the time of the grant's first tick
+   * @param wake runs once the result is known
+   */
+  MissedTicks(JobPlan job, JobStatus status, Instant next, Runnable wake) {
+    this.job = job;
+    this.schedule = job.schedule();
+    this.status = status;
+    this.next = next;
+    // A failure of the store or the calendar is reported with the next tick.
+    this.firstMissed =
+        CompletableFuture.completedFuture(job.claims())
+            .thenCompose(TickClaims::live)
+            .thenApply(this::firstUnrecorded)
+            .exceptionally(failure -> Optional.empty());
+    var unused = firstMissed.thenRun(wake);
+  }
+
+  boolean isKnown() {
+    return firstMissed.isDone();
+  }
+
+  /** Names the ticks for the log, if there are any. */
+  Optional<String> describe() {
+    return firstMissed
+        .join()
+        .filter(first -> first.time().isBefore(next))
+        .map(first -> TickLog.ticks(first.time(), next, first.following().equals(next)));
+  }
+
+  private Optional<Tick> firstUnrecorded(List<LeaseStatus> claims) {
+    Instant now = job.clock().instant();
+    Stream<Tick> recorded = claims.stream().flatMap(claim -> tickOf(claim, now));
+    Optional<Tick> latestDone =
+        Stream.concat(recorded, Stream.ofNullable(status.unrecorded()))
+            .max(Comparator.comparing(Tick::time));
+    if (latestDone.isPresent()) {
+      return latestDone.map(Tick::following).filter(next::isAfter).map(schedule::find);
+    }
+    // A tick that closed before this node started may precede the job's first deployment.
+    Instant since = status.startedAt().orElse(now);
+    return Optional.ofNullable(
+        schedule.find(Collections.max(List.of(since, now.minus(Ticks.CLAIM_ALLOWANCE)))));
+  }
+
+  /** Omits a claim in its allowance for drift, in which it can outlive those of later ticks. */
+  private Stream<Tick> tickOf(LeaseStatus claim, Instant now) {
+    Instant earliest = now.minus(ScheduleChange.OWN_CLAIM_AGE_MAX);
+    Instant latest = now.plus(Ticks.CLOCK_ALLOWANCE);
+    return job.claims().numberOf(claim).stream()
+        .filter(number -> claim.remaining().compareTo(claim.ttl().dividedBy(9)) > 0)
+        .filter(number -> schedule.explainsClaim(number, claim.ttl(), earliest, latest))
+        .mapToObj(schedule::tickOfClaim);
+  }
+}
