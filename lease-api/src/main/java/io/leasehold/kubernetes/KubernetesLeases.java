@@ -39,6 +39,9 @@ import java.util.concurrent.Executors;
  * misleads only one that starts before the holder's next renewal. Such a step, or a suspend, delays
  * that provider's immediate takeover by its length.
  *
+ * <p>During a migration, fabric8's {@code LeaderElector} can compete for the same object, if the
+ * clocks are synchronized and its {@code leaseDuration} is at least the TTL.
+ *
  * <p>Failures are handled as in {@link io.leasehold.etcd.EtcdLeases}. Acquires and releases rely on
  * the client's own timeout and retries.
  *

@@ -35,8 +35,8 @@ import net.javacrumbs.shedlock.support.LockException;
  * <p>On a store without timed leases (etcd, Kubernetes) a lock is an ordinary lease. Unless you set
  * a TTL, that is {@code lockAtMostFor}, within 10 seconds to 24 hours. After a close or crash it
  * expires one TTL after its last renewal, which can be after {@code lockAtMostFor}. On Kubernetes,
- * each process counts that TTL from its own first attempt, which therefore fails. In an outage, an
- * unlock returns after 25 s, and the release continues in the background for up to one TTL.
+ * a process that has not seen the lock before gets it another 30 s later. In an outage, an unlock
+ * returns after 25 s, and the release continues in the background for up to one TTL.
  *
  * <p>Both durations count from the call of {@link #lock}, on a monotonic clock; no wall clock is
  * read. A task can request more time from {@link net.javacrumbs.shedlock.core.LockExtender}, which
