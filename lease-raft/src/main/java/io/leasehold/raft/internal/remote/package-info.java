@@ -1,6 +1,9 @@
 /**
  * The transport of a remote client: member selection, failover and subscriptions. No I/O.
  *
+ * <p>{@code MemberSelector} decides when to leave a member, and {@code MemberSearch} finds the
+ * next.
+ *
  * <p>{@code FailoverBudget} derives the delays from the time until the nearest deadline, and {@code
  * FailoverPolicy} turns them into pauses. The budget is capped at 4.8 s, or at 2.4 s while a call
  * waits. In a large fleet, a client without leases has at least twice the spread, up to 19 s.

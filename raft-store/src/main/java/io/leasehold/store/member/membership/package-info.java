@@ -1,6 +1,6 @@
 /**
- * Cluster bootstrap and membership changes. Start with {@link
- * io.leasehold.store.member.membership.Membership}.
+ * Cluster bootstrap and membership changes. Start with {@code ClusterBootstrap} for the first, and
+ * with {@code MembershipChange} for the second. Its {@code QuorumGuard} is in {@code port.admin}.
  */
 @NullMarked
 package io.leasehold.store.member.membership;
