@@ -56,6 +56,11 @@ final class MarkdownLinks {
     return broken;
   }
 
+  /** Returns the text of a page's headings. */
+  static List<String> headings(Path page) throws IOException {
+    return HEADING.matcher(prose(page)).results().map(each -> each.group(1).strip()).toList();
+  }
+
   private static boolean resolves(Path page, URI link) throws IOException {
     Path target = link.getPath().isEmpty() ? page : page.resolveSibling(link.getPath());
     if (link.getFragment() == null) {
@@ -66,10 +71,9 @@ final class MarkdownLinks {
 
   private static Set<String> anchors(Path page) throws IOException {
     Set<String> anchors = new HashSet<>();
-    Matcher headings = HEADING.matcher(prose(page));
-    while (headings.find()) {
-      String heading = headings.group(1).strip().toLowerCase(Locale.ROOT);
-      String slug = heading.replaceAll("[^\\p{L}\\p{N} _-]", "").replace(' ', '-');
+    for (String heading : headings(page)) {
+      String slug =
+          heading.toLowerCase(Locale.ROOT).replaceAll("[^\\p{L}\\p{N} _-]", "").replace(' ', '-');
       String anchor = slug;
       for (int repeat = 1; !anchors.add(anchor); repeat++) {
         anchor = slug + "-" + repeat;
