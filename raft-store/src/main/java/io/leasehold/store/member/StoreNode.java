@@ -2,6 +2,7 @@ package io.leasehold.store.member;
 
 import io.leasehold.Subscription;
 import io.leasehold.internal.concurrent.LogQueue;
+import io.leasehold.internal.provider.NameFilter;
 import io.leasehold.store.BackupContents;
 import io.leasehold.store.Member;
 import io.leasehold.store.PeerRefusal;
@@ -141,6 +142,11 @@ public final class StoreNode implements LeaseStore, AutoCloseable {
   @Override
   public Subscription watch(Watcher watcher) {
     return replica.watch(watcher);
+  }
+
+  @Override
+  public Subscription watch(NameFilter leases, Watcher watcher) {
+    return replica.watch(leases, watcher);
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.leasehold.store.protocol;
 
 import io.leasehold.LeaseInspector;
 import io.leasehold.Subscription;
+import io.leasehold.internal.provider.NameFilter;
 import io.leasehold.store.Member;
 import io.leasehold.store.PeerRefusal;
 import io.leasehold.store.StoreStatus;
@@ -53,6 +54,11 @@ public interface LeaseStore {
    * on the apply thread and must return immediately.
    */
   Subscription watch(Watcher watcher);
+
+  /** Like {@link #watch(Watcher)}, but may omit the entries without an event of these leases. */
+  default Subscription watch(NameFilter leases, Watcher watcher) {
+    return watch(watcher);
+  }
 
   /**
    * Reads this replica's table once it has applied the log up to an index.

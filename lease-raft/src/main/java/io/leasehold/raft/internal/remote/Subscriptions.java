@@ -1,11 +1,13 @@
 package io.leasehold.raft.internal.remote;
 
+import io.leasehold.Subscription;
 import io.leasehold.internal.provider.NameFilter;
 import io.leasehold.internal.text.Quoted;
 import io.leasehold.store.core.Event;
 import io.leasehold.store.logging.QueuedLogger;
 import io.leasehold.store.protocol.ClientProtocol;
 import io.leasehold.store.protocol.LeaseStore;
+import io.leasehold.store.protocol.Watchers;
 import io.leasehold.store.protocol.codec.ClientCodec;
 import io.leasehold.store.protocol.proto.ClientProtos.Request;
 import io.leasehold.store.protocol.proto.ClientProtos.Response;
@@ -13,10 +15,8 @@ import io.leasehold.store.protocol.proto.ClientProtos.Topology;
 import io.leasehold.store.protocol.proto.ClientProtos.Watch;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,7 +28,8 @@ final class Subscriptions {
   private static final QueuedLogger LOG = QueuedLogger.of(Subscriptions.class);
   private static final NameFilter ALL = NameFilter.prefix("");
 
-  private final Set<LeaseStore.Watcher> subscribers = new LinkedHashSet<>();
+  private final Watchers subscribers = new Watchers();
+  private final Map<LeaseStore.Watcher, Subscription> registrations = new HashMap<>();
   private final Map<LeaseStore.Watcher, NameFilter> filters = new HashMap<>();
   private final Map<NameFilter, Integer> subscribersByFilter = new LinkedHashMap<>();
   private @Nullable MemberStream stream;
@@ -43,10 +44,10 @@ final class Subscriptions {
   private long gapIndex;
 
   /**
-   * @param filter the leases to watch in addition to this client's own
+   * @param filter the leases to watch, or null for those of this client's sessions
    */
   void add(LeaseStore.Watcher subscriber, @Nullable NameFilter filter) {
-    subscribers.add(subscriber);
+    registrations.put(subscriber, subscribers.add(subscriber, filter));
     if (filter != null) {
       // Subscribers beyond the member's watch limit share one watch of all leases. That works
       // because each subscriber filters its own events.
@@ -62,7 +63,10 @@ final class Subscriptions {
   }
 
   void remove(LeaseStore.Watcher subscriber) {
-    subscribers.remove(subscriber);
+    Subscription registration = registrations.remove(subscriber);
+    if (registration != null) {
+      registration.close();
+    }
     NameFilter filter = filters.remove(subscriber);
     if (filter != null
         && subscribersByFilter.computeIfPresent(
@@ -119,7 +123,7 @@ final class Subscriptions {
       long index = message.getEvents().getIndex();
       List<Event> events = ClientCodec.events(message.getEvents());
       observed(index);
-      subscribers.forEach(subscriber -> subscriber.applied(index, events));
+      subscribers.of(events).forEach(subscriber -> subscriber.applied(index, events));
     } else if (message.hasGapIndex()) {
       gap(message.getGapIndex());
     } else if (message.hasTopology()) {
@@ -154,15 +158,16 @@ final class Subscriptions {
   private void gap(long index) {
     observed(index);
     gapIndex = seenIndex;
-    subscribers.forEach(subscriber -> subscriber.replaced(gapIndex));
+    subscribers.all().forEach(subscriber -> subscriber.replaced(gapIndex));
   }
 
   void leaderChanged(Topology topology) {
-    subscribers.forEach(
-        subscriber -> subscriber.leaderChanged(ConnectionStatus.leaderIn(topology)));
+    subscribers
+        .all()
+        .forEach(subscriber -> subscriber.leaderChanged(ConnectionStatus.leaderIn(topology)));
   }
 
   void stop(String why) {
-    subscribers.forEach(subscriber -> subscriber.stopped(why));
+    subscribers.all().forEach(subscriber -> subscriber.stopped(why));
   }
 }

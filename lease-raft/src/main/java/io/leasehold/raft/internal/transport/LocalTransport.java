@@ -65,7 +65,7 @@ public record LocalTransport(LeaseStore store, ClientRuntime runtime, Duration r
 
   @Override
   public Subscription watch(NameFilter leases, LeaseStore.Watcher subscriber) {
-    return store.watch(subscriber);
+    return store.watch(leases, subscriber);
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.leasehold.store.member.replica;
 import static io.leasehold.internal.concurrent.VirtualThreads.callOnPlatform;
 
 import io.leasehold.Subscription;
+import io.leasehold.internal.provider.NameFilter;
 import io.leasehold.store.Member;
 import io.leasehold.store.PeerRefusal;
 import io.leasehold.store.StoreStartException;
@@ -100,7 +101,7 @@ public final class Replica implements LeaseStore, AutoCloseable {
             parts::commitTime,
             ticker,
             parts.timer);
-    var unused = parts.watchers.add(combiner);
+    var unused = parts.watchers.add(combiner, null);
     this.administration =
         new Administration(
             config.cluster(),
@@ -355,7 +356,12 @@ public final class Replica implements LeaseStore, AutoCloseable {
 
   @Override
   public Subscription watch(Watcher watcher) {
-    return parts.watchers.add(watcher);
+    return parts.watchers.add(watcher, null);
+  }
+
+  @Override
+  public Subscription watch(NameFilter leases, Watcher watcher) {
+    return parts.watchers.add(watcher, leases);
   }
 
   @Override

@@ -1,17 +1,15 @@
 package io.leasehold.store.member.port.clients;
 
 import io.leasehold.store.protocol.ClientProtocol;
+import io.leasehold.store.protocol.NameIndex;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.ObjIntConsumer;
 
 /**
- * Finds the watchers of a lease with one lookup for its name and one per distinct prefix length.
- * Not thread-safe.
+ * The watches of a member's remote clients, within their limits. Not thread-safe.
  *
  * <p>A watch beyond {@link #TOTAL_MAX} is counted but not indexed, and its client receives all
  * events that it may see. Rejecting it would let other clients' watches cost this client its
@@ -23,9 +21,7 @@ final class WatchIndex<C> {
 
   static final int TOTAL_MAX = 50_000;
 
-  private final Map<String, Set<C>> byName = new HashMap<>();
-  private final Map<String, Set<C>> byPrefix = new HashMap<>();
-  private final NavigableMap<Integer, Integer> prefixLengths = new TreeMap<>();
+  private final NameIndex<C> names = new NameIndex<>();
   private final Map<C, Set<Key>> byClient = new HashMap<>();
   private final Map<C, Integer> unindexed = new HashMap<>();
   private final ObjIntConsumer<C> counted;
@@ -55,10 +51,7 @@ final class WatchIndex<C> {
     }
     own.add(key);
     total++;
-    (prefix ? byPrefix : byName).computeIfAbsent(name, any -> new HashSet<>(2)).add(client);
-    if (prefix) {
-      prefixLengths.merge(name.length(), 1, Integer::sum);
-    }
+    names.add(client, name, prefix);
     return true;
   }
 
@@ -87,25 +80,12 @@ final class WatchIndex<C> {
   private void unlink(C client, Key key) {
     total--;
     counted.accept(client, -1);
-    (key.prefix() ? byPrefix : byName)
-        .computeIfPresent(
-            key.name(),
-            (name, clients) -> clients.remove(client) && clients.isEmpty() ? null : clients);
-    if (key.prefix()) {
-      prefixLengths.computeIfPresent(
-          key.name().length(), (length, count) -> count == 1 ? null : count - 1);
-    }
+    names.remove(client, key.name(), key.prefix());
   }
 
   /** Adds the watchers of a lease to a set. */
   void collect(String name, Set<C> into) {
     into.addAll(unindexed.keySet());
-    if (total == 0) {
-      return;
-    }
-    into.addAll(byName.getOrDefault(name, Set.of()));
-    for (int length : prefixLengths.headMap(name.length(), true).keySet()) {
-      into.addAll(byPrefix.getOrDefault(name.substring(0, length), Set.of()));
-    }
+    names.collect(name, into);
   }
 }

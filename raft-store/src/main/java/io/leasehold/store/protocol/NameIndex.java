@@ -1,0 +1,51 @@
+package io.leasehold.store.protocol;
+
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * Finds the watchers of a lease with one lookup for its name and one per distinct prefix length.
+ * Not thread-safe.
+ *
+ * @param <W> a watcher
+ */
+public final class NameIndex<W> {
+
+  private final Map<String, Set<W>> byName = new HashMap<>();
+  private final Map<String, Set<W>> byPrefix = new HashMap<>();
+  private final NavigableMap<Integer, Integer> prefixLengths = new TreeMap<>();
+
+  /** Adds a watch that is not in the index. */
+  public void add(W watcher, String name, boolean prefix) {
+    (prefix ? byPrefix : byName).computeIfAbsent(name, any -> new HashSet<>(2)).add(watcher);
+    if (prefix) {
+      prefixLengths.merge(name.length(), 1, Integer::sum);
+    }
+  }
+
+  /** Removes a watch that is in the index. */
+  public void remove(W watcher, String name, boolean prefix) {
+    (prefix ? byPrefix : byName)
+        .computeIfPresent(
+            name,
+            (any, watchers) -> watchers.remove(watcher) && watchers.isEmpty() ? null : watchers);
+    if (prefix) {
+      prefixLengths.computeIfPresent(name.length(), (any, count) -> count == 1 ? null : count - 1);
+    }
+  }
+
+  /** Adds the watchers of a lease to a set. */
+  public void collect(String name, Set<W> into) {
+    if (byName.isEmpty() && byPrefix.isEmpty()) {
+      return;
+    }
+    into.addAll(byName.getOrDefault(name, Set.of()));
+    for (int length : prefixLengths.headMap(name.length(), true).keySet()) {
+      into.addAll(byPrefix.getOrDefault(name.substring(0, length), Set.of()));
+    }
+  }
+}
