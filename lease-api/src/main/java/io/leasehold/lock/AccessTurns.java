@@ -1,9 +1,11 @@
 package io.leasehold.lock;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
@@ -29,7 +31,7 @@ final class AccessTurns implements Turns {
   public void add(Ticket ticket) {
     all.add(ticket.number());
     waiting.put(ticket.number(), ticket);
-    if (ticket.request().startsWith(WRITE)) {
+    if (isWriter(ticket)) {
       writers.add(ticket.number());
     }
   }
@@ -58,6 +60,20 @@ final class AccessTurns implements Turns {
   @Override
   public int turnOf(Ticket ticket) {
     return waiting.containsKey(ticket.number()) ? NONE : 0;
+  }
+
+  @Override
+  public List<Ticket> blockers(Ticket ticket, Collection<Ticket> ahead) {
+    return ahead.stream().filter(other -> isWriter(ticket) || isWriter(other)).limit(1).toList();
+  }
+
+  @Override
+  public Optional<String> conflictingRequests(Ticket ticket) {
+    return Optional.of(isWriter(ticket) ? "" : WRITE);
+  }
+
+  private static boolean isWriter(Ticket ticket) {
+    return ticket.request().startsWith(WRITE);
   }
 
   @Override

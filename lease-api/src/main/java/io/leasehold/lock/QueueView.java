@@ -17,8 +17,8 @@ final class QueueView {
   /** The most tickets that may precede a waiter; equal to the limit of a lease's own queue. */
   static final int AHEAD_MAX = 1_000;
 
-  /** The name suffix of a marker: a lease that is acquired only to trigger a watch event. */
-  static final String MARKER = "-";
+  /** From this many tickets on, receiving all events costs more than reading the queue again. */
+  static final int LONG = 16;
 
   /** A local call with a ticket. */
   interface Waiter {
@@ -33,6 +33,9 @@ final class QueueView {
     void causeChange();
 
     void reject();
+
+    /** Offers a distant waiter to watch only its {@linkplain Turns#blockers blockers}. */
+    void sleep(Ticket own, List<Ticket> blockers);
   }
 
   private final String ticketPrefix;
@@ -81,10 +84,29 @@ final class QueueView {
       return waiter::causeChange;
     }
     int turn = turns.turnOf(ticket);
-    if (turn != Turns.NONE) {
-      return () -> waiter.proceed(turn);
+    return turn != Turns.NONE ? () -> waiter.proceed(turn) : placed(number, waiter);
+  }
+
+  /** Decides how a waiter waits, once all the tickets ahead of it are known. */
+  private Runnable placed(long number, Waiter waiter) {
+    int ahead = byNumber.size() - byNumber.tailMap(number).size();
+    if (ahead > AHEAD_MAX) {
+      return waiter::reject;
     }
-    return isBeyondTheLimit(number) ? waiter::reject : () -> {};
+    Ticket own = byNumber.get(number);
+    // A watch that many local waiters share is cheaper than their own watches.
+    if (own == null || ahead < LONG * waiters.size()) {
+      return () -> {};
+    }
+    List<Ticket> blockers =
+        turns.blockers(own, byNumber.headMap(number, false).descendingMap().values());
+    // A blocker's watch costs about as much as the events of one ticket.
+    boolean saves = !blockers.isEmpty() && ahead >= 2 * blockers.size();
+    return saves ? () -> waiter.sleep(own, blockers) : () -> {};
+  }
+
+  synchronized boolean isLong() {
+    return byNumber.size() >= LONG;
   }
 
   synchronized void unregister(long number) {
@@ -121,11 +143,9 @@ final class QueueView {
         actions.add(waiter::causeChange);
       }
     } else if (token > knownUpTo) {
-      for (var newlyKnown : waiters.subMap(knownUpTo, false, token, true).entrySet()) {
-        if (isBeyondTheLimit(newlyKnown.getKey())) {
-          actions.add(newlyKnown.getValue()::reject);
-        }
-      }
+      waiters
+          .subMap(knownUpTo, false, token, true)
+          .forEach((number, waiter) -> actions.add(placed(number, waiter)));
       knownUpTo = token;
     }
     for (Ticket ticket : turns.advance(knownUpTo)) {
@@ -150,10 +170,7 @@ final class QueueView {
       return;
     }
     Ticket ticket =
-        owner == null || event.name().endsWith(MARKER)
-            ? null
-            : new Ticket(
-                event.fencingToken(), owner, event.name().substring(ticketPrefix.length()));
+        owner == null ? null : Ticket.of(ticketPrefix, event.name(), owner, event.fencingToken());
     Ticket former = ticket == null ? byName.remove(event.name()) : byName.put(event.name(), ticket);
     if (former != null && !former.equals(ticket)) {
       byNumber.remove(former.number());
@@ -163,9 +180,5 @@ final class QueueView {
       byNumber.put(ticket.number(), ticket);
       turns.add(ticket);
     }
-  }
-
-  private boolean isBeyondTheLimit(long number) {
-    return byNumber.size() - byNumber.tailMap(number).size() > AHEAD_MAX;
   }
 }

@@ -20,12 +20,16 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a {@link QueueView} current while a provider has waiters in a queue. All instances of a
- * recipe share it, since a watch per waiter would make the work quadratic. Thread-safe.
+ * Keeps a {@link QueueView} current while a provider has waiters that follow a queue. All instances
+ * of a recipe share it, since a watch per waiter would make the work quadratic. Thread-safe.
  */
 final class QueueWatch {
 
-  /** How long an unused watch stays open, so that steady traffic does not reread the queue. */
+  /**
+   * How long an unused watch stays open, so that steady traffic does not reread the queue. That of
+   * a long queue closes immediately, or each former waiter would receive the events of all later
+   * ones.
+   */
   static final Duration LINGER = Duration.ofSeconds(1);
 
   /**
@@ -99,6 +103,10 @@ final class QueueWatch {
       if (!users.remove(user) || !users.isEmpty()) {
         return;
       }
+    }
+    if (view.isLong()) {
+      closeIfUnused();
+      return;
     }
     Timer.Cancellable scheduled = timer.schedule(LINGER, this::closeIfUnused);
     synchronized (OPEN) {

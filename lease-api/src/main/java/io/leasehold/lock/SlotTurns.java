@@ -2,6 +2,7 @@ package io.leasehold.lock;
 
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HexFormat;
@@ -21,6 +22,12 @@ final class SlotTurns implements Turns {
 
   private static final Pattern REQUEST = Pattern.compile("[0-9a-f]{3,}");
   private static final Pattern NUMBER = Pattern.compile("0|[1-9][0-9]{0,2}");
+
+  /**
+   * The tickets between a waiter and its blockers. While they are served, the waiter has time to
+   * reopen its watch of the queue.
+   */
+  private static final int LEAD = 2;
 
   private final String slotPrefix;
   private final NavigableMap<Long, Ticket> waiting = new TreeMap<>();
@@ -44,7 +51,7 @@ final class SlotTurns implements Turns {
 
   @Override
   public void add(Ticket ticket) {
-    if (REQUEST.matcher(ticket.request()).matches()) {
+    if (isRequest(ticket)) {
       waiting.put(ticket.number(), ticket);
       byOwner.put(ticket.owner(), ticket);
     }
@@ -107,7 +114,7 @@ final class SlotTurns implements Turns {
    * so that providers mostly choose the same slot even if they have seen different events.
    */
   private int freeSlotFor(Ticket ticket) {
-    int permits = HexFormat.fromHexDigits(ticket.request(), 0, 2) + 1;
+    int permits = permitsOf(ticket);
     int next = heldOrReserved.nextClearBit(Math.floorMod(ticket.number(), permits));
     int slot = next < permits ? next : heldOrReserved.nextClearBit(0);
     return slot < permits ? slot : takeLatestReservation(ticket, permits);
@@ -134,6 +141,31 @@ final class SlotTurns implements Turns {
   @Override
   public int turnOf(Ticket ticket) {
     return slotByTicket.getOrDefault(ticket, NONE);
+  }
+
+  /**
+   * Returns one ticket per permit, because each takes or reserves at most one slot. With fewer, the
+   * waiter would miss a free permit if their owners died. A ticket with a greater permit count does
+   * not qualify, since it may get a slot that the waiter cannot use.
+   */
+  @Override
+  public List<Ticket> blockers(Ticket ticket, Collection<Ticket> ahead) {
+    int permits = permitsOf(ticket);
+    List<Ticket> blockers =
+        ahead.stream()
+            .filter(other -> isRequest(other) && permitsOf(other) <= permits)
+            .skip(LEAD)
+            .limit(permits)
+            .toList();
+    return blockers.size() == permits ? blockers : List.of();
+  }
+
+  private static boolean isRequest(Ticket ticket) {
+    return REQUEST.matcher(ticket.request()).matches();
+  }
+
+  private static int permitsOf(Ticket ticket) {
+    return HexFormat.fromHexDigits(ticket.request(), 0, 2) + 1;
   }
 
   @Override

@@ -1,14 +1,11 @@
 package io.leasehold.lock;
 
-import io.leasehold.Lease;
-import io.leasehold.LeaseDeniedException;
 import io.leasehold.LeaseLimits;
 import io.leasehold.LeaseStatus;
 import io.leasehold.Subscription;
 import io.leasehold.internal.provider.WaitMeters;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 
@@ -39,24 +36,14 @@ record TicketQueue(Contender contender, String prefix, String watched, Supplier<
    * @return a subscription that leaves the queue when closed; the end of the call also leaves it
    */
   Subscription join(Acquisition<?> call, String request, IntConsumer onTurn) {
-    Consumer<Throwable> user =
-        cause ->
-            call.fail(
-                cause instanceof LeaseDeniedException
-                    ? cause
-                    : call.unavailable("its queue could not be watched: " + cause, cause));
-    QueueWatch watch =
-        QueueWatch.join(
-            contender.provider(), watched, () -> new QueueView(prefix, turns.get()), user);
     CompletableFuture<Void> left = call.newPhase();
-    var unused = left.thenRun(() -> watch.leave(user, contender.timer()));
     String name = newName(request);
     // From its turn on, the call requests a lease, and the provider counts any further wait.
     CompletableFuture<Boolean> served = new CompletableFuture<>();
     var unusedGivingUp = left.thenRun(() -> served.complete(false));
     WaitMeters.of(call.ticket(name)).countAsWaiter(prefix, served);
     IntConsumer endWait = turn -> served.complete(true);
-    new Place(call, watch.view(), name, endWait.andThen(onTurn), left).takeTicket();
+    new Place(this, call, name, endWait.andThen(onTurn), left).takeTicket();
     return () -> left.complete(null);
   }
 
@@ -68,57 +55,5 @@ record TicketQueue(Contender contender, String prefix, String watched, Supplier<
     int room =
         LeaseLimits.NAME_BYTES_MAX - (prefix + request).getBytes(StandardCharsets.UTF_8).length;
     return prefix + request + contender.newId().substring(0, Math.min(room, Contender.ID_LENGTH));
-  }
-
-  private record Place(
-      Acquisition<?> call,
-      QueueView view,
-      String name,
-      IntConsumer onTurn,
-      CompletableFuture<Void> left)
-      implements QueueView.Waiter {
-
-    void takeTicket() {
-      call.inBackground(() -> call.take(call.ticket(name)).thenAccept(this::waitWith));
-    }
-
-    private void waitWith(Lease ticket) {
-      long number = ticket.fencingToken().orElse(0);
-      Runnable next = view.register(number, this);
-      CompletableFuture<Void> held = call.newPhaseHolding(ticket);
-      var unusedLeaving = left.thenRun(() -> held.complete(null));
-      var unusedEnd =
-          held.thenRun(
-              () -> {
-                view.unregister(number);
-                call.discard(ticket);
-                if (!left.isDone()) {
-                  takeTicket();
-                }
-              });
-      next.run();
-    }
-
-    @Override
-    public void proceed(int turn) {
-      call.onSharedThread(() -> onTurn.accept(turn));
-    }
-
-    /**
-     * Triggers a watch event by acquiring and releasing a marker lease. The marker's name sorts
-     * before the ticket's, so a watch that reads its initial state in pages is already past that
-     * name, and reports the grant as a change.
-     */
-    @Override
-    public void causeChange() {
-      String marker = name.substring(0, name.length() - 1) + QueueView.MARKER;
-      call.inBackground(() -> call.take(call.ticket(marker)).thenAccept(call::discard));
-    }
-
-    @Override
-    public void reject() {
-      String cause = "more than %s callers are waiting".formatted(QueueView.AHEAD_MAX);
-      call.onSharedThread(() -> call.fail(call.unavailable(cause, null)));
-    }
   }
 }

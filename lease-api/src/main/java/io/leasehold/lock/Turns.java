@@ -1,6 +1,8 @@
 package io.leasehold.lock;
 
+import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,6 +34,22 @@ interface Turns {
    * request, or zero for a recipe without slots.
    */
   int turnOf(Ticket ticket);
+
+  /**
+   * Returns earlier tickets of which at least one must end before a ticket can have its turn, or
+   * none if there are too few. Depends only on the arguments.
+   *
+   * @param ahead the earlier tickets, newest first
+   */
+  List<Ticket> blockers(Ticket ticket, Collection<Ticket> ahead);
+
+  /**
+   * Returns the start of the requests that conflict with a ticket, if it has its turn as soon as it
+   * has no {@linkplain #blockers blocker} among them. Empty if turns also depend on other leases.
+   */
+  default Optional<String> conflictingRequests(Ticket ticket) {
+    return Optional.empty();
+  }
 
   /** Returns whether the known tickets already force a new caller to queue. */
   boolean divertsNewcomers();

@@ -36,6 +36,11 @@ final class QueueViewTest {
               public void reject() {
                 actions.add("reject");
               }
+
+              @Override
+              public void sleep(Ticket own, List<Ticket> blockers) {
+                actions.add("sleep");
+              }
             })
         .run();
   }
