@@ -45,7 +45,7 @@ final class QueueView {
   private final NavigableMap<Long, Waiter> waiters = new TreeMap<>();
 
   /**
-   * The greatest token in any event that was not part of the watch's initial state. The watch has
+   * The greatest token in any change or {@linkplain #applyWholeState whole state}. The watch has
    * reported all held leases with lower tokens.
    */
   private long knownUpTo;
@@ -135,14 +135,27 @@ final class QueueView {
 
   synchronized List<Runnable> apply(LeaseEvent event) {
     update(event);
-    List<Runnable> actions = new ArrayList<>();
     long token = event.fencingToken();
-    if (token > knownUpTo && event.kind() == LeaseEvent.Kind.CURRENT) {
-      Waiter waiter = waiters.get(token);
-      if (waiter != null) {
-        actions.add(waiter::causeChange);
-      }
-    } else if (token > knownUpTo) {
+    if (event.kind() != LeaseEvent.Kind.CURRENT) {
+      return advanceTo(token);
+    }
+    List<Runnable> actions = advanceTo(knownUpTo);
+    Waiter waiter = token > knownUpTo ? waiters.get(token) : null;
+    if (waiter != null) {
+      actions.add(waiter::causeChange);
+    }
+    return actions;
+  }
+
+  /** Applies an initial state that was read at one instant, and so needs no later change. */
+  synchronized List<Runnable> applyWholeState(List<LeaseEvent> state) {
+    state.forEach(this::update);
+    return advanceTo(state.stream().mapToLong(LeaseEvent::fencingToken).max().orElse(0));
+  }
+
+  private List<Runnable> advanceTo(long token) {
+    List<Runnable> actions = new ArrayList<>();
+    if (token > knownUpTo) {
       waiters
           .subMap(knownUpTo, false, token, true)
           .forEach((number, waiter) -> actions.add(placed(number, waiter)));

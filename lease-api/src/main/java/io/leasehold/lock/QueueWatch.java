@@ -86,7 +86,7 @@ final class QueueWatch {
     if (existing == null) {
       try {
         watch.subscription.complete(
-            watch.inspector.watchPrefix(prefix, new DenialObserver(watch::onEvent, watch::fail)));
+            watch.inspector.watchPrefix(prefix, new DenialObserver(watch::onEvent, watch::fail, watch::onWholeState)));
       } catch (RuntimeException | Error e) {
         watch.fail(e);
       }
@@ -130,6 +130,14 @@ final class QueueWatch {
       if (event.kind() == LeaseEvent.Kind.REVOKED) {
         checkRevocation(event);
       }
+    } catch (RuntimeException | Error e) {
+      fail(e);
+    }
+  }
+
+  private void onWholeState(List<LeaseEvent> state) {
+    try {
+      view.applyWholeState(state).forEach(Runnable::run);
     } catch (RuntimeException | Error e) {
       fail(e);
     }

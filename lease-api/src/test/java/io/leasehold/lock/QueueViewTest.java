@@ -58,6 +58,19 @@ final class QueueViewTest {
   }
 
   @Test
+  void stateThatWasReadAtOneInstantNeedsNoChange() {
+    register(10);
+
+    view.applyWholeState(
+            List.of(
+                new LeaseEvent(Kind.CURRENT, "#01a", "owner-10", "n1", 10, ""),
+                new LeaseEvent(Kind.CURRENT, "/0", "owner-9", "n1", 9, "")))
+        .forEach(Runnable::run);
+
+    assertThat(actions).containsExactly("slot 1");
+  }
+
+  @Test
   void ticketWhoseSlotIsTakenGetsTheSlotReservedForALaterTicket() {
     register(10);
     report(Kind.GRANTED, "#01a", 10);

@@ -41,6 +41,7 @@ final class InitialState {
   /** The log index of each page, by the name after which the page starts. */
   private final TreeMap<String, Long> pageIndexes = new TreeMap<>(LeaseInspector.NAME_ORDER);
 
+  private boolean started;
   private long highestIndex;
   private long fastestNanos = Long.MAX_VALUE;
   private long pauseNanos;
@@ -65,6 +66,7 @@ final class InitialState {
 
   /** Returns the next event, or null after the last. */
   @Nullable LeaseEvent next() {
+    started = true;
     if (page.hasNext()) {
       HeldLease lease = page.next().lease();
       notFound.remove(lease.name());
@@ -85,6 +87,11 @@ final class InitialState {
     String gone = free.next();
     free.remove();
     return new LeaseEvent(LeaseEvent.Kind.FREE, gone, null, null, 0, "");
+  }
+
+  /** Whether the whole state is one page, and {@link #next} has not been called yet. */
+  boolean isOneUnreadPage() {
+    return !started && cursor == null && pageIndexes.size() == 1;
   }
 
   /** Whether a page must be read and added before {@link #next} is called. */

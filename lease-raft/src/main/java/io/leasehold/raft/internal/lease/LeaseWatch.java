@@ -255,17 +255,28 @@ final class LeaseWatch implements LeaseStore.Watcher {
         }
         next = change.event();
       }
-      // Update reportedHeld on delivery, not on arrival, because a restart discards the backlog.
-      switch (next.kind()) {
-        case CURRENT, GRANTED -> reportedHeld.add(next.name());
-        case FREE, RELEASED, EXPIRED, TAKEN_OVER -> reportedHeld.remove(next.name());
-        // A revoked lease is still held. Its end is reported later, as FREE if that event is
-        // missed.
-        case REVOKED -> {}
-      }
-      events.add(next);
+      events.add(reported(next));
     }
     return events;
+  }
+
+  private List<LeaseEvent> wholeState(InitialState initial) {
+    List<LeaseEvent> events = new ArrayList<>();
+    for (LeaseEvent next = initial.next(); next != null; next = initial.next()) {
+      events.add(reported(next));
+    }
+    return events;
+  }
+
+  /** Called on delivery, not on arrival, because a restart discards the backlog. */
+  private LeaseEvent reported(LeaseEvent event) {
+    switch (event.kind()) {
+      case CURRENT, GRANTED -> reportedHeld.add(event.name());
+      case FREE, RELEASED, EXPIRED, TAKEN_OVER -> reportedHeld.remove(event.name());
+      // A revoked lease is still held. Its end is reported later, as FREE if that event is missed.
+      case REVOKED -> {}
+    }
+    return event;
   }
 
   private void deliverNext() {
@@ -283,6 +294,12 @@ final class LeaseWatch implements LeaseStore.Watcher {
     }
     if (state.needsPage()) {
       readPageAfterPause(state); // Delivery resumes when the page arrives.
+      return;
+    }
+    var ofWholeState = observer instanceof DenialObserver recipe ? recipe.wholeState() : null;
+    if (ofWholeState != null && state.isOneUnreadPage()) {
+      List<LeaseEvent> whole = wholeState(state);
+      deliver(() -> ofWholeState.accept(whole));
       return;
     }
     List<LeaseEvent> events = nextEvents(state);
