@@ -56,8 +56,9 @@ import java.util.stream.IntStream;
  *       once it has listed them. Watches and meters see that grant. If its member's replica lags,
  *       the caller keeps the slot until the listing completes or times out; if it dies, for its
  *       TTL. After such a timeout, that provider's callers list first.
- *   <li>A provider that has waited within the last second receives about four events for each of
- *       the semaphore's grants, whichever provider gets the permit.
+ *   <li>A provider with a waiter near the front receives about four events for each of the
+ *       semaphore's grants, whichever provider gets the permit. A distant waiter watches only as
+ *       many earlier tickets as there are permits. Each usually reads all tickets twice.
  *   <li>If the name has over 495 bytes, a ticket's random id is so short that two waiters can
  *       choose the same one. The second then gets a later place in the queue.
  *   <li>A waiter whose watch stalls, as on a member with a stalled disk, keeps its place until its

@@ -86,7 +86,8 @@ final class QueueWatch {
     if (existing == null) {
       try {
         watch.subscription.complete(
-            watch.inspector.watchPrefix(prefix, new DenialObserver(watch::onEvent, watch::fail, watch::onWholeState)));
+            watch.inspector.watchPrefix(
+                prefix, new DenialObserver(watch::onEvent, watch::fail, watch::onWholeState)));
       } catch (RuntimeException | Error e) {
         watch.fail(e);
       }

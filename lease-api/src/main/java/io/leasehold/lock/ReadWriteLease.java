@@ -50,8 +50,9 @@ import java.util.random.RandomGenerator;
  * waits, callers first queue with a ticket, {@code <name>/writer#<id>}, which only decides the
  * order.
  *
- * <p>Each ticket causes two events for a waiting provider. A waiter whose watch stalls, as on a
- * member with a stalled disk, keeps its place until its wait ends, and so delays others like a
+ * <p>Each ticket causes two events for a provider with a waiter near the front. A distant waiter
+ * watches only the last earlier ticket that conflicts with its own. A waiter whose watch stalls, as
+ * on a member with a stalled disk, keeps its place until its wait ends, and so delays others like a
  * holder.
  */
 public final class ReadWriteLease {

@@ -10,10 +10,13 @@ import org.jspecify.annotations.Nullable;
  * A recipe's observer, which a provider also notifies if the members deny its watch. That happens
  * in order with the events, and they resume if the right returns.
  *
- * @param wholeState receives, instead of {@code events}, an initial state that the provider has read
- *     at one instant. A provider may ignore it
+ * @param wholeState receives, instead of {@code events}, an initial state that the provider has
+ *     read at one instant. A provider may ignore it
  */
-public record DenialObserver(Consumer<LeaseEvent> events, Consumer<LeaseDeniedException> denials, @Nullable Consumer<List<LeaseEvent>> wholeState)
+public record DenialObserver(
+    Consumer<LeaseEvent> events,
+    Consumer<LeaseDeniedException> denials,
+    @Nullable Consumer<List<LeaseEvent>> wholeState)
     implements Consumer<LeaseEvent> {
 
   public DenialObserver(Consumer<LeaseEvent> events, Consumer<LeaseDeniedException> denials) {
