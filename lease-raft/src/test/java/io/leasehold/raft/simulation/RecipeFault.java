@@ -105,7 +105,8 @@ enum RecipeFault {
 
   WAITER_MISSES_THE_END_OF_THE_INITIAL_STATE(
       List.of(simulation(SEMAPHORE, Rule.LIVENESS)),
-      patch("lock/TicketQueue", "String marker =", "if (true) return; String marker =")),
+      patch("lock/Place", "String marker =", "if (true) return; String marker ="),
+      patch("lock/QueueView", "LeaseEvent::fencingToken", "event -> 0")),
 
   NAMES_NOT_SORTED(
       List.of(contract(114), simulation(ACQUIRE_ALL, Rule.LIVENESS)),
