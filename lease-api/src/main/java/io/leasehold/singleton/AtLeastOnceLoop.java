@@ -48,6 +48,12 @@ final class AtLeastOnceLoop extends TickLoop {
     return false;
   }
 
+  /** A cancelled attempt that does not stop keeps the lease, so no successor reports its tick. */
+  @Override
+  boolean skipsTicksDuringRun() {
+    return grant.isHeld();
+  }
+
   @Override
   boolean delaysStop() {
     return recorder.isBusy() || missed != null;
@@ -132,13 +138,11 @@ final class AtLeastOnceLoop extends TickLoop {
         settleUntil(tick.following());
       }
       recorder.record(tick);
-    } else if (isAwaited && now().isBefore(tick.closes())) {
+    } else if (isAwaited) {
       retryAfter(tick, tick.retryDelay(++failedAttempts));
-    } else {
-      if (isAwaited) {
-        settleUntil(tick.following());
+      if (!now().isBefore(tick.closes())) {
+        skipUntil(tick.following()); // The grant may be ending, and then reads no schedule.
       }
-      abandon("the tick of " + tick.time(), "its last attempt did not succeed");
     }
     resolveRequests();
   }
@@ -150,15 +154,6 @@ final class AtLeastOnceLoop extends TickLoop {
 
   @Override
   void skipUntil(Instant next) {
-    if (running != null
-        && awaited != null
-        && awaited.equals(attempted)
-        && next.isAfter(awaited.time())) {
-      // The attempt's result decides whether its tick is abandoned.
-      settleUntil(awaited.following());
-      status.tickPrevented();
-      job.log().overdue(running.time());
-    }
     if (unsettled == null) {
       settleUntil(next);
       missed = new MissedTicks(job, status, next, this::wake);
@@ -172,7 +167,9 @@ final class AtLeastOnceLoop extends TickLoop {
 
   private String whyUnfinished() {
     if (running != null) {
-      return TickLog.stillRunning(running.time());
+      return running.time().equals(unsettled)
+          ? "its last attempt was still running"
+          : TickLog.stillRunning(running.time());
     }
     if (failedAttempts > 0) {
       return "no attempt succeeded in time";

@@ -415,7 +415,7 @@ public final class Singleton implements AutoCloseable {
      *       idempotency key. Attempts never overlap while they hold the lease. As with any task,
      *       one that has lost the lease and not yet stopped needs a fence.
      *   <li>A tick is abandoned when the next one is due, or after 21 hours. An attempt that is
-     *       running then may still finish. The holder logs an abandoned tick as an error, and is
+     *       running then is not cancelled. The holder logs an abandoned tick as an error, and is
      *       {@linkplain SingletonStatistics#failing failing}. If the job had no holder at that
      *       time, the next one does so, provided that the records of recent ticks show the gap.
      *   <li>A tick that is done is recorded in the store, and then never runs again, provided that

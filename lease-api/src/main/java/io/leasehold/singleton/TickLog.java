@@ -54,10 +54,6 @@ record TickLog(String name, Guarantee guarantee) {
         "Singleton %s abandoned %s, because %s".formatted(name, ticks, cause));
   }
 
-  void overdue(Instant tick) {
-    warn("is overdue with its tick of %s, whose running attempt is the last".formatted(tick));
-  }
-
   void readFailed(Instant tick, Throwable cause) {
     warn("cannot read whether its tick of %s is done, and retries: %s".formatted(tick, cause));
   }

@@ -95,6 +95,11 @@ abstract sealed class TickLoop permits AtMostOnceLoop, AtLeastOnceLoop {
   /** Returns whether a graceful stop must wait for the store. */
   abstract boolean delaysStop();
 
+  /** Returns whether this grant reports the ticks that close while its task runs. */
+  boolean skipsTicksDuringRun() {
+    return grant.checkAlive();
+  }
+
   /** Receives each time at which the schedule is read. */
   void observe(Instant now) {}
 
@@ -149,7 +154,7 @@ abstract sealed class TickLoop permits AtMostOnceLoop, AtLeastOnceLoop {
     resolveRequests();
     TickRun run = running;
     if (run != null) {
-      if (grant.checkAlive()) {
+      if (skipsTicksDuringRun()) {
         var unused = advance(); // Also in a grace, a run can make the job skip ticks.
       }
       if (run.poll()) {

@@ -41,7 +41,7 @@ final class AtLeastOnceSimulationTest {
   private static long[] seeds() {
     Long chosen = Long.getLong("seed");
     return chosen == null
-        ? LongStream.range(0, Long.getLong("seeds", 8)).toArray()
+        ? LongStream.range(0, Long.getLong("seeds", 12)).toArray()
         : new long[] {chosen};
   }
 

@@ -60,7 +60,7 @@ final class AtLeastOnceTest extends JobTestBase {
   }
 
   private List<String> abandonments() {
-    return log.messages().stream().filter(line -> line.contains("abandoned")).toList();
+    return log.messages().stream().filter(line -> line.contains("abandoned the tick")).toList();
   }
 
   private void assertAttemptsOfFirstTick(int count) {
@@ -221,12 +221,13 @@ final class AtLeastOnceTest extends JobTestBase {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void attemptThatOutlastsItsTickDecidesWhetherItIsAbandoned(boolean succeeds) {
+  void attemptThatOutlastsItsTickGoesOnAndIsTheLast(boolean succeeds) {
     SingletonStatistics statistics = start(hourly("a")).statistics();
     time.advance(ofMinutes(61));
     assertAttemptsOfFirstTick(1);
     assertThat(statistics.failing()).isTrue();
-    assertThat(log.messages()).singleElement().asString().contains("overdue");
+    assertThat(log.messages()).singleElement().asString().contains(ABANDONED, "still running");
+    assertThat(job.last().context.checkAlive()).isTrue();
 
     if (succeeds) {
       job.last().end();
@@ -235,8 +236,15 @@ final class AtLeastOnceTest extends JobTestBase {
     }
     time.runDue();
     assertThat(job.last().context.tickTime()).isEqualTo(Instant.EPOCH.plus(ofHours(1)));
-    assertThat(abandonments()).hasSize(succeeds ? 0 : 1);
-    assertThat(statistics.failing()).isEqualTo(!succeeds);
+    assertThat(abandonments()).hasSize(1);
+  }
+
+  @Test
+  void holderReportsATickThatClosesWhileItsAttemptIgnoresAStop() {
+    assertThat(start(hourly("a")).stop()).isNotDone();
+    time.advance(ofMinutes(61));
+
+    assertThat(abandonments()).singleElement().asString().contains(ABANDONED, "still running");
   }
 
   @Test
