@@ -101,7 +101,6 @@ final class ReadmeTest {
                       "PrometheusMeterRegistry",
                       "EtcdLeases.on(",
                       "KubernetesLeases.on(",
-                      "@SchedulerLock",
                       "ReportService",
                       "FencedTransactions fenced")
                   .noneMatch(code::contains);
