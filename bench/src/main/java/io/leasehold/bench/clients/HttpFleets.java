@@ -2,9 +2,7 @@ package io.leasehold.bench.clients;
 
 import io.leasehold.bench.clients.HttpFleet.Tally;
 import io.leasehold.bench.clients.HttpLink.Outcome;
-import io.leasehold.bench.cluster.BenchLog;
 import io.leasehold.bench.process.ClassPaths;
-import io.leasehold.bench.process.SystemGuard;
 import io.leasehold.harness.process.FreePorts;
 import io.leasehold.harness.process.Patience;
 import io.leasehold.harness.process.Program;
@@ -29,7 +27,6 @@ import java.util.stream.IntStream;
 import javax.management.JMException;
 import javax.management.ObjectName;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -48,7 +45,7 @@ import picocli.CommandLine.Option;
  * thread, on the members' cores.
  */
 @Command(
-    name = "HttpFleets",
+    name = "http-fleet",
     mixinStandardHelpOptions = true,
     showDefaultValues = true,
     sortOptions = false,
@@ -100,16 +97,6 @@ public final class HttpFleets implements Callable<Integer> {
 
   @Option(names = "--jvm-option", description = "Option for the members; {} is the id. Repeatable.")
   List<String> jvmOptions = new ArrayList<>();
-
-  private HttpFleets() {}
-
-  public static void main(String[] args) {
-    BenchLog.quiet();
-    System.exit(
-        SystemGuard.linux(new CommandLine(new HttpFleets()))
-            .setCaseInsensitiveEnumValuesAllowed(true)
-            .execute(args));
-  }
 
   @Override
   public Integer call() throws IOException, JMException {

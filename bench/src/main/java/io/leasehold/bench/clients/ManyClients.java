@@ -1,8 +1,6 @@
 package io.leasehold.bench.clients;
 
-import io.leasehold.bench.cluster.BenchLog;
 import io.leasehold.bench.process.ClassPaths;
-import io.leasehold.bench.process.SystemGuard;
 import io.leasehold.harness.process.WorkFolder;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -15,7 +13,6 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -37,7 +34,7 @@ import picocli.CommandLine.Option;
  * wait only 2 s for a paused leader.
  */
 @Command(
-    name = "ManyClients",
+    name = "fleet",
     mixinStandardHelpOptions = true,
     showDefaultValues = true,
     sortOptions = false,
@@ -121,16 +118,6 @@ public final class ManyClients implements Callable<Integer> {
 
   @Option(names = "--keep", description = "Keeps data and logs after a run without losses, too.")
   boolean keep;
-
-  private ManyClients() {}
-
-  public static void main(String[] args) {
-    BenchLog.quiet();
-    System.exit(
-        SystemGuard.linux(new CommandLine(new ManyClients()))
-            .setCaseInsensitiveEnumValuesAllowed(true)
-            .execute(args));
-  }
 
   @Override
   public Integer call() {

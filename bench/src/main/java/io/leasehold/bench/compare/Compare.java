@@ -1,11 +1,8 @@
 package io.leasehold.bench.compare;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
-import io.leasehold.bench.process.SystemGuard;
 import io.leasehold.harness.process.WorkFolder;
-import io.leasehold.internal.text.DurationText;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -120,22 +117,6 @@ public final class Compare implements Callable<Integer> {
   boolean help;
 
   @Spec private @Nullable CommandSpec spec;
-
-  private Compare() {}
-
-  /** Runs the comparison. */
-  public static void main(String[] args) {
-    System.setProperty("java.awt.headless", "true");
-    System.exit(
-        SystemGuard.linux(commandLine())
-            .setOut(new PrintWriter(System.out, true, UTF_8))
-            .execute(args));
-  }
-
-  static CommandLine commandLine() {
-    return new CommandLine(new Compare())
-        .registerConverter(Duration.class, DurationText::parseMillis);
-  }
 
   @Override
   public Integer call() throws IOException, InterruptedException {

@@ -51,9 +51,9 @@ final class LoopbackDelays {
   static ProcessBuilder relaunch(Path folder, CommandLine cli) throws IOException {
     List<String> command = new ArrayList<>(DelayLine.compile(folder, 0).prefix());
     List<String> options = List.of("-XX:TieredStopAtLevel=1", "-D" + FOLDER + "=" + folder);
-    Class<?> main = cli.getCommandSpec().userObject().getClass();
+    Class<?> main = cli.getCommandSpec().root().userObject().getClass();
     command.addAll(Program.command(options, main));
-    command.addAll(cli.getParseResult().originalArgs());
+    command.addAll(cli.getCommandSpec().root().commandLine().getParseResult().originalArgs());
     return new ProcessBuilder(command).inheritIO();
   }
 

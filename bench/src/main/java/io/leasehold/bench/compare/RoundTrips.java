@@ -2,11 +2,8 @@ package io.leasehold.bench.compare;
 
 import static java.util.Objects.requireNonNull;
 
-import io.leasehold.bench.process.SystemGuard;
 import io.leasehold.bench.stats.Median;
 import io.leasehold.harness.process.WorkFolder;
-import io.leasehold.internal.text.DurationText;
-import io.leasehold.server.node.NodeLog;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import java.io.IOException;
@@ -51,7 +48,7 @@ import picocli.CommandLine.Spec;
  * Curator's.
  */
 @Command(
-    name = "RoundTrips",
+    name = "round-trips",
     mixinStandardHelpOptions = true,
     showDefaultValues = true,
     description =
@@ -125,23 +122,6 @@ public final class RoundTrips implements Callable<Integer> {
   private final Map<Cell, double[]> results = new HashMap<>();
 
   private record Cell(Setting setting, LatencyRow row, String store) {}
-
-  private RoundTrips() {}
-
-  public static void main(String[] args) {
-    NodeLog.errorsOnly();
-    // etcd would otherwise outlive an interrupted run.
-    Runtime.getRuntime()
-        .addShutdownHook(
-            new Thread(
-                () ->
-                    ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly)));
-    System.exit(
-        SystemGuard.linux(new CommandLine(new RoundTrips()))
-            .setCaseInsensitiveEnumValuesAllowed(true)
-            .registerConverter(Duration.class, DurationText::parseMillis)
-            .execute(args));
-  }
 
   private static Stream<Store> available() {
     return Store.all().stream().filter(Store::hasClients);

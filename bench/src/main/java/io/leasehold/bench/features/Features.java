@@ -1,13 +1,10 @@
 package io.leasehold.bench.features;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
-import io.leasehold.bench.cluster.BenchLog;
 import io.leasehold.bench.compare.Candidate;
 import io.leasehold.bench.compare.LeaseholdStore;
 import io.leasehold.bench.compare.Store;
-import io.leasehold.bench.process.SystemGuard;
 import io.leasehold.harness.process.WorkFolder;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -80,14 +77,6 @@ public final class Features implements Callable<Integer> {
   private Path dir = Path.of(System.getProperty("java.io.tmpdir"));
 
   @Spec private @Nullable CommandSpec spec;
-
-  public static void main(String[] args) {
-    BenchLog.quiet();
-    System.exit(
-        SystemGuard.linux(new CommandLine(new Features()))
-            .setOut(new PrintWriter(System.out, true, UTF_8))
-            .execute(args));
-  }
 
   private static List<String> known() {
     return Store.all().stream()

@@ -2,8 +2,11 @@ package io.leasehold.bench.jmh;
 
 import static java.util.stream.Collectors.joining;
 
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Mode;
 import org.openjdk.jmh.infra.BenchmarkParams;
@@ -16,19 +19,25 @@ import org.openjdk.jmh.runner.options.CommandLineOptions;
 import org.openjdk.jmh.runner.options.Options;
 import org.openjdk.jmh.runner.options.OptionsBuilder;
 import org.openjdk.jmh.runner.options.VerboseMode;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Unmatched;
 
 /**
  * Runs JMH with the given arguments, and prints a Markdown table in operations per second. JMH's
  * own output goes to standard error. Exits with 1 if a benchmark fails.
  */
-public final class Throughput {
+@Command(
+    name = "jmh",
+    description = "Runs JMH with its arguments, and prints operations per second.")
+public final class Throughput implements Callable<Integer> {
 
-  private Throughput() {}
+  @Unmatched private List<String> arguments = new ArrayList<>();
 
-  public static void main(String[] args) throws CommandLineOptionException, RunnerException {
+  @Override
+  public Integer call() throws CommandLineOptionException, RunnerException {
     Options options =
         new OptionsBuilder()
-            .parent(new CommandLineOptions(args))
+            .parent(new CommandLineOptions(arguments.toArray(String[]::new)))
             .mode(Mode.Throughput)
             .timeUnit(TimeUnit.SECONDS)
             .shouldFailOnError(true)
@@ -40,6 +49,7 @@ public final class Throughput {
     System.out.println("| Benchmark | Threads | Operations/s | Error (99.9 %) |");
     System.out.println("| --- | --: | --: | --: |");
     results.forEach(result -> System.out.println(row(result)));
+    return 0;
   }
 
   private static String row(RunResult result) {

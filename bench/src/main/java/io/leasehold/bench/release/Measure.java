@@ -1,8 +1,9 @@
 package io.leasehold.bench.release;
 
+import static java.util.Objects.requireNonNull;
+
 import io.leasehold.bench.compare.DiskProbe;
 import io.leasehold.harness.process.Program;
-import io.leasehold.harness.process.Requirement;
 import io.leasehold.harness.process.WorkFolder;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
@@ -21,11 +22,13 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** The program behind {@code bench/measure}. Its working directory is the repository's root. */
 @Command(
-    name = "bench/measure",
+    name = "measure",
     mixinStandardHelpOptions = true,
     description = {
       "Runs the default parts, in about 75 minutes on two slow cores, saves their output in"
@@ -56,18 +59,7 @@ public final class Measure implements Callable<Integer> {
   @Option(names = "--write", description = "Only rewrite the tables from the saved results.")
   private boolean writeOnly;
 
-  private Measure() {}
-
-  public static void main(String[] args) {
-    System.exit(
-        new CommandLine(new Measure())
-            .setExecutionExceptionHandler(
-                (failure, commandLine, parsed) -> {
-                  System.err.println(failure.getMessage());
-                  return 1;
-                })
-            .execute(args));
-  }
+  @Spec private @Nullable CommandSpec spec;
 
   @Override
   public Integer call() throws IOException, InterruptedException {
@@ -79,9 +71,6 @@ public final class Measure implements Callable<Integer> {
     if (all && !selected.isEmpty()) {
       System.err.println("--all contradicts --parts " + selected + "; remove one of them");
       return CommandLine.ExitCode.USAGE;
-    }
-    if (!writeOnly) {
-      Requirement.LINUX.check(new CommandLine(this), "Measuring needs /proc");
     }
     List<String> failed = writeOnly ? List.of() : measureAll();
     if (!list) {
@@ -134,9 +123,10 @@ public final class Measure implements Callable<Integer> {
     double syncMillis = DiskProbe.appendMillis(work.path());
     Path output = work.path().resolve("output");
     List<String> command =
-        Program.command(List.of("-Djava.io.tmpdir=" + work.path()), Measure.class);
-    command.remove(command.size() - 1);
-    command.addAll(List.of(("io.leasehold.bench." + part.command()).split(" ", -1)));
+        Program.command(
+            List.of("-Djava.io.tmpdir=" + work.path()),
+            requireNonNull(spec).root().userObject().getClass());
+    command.addAll(List.of(part.command().split(" ", -1)));
     String shown = part.command();
     if (beside != null && part.pairsBuilds()) {
       command.addAll(List.of((Part.BESIDE + beside).strip().split(" ", 2)));

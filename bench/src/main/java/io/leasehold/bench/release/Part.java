@@ -5,7 +5,7 @@ import java.util.List;
 /**
  * One run of a benchmark program.
  *
- * @param command the class below {@code io.leasehold.bench} and its arguments, separated by spaces
+ * @param command the subcommand and its arguments, separated by spaces
  * @param maxExitCode the greatest exit code that is still a result. The fleet programs exit with 1
  *     after a lost lease, and with 2 if an overloaded member does not start in time. The features
  *     exit with 1 after a failed sample
@@ -36,13 +36,11 @@ record Part(String name, String command, int maxExitCode) {
       List.of(
           of(
               "comparison-short",
-              "compare.Compare --warm-up 2m --chart bench/results/comparison-short.png --rows leader-64,leader-1,spread-64,remote-64 --stores leasehold,jgroups,zookeeper,etcd"),
-          new Part("features", "features.Features", 1),
-          of("new-cluster", "compare.Compare --rows first-minute --cold-rounds 2"),
-          of(
-              "kill-loopback",
-              "faults.Faults kill --round-trip 0ms --rounds 8 --subjects current,etcd"),
-          of("jmh", "jmh.Throughput checkAlive acquireAndRelease -f 2 -wi 20 -w 2s -i 20 -r 2s"),
+              "compare --warm-up 2m --chart bench/results/comparison-short.png --rows leader-64,leader-1,spread-64,remote-64 --stores leasehold,jgroups,zookeeper,etcd"),
+          new Part("features", "features", 1),
+          of("new-cluster", "compare --rows first-minute --cold-rounds 2"),
+          of("kill-loopback", "faults kill --round-trip 0ms --rounds 8 --subjects current,etcd"),
+          of("jmh", "jmh checkAlive acquireAndRelease -f 2 -wi 20 -w 2s -i 20 -r 2s"),
           fleet(
               "tls-300",
               "--tls --clients 300 --scenarios rest,kill,freeze,restart --stores leasehold,zookeeper"),
@@ -66,37 +64,35 @@ record Part(String name, String command, int maxExitCode) {
               "full-2900", "--clients 2900 --max-connections 1000 --scenarios outage --limit 180"),
           of(
               "comparison",
-              "compare.Compare --warm-up 2m --chart bench/results/comparison.png --rows leader-64,leader-256,leader-1,new-names-64,spread-64,spread-256,handover,remote-64,dc-64,dc-1,dc-handover,tls-64"),
+              "compare --warm-up 2m --chart bench/results/comparison.png --rows leader-64,leader-256,leader-1,new-names-64,spread-64,spread-256,handover,remote-64,dc-64,dc-1,dc-handover,tls-64"),
           of(
               "handover",
-              "compare.Compare --warm-up 1m --chart bench/results/handover.png --rows handover --stores leasehold,jgroups,zookeeper"),
-          of("round-trips", "compare.RoundTrips"),
-          of("zones", "compare.RoundTrips --settings zones"),
+              "compare --warm-up 1m --chart bench/results/handover.png --rows handover --stores leasehold,jgroups,zookeeper"),
+          of("round-trips", "round-trips"),
+          of("zones", "round-trips --settings zones"),
           of(
               "zones-hot",
-              "compare.RoundTrips --settings zones --hot 90s --rounds 9 --rows acquire,follower-40,remote-64 --stores leasehold,zookeeper"),
-          of("kill-regions", "faults.Faults kill --rounds 10 --subjects current,etcd"),
-          of("snapshot-regions", "faults.Faults snapshot --rounds 1"),
-          of(
-              "snapshot-loopback",
-              "faults.Faults snapshot --round-trip 0ms --megabytes 50 --rounds 2"),
-          of("rollout", "faults.Faults rollout"),
-          of("slow-disk", "faults.Faults disk --rounds 2"),
-          of("sick-instance", "faults.Faults sick --rounds 3"),
-          new Part("http-two-connections", "clients.HttpFleets", 1),
-          new Part("http-one-connection", "clients.HttpFleets --connections single", 1));
+              "round-trips --settings zones --hot 90s --rounds 9 --rows acquire,follower-40,remote-64 --stores leasehold,zookeeper"),
+          of("kill-regions", "faults kill --rounds 10 --subjects current,etcd"),
+          of("snapshot-regions", "faults snapshot --rounds 1"),
+          of("snapshot-loopback", "faults snapshot --round-trip 0ms --megabytes 50 --rounds 2"),
+          of("rollout", "faults rollout"),
+          of("slow-disk", "faults disk --rounds 2"),
+          of("sick-instance", "faults sick --rounds 3"),
+          new Part("http-two-connections", "http-fleet", 1),
+          new Part("http-one-connection", "http-fleet --connections single", 1));
 
   private static Part of(String name, String command) {
     return new Part(name, command, 0);
   }
 
   private static Part fleet(String name, String options) {
-    return new Part(name, "clients.ManyClients " + options, 2);
+    return new Part(name, "fleet " + options, 2);
   }
 
   /** Whether an earlier build can run in the same rounds. */
   boolean pairsBuilds() {
-    return command.startsWith("features.") || command.startsWith("compare.Compare ");
+    return command.equals("features") || command.startsWith("compare ");
   }
 
   boolean isDefault() {

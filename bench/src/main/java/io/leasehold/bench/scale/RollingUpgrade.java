@@ -5,7 +5,6 @@ import io.leasehold.bench.cluster.ClusterPlan;
 import io.leasehold.bench.process.ClassPaths;
 import io.leasehold.bench.process.Commands;
 import io.leasehold.bench.process.ReleaseOnClose;
-import io.leasehold.bench.process.SystemGuard;
 import io.leasehold.bench.scale.ScaleProcess.LoadResult;
 import io.leasehold.harness.process.FreePorts;
 import io.leasehold.harness.process.Patience;
@@ -21,7 +20,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -34,7 +32,7 @@ import picocli.CommandLine.Parameters;
  * repeated once.
  */
 @Command(
-    name = "RollingUpgrade",
+    name = "upgrade",
     mixinStandardHelpOptions = true,
     description = "Exits with 1 if replicas differ, a lease is lost or a request fails.")
 public final class RollingUpgrade implements Callable<Integer> {
@@ -69,12 +67,6 @@ public final class RollingUpgrade implements Callable<Integer> {
   private final List<ScaleProcess> nodes = new ArrayList<>();
   private final List<ScaleProcess> clients = new ArrayList<>();
   private final List<Integer> clientPorts = FreePorts.find(3);
-
-  private RollingUpgrade() {}
-
-  public static void main(String[] args) {
-    System.exit(SystemGuard.posix(new CommandLine(new RollingUpgrade())).execute(args));
-  }
 
   @Override
   public Integer call() throws IOException {

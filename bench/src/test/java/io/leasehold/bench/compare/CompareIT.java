@@ -2,6 +2,7 @@ package io.leasehold.bench.compare;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leasehold.bench.cli.Bench;
 import io.leasehold.bench.process.ClassPaths;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -20,7 +21,9 @@ final class CompareIT {
     Path chart = folder.resolve("chart.png");
 
     int exit =
-        Compare.commandLine()
+        Bench.commandLine()
+            .getSubcommands()
+            .get("compare")
             .setOut(new PrintWriter(out))
             .execute(
                 "--stores=leasehold,broken",

@@ -2,6 +2,7 @@ package io.leasehold.bench.compare;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leasehold.bench.cli.Bench;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,7 +25,12 @@ final class CompareTest {
   void invalidOptionIsRejectedBeforeAnyStoreStarts(String option, String message) {
     StringWriter errors = new StringWriter();
 
-    int exit = Compare.commandLine().setErr(new PrintWriter(errors)).execute(option.split(" "));
+    int exit =
+        Bench.commandLine()
+            .getSubcommands()
+            .get("compare")
+            .setErr(new PrintWriter(errors))
+            .execute(option.split(" "));
 
     assertThat(exit).isEqualTo(2);
     assertThat(errors.toString().lines().findFirst().orElseThrow()).contains(message);

@@ -2,6 +2,7 @@ package io.leasehold.bench.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leasehold.bench.cli.Bench;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import org.junit.jupiter.api.Test;
@@ -19,7 +20,12 @@ final class FaultsTest {
   void badOptionIsRejected(String arguments, String message) {
     StringWriter err = new StringWriter();
 
-    int exit = Faults.commandLine().setErr(new PrintWriter(err)).execute(arguments.split(" "));
+    int exit =
+        Bench.commandLine()
+            .getSubcommands()
+            .get("faults")
+            .setErr(new PrintWriter(err))
+            .execute(arguments.split(" "));
 
     assertThat(exit).isEqualTo(2);
     assertThat(err.toString()).contains(message);

@@ -1,4 +1,4 @@
-package io.leasehold.bench.process;
+package io.leasehold.bench.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -21,24 +21,23 @@ final class SystemGuardIT {
 
   @ParameterizedTest
   @CsvSource({
-    "Windows 11, compare.Compare, 2, which Windows lacks; run it in WSL",
-    "Windows 11, faults.Faults kill --round-trip=0ms, 2, which Windows lacks; run it in WSL",
-    "Windows 11, release.Measure, 2, which Windows lacks; run it in WSL",
-    "Windows 11, features.Features, 2, which Windows lacks; run it in WSL",
-    "Windows 11, faults.Faults kill --help, 0, --round-trip",
-    "Mac OS X, clients.ManyClients, 2, which Mac OS X lacks; run it on Linux",
-    "Mac OS X, faults.Faults disk, 2, which Mac OS X lacks; run it on Linux",
-    "Mac OS X, scale.RollingUpgrade missing.jar, 1, missing.jar"
+    "Windows 11, compare, 2, which Windows lacks; run it in WSL",
+    "Windows 11, faults kill --round-trip=0ms, 2, which Windows lacks; run it in WSL",
+    "Windows 11, measure, 2, which Windows lacks; run it in WSL",
+    "Windows 11, features, 2, which Windows lacks; run it in WSL",
+    "Windows 11, faults kill --help, 0, --round-trip",
+    "Mac OS X, fleet, 2, which Mac OS X lacks; run it on Linux",
+    "Mac OS X, faults disk, 2, which Mac OS X lacks; run it on Linux",
+    "Mac OS X, upgrade missing.jar, 1, missing.jar"
   })
   void onlyUnsupportedRunsAreRefused(String system, String line, int exitCode, String message)
-      throws IOException, ClassNotFoundException {
+      throws IOException {
     List<String> words = List.of(line.split(" "));
     Path output = folder.resolve("output");
     List<String> options = new ArrayList<>(NodePlan.SMALL_JVM);
     options.add("-Dos.name=" + system);
-    List<String> command =
-        Program.command(options, Class.forName("io.leasehold.bench." + words.get(0)));
-    command.addAll(words.subList(1, words.size()));
+    List<String> command = Program.command(options, Bench.class);
+    command.addAll(words);
 
     Process process =
         new ProcessBuilder(command)
