@@ -3,11 +3,11 @@ package io.leasehold.bench.features;
 import static java.util.Objects.requireNonNull;
 
 import java.io.PrintWriter;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.Collectors;
@@ -60,8 +60,11 @@ final class Session {
     int size = row.feature().size(row.via(), large);
     String label = "Round %d, %s, %s, size %d: ".formatted(round, row.title(), row.store(), size);
     long start = System.nanoTime();
+    long prepared;
+    long measured;
     try (Scope scope = new Scope()) {
       Trial trial = deployment.prepare(row.feature(), row.via(), size, "t" + ++trials + "-", scope);
+      prepared = System.nanoTime();
       if (round > 0) {
         Sampler.Times times = sampler.time(deployment, trial);
         figures.millis[round - 1] = times.millis();
@@ -71,11 +74,18 @@ final class Session {
       } else {
         figures.megabytes = sampler.liveMemory(deployment, trial);
       }
+      measured = System.nanoTime();
     } catch (Exception e) {
       failures.add(label + e);
       progress.println(label + e);
+      return;
     }
-    progress.println(
-        label + Duration.ofNanos(System.nanoTime() - start).toMillis() + " ms with preparation");
+    progress.printf(
+        Locale.ROOT,
+        "%s%.1f s to prepare, %.1f s to measure, %.1f s to close%n",
+        label,
+        (prepared - start) / 1e9,
+        (measured - prepared) / 1e9,
+        (System.nanoTime() - measured) / 1e9);
   }
 }

@@ -28,7 +28,7 @@ final class SystemGuardIT {
     "Windows 11, faults kill --help, 0, --round-trip",
     "Mac OS X, fleet, 2, which Mac OS X lacks; run it on Linux",
     "Mac OS X, faults disk, 2, which Mac OS X lacks; run it on Linux",
-    "Mac OS X, upgrade missing.jar, 1, missing.jar"
+    "Mac OS X, faults kill --round-trip=0ms --rounds=0, 2, --rounds must be positive"
   })
   void onlyUnsupportedRunsAreRefused(String system, String line, int exitCode, String message)
       throws IOException {

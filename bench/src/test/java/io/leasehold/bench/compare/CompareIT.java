@@ -22,10 +22,9 @@ final class CompareIT {
 
     int exit =
         Bench.commandLine()
-            .getSubcommands()
-            .get("compare")
             .setOut(new PrintWriter(out))
             .execute(
+                "compare",
                 "--stores=leasehold,broken",
                 "--build=broken=" + ClassPaths.OWN,
                 "--jvm-option=broken:-XX:NoSuchOption",

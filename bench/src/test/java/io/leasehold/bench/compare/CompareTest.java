@@ -27,10 +27,8 @@ final class CompareTest {
 
     int exit =
         Bench.commandLine()
-            .getSubcommands()
-            .get("compare")
             .setErr(new PrintWriter(errors))
-            .execute(option.split(" "));
+            .execute(("compare " + option).split(" "));
 
     assertThat(exit).isEqualTo(2);
     assertThat(errors.toString().lines().findFirst().orElseThrow()).contains(message);

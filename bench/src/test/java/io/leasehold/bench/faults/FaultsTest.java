@@ -22,10 +22,8 @@ final class FaultsTest {
 
     int exit =
         Bench.commandLine()
-            .getSubcommands()
-            .get("faults")
             .setErr(new PrintWriter(err))
-            .execute(arguments.split(" "));
+            .execute(("faults " + arguments).split(" "));
 
     assertThat(exit).isEqualTo(2);
     assertThat(err.toString()).contains(message);
