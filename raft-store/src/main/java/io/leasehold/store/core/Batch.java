@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The commands of one session that share a log entry. Every applied batch renews its session, even
@@ -48,6 +49,20 @@ public record Batch(Optional<Origin> origin, List<Command> commands) {
       if (sequence < 1) {
         throw new IllegalArgumentException("sequence must be positive: " + sequence);
       }
+    }
+
+    // Explicit for the same reason as in SessionId.
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+      return other instanceof Origin origin
+          && sequence == origin.sequence
+          && session.equals(origin.session);
+    }
+
+    @Override
+    public int hashCode() {
+      return 31 * session.hashCode() + Long.hashCode(sequence);
     }
   }
 

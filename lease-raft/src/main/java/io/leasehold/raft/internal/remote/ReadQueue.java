@@ -138,7 +138,10 @@ final class ReadQueue {
     private final Function<Response, T> decode;
     private final int rows;
 
-    /** Equal for reads that can share a request. */
+    /**
+     * Equal for reads that can share a request. It holds the query's bytes, because a message's
+     * {@code hashCode} first builds the descriptors of the whole protocol.
+     */
     private final Object key;
 
     private Timer.Cancellable expiry = () -> {};
@@ -148,7 +151,7 @@ final class ReadQueue {
     PendingRead(Read.Builder query, Function<Response, T> decode) {
       this.query = query;
       this.decode = decode;
-      this.key = query.hasFind() || query.hasPage() ? query.build() : new Object();
+      this.key = query.hasFind() || query.hasPage() ? query.build().toByteString() : new Object();
       this.rows =
           Math.max(ROWS_PER_READ_MIN, query.getPage().getLimit() + query.getClaims().getLimit());
     }
