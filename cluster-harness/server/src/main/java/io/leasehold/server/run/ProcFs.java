@@ -7,6 +7,7 @@ import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -41,9 +42,11 @@ final class ProcFs {
     return field(read(process, "status"), "State").startsWith("T");
   }
 
-  static boolean ignores(ProcessHandle process, Signal signal) {
-    String mask = field(read(process, "status"), "SigIgn");
-    return !mask.isEmpty() && new BigInteger(mask, 16).testBit(signal.number() - 1);
+  /** Matches the signals that the process ignores at the time of this call. */
+  static Predicate<Signal> ignoredBy(ProcessHandle process) {
+    String hex = field(read(process, "status"), "SigIgn");
+    BigInteger mask = hex.isEmpty() ? BigInteger.ZERO : new BigInteger(hex, 16);
+    return signal -> mask.testBit(signal.number() - 1);
   }
 
   static String realUser(ProcessHandle process) {

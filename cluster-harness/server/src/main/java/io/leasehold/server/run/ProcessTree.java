@@ -204,7 +204,7 @@ final class ProcessTree implements Job, AutoCloseable {
       // cleanup.
       if (signal.requestsShutdown()
           && (received || isTarget)
-          && (isRoot || !ProcFs.ignores(process, signal))) {
+          && (isRoot || !ProcFs.ignoredBy(process).test(signal))) {
         shuttingDown.add(process);
       }
     }

@@ -11,6 +11,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -60,6 +61,7 @@ final class Signals {
         IntStream.rangeClosed(FIRST_REAL_TIME, LAST_REAL_TIME)
             .filter(number -> linux && number != RESERVED_REAL_TIME)
             .mapToObj(number -> new Signal("RT" + number, number));
+    Predicate<Signal> ignored = ProcFs.ignoredBy(ProcessHandle.current());
     List<Signal> caught =
         Stream.concat(
                 Stream.of(NAMES.split(" ", -1)).flatMap(name -> JdkInternals.signal(name).stream()),
@@ -67,7 +69,7 @@ final class Signals {
             // Catch suspending signals only on Linux, where /proc shows whether the job has
             // stopped.
             .filter(signal -> linux || !signal.suspends())
-            .filter(signal -> !ProcFs.ignores(ProcessHandle.current(), signal))
+            .filter(ignored.negate())
             .toList();
     Path dispatcherIo =
         ProcFs.list("/proc/self/task").stream()

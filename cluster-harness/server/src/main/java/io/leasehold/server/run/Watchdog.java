@@ -3,10 +3,10 @@ package io.leasehold.server.run;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import java.io.IOException;
+import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
-import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
@@ -154,8 +154,8 @@ final class Watchdog implements AutoCloseable {
 
   /** Returns the seconds until the deadline, but at least a millisecond. */
   private String left() {
-    double seconds = (deadlineNanos - System.nanoTime()) / 1e9;
-    return String.format(Locale.ROOT, "%.3f", Math.max(seconds, 0.001));
+    long millis = Math.round((deadlineNanos - System.nanoTime()) / 1e6);
+    return BigDecimal.valueOf(Math.max(millis, 1), 3).toPlainString();
   }
 
   private synchronized void update(String suffix) {
