@@ -7,6 +7,7 @@ import io.leasehold.store.Member;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Function;
 import picocli.CommandLine;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
@@ -29,12 +30,16 @@ final class CommandText {
     commandLine.registerConverter(Members.class, validating(t -> new Members(MemberList.parse(t))));
   }
 
-  static <T> ITypeConverter<T> validating(ITypeConverter<T> converter) {
-    return text -> {
-      try {
-        return converter.convert(text);
-      } catch (IllegalArgumentException e) {
-        throw new TypeConversionException(e.getMessage());
+  static <T> ITypeConverter<T> validating(Function<String, T> parser) {
+    // Not a lambda, which the class data archive cannot hold if it has one of picocli's types.
+    return new ITypeConverter<>() {
+      @Override
+      public T convert(String text) {
+        try {
+          return parser.apply(text);
+        } catch (IllegalArgumentException e) {
+          throw new TypeConversionException(e.getMessage());
+        }
       }
     };
   }

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -108,7 +109,9 @@ public final class LeaseholdCommand implements Callable<Integer> {
 
   /** Executes a command as the JVM's only task, and returns the exit code. */
   public static int executeAsMain(String... args) {
+    CompletableFuture<?> preload = GrpcPreload.start(args);
     CommandLine commandLine = commandLineFor(args);
+    preload.join();
     run(commandLine).ifPresent(run -> run.<RunCommand>getCommand().ownJvm());
     commandLine.setOut(new PrintWriter(System.out, true, UTF_8));
     commandLine.setErr(new PrintWriter(System.err, true, UTF_8));

@@ -17,6 +17,7 @@ import io.leasehold.internal.concurrent.LogQueue;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.logging.LogManager;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.bridge.SLF4JBridgeHandler;
@@ -55,7 +56,10 @@ public final class NodeLog {
   /** Logs only errors, to stderr. For commands that print their own messages. */
   public static void errorsOnly() {
     if (!(LoggerFactory.getILoggerFactory() instanceof LoggerContext)) {
-      bridgeJavaLogging(); // ErrorLogProvider needs no configuration.
+      // ErrorLogProvider needs no configuration. Removing the console handler would first create
+      // it.
+      LogManager.getLogManager().reset();
+      SLF4JBridgeHandler.install();
       return;
     }
     LoggerContext context = resetContext();
@@ -133,13 +137,9 @@ public final class NodeLog {
     LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
     context.reset();
     context.getStatusManager().add(new NopStatusListener());
-    bridgeJavaLogging();
-    return context;
-  }
-
-  private static void bridgeJavaLogging() {
     SLF4JBridgeHandler.removeHandlersForRootLogger();
     SLF4JBridgeHandler.install();
+    return context;
   }
 
   static Encoder<ILoggingEvent> consoleEncoder(LoggerContext context, Journal journal) {
