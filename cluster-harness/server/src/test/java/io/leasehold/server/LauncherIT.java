@@ -78,7 +78,7 @@ final class LauncherIT {
     assertThat(result.err()).isEmpty();
     assertThat(result.out().lines())
         .contains("-jar")
-        .noneMatch(option -> option.matches("-XX:(Tiered|ReservedCodeCache|.Use.*GC).*"));
+        .noneMatch(option -> option.matches("-XX:(Tiered|Compile|ReservedCodeCache|.Use.*GC).*"));
   }
 
   @Test
@@ -171,6 +171,42 @@ final class LauncherIT {
             "org.apache.ratis.server.impl.RaftServerImpl",
             "org.rocksdb.RocksDB",
             "io.vertx.core.impl.VertxImpl");
+  }
+
+  @Test
+  void commandsLoadTheirClassesFromTheArchiveAndBuildNoProtobufDescriptors() throws Exception {
+    String connect = "--connect=127.0.0.1:" + startNodeWithClientPort();
+    environment.put(OPTIONS, "-Xshare:on -Xlog:class+load:file=loaded");
+    Files.writeString(directory.resolve("input"), "");
+
+    for (String command : List.of("run %s --lease=job --wait=1m true", "leases %s", "status %s")) {
+      Result result = runWith("sh", command.formatted(connect));
+
+      assertThat(result.code()).as(result.err()).isZero();
+      assertThat(Files.readAllLines(directory.resolve("loaded")))
+          .as(command)
+          .anyMatch(line -> line.contains("PlaintextProtocolNegotiator source: shared"))
+          .noneMatch(line -> line.matches(".*io\\.leasehold\\.server\\.\\S+ source: file:.*"))
+          .noneMatch(line -> line.contains("DescriptorProtos$FileDescriptorProto$1 "));
+    }
+  }
+
+  /** Returns the client port of a node that serves. */
+  private int startNodeWithClientPort() throws IOException {
+    HostPort http = new HostPort(HostPort.LOOPBACK, FreePorts.next());
+    int clientPort = FreePorts.next();
+    start(
+        "node",
+        LAUNCHER,
+        "node",
+        "--id=n1",
+        "--members=n1=127.0.0.1:" + FreePorts.next(),
+        "--dir=data",
+        "--http=" + http,
+        "--client-port=" + clientPort,
+        "--client-monitors=*");
+    await().atMost(Duration.ofMinutes(1)).until(NodeClient.of(http)::isHealthy);
+    return clientPort;
   }
 
   /** Otherwise, loading RocksDB prints warnings from Java 24 on. */

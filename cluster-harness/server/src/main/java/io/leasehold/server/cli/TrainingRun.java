@@ -5,6 +5,7 @@ import static java.nio.file.StandardOpenOption.CREATE;
 
 import io.leasehold.server.HostPort;
 import io.leasehold.server.Main;
+import io.leasehold.server.node.ErrorLogProvider;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
@@ -23,8 +24,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * Runs a node on loopback and the common commands against it, so that {@code leasehold
- * --create-archive} can record the classes that they load.
+ * Runs two nodes on loopback, one with TLS, and the common commands against them, so that {@code
+ * leasehold --create-archive} can record the classes that they load.
  */
 final class TrainingRun {
 
@@ -34,9 +35,11 @@ final class TrainingRun {
   private static final String PASSWORD = "training";
 
   private final Path directory;
+  private final Path token;
 
   private TrainingRun(Path directory) {
     this.directory = directory;
+    this.token = directory.resolve("http-token");
   }
 
   /**
@@ -47,13 +50,18 @@ final class TrainingRun {
   public static void main(String[] args) {
     CompletableFuture.delayedExecutor(TIMEOUT_SECONDS, TimeUnit.SECONDS)
         .execute(() -> fail("it took more than " + TIMEOUT_SECONDS + " s"));
-    System.setOut(new PrintStream(OutputStream.nullOutputStream()));
+    discardOutput();
     try {
       new TrainingRun(Path.of(args[0])).run();
     } catch (IOException | GeneralSecurityException | InterruptedException | RuntimeException e) {
       fail(e.toString());
     }
-    System.exit(0);
+    discardOutput(); // again, because `run` has closed the stream
+    Main.main(new String[] {"--version"}); // exits
+  }
+
+  private static void discardOutput() {
+    System.setOut(new PrintStream(OutputStream.nullOutputStream()));
   }
 
   private static void fail(String cause) {
@@ -64,49 +72,74 @@ final class TrainingRun {
   private void run() throws IOException, GeneralSecurityException, InterruptedException {
     Process memberKey = generateKey("n1", "leasehold");
     Process clientKey = generateKey("admin", "leasehold-client");
-    List<String> memberTls = tlsFlags("n1", memberKey);
+    List<String> memberFlags = new ArrayList<>(tlsFlags("n1", memberKey));
+    memberFlags.add("--client-admins=admin");
     List<String> clientTls = tlsFlags("admin", clientKey);
+    Files.writeString(token, UUID.randomUUID().toString());
 
-    Path token = Files.writeString(directory.resolve("http-token"), UUID.randomUUID().toString());
+    List<Integer> ports = freePorts(6);
+    List<String> secure = startNode("tls", ports.subList(0, 3), memberFlags);
+    secure.addAll(clientTls);
+    List<String> plaintext =
+        startNode("plaintext", ports.subList(3, 6), List.of("--client-monitors=*"));
 
-    List<Integer> ports = freePorts();
+    for (List<String> connect : List.of(secure, plaintext)) {
+      // Execute `run` first: its --wait also covers the time until the node serves.
+      execute(job(connect, "--once-per=24h"), "run");
+      for (String command : List.of("status", "leases", "members")) {
+        execute(connect, command);
+        execute(connect, command, "--json");
+      }
+    }
+    execute(secure, "snapshot", "save", directory.resolve("backup.zip").toString());
+    execute(List.of("--http=" + ports.get(2), "--token-file=" + token), "status");
+    execute(List.of(), "--help");
+
+    // The launcher selects this provider for commands, but the nodes here need Logback.
+    new ErrorLogProvider().getLoggerFactory().getLogger("training").debug("started");
+    // Last, because it takes over the JVM's signals.
+    check("run", LeaseholdCommand.executeAsMain(arguments(job(plaintext, "--ttl=10s"), "run")));
+  }
+
+  /**
+   * Returns the flags that connect to the node.
+   *
+   * @param ports the Raft, client and HTTP ports
+   */
+  private List<String> startNode(String name, List<Integer> ports, List<String> flags) {
     String[] node =
         arguments(
-            memberTls,
+            flags,
             "node",
             "--cluster=training",
             "--id=n1",
             "--members=n1=" + new HostPort(HostPort.LOOPBACK, ports.get(0)),
             "--client-port=" + ports.get(1),
-            "--client-admins=admin",
             "--http=" + ports.get(2),
             "--http-token-file=" + token,
-            "--dir=" + directory.resolve("n1"));
+            "--dir=" + directory.resolve(name));
     Thread thread = new Thread(() -> Main.main(node), "training-node");
     thread.setDaemon(true);
     thread.start();
+    return new ArrayList<>(
+        List.of(
+            "--cluster=training", "--connect=" + new HostPort(HostPort.LOOPBACK, ports.get(1))));
+  }
 
-    List<String> connect = new ArrayList<>(clientTls);
-    connect.add("--cluster=training");
-    connect.add("--connect=" + new HostPort(HostPort.LOOPBACK, ports.get(1)));
-    // Execute `run` first: its --wait also covers the time until the node serves.
-    List<String> run = new ArrayList<>(connect);
-    run.addAll(List.of("--lease=training", "--once-per=24h", "--wait=1m", "true"));
-    execute(run, "run");
-    for (String command : List.of("status", "leases", "members")) {
-      execute(connect, command);
-      execute(connect, command, "--json");
-    }
-    execute(connect, "snapshot", "save", directory.resolve("backup.zip").toString());
-    execute(List.of("--http=" + ports.get(2), "--token-file=" + token), "status");
-    execute(List.of(), "--help");
+  private static List<String> job(List<String> connect, String option) {
+    List<String> flags = new ArrayList<>(connect);
+    flags.addAll(List.of("--lease=training", option, "--wait=1m", "true"));
+    return flags;
   }
 
   private static void execute(List<String> flags, String... command) {
     String[] arguments = arguments(flags, command);
-    int code = LeaseholdCommand.commandLineFor(arguments).execute(arguments);
+    check(command[0], LeaseholdCommand.commandLineFor(arguments).execute(arguments));
+  }
+
+  private static void check(String command, int code) {
     if (code != 0) {
-      fail(command[0] + " exited with " + code);
+      fail(command + " exited with " + code);
     }
   }
 
@@ -114,13 +147,15 @@ final class TrainingRun {
     return Stream.concat(Stream.of(command), flags.stream()).toArray(String[]::new);
   }
 
-  /** Returns the Raft, client and HTTP ports. */
-  private static List<Integer> freePorts() throws IOException {
-    InetAddress loopback = InetAddress.getByName(HostPort.LOOPBACK);
-    try (ServerSocket raft = new ServerSocket(0, 1, loopback);
-        ServerSocket client = new ServerSocket(0, 1, loopback);
-        ServerSocket http = new ServerSocket(0, 1, loopback)) {
-      return List.of(raft.getLocalPort(), client.getLocalPort(), http.getLocalPort());
+  /** Keeps each port bound until it has the others, so that all differ. */
+  private static List<Integer> freePorts(int count) throws IOException {
+    if (count == 0) {
+      return new ArrayList<>();
+    }
+    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getByName(HostPort.LOOPBACK))) {
+      List<Integer> ports = freePorts(count - 1);
+      ports.add(socket.getLocalPort());
+      return ports;
     }
   }
 
