@@ -28,6 +28,7 @@
     <module>jpa-4.1</module>
     <module>quickstart</module>
     <module>rolling</module>
+    <module>billing</module>
     <module>kafka</module>
     <module>stores</module>
   </modules>
