@@ -59,22 +59,22 @@ public final class JoinCheck {
   /** Retries, because the node may still be starting or discovering the cluster. */
   private CompletableFuture<PeerInfo> peerInfo(MemberLink link, int times) {
     return link.fetchInfo(membership.polls().question(), ANSWER_LIMIT)
-        .handle(
-            (answer, failure) ->
-                failure != null
-                        && Futures.unwrap(failure) instanceof OutdatedMemberException outdated
+        .thenApply(Optional::of)
+        .exceptionallyCompose(
+            failure ->
+                Futures.unwrap(failure) instanceof OutdatedMemberException outdated
                     ? reject(
                         "%s cannot be added, because %s"
                             .formatted(link.member().id(), outdated.getMessage()))
-                    : check(link, answer, times))
-        .thenCompose(checked -> checked);
+                    : CompletableFuture.completedFuture(Optional.empty()))
+        .thenCompose(answer -> check(link, answer.orElse(null), times));
   }
 
   private CompletableFuture<PeerInfo> retry(MemberLink link, int times, String problem) {
     return times == ASKED_AT_MOST ? reject(problem) : pause.then(() -> peerInfo(link, times + 1));
   }
 
-  private static CompletableFuture<PeerInfo> reject(String problem) {
+  private static <T> CompletableFuture<T> reject(String problem) {
     return CompletableFuture.failedFuture(new ProposeException(problem, true, null));
   }
 
