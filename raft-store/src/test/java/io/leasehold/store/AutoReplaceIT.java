@@ -35,7 +35,6 @@ final class AutoReplaceIT {
 
   private static final Duration TTL = Duration.ofMinutes(5);
   private static final Duration DELAY = Duration.ofSeconds(1);
-  private static final UnaryOperator<StoreConfig> ON = own -> own.withAutoReplaceAfter(DELAY);
   private static final Duration PROMISED = DELAY.plusSeconds(15);
 
   /** Longer than a replacement takes. */
@@ -109,7 +108,7 @@ final class AutoReplaceIT {
 
   @Test
   void wipedMemberVotesAgainAndKeepsTheLeases() throws Exception {
-    start("votes", ON);
+    start("votes", AutoReplaceIT::replacing);
     String id = cluster.leader().node();
 
     StoreNode wiped = wipe(id);
@@ -128,7 +127,7 @@ final class AutoReplaceIT {
 
   @Test
   void hourlyLimitSurvivesARollingRestart() throws Exception {
-    start("limit", ON);
+    start("limit", AutoReplaceIT::replacing);
     String id = cluster.follower().node();
     awaitMember(wipe(id));
     await().atMost(LIMIT).until(() -> !log.linesWith(id + " has been replaced").isEmpty());
@@ -164,7 +163,7 @@ final class AutoReplaceIT {
 
   @Test
   void wipingTwoOfThreeChangesNothingAndGrantsNothing() throws Exception {
-    start("two", ON);
+    start("two", AutoReplaceIT::replacing);
     StoreNode survivor = cluster.leader();
     List<String> lost =
         cluster.members().stream()
@@ -193,7 +192,7 @@ final class AutoReplaceIT {
 
   @Test
   void removedMemberThatReturnsEmptyIsNotAdded() throws Exception {
-    start("removed", ON);
+    start("removed", AutoReplaceIT::replacing);
     String id = cluster.follower().node();
     StoreNode leader = cluster.leader();
     cluster.stop(id);
@@ -208,7 +207,7 @@ final class AutoReplaceIT {
 
   @Test
   void directoryOfAFormerMemberIsNotAdded() throws Exception {
-    start("former", ON);
+    start("former", AutoReplaceIT::replacing);
     String id = cluster.follower().node();
     cluster.stop(id);
     Path original = Files.move(cluster.folder(id), root.resolve("original"));
@@ -228,21 +227,21 @@ final class AutoReplaceIT {
 
   @Test
   void listenerReturnsOnlyAsAListener() throws Exception {
-    start("role", ON);
+    start("role", AutoReplaceIT::replacing);
     Member extra = FreeMembers.named("role4");
     List<Member> all = Stream.concat(cluster.members().stream(), Stream.of(extra)).toList();
     StoreConfig voter = StoreConfig.of("test", extra.id(), all, root.resolve(extra.id()));
-    try (StoreNode listener = StoreNode.start(ON.apply(voter.asListener()))) {
+    try (StoreNode listener = StoreNode.start(replacing(voter.asListener()))) {
       StoreCluster.get(cluster.leader().addMember(extra), LIMIT);
       awaitMember(listener);
     }
 
     StoreCluster.delete(voter.folder());
-    try (StoreNode wrongRole = StoreNode.start(ON.apply(voter))) {
+    try (StoreNode wrongRole = StoreNode.start(replacing(voter))) {
       assertStaysOutside(wrongRole);
     }
     StoreCluster.delete(voter.folder());
-    try (StoreNode listener = StoreNode.start(ON.apply(voter.asListener()))) {
+    try (StoreNode listener = StoreNode.start(replacing(voter.asListener()))) {
       awaitMember(listener);
 
       assertStillHeldOn(listener);
@@ -253,7 +252,7 @@ final class AutoReplaceIT {
 
   @Test
   void memberAddedAfterTheBootstrapIsReplacedDespiteAnInterruptedCatchUp() throws Exception {
-    start("late", ON);
+    start("late", AutoReplaceIT::replacing);
     // Entries that precede the member's addition, and take a while to replicate.
     List<Command> filler = Collections.nCopies(500, new Command.Confirm("x".repeat(200), 1));
     for (int i = 0; i < 80; i++) {
@@ -262,14 +261,14 @@ final class AutoReplaceIT {
     Member extra = FreeMembers.named("late4");
     List<Member> all = Stream.concat(cluster.members().stream(), Stream.of(extra)).toList();
     StoreConfig config = StoreConfig.of("test", extra.id(), all, root.resolve(extra.id()));
-    try (StoreNode first = StoreNode.start(ON.apply(config))) {
+    try (StoreNode first = StoreNode.start(replacing(config))) {
       StoreCluster.get(cluster.leader().addMember(extra), LIMIT);
       awaitMember(first);
     }
     StoreCluster.delete(config.folder());
     String leader = cluster.leader().node();
 
-    try (StoreNode interrupted = StoreNode.start(ON.apply(config))) {
+    try (StoreNode interrupted = StoreNode.start(replacing(config))) {
       await()
           .atMost(LIMIT)
           .pollInterval(Duration.ofMillis(1))
@@ -278,7 +277,7 @@ final class AutoReplaceIT {
     cluster.stop(leader);
     cluster.start(leader);
 
-    try (StoreNode restarted = StoreNode.start(ON.apply(config))) {
+    try (StoreNode restarted = StoreNode.start(replacing(config))) {
       await().atMost(LIMIT).until(() -> restarted.status().waitsFor().isEmpty());
       assertStillHeldOn(restarted);
     }
@@ -294,5 +293,9 @@ final class AutoReplaceIT {
     assertThat(wiped.status().waitsFor().orElseThrow())
         .contains("members add")
         .doesNotContain("auto-replace-after");
+  }
+
+  private static StoreConfig replacing(StoreConfig own) {
+    return own.withAutoReplaceAfter(DELAY);
   }
 }

@@ -10,7 +10,6 @@ import io.leasehold.store.member.StoreNode;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -20,7 +19,6 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @Execution(ExecutionMode.CONCURRENT)
 final class NoBootstrapIT {
 
-  private static final UnaryOperator<StoreConfig> OFF = own -> own.withBootstrap(false);
   private static final Duration TTL = Duration.ofMinutes(5);
 
   @TempDir Path root;
@@ -35,7 +33,8 @@ final class NoBootstrapIT {
 
   @Test
   void emptyMembersWaitUntilAllOfThemMayBootstrap() {
-    try (StoreCluster cluster = StoreCluster.start(root, FreeMembers.three(), OFF)) {
+    try (StoreCluster cluster =
+        StoreCluster.start(root, FreeMembers.three(), NoBootstrapIT::withoutBootstrap)) {
       cluster.nodes().forEach(node -> assertKeepsWaiting(node, "bootstrap is off"));
 
       for (String id : List.of("n1", "n2")) {
@@ -53,7 +52,9 @@ final class NoBootstrapIT {
 
   @Test
   void singleEmptyMemberWaits() {
-    try (StoreCluster cluster = StoreCluster.start(root, List.of(FreeMembers.named("n1")), OFF)) {
+    try (StoreCluster cluster =
+        StoreCluster.start(
+            root, List.of(FreeMembers.named("n1")), NoBootstrapIT::withoutBootstrap)) {
       assertKeepsWaiting(cluster.node("n1"), "bootstrap is off");
     }
   }
@@ -69,7 +70,7 @@ final class NoBootstrapIT {
 
       for (Member member : cluster.members()) {
         cluster.start(
-            member.id(), own -> OFF.apply(own).withAutoReplaceAfter(Duration.ofSeconds(1)));
+            member.id(), own -> withoutBootstrap(own).withAutoReplaceAfter(Duration.ofSeconds(1)));
       }
 
       await().atMost(LIMIT).until(() -> cluster.node("n1").status().waitsFor().isEmpty());
@@ -97,7 +98,8 @@ final class NoBootstrapIT {
         root.resolve("old"), StoreConfig.of("test", "alone", one, root.resolve("alone")));
 
     for (List<Member> members : List.of(three, one)) {
-      try (StoreCluster cluster = StoreCluster.start(root, members, OFF)) {
+      try (StoreCluster cluster =
+          StoreCluster.start(root, members, NoBootstrapIT::withoutBootstrap)) {
         assertHeld(cluster.leader(), index);
       }
     }
@@ -105,5 +107,9 @@ final class NoBootstrapIT {
 
   private static void assertHeld(StoreNode node, long index) throws Exception {
     assertThat(StoreCluster.get(node.readAt(index), LIMIT).find("held").leases()).hasSize(1);
+  }
+
+  private static StoreConfig withoutBootstrap(StoreConfig own) {
+    return own.withBootstrap(false);
   }
 }

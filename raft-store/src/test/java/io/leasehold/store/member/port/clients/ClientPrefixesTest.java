@@ -30,19 +30,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Rights by name, including members that disagree on them. */
 final class ClientPrefixesTest {
 
-  private static final UnaryOperator<ClientPortConfig> RIGHTS =
-      config ->
-          config
-              .withAdmins(Set.of("admin"))
-              .withPrefixes(
-                  Map.of(
-                      "a",
-                      Set.of("a/", "catalog/writer"),
-                      "client",
-                      Set.of(""),
-                      "*",
-                      Set.of("public/")));
-
   private final FakeMember member = new FakeMember(config -> config.withMaxLeasesPerClient(2));
 
   private FakeClient connect(UnaryOperator<ClientPortConfig> rights, String identity) {
@@ -53,7 +40,7 @@ final class ClientPrefixesTest {
   @Test
   void deniedAcquiresInABatchDoNotCountTowardsTheLeaseLimit() {
     assertThat(
-            connect(RIGHTS, "a")
+            connect(ClientPrefixesTest::withRights, "a")
                 .open()
                 .call(acquire("a"), acquire("A/1"), acquire("a/1"), acquire("public/1")))
         .hasExactlyElementsOfTypes(
@@ -62,7 +49,7 @@ final class ClientPrefixesTest {
 
   @Test
   void plaintextClientMayUseOnlyThePrefixesGrantedToAllClients() {
-    member.setRights(RIGHTS);
+    member.setRights(ClientPrefixesTest::withRights);
     FakeClient client = member.connect("a").open();
 
     assertRefused(client.call(acquire("a/1")).get(0), "use TLS");
@@ -77,12 +64,12 @@ final class ClientPrefixesTest {
       IntStream.range(0, ClientProtocol.WATCHES_MAX)
           .forEach(n -> other.send(watch("n" + n, false)));
     }
-    FakeClient client = connect(RIGHTS, "a");
+    FakeClient client = connect(ClientPrefixesTest::withRights, "a");
     for (Request.Builder watch : List.of(watch("", true), watch("b/", true), watch("b/1", false))) {
       assertThat(client.ask(watch).hasFailure()).isFalse();
     }
 
-    connect(RIGHTS, "admin")
+    connect(ClientPrefixesTest::withRights, "admin")
         .open()
         .call(acquire("a/1"), acquire("b/1"), new Command.CloseSession());
 
@@ -91,10 +78,11 @@ final class ClientPrefixesTest {
 
   @Test
   void healthProbeSucceedsWithoutShowingItsLease() {
-    connect(RIGHTS, "admin").open().hold("leasehold/health");
+    connect(ClientPrefixesTest::withRights, "admin").open().hold("leasehold/health");
 
     Response response =
-        connect(RIGHTS, "a").ask(Requests.read(Read.newBuilder().setFind("leasehold/health")));
+        connect(ClientPrefixesTest::withRights, "a")
+            .ask(Requests.read(Read.newBuilder().setFind("leasehold/health")));
 
     assertThat(response.getLeases().getIndex()).isPositive();
     assertThat(response.getLeases().getLeasesList()).isEmpty();
@@ -106,7 +94,7 @@ final class ClientPrefixesTest {
         Read.Page.newBuilder().setPrefix("catalog/").setAfter("catalog/readers/").setLimit(9);
 
     assertThat(
-            connect(RIGHTS, "a")
+            connect(ClientPrefixesTest::withRights, "a")
                 .ask(Requests.read(Read.newBuilder().setPage(readers)))
                 .getFailure()
                 .getCode())
@@ -118,10 +106,10 @@ final class ClientPrefixesTest {
     FakeClient before = connect(UnaryOperator.identity(), "a").open();
     Batch batch = before.batch(acquire("b/1"));
     BatchReply granted = before.propose(batch);
-    FakeClient after = connect(RIGHTS, "a");
+    FakeClient after = connect(ClientPrefixesTest::withRights, "a");
 
     assertThat(after.propose(batch)).isEqualTo(granted);
-    connect(RIGHTS, "admin")
+    connect(ClientPrefixesTest::withRights, "admin")
         .open()
         .call(
             new Command.Revoke(
@@ -132,7 +120,7 @@ final class ClientPrefixesTest {
 
   @Test
   void deniedBatchRetriedThroughAPermittingMemberFailsButIsNotReportedAsDenied() {
-    FakeClient before = connect(RIGHTS, "a").open();
+    FakeClient before = connect(ClientPrefixesTest::withRights, "a").open();
     Batch batch = before.batch(acquire("b/1"));
     before.propose(batch);
     FakeClient after = connect(UnaryOperator.identity(), "a");
@@ -144,5 +132,13 @@ final class ClientPrefixesTest {
     assertThat(stored.reason()).contains("an earlier attempt lacked a right");
     assertThat(Placeholders.isDenial(stored.reason())).isFalse();
     assertThat(after.hold("b/1")).isPositive();
+  }
+
+  private static ClientPortConfig withRights(ClientPortConfig config) {
+    return config
+        .withAdmins(Set.of("admin"))
+        .withPrefixes(
+            Map.of(
+                "a", Set.of("a/", "catalog/writer"), "client", Set.of(""), "*", Set.of("public/")));
   }
 }
