@@ -56,7 +56,7 @@ final class AtLeastOnceLoop extends TickLoop {
 
   @Override
   boolean delaysStop() {
-    return recorder.isBusy() || missed != null;
+    return recorder.isBusy() || (missed != null && missed.awaitsResponse());
   }
 
   @Override
@@ -68,6 +68,9 @@ final class AtLeastOnceLoop extends TickLoop {
   @Override
   void resolveRequests() {
     recorder.reconcile();
+    if (missed != null && !isEnding()) {
+      missed.retryIfDue();
+    }
     if (missed != null && missed.isKnown()) {
       MissedTicks known = missed;
       missed = null;

@@ -2,6 +2,7 @@ package io.leasehold.singleton;
 
 import io.leasehold.LeaseStatus;
 import io.leasehold.internal.time.Ticks;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.Comparator;
@@ -17,34 +18,61 @@ import java.util.stream.Stream;
  */
 final class MissedTicks {
 
+  private static final Duration RETRY_DELAY_MIN = Duration.ofSeconds(1);
+
   private final JobPlan job;
   private final Schedule schedule;
   private final JobStatus status;
   private final Instant next;
-  private final CompletableFuture<Optional<Tick>> firstMissed;
+  private final Runnable wake;
+
+  /** Fails only if the store does. */
+  private CompletableFuture<Optional<Tick>> firstMissed;
+
+  private Instant retryAt = Instant.MIN;
 
   /**
    * Starts to read the records.
    *
    * @param next the time of the grant's first tick
-   * @param wake runs once the result is known
+   * @param wake runs after each read
    */
   MissedTicks(JobPlan job, JobStatus status, Instant next, Runnable wake) {
     this.job = job;
     this.schedule = job.schedule();
     this.status = status;
     this.next = next;
-    // A failure of the store or the calendar is reported with the next tick.
-    this.firstMissed =
+    this.wake = wake;
+    this.firstMissed = read();
+  }
+
+  private CompletableFuture<Optional<Tick>> read() {
+    retryAt = job.clock().instant().plus(RETRY_DELAY_MIN);
+    CompletableFuture<Optional<Tick>> result =
         CompletableFuture.completedFuture(job.claims())
             .thenCompose(TickClaims::live)
-            .thenApply(this::firstUnrecorded)
-            .exceptionally(failure -> Optional.empty());
-    var unused = firstMissed.thenRun(wake);
+            .thenCompose(
+                claims ->
+                    CompletableFuture.completedFuture(claims)
+                        .thenApply(this::firstUnrecorded)
+                        .exceptionally(calendarFailure -> Optional.empty()));
+    var unused = result.whenComplete((first, failure) -> wake.run());
+    return result;
+  }
+
+  /** Repeats a read that has failed. The loop's periodic check ensures the call. */
+  void retryIfDue() {
+    if (firstMissed.isCompletedExceptionally() && !job.clock().instant().isBefore(retryAt)) {
+      firstMissed = read();
+    }
+  }
+
+  boolean awaitsResponse() {
+    return !firstMissed.isDone();
   }
 
   boolean isKnown() {
-    return firstMissed.isDone();
+    return firstMissed.isDone() && !firstMissed.isCompletedExceptionally();
   }
 
   /** Names the ticks for the log, if there are any. */
@@ -60,6 +88,7 @@ final class MissedTicks {
     Stream<Tick> recorded = claims.stream().flatMap(claim -> tickOf(claim, now));
     Optional<Tick> latestDone =
         Stream.concat(recorded, Stream.ofNullable(status.unrecorded()))
+            .filter(done -> done.time().isBefore(next)) // This grant may have recorded later ones.
             .max(Comparator.comparing(Tick::time));
     if (latestDone.isPresent()) {
       return latestDone.map(Tick::following).filter(next::isAfter).map(schedule::find);

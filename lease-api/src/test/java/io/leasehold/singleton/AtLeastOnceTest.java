@@ -209,6 +209,30 @@ final class AtLeastOnceTest extends JobTestBase {
   }
 
   @Test
+  void ticksThatCloseWithoutAHolderAreReportedAlthoughAListingFails() {
+    Singleton first = start(atLeastOnce("a").every(ofSeconds(20)));
+    job.last().end();
+    first.close();
+    time.advance(ofSeconds(45));
+    LeaseProvider node = cluster.node("b");
+    LeaseInspector flaky =
+        proxy(
+            LeaseInspector.class,
+            (self, method, arguments) ->
+                method.getName().equals("listPrefix") && time.nanos() < ofSeconds(50).toNanos()
+                    ? failedStage(new LeaseUnavailableException("no leader"))
+                    : method.invoke(node.inspector(), arguments));
+    start(on(withInspector(node, () -> flaky), "b").every(ofSeconds(20)).atLeastOnce());
+    job.last().end();
+    time.advance(ofSeconds(10));
+
+    assertThat(abandonments())
+        .singleElement()
+        .asString()
+        .contains("abandoned the tick of 1970-01-01T00:00:20Z, because");
+  }
+
+  @Test
   void successorReportsATickThatClosedDuringTheFailover() {
     hourly("a").startAsync(this::fail);
     time.advance(ofSeconds(3598));
