@@ -106,6 +106,12 @@ final class MissedTicks {
     return job.claims().numberOf(claim).stream()
         .filter(number -> claim.remaining().compareTo(claim.ttl().dividedBy(9)) > 0)
         .filter(number -> schedule.explainsClaim(number, claim.ttl(), earliest, latest))
-        .mapToObj(schedule::tickOfClaim);
+        .mapToObj(schedule::tickOfClaim)
+        .filter(tick -> claim.ttl().compareTo(longestClaim(tick)) <= 0);
+  }
+
+  /** A longer claim comes from a sparser calendar, which did not have the following ticks. */
+  private Duration longestClaim(Tick tick) {
+    return schedule.claimDuration(tick, tick.time().minus(Ticks.CLOCK_ALLOWANCE));
   }
 }

@@ -6,6 +6,7 @@ import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static java.time.ZoneOffset.UTC;
+import static java.time.temporal.ChronoUnit.HOURS;
 import static java.util.concurrent.CompletableFuture.completedStage;
 import static java.util.concurrent.CompletableFuture.failedStage;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -230,6 +231,19 @@ final class AtLeastOnceTest extends JobTestBase {
         .singleElement()
         .asString()
         .contains("abandoned the tick of 1970-01-01T00:00:20Z, because");
+  }
+
+  @Test
+  void denserCalendarAbandonsNoTickFromBeforeItsDeployment() {
+    ttl = ofMinutes(5);
+    Singleton daily = start(atLeastOnce("a").daily(LocalTime.MIDNIGHT, UTC));
+    job.last().end();
+    time.advance(ofMinutes(330));
+    daily.close();
+    start(atLeastOnce("b").calendar(UTC, from -> from.truncatedTo(HOURS).plusHours(1)));
+
+    assertThat(job.last().context.tickTime()).isEqualTo(Instant.EPOCH.plus(ofHours(5)));
+    assertThat(log.messages()).isEmpty();
   }
 
   @Test
