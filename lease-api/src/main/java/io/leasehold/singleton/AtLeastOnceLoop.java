@@ -2,11 +2,13 @@ package io.leasehold.singleton;
 
 import static java.util.Objects.requireNonNull;
 
+import io.leasehold.LeaseStatus;
 import io.leasehold.internal.time.Ticks;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -25,8 +27,8 @@ final class AtLeastOnceLoop extends TickLoop {
   /** The ticks that closed before this grant; null before its first tick, and once reported. */
   private @Nullable MissedTicks missed;
 
-  /** Whether the awaited tick has a claim. */
-  private @Nullable CompletableFuture<Boolean> lookup;
+  /** The read of the awaited tick's claim. */
+  private @Nullable CompletableFuture<Optional<LeaseStatus>> lookup;
 
   /** The tick of the latest attempt. */
   private @Nullable Tick attempted;
@@ -34,6 +36,9 @@ final class AtLeastOnceLoop extends TickLoop {
   // of the awaited tick
   private int failedAttempts;
   private int failedReads;
+
+  /** The reads since its claim was found; zero while it has none. */
+  private int sightings;
 
   private Runnable allowExit = () -> {};
 
@@ -83,9 +88,9 @@ final class AtLeastOnceLoop extends TickLoop {
 
   @Override
   void pursue(Tick tick, Instant now) {
-    CompletableFuture<Boolean> sent = lookup;
+    CompletableFuture<Optional<LeaseStatus>> sent = lookup;
     if (sent == null) {
-      lookup = job.claims().exists(schedule.claimName(tick));
+      lookup = job.claims().find(schedule.claimName(tick));
       wakeAfter(schedule.untilChange(tick, now));
       wakeWhenDone(lookup);
     } else if (sent.isDone()) {
@@ -100,6 +105,10 @@ final class AtLeastOnceLoop extends TickLoop {
   }
 
   private void readFailed(Tick tick, Throwable cause) {
+    if (sightings > 0) {
+      retryAfter(tick, tick.retryDelay(++sightings));
+      return;
+    }
     retryAfter(tick, tick.retryDelay(++failedReads));
     status.tickPrevented();
     if (failedReads == 1) {
@@ -107,13 +116,30 @@ final class AtLeastOnceLoop extends TickLoop {
     }
   }
 
-  private void act(Tick tick, boolean recorded) {
-    if (recorded || tick.equals(status.unrecorded())) {
+  private void act(Tick tick, Optional<LeaseStatus> claim) {
+    sightings = claim.isPresent() ? sightings + 1 : 0;
+    if (tick.equals(status.unrecorded())) {
       settleUntil(tick.following());
+      status.tickFoundDone();
+    } else if (claim.isPresent()) {
+      watchForRelease(tick, claim.get());
       status.tickFoundDone();
     } else if (tick.isOpen(now()) && !isEnding() && grant.checkAlive()) {
       retryAfter(tick, tick.retryDelay(failedAttempts + 1)); // in case the attempt cannot begin
       exit.begin().ifPresent(hold -> attempt(tick, hold));
+    }
+  }
+
+  /**
+   * A node without the option releases a claim that it cannot use, and the tick must then run. Its
+   * claim can also expire while the tick is open, so the reads end before that.
+   */
+  private void watchForRelease(Tick tick, LeaseStatus claim) {
+    Duration delay = tick.retryDelay(sightings);
+    if (claim.remaining().compareTo(delay.multipliedBy(2).plus(Ticks.CLAIM_ALLOWANCE)) > 0) {
+      retryAfter(tick, delay);
+    } else {
+      settleUntil(tick.following());
     }
   }
 
@@ -157,6 +183,9 @@ final class AtLeastOnceLoop extends TickLoop {
 
   @Override
   void skipUntil(Instant next) {
+    if (sightings > 0 && awaited != null && next.isAfter(awaited.time())) {
+      settleUntil(awaited.following());
+    }
     if (unsettled == null) {
       settleUntil(next);
       missed = new MissedTicks(job, status, next, this::wake);
@@ -191,5 +220,6 @@ final class AtLeastOnceLoop extends TickLoop {
     lookup = null;
     failedAttempts = 0;
     failedReads = 0;
+    sightings = 0;
   }
 }

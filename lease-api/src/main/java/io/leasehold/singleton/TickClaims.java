@@ -52,14 +52,12 @@ record TickClaims(LeaseProvider provider, String job, String owner) {
         : OptionalLong.empty();
   }
 
-  /** Reads whether a claim is held, by any node. Never throws. */
-  CompletableFuture<Boolean> exists(String name) {
-    return CompletableFuture.completedFuture(name)
-        .thenCompose(it -> provider.inspector().find(it))
-        .thenApply(Optional::isPresent);
+  /** Reads a claim of any node. Never throws. */
+  CompletableFuture<Optional<LeaseStatus>> find(String name) {
+    return CompletableFuture.completedFuture(name).thenCompose(it -> provider.inspector().find(it));
   }
 
-  /** Rejects a provider with which {@link #exists} cannot work. No request is sent. */
+  /** Rejects a provider with which {@link #find} cannot work. No request is sent. */
   void requireInspector() {
     try {
       var unused = provider.inspector();

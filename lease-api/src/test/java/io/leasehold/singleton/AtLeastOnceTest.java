@@ -378,6 +378,37 @@ final class AtLeastOnceTest extends JobTestBase {
     assertThat(log.messages()).isEmpty();
   }
 
+  @Test
+  void tickRunsIfANodeWithoutTheOptionGivesItsClaimBack() {
+    CompletableFuture<Boolean> response = new CompletableFuture<>();
+    InterceptedClaims slow = new InterceptedClaims();
+    slow.onAcquire = (lease, duration) -> lease.acquire(duration).thenCompose(granted -> response);
+    start(on(slow.on(cluster.node("a")), "a").every(ofHours(1)));
+    Singleton second = start(hourly("b"));
+    cluster.pause("a");
+    time.advance(ofMinutes(1));
+    assertThat(second.fencingToken()).isPresent();
+    assertThat(job.started()).isZero();
+
+    cluster.resume("a");
+    response.complete(true);
+    time.advance(ofMinutes(5));
+    assertAttemptsOfFirstTick(1);
+  }
+
+  @Test
+  void holderRepeatsNoTickWhoseShorterClaimItHasSeen() {
+    ttl = ofMinutes(5);
+    Singleton first = start(builder("a").daily(LocalTime.MIDNIGHT, UTC));
+    start(atLeastOnce("b").daily(LocalTime.MIDNIGHT, UTC));
+    job.last().end();
+    first.close();
+    time.advance(ofHours(23));
+
+    assertAttemptsOfFirstTick(1);
+    assertThat(log.messages()).isEmpty();
+  }
+
   /** Without the option, a job lists the claims once, and then only claims each tick. */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
