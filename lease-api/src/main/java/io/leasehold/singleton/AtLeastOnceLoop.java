@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 final class AtLeastOnceLoop extends TickLoop {
 
   private final TickRecorder recorder;
+  private final InterruptedTick interrupted;
 
   /** The ticks that closed before this grant; null before its first tick, and once reported. */
   private @Nullable MissedTicks missed;
@@ -45,6 +46,7 @@ final class AtLeastOnceLoop extends TickLoop {
   AtLeastOnceLoop(Parts parts, TaskRun grant) {
     super(parts, grant);
     this.recorder = new TickRecorder(this);
+    this.interrupted = parts.interrupted();
   }
 
   /** The loop goes on during a lookup, because it must notice when the tick closes. */
@@ -68,6 +70,9 @@ final class AtLeastOnceLoop extends TickLoop {
   void loopEnded() {
     recorder.close();
     allowExit.run();
+    if (awaited != null && awaited.equals(attempted) && sightings == 0) {
+      interrupted.watch(awaited);
+    }
   }
 
   @Override
@@ -79,7 +84,7 @@ final class AtLeastOnceLoop extends TickLoop {
     if (missed != null && missed.isKnown()) {
       MissedTicks known = missed;
       missed = null;
-      known.describe().ifPresent(ticks -> abandon(ticks, "no instance recorded a success in time"));
+      known.describe().ifPresent(ticks -> abandon(ticks, TickLog.NOT_RECORDED));
     }
     if (running == null && !recorder.isBusy()) {
       allowExit.run();
@@ -210,12 +215,16 @@ final class AtLeastOnceLoop extends TickLoop {
   }
 
   private void abandon(String ticks, String cause) {
+    status.tickFailed();
     status.tickAbandoned(now());
     job.log().abandoned(ticks, cause);
   }
 
   @Override
   void settleUntil(Instant next) {
+    if (unsettled != null) {
+      interrupted.settleUntil(next);
+    }
     super.settleUntil(next);
     lookup = null;
     failedAttempts = 0;

@@ -52,7 +52,7 @@ final class JobStatus {
     lastSuccess = now;
   }
 
-  /** Records an exception or a timeout. */
+  /** Records an exception, a timeout or an abandoned tick. */
   void tickFailed() {
     failing = true;
   }
@@ -62,8 +62,8 @@ final class JobStatus {
     failing = true;
   }
 
+  /** May be called without the lease, so it leaves {@link #isFailing} to the holder. */
   void tickAbandoned(Instant now) {
-    failing = true;
     abandonedAt = now;
   }
 

@@ -82,8 +82,9 @@ record SingletonAssembly(
               status.started(now);
               plan.schedule().nextAfter(now).ifPresent(plan.log()::scheduled);
             });
+    InterruptedTick interrupted = new InterruptedTick(plan, status, timer);
     TickLoop.Parts parts =
-        new TickLoop.Parts(plan, task, lease.settings(), timer, counts, status, exit);
+        new TickLoop.Parts(plan, task, lease.settings(), timer, counts, status, exit, interrupted);
     return new SingletonStateMachine(
         provider,
         lease,
@@ -96,6 +97,7 @@ record SingletonAssembly(
         () -> {
           announcement.cancel();
           following.cancel();
+          interrupted.close();
           closeTimer.run();
         });
   }

@@ -12,6 +12,8 @@ record TickLog(String name, Guarantee guarantee) {
   static final String TOO_LATE =
       "it was too late; check for pauses, a slow store, steps of the clock and a failing calendar";
 
+  static final String NOT_RECORDED = "no instance recorded a success in time";
+
   private static final System.Logger LOGGER = ShutdownSafeLogger.of(Singleton.class);
 
   /** Names the ticks from the first until before the next. */

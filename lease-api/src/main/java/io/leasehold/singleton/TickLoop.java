@@ -60,7 +60,8 @@ abstract sealed class TickLoop permits AtMostOnceLoop, AtLeastOnceLoop {
       Timer timer,
       TaskCounts counts,
       JobStatus status,
-      ExitHold exit) {
+      ExitHold exit,
+      InterruptedTick interrupted) {
 
     TickLoop newLoop(TaskRun grant) {
       return switch (job.guarantee()) {

@@ -247,6 +247,35 @@ final class AtLeastOnceTest extends JobTestBase {
   }
 
   @Test
+  void formerHolderReportsATickThatClosesDuringAnOutage() {
+    SingletonStatistics statistics = hourly("a").startAsync(this::fail).statistics();
+    time.advance(ofMinutes(30));
+    cluster.disconnect("a");
+    time.advance(ofMinutes(40));
+    assertThat(statistics.failing()).isTrue();
+    cluster.reconnect("a");
+    time.advance(ofMinutes(5));
+
+    assertThat(abandonments()).singleElement().asString().contains(ABANDONED);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"finished", "unfinished", "stopped"})
+  void formerHolderReportsATickThatNobodyTakesOverUnlessItHasStopped(String outcome) {
+    Singleton first = hourly("a").startAsync(this::fail);
+    time.advance(ofMinutes(30));
+    var unused = first.stepDown(ofHours(2));
+    if (outcome.equals("finished")) {
+      hourly("b").startAsync(context -> completedStage(null));
+    } else if (outcome.equals("stopped")) {
+      first.close();
+    }
+    time.advance(ofMinutes(40));
+
+    assertThat(abandonments()).hasSize(outcome.equals("unfinished") ? 1 : 0);
+  }
+
+  @Test
   void successorReportsATickThatClosedDuringTheFailover() {
     hourly("a").startAsync(this::fail);
     time.advance(ofSeconds(3598));
