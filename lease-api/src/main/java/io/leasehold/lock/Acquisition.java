@@ -28,6 +28,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -46,6 +48,12 @@ final class Acquisition<T extends HeldLease> {
 
   /** The longest that {@link #deliver} waits for a watch event before it uses the timer. */
   private static final Duration DELIVERY_MAX = Duration.ofMillis(100);
+
+  /** A step that fails later than this has timed out, or has waited at a busy member. */
+  private static final Duration SLOW = Duration.ofSeconds(1);
+
+  /** Limits {@link #retrying}, so that a waiter that cannot proceed does not block the queue. */
+  private static final int ATTEMPTS_MAX = 5;
 
   private final Contender contender;
   private final Timer timer;
@@ -188,8 +196,42 @@ final class Acquisition<T extends HeldLease> {
 
   /** Acquires a lease, waiting if this call may. Fails with the call's timeout if it is refused. */
   CompletionStage<Lease> take(Lease lease) {
-    return request(lease, leaseWait())
+    return taken(lease, request(lease, leaseWait()));
+  }
+
+  /** Like {@link #take}, with {@linkplain #retrying retries}. */
+  CompletionStage<Lease> takeRetrying(Lease lease, BooleanSupplier keepsOrder) {
+    return taken(lease, retrying(keepsOrder, () -> request(lease, leaseWait())));
+  }
+
+  private CompletionStage<Lease> taken(Lease lease, CompletionStage<Boolean> response) {
+    return failEarly(lease, response)
         .thenCompose(granted -> granted ? completedFuture(lease) : failedFuture(timeout()));
+  }
+
+  /**
+   * Runs a waiter's step, and repeats it after a {@link #SLOW} failure. A plain lease's waiter
+   * needs no further request, so a load peak should not end this wait either. An immediate failure,
+   * as from a limit or a closed provider, is final.
+   *
+   * @param keepsOrder whether the call still has the place that entitles it to the step
+   */
+  <R> CompletionStage<R> retrying(BooleanSupplier keepsOrder, Supplier<CompletionStage<R>> step) {
+    return waits() ? attempt(ATTEMPTS_MAX, keepsOrder, step) : step.get();
+  }
+
+  private <R> CompletionStage<R> attempt(
+      int left, BooleanSupplier keepsOrder, Supplier<CompletionStage<R>> step) {
+    CompletionStage<R> response = step.get();
+    AtomicBoolean slow = new AtomicBoolean();
+    Timer.Cancellable stopwatch = timer.schedule(SLOW, () -> slow.set(true));
+    return response
+        .whenComplete((value, failure) -> stopwatch.cancel())
+        .exceptionallyCompose(
+            failure ->
+                left > 1 && slow.get() && !hasEnded() && keepsOrder.getAsBoolean()
+                    ? attempt(left - 1, keepsOrder, step)
+                    : failedFuture(failure));
   }
 
   /** Returns the wait for one lease. The call's own deadline ends it. */
@@ -199,20 +241,35 @@ final class Acquisition<T extends HeldLease> {
 
   /** Makes one attempt to acquire a lease, without queueing. */
   CompletionStage<Boolean> tryTake(Lease lease) {
-    return request(lease, Duration.ZERO);
+    return failEarly(lease, request(lease, Duration.ZERO));
   }
 
   private CompletionStage<Boolean> request(Lease lease, Duration wait) {
     return hasEnded()
         ? failedFuture(new CancellationException())
-        : track(lease, lease.acquire(wait));
+        : register(lease, lease.acquire(wait));
   }
 
   /** Makes an acquire that has just been started part of this call. */
   CompletionStage<Boolean> track(Lease lease, CompletionStage<Boolean> response) {
+    return failEarly(lease, register(lease, response));
+  }
+
+  /** Makes a failed request fail the call without waiting for its other pending requests. */
+  private CompletionStage<Boolean> failEarly(Lease lease, CompletionStage<Boolean> response) {
+    return response.whenComplete(
+        (granted, failure) -> {
+          if (failure != null && isRequested(lease)) {
+            fail(Futures.unwrap(failure));
+          }
+        });
+  }
+
+  private CompletionStage<Boolean> register(Lease lease, CompletionStage<Boolean> response) {
     boolean endedMeanwhile;
     synchronized (this) {
       endedMeanwhile = ended;
+      requested.remove(lease); // of an earlier attempt
       requested.push(lease);
     }
     if (endedMeanwhile) {
@@ -220,10 +277,7 @@ final class Acquisition<T extends HeldLease> {
     }
     return response.whenComplete(
         (granted, failure) -> {
-          if (failure != null && isRequested(lease)) {
-            // Fail now, without waiting for this call's other pending requests.
-            fail(Futures.unwrap(failure));
-          } else if (failure == null && !granted) {
+          if (failure == null && !granted) {
             // Stop tracking the rejected request, since releasing it during cleanup could undo a
             // later grant of the same name.
             forget(lease);

@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
+import java.util.function.Consumer;
 
 /** Watches a sleeping waiter's {@linkplain Turns#blockers blockers} by name. Thread-safe. */
 final class BlockerWatch {
@@ -37,15 +38,15 @@ final class BlockerWatch {
     var unusedRoom = ended.whenComplete((ticket, failure) -> room.release(blockers.size()));
     try {
       for (Ticket blocker : blockers) {
+        Consumer<LeaseEvent> check =
+            event -> {
+              if (event.kind() != LeaseEvent.Kind.CURRENT
+                  || event.fencingToken() != blocker.number()) {
+                ended.complete(blocker);
+              }
+            };
         DenialObserver observer =
-            new DenialObserver(
-                event -> {
-                  if (event.kind() != LeaseEvent.Kind.CURRENT
-                      || event.fencingToken() != blocker.number()) {
-                    ended.complete(blocker);
-                  }
-                },
-                ended::completeExceptionally);
+            new DenialObserver(check, ended::completeExceptionally, state -> state.forEach(check));
         Subscription watch =
             provider.inspector().watch(queue.prefix() + blocker.request(), observer);
         var unusedClose = ended.whenComplete((ticket, failure) -> watch.close());

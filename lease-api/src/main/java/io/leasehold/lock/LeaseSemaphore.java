@@ -27,7 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeoutException;
-import java.util.function.IntConsumer;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 
@@ -252,12 +252,13 @@ public final class LeaseSemaphore {
     record Granted(Lease lease, int slot) {}
     Set<Integer> requested = ConcurrentHashMap.newKeySet();
     CompletableFuture<Granted> first = new CompletableFuture<>();
-    IntConsumer request =
-        slot -> {
+    Consumer<TicketQueue.Turn> request =
+        turn -> {
+          int slot = turn.slot();
           if (!first.isDone() && requested.add(slot)) {
             call.inBackground(
                 () ->
-                    call.take(call.lease(nameOf(slot)))
+                    call.takeRetrying(call.lease(nameOf(slot)), turn.lasts())
                         .thenAccept(lease -> first.complete(new Granted(lease, slot))));
           }
         };

@@ -2,7 +2,6 @@ package io.leasehold.lock;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.leasehold.Lease;
 import io.leasehold.LeaseDeniedException;
 import io.leasehold.LeaseInspector;
 import io.leasehold.LeaseStatus;
@@ -17,7 +16,7 @@ import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One call's wait in a {@link TicketQueue}. Thread-safe.
+ * One ticket's wait in a {@link TicketQueue}. Thread-safe.
  *
  * <p>A waiter first <em>follows</em> the whole queue through its provider's {@link QueueWatch}. If
  * all did so until their turn, the events would grow with the square of the waiting providers. A
@@ -29,43 +28,45 @@ import org.jspecify.annotations.Nullable;
  * tickets. There are usually two per waiter.
  *
  * @param name the ticket's name
- * @param left completes when the call leaves the queue
+ * @param held completes when the ticket is released or lost
  */
 record Place(
     TicketQueue queue,
     Acquisition<?> call,
     String name,
-    IntConsumer onTurn,
-    CompletableFuture<Void> left) {
+    long number,
+    CompletableFuture<Void> held,
+    IntConsumer onTurn) {
 
   /** The page size of a woken waiter's listing. With more tickets, the waiter follows the queue. */
   private static final int LISTED = 500;
 
-  void takeTicket() {
-    call.inBackground(
-        () -> {
-          Following following = new Following(left, null);
-          return call.take(call.ticket(name)).thenAccept(ticket -> waitWith(ticket, following));
-        });
+  /**
+   * @param ended the blocker that woke the waiter, which a lagging view may still show
+   */
+  void follow(@Nullable Ticket ended) {
+    if (held.isDone()) {
+      return;
+    }
+    Contender contender = queue.contender();
+    Consumer<Throwable> user = this::watchFailed;
+    QueueWatch watch =
+        QueueWatch.join(
+            contender.provider(),
+            queue.watched(),
+            () -> new QueueView(queue.prefix(), queue.turns().get()),
+            user);
+    CompletableFuture<Void> over = held.copy();
+    Runnable next = watch.view().register(number, new Following(over, ended));
+    var unused =
+        over.thenRun(() -> watch.view().unregister(number))
+            .thenRun(() -> watch.leave(user, contender.timer()));
+    if (!over.isDone()) {
+      next.run();
+    }
   }
 
-  private void waitWith(Lease ticket, Following following) {
-    long number = ticket.fencingToken().orElse(0);
-    CompletableFuture<Void> held = call.newPhaseHolding(ticket);
-    var unusedLeaving = left.thenRun(() -> held.complete(null));
-    var unusedEnd =
-        held.thenRun(
-            () -> {
-              call.discard(ticket);
-              if (!left.isDone()) {
-                takeTicket();
-              }
-            });
-    following.register(number, held);
-  }
-
-  private void sleepUntil(
-      CompletableFuture<Ticket> blockerEnded, Ticket own, CompletableFuture<Void> held) {
+  private void sleepUntil(CompletableFuture<Ticket> blockerEnded, Ticket own) {
     var unusedEnd = held.thenRun(() -> blockerEnded.cancel(false));
     var unused =
         blockerEnded.whenComplete(
@@ -76,7 +77,7 @@ record Place(
               if (failure != null) {
                 watchFailed(failure);
               } else {
-                call.inBackground(() -> wake(own, ended, held));
+                call.inBackground(() -> wake(own, ended));
               }
             });
   }
@@ -85,12 +86,12 @@ record Place(
    * Lists the tickets if that decides the turn, and otherwise follows the queue. Readers wake
    * together, and as followers each would receive the events of all the others.
    */
-  private CompletionStage<?> wake(Ticket own, Ticket ended, CompletableFuture<Void> held) {
+  private CompletionStage<?> wake(Ticket own, Ticket ended) {
     Turns turns = queue.turns().get();
-    Runnable follow = () -> new Following(held, ended).register(own.number(), held);
     Optional<String> conflicting = turns.conflictingRequests(own);
     if (conflicting.isEmpty()) {
-      return completedFuture(null).thenRun(follow);
+      follow(ended);
+      return completedFuture(null);
     }
     LeaseInspector inspector = queue.contender().provider().inspector();
     return inspector
@@ -99,24 +100,24 @@ record Place(
         .exceptionally(unavailable -> null)
         .thenAccept(
             page -> {
-              if (page == null || page.size() == LISTED) {
-                follow.run();
+              if (page == null || page.size() == LISTED || held.isDone()) {
+                follow(ended);
                 return;
               }
-              List<Ticket> blockers = turns.blockers(own, ahead(own, page));
-              if (!blockers.isEmpty()) {
-                BlockerWatch.tryStart(queue, blockers)
-                    .ifPresentOrElse(next -> sleepUntil(next, own, held), follow);
-              } else if (!held.isDone()) {
+              List<Ticket> blockers = turns.blockers(own, ahead(page));
+              if (blockers.isEmpty()) {
                 onTurn.accept(0);
+              } else {
+                BlockerWatch.tryStart(queue, blockers)
+                    .ifPresentOrElse(next -> sleepUntil(next, own), () -> follow(ended));
               }
             });
   }
 
   /** Returns the earlier tickets, newest first. As in a view, a revoked one counts as ended. */
-  private List<Ticket> ahead(Ticket own, List<LeaseStatus> leases) {
+  private List<Ticket> ahead(List<LeaseStatus> leases) {
     return leases.stream()
-        .filter(it -> it.fencingToken() < own.number() && !it.revoked())
+        .filter(it -> it.fencingToken() < number && !it.revoked())
         .map(it -> Ticket.of(queue.prefix(), it.name(), it.owner(), it.fencingToken()))
         .filter(Objects::nonNull)
         .sorted(Comparator.comparingLong(Ticket::number).reversed())
@@ -130,42 +131,15 @@ record Place(
             : call.unavailable("its queue could not be watched: " + cause, cause));
   }
 
-  /** One use of the provider's watch of the whole queue. */
+  /** One use of the provider's watch of the whole queue, which ends with {@code over}. */
   private final class Following implements QueueView.Waiter {
 
-    private final QueueView view;
     private final CompletableFuture<Void> over;
     private final @Nullable Ticket ended;
 
-    /** Completes when the ticket is released or lost. Set before the view knows this waiter. */
-    private volatile CompletableFuture<Void> held = left;
-
-    /**
-     * @param limit ends this use when it completes
-     * @param ended the blocker that woke the waiter, which a lagging view may still show
-     */
-    Following(CompletableFuture<Void> limit, @Nullable Ticket ended) {
-      Consumer<Throwable> user = Place.this::watchFailed;
-      QueueWatch watch =
-          QueueWatch.join(
-              queue.contender().provider(),
-              queue.watched(),
-              () -> new QueueView(queue.prefix(), queue.turns().get()),
-              user);
-      this.view = watch.view();
-      this.over = limit.copy();
+    Following(CompletableFuture<Void> over, @Nullable Ticket ended) {
+      this.over = over;
       this.ended = ended;
-      var unused = over.thenRun(() -> watch.leave(user, queue.contender().timer()));
-    }
-
-    void register(long number, CompletableFuture<Void> ticketHeld) {
-      held = ticketHeld;
-      Runnable next = view.register(number, this);
-      var unusedLeaving = over.thenRun(() -> view.unregister(number));
-      var unusedEnd = ticketHeld.thenRun(() -> over.complete(null));
-      if (!over.isDone()) {
-        next.run();
-      }
     }
 
     @Override
@@ -181,7 +155,10 @@ record Place(
     @Override
     public void causeChange() {
       String marker = name.substring(0, name.length() - 1) + Ticket.MARKER;
-      call.inBackground(() -> call.take(call.ticket(marker)).thenAccept(call::discard));
+      call.inBackground(
+          () ->
+              call.takeRetrying(call.ticket(marker), () -> !over.isDone())
+                  .thenAccept(call::discard));
     }
 
     @Override
@@ -197,7 +174,7 @@ record Place(
             .ifPresent(
                 blockerEnded -> {
                   over.complete(null);
-                  sleepUntil(blockerEnded, own, held);
+                  sleepUntil(blockerEnded, own);
                 });
       }
     }

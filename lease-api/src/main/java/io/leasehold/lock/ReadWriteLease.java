@@ -230,9 +230,10 @@ public final class ReadWriteLease {
    */
   private CompletionStage<Lease> takeInTurn(
       Acquisition<LeaseScope> call, String request, Lease lease) {
-    CompletableFuture<Integer> turn = new CompletableFuture<>();
+    CompletableFuture<TicketQueue.Turn> turn = new CompletableFuture<>();
     Subscription place = queue.join(call, request, turn::complete);
-    return turn.thenCompose(now -> call.take(lease)).whenComplete((taken, e) -> place.close());
+    return turn.thenCompose(now -> call.takeRetrying(lease, now.lasts()))
+        .whenComplete((taken, e) -> place.close());
   }
 
   /** A waiting reader's next step. */
@@ -371,8 +372,8 @@ public final class ReadWriteLease {
 
   private CompletionStage<LeaseScope> awaitReadersAfter(
       Acquisition<LeaseScope> call, Lease writer, String after) {
-    return inspector
-        .listPrefix(name + READERS, after, READERS_LISTED)
+    return call.retrying(
+            writer::checkAlive, () -> inspector.listPrefix(name + READERS, after, READERS_LISTED))
         .thenCompose(page -> awaitReaders(call, writer, after, page));
   }
 
@@ -392,7 +393,8 @@ public final class ReadWriteLease {
     return CompletableFuture.allOf(
             earlier.stream()
                 .limit(PAGE_SIZE)
-                .map(reader -> call.take(call.gate(reader.name())).thenAccept(call::discard))
+                .map(reader -> call.takeRetrying(call.gate(reader.name()), writer::checkAlive))
+                .map(gate -> gate.thenAccept(call::discard))
                 .map(CompletionStage::toCompletableFuture)
                 .toArray(CompletableFuture<?>[]::new))
         .thenCompose(

@@ -1,12 +1,14 @@
 package io.leasehold.lock;
 
+import io.leasehold.Lease;
 import io.leasehold.LeaseLimits;
 import io.leasehold.LeaseStatus;
 import io.leasehold.Subscription;
 import io.leasehold.internal.provider.WaitMeters;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.IntConsumer;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -17,6 +19,13 @@ import java.util.function.Supplier;
  * @param watched the start of all names that the {@link Turns} need, including the tickets
  */
 record TicketQueue(Contender contender, String prefix, String watched, Supplier<Turns> turns) {
+
+  /**
+   * A call's right to request a lease, which lasts while the ticket is held.
+   *
+   * @param slot see {@link Turns#turnOf}
+   */
+  record Turn(int slot, BooleanSupplier lasts) {}
 
   /** Returns true if this provider knows, without a request, that a newcomer has to queue. */
   boolean divertsNewcomers() {
@@ -32,19 +41,52 @@ record TicketQueue(Contender contender, String prefix, String watched, Supplier<
    * Queues a call. If its ticket is lost, it queues again at the end.
    *
    * @param request follows the prefix in the ticket's name
-   * @param onTurn receives each {@linkplain Turns#turnOf turn}, and must not block
+   * @param onTurn receives each turn, and must not block
    * @return a subscription that leaves the queue when closed; the end of the call also leaves it
    */
-  Subscription join(Acquisition<?> call, String request, IntConsumer onTurn) {
+  Subscription join(Acquisition<?> call, String request, Consumer<Turn> onTurn) {
     CompletableFuture<Void> left = call.newPhase();
     String name = newName(request);
     // From its turn on, the call requests a lease, and the provider counts any further wait.
     CompletableFuture<Boolean> served = new CompletableFuture<>();
     var unusedGivingUp = left.thenRun(() -> served.complete(false));
     WaitMeters.of(call.ticket(name)).countAsWaiter(prefix, served);
-    IntConsumer endWait = turn -> served.complete(true);
-    new Place(this, call, name, endWait.andThen(onTurn), left).takeTicket();
+    Consumer<Turn> endWait = turn -> served.complete(true);
+    takeTicket(call, name, endWait.andThen(onTurn), left, true);
     return () -> left.complete(null);
+  }
+
+  /**
+   * The watch starts only after the grant. While a busy member delays their tickets, many new
+   * waiters would otherwise each be sent the events of all the others, which delays them further.
+   *
+   * @param first false after a lost ticket. The store may then have been down for a TTL, so a
+   *     failed request is final
+   */
+  private void takeTicket(
+      Acquisition<?> call,
+      String name,
+      Consumer<Turn> onTurn,
+      CompletableFuture<Void> left,
+      boolean first) {
+    Consumer<Lease> waitWith =
+        ticket -> {
+          long number = ticket.fencingToken().orElse(0);
+          CompletableFuture<Void> held = call.newPhaseHolding(ticket);
+          var unusedLeaving = left.thenRun(() -> held.complete(null));
+          var unusedEnd =
+              held.thenRun(
+                  () -> {
+                    call.discard(ticket);
+                    if (!left.isDone()) {
+                      takeTicket(call, name, onTurn, left, false);
+                    }
+                  });
+          BooleanSupplier lasts = () -> !held.isDone() && ticket.checkAlive();
+          new Place(this, call, name, number, held, slot -> onTurn.accept(new Turn(slot, lasts)))
+              .follow(null);
+        };
+    call.inBackground(() -> call.takeRetrying(call.ticket(name), () -> first).thenAccept(waitWith));
   }
 
   /**

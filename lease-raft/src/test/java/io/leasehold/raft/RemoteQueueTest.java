@@ -3,41 +3,167 @@ package io.leasehold.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.LeaseEvent;
+import io.leasehold.LeaseSettings;
+import io.leasehold.LeaseUnavailableException;
 import io.leasehold.internal.provider.DenialObserver;
+import io.leasehold.lock.HeldLease;
+import io.leasehold.lock.LeaseScope;
 import io.leasehold.lock.LeaseSemaphore;
 import io.leasehold.lock.Permit;
+import io.leasehold.lock.ReadWriteLease;
+import io.leasehold.raft.FakeMembers.Fault;
 import io.leasehold.raft.internal.session.ClientSettings;
+import io.leasehold.store.protocol.proto.ClientProtos.Request;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** How remote waiters of a semaphore learn the state of its queue. */
+/** How remote waiters learn the state of their queue, and how they outlast a busy member. */
 final class RemoteQueueTest {
 
   private static final Duration MOMENT = Duration.ofMillis(50);
 
+  private static final Duration WAIT = Duration.ofMinutes(5);
+
+  /** Longer than the request timeout. */
+  private static final Duration PEAK = Duration.ofSeconds(8);
+
+  /** Outlasts every fault, and keeps renewals out of the counted requests. */
+  private static final LeaseSettings SETTINGS = LeaseSettings.of("q", "a", Duration.ofMinutes(10));
+
   private final FakeMembers members = new FakeMembers();
+  private final Random random = new Random(1);
 
   private RemoteLeases connect() {
     return members.connect(RemoteLeasesConfig.of("shop", "n1:1").withoutDiscovery());
+  }
+
+  private CompletableFuture<Permit> permit(RemoteLeases client) {
+    return LeaseSemaphore.of(client, SETTINGS, 1, members.time, random)
+        .acquireAsync(WAIT)
+        .toCompletableFuture();
+  }
+
+  private CompletableFuture<LeaseScope> write() {
+    return ReadWriteLease.of(connect(), SETTINGS, members.time, random)
+        .acquireWriteAsync(WAIT)
+        .toCompletableFuture();
+  }
+
+  private CompletableFuture<? extends HeldLease> exclusive(boolean semaphore) {
+    CompletableFuture<? extends HeldLease> call = semaphore ? permit(connect()) : write();
+    members.time.advance(MOMENT);
+    return call;
+  }
+
+  private List<String> storedNames() {
+    return members.store.table().leases().stream().map(it -> it.lease().name()).toList();
+  }
+
+  private void advanceUntil(BooleanSupplier condition) {
+    for (int i = 0; i < 1_000 && !condition.getAsBoolean(); i++) {
+      members.time.advance(Duration.ofMillis(1));
+    }
+    assertThat(condition.getAsBoolean()).isTrue();
+  }
+
+  @Test
+  void distantWaiterSendsTwoBatchesAndWatchesOnlyOnceItHasATicket() {
+    for (int i = 0; i < 20; i++) {
+      var unused = exclusive(true);
+    }
+    RemoteLeases client = connect();
+    members.result(client.inspector().find("other"));
+    members.requests.clear();
+
+    var unused = permit(client);
+    advanceUntil(() -> members.requests.stream().anyMatch(Request::hasWatch));
+    assertThat(storedNames()).hasSize(21);
+    members.time.advance(MOMENT);
+
+    assertThat(members.requests).filteredOn(Request::hasUnwatch).hasSize(1);
+    assertThat(members.requests).filteredOn(Request::hasPropose).hasSize(2);
+  }
+
+  @Test
+  void ticketIsRequestedAgainAfterAPeak() {
+    Permit held = members.result(permit(connect()));
+    members.requests.clear();
+    var waiter = permit(connect());
+    advanceUntil(() -> members.requests.stream().anyMatch(it -> it.getRead().hasPage()));
+
+    members.setAll(Fault.OVERLOADED);
+    members.time.advance(PEAK);
+    assertThat(storedNames()).containsExactly("q/permits/0");
+    members.setAll(Fault.NONE);
+    members.result(held.release());
+
+    assertThat(members.result(waiter).checkAlive()).isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void waiterWhoseTurnComesInAPeakKeepsItsPlace(boolean semaphore) {
+    HeldLease held = members.result(exclusive(semaphore));
+    var calls = Stream.generate(() -> exclusive(semaphore)).limit(3).toList();
+
+    var unused = held.release();
+    members.setAll(Fault.OVERLOADED);
+    members.time.advance(PEAK);
+    members.setAll(Fault.NONE);
+
+    for (int i = 0; i < calls.size(); i++) {
+      HeldLease next = members.result(calls.get(i));
+      assertThat(calls.subList(i + 1, calls.size())).noneMatch(CompletableFuture::isDone);
+      members.result(next.release());
+    }
+    assertThat(storedNames()).isEmpty();
+  }
+
+  @Test
+  void writerListsTheReadersAgainAfterATimeout() {
+    HeldLease held = members.result(write());
+    var waiter = exclusive(false);
+
+    members.queryTime = PEAK;
+    members.result(held.release());
+    members.time.advance(MOMENT);
+    assertThat(waiter).isNotDone();
+    members.queryTime = Duration.ZERO;
+
+    assertThat(members.result(waiter).checkAlive()).isTrue();
+  }
+
+  @Test
+  void waiterThatIsNeverServedGivesUpItsPlace() {
+    Permit held = members.result(permit(connect()));
+    var waiter = exclusive(true);
+
+    var unused = held.release();
+    members.setAll(Fault.OVERLOADED);
+    members.time.advance(Duration.ofMinutes(1));
+
+    assertThat(waiter)
+        .failsWithin(Duration.ZERO)
+        .withThrowableThat()
+        .withCauseInstanceOf(LeaseUnavailableException.class);
+    assertThat(storedNames()).isEmpty();
   }
 
   @Test
   void longQueueIsServedInOrderWithoutMarkers() {
     List<String> names = new ArrayList<>();
     var unused = connect().inspector().watchAll(event -> names.add(event.name()));
-    Random random = new Random(1);
     List<CompletableFuture<Permit>> calls = new ArrayList<>();
     for (int i = 0; i < 40; i++) {
-      calls.add(
-          LeaseSemaphore.of(connect(), ClientFixture.settings("a"), 1, members.time, random)
-              .acquireAsync(Duration.ofMinutes(1))
-              .toCompletableFuture());
+      calls.add(permit(connect()));
       members.time.advance(MOMENT);
     }
 

@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
  * in order with the events, and they resume if the right returns.
  *
  * @param wholeState receives, instead of {@code events}, an initial state that the provider has
- *     read at one instant. A provider may ignore it
+ *     read at one instant. A provider may ignore it. If it is set, the initial state need not be
+ *     linearizable, so exclusion must not depend on the watch
  */
 public record DenialObserver(
     Consumer<LeaseEvent> events,

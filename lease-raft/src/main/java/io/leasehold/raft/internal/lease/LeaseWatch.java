@@ -21,9 +21,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,6 +53,7 @@ final class LeaseWatch implements LeaseStore.Watcher {
   private final ClientRuntime runtime;
   private final NameFilter filter;
   private final Consumer<LeaseEvent> observer;
+  private final @Nullable Consumer<List<LeaseEvent>> ofWholeState;
   private final Map<LeaseWatch, String> suspended;
   private final WatchBacklog buffered = new WatchBacklog();
   private final WatchBacklog backlog = new WatchBacklog();
@@ -87,11 +88,16 @@ final class LeaseWatch implements LeaseStore.Watcher {
     this.runtime = client.runtime();
     this.filter = filter;
     this.observer = observer;
+    this.ofWholeState = observer instanceof DenialObserver recipe ? recipe.wholeState() : null;
   }
 
   Subscription start(Transport transport) {
     Subscription events = transport.watch(filter, this);
-    runtime.run(this::begin);
+    // A queue's watch may start from the replica's current state, which saves a log entry.
+    runtime.run(
+        ofWholeState == null
+            ? this::begin
+            : () -> begin(() -> transport.viewAt(Transport.Barrier.at(0))));
     return () -> {
       unsubscribed = true;
       events.close();
@@ -141,6 +147,10 @@ final class LeaseWatch implements LeaseStore.Watcher {
   }
 
   private void begin() {
+    begin(() -> client.admin().read("a watch of the leases"));
+  }
+
+  private void begin(Supplier<CompletionStage<Transport.View>> source) {
     if (closed) {
       return;
     }
@@ -149,10 +159,9 @@ final class LeaseWatch implements LeaseStore.Watcher {
     buffered.clear();
     backlog.clear();
     long thisRound = ++round;
-    CompletableFuture<Void> unused =
-        client
-            .admin()
-            .read("a watch of the leases")
+    CompletionStage<Void> unused =
+        source
+            .get()
             .handle(
                 (view, failure) -> {
                   runtime.run(() -> read(thisRound, view, failure));
@@ -296,7 +305,6 @@ final class LeaseWatch implements LeaseStore.Watcher {
       readPageAfterPause(state); // Delivery resumes when the page arrives.
       return;
     }
-    var ofWholeState = observer instanceof DenialObserver recipe ? recipe.wholeState() : null;
     if (ofWholeState != null && state.isOneUnreadPage()) {
       List<LeaseEvent> whole = wholeState(state);
       deliver(() -> ofWholeState.accept(whole));
