@@ -62,7 +62,8 @@ import java.util.stream.IntStream;
  *   <li>If the name has over 495 bytes, a ticket's random id is so short that two waiters can
  *       choose the same one. The second then gets a later place in the queue.
  *   <li>A waiter whose watch stalls, as on a member with a stalled disk, keeps its place until its
- *       wait ends, and so delays others like a holder.
+ *       wait ends, and so delays others like a holder. So does a waiter whose request for a slot
+ *       times out, for up to five attempts.
  *   <li>If a permit is revoked while reads fail, the first waiter can wait for that permit for up
  *       to its TTL, although another is free.
  * </ul>

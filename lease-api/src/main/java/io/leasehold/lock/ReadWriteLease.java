@@ -53,7 +53,8 @@ import java.util.random.RandomGenerator;
  * <p>Each ticket causes two events for a provider with a waiter near the front. A distant waiter
  * watches only the last earlier ticket that conflicts with its own. A waiter whose watch stalls, as
  * on a member with a stalled disk, keeps its place until its wait ends, and so delays others like a
- * holder.
+ * holder. So does a waiter whose requests time out, or a writer that cannot list the readers, for
+ * up to five attempts at a request.
  */
 public final class ReadWriteLease {
 

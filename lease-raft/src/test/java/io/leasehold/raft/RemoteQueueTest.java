@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -155,6 +156,69 @@ final class RemoteQueueTest {
         .withThrowableThat()
         .withCauseInstanceOf(LeaseUnavailableException.class);
     assertThat(storedNames()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void retryAfterAnUnknownOutcomeLeavesOneGrant(boolean semaphore) {
+    HeldLease held = members.result(exclusive(semaphore));
+    var calls = Stream.generate(() -> exclusive(semaphore)).limit(2).toList();
+
+    stallAtTheTurnOf(calls.get(0), held);
+    members.setAll(Fault.NONE);
+
+    HeldLease first = members.result(calls.get(0));
+    members.time.advance(Duration.ofMinutes(1));
+    assertThat(first.checkAlive()).isTrue();
+    assertThat(calls.get(1)).isNotDone();
+    members.result(first.release());
+    members.result(members.result(calls.get(1)).release());
+    assertThat(storedNames()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void cancellationDuringARetryLeavesNothing(boolean semaphore) {
+    HeldLease held = members.result(exclusive(semaphore));
+    var waiter = exclusive(semaphore);
+
+    stallAtTheTurnOf(waiter, held);
+    assertThat(waiter.cancel(false)).isTrue();
+    members.setAll(Fault.NONE);
+    members.time.advance(PEAK);
+
+    assertThat(storedNames()).isEmpty();
+  }
+
+  @Test
+  void retriesEndWithTheWait() {
+    Permit held = members.result(permit(connect()));
+    var waiter =
+        LeaseSemaphore.of(connect(), SETTINGS, 1, members.time, random)
+            .acquireAsync(PEAK.multipliedBy(2))
+            .toCompletableFuture();
+    members.time.advance(MOMENT);
+
+    stallAtTheTurnOf(waiter, held);
+    members.time.advance(PEAK);
+
+    assertThat(waiter)
+        .failsWithin(Duration.ZERO)
+        .withThrowableThat()
+        .withCauseInstanceOf(TimeoutException.class);
+    members.setAll(Fault.NONE);
+    members.time.advance(PEAK);
+    assertThat(storedNames()).isEmpty();
+  }
+
+  /** Leaves a request for a slot, or a writer's listing, unanswered beyond the request timeout. */
+  private void stallAtTheTurnOf(CompletableFuture<?> waiter, HeldLease held) {
+    List<String> before = storedNames();
+    var unused = held.release();
+    advanceUntil(() -> !storedNames().equals(before));
+    members.setAll(Fault.STALLED);
+    members.time.advance(PEAK);
+    assertThat(waiter).isNotDone();
   }
 
   @Test
