@@ -42,7 +42,7 @@ final class QueueSimulationTest {
   private static final Duration ROUND = Duration.ofMillis(200);
 
   @AutoClose private final RecipeFixture fixture = new RecipeFixture();
-  private final Random random = new Random();
+  private final Random random = new Random(0); // Each run sets its own seed.
   private final List<Node> nodes = new ArrayList<>();
   private final Set<String> crashed = new HashSet<>();
   private final List<Call> calls = new ArrayList<>();

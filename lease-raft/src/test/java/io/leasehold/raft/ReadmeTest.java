@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class ReadmeTest {
 
   /** The pages whose examples are compiled in the example applications. */
-  private static final Set<String> ELSEWHERE = Set.of("quickstart.md");
+  private static final Set<String> ELSEWHERE = Set.of("quickstart.md", "billing.md", "outbox.md");
 
   private static final String CONTEXT =
       """
