@@ -52,7 +52,7 @@ abstract sealed class TickLoop permits AtMostOnceLoop, AtLeastOnceLoop {
   private Instant latestTime = Instant.MIN;
   private boolean setBackLogged;
 
-  /** What the loops of one start share. */
+  /** The dependencies that the loops of one start share. */
   record Parts(
       JobPlan job,
       SingletonStateMachine.Work task,

@@ -12,7 +12,7 @@ import java.nio.file.Path;
 import org.slf4j.LoggerFactory;
 import org.slf4j.bridge.SLF4JBridgeHandler;
 
-/** What a process that measures logs. It uses only Logback, so it runs on every build's jar. */
+/** Logging of a benchmark process. It uses only Logback, so it runs on every build's jar. */
 public final class BenchLog {
 
   private BenchLog() {}

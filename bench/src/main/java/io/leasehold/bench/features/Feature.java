@@ -3,7 +3,7 @@ package io.leasehold.bench.features;
 import java.util.List;
 import java.util.Locale;
 
-/** What is timed, with its usual size and the interfaces that offer it. */
+/** A timed feature, with its usual size and the interfaces that offer it. */
 public enum Feature {
   LOCKS(200, Via.EMBEDDED, Via.REMOTE, Via.HTTP),
   QUEUE(30, Via.values()),

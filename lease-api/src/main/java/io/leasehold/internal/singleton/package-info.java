@@ -1,4 +1,4 @@
-/** What singletons share with partitions and with the integrations. */
+/** Types that singletons share with partitions and with the integrations. */
 @NullMarked
 package io.leasehold.internal.singleton;
 
