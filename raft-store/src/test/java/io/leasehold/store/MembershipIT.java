@@ -428,6 +428,15 @@ final class MembershipIT {
                   assertThat(why)
                       .contains("the table of this member is damaged")
                       .contains("docs/operations.md, A lost disk"));
+      await("only the three intact voters count towards the failure tolerance")
+          .atMost(CHANGE_LIMIT)
+          .untilAsserted(
+              () -> {
+                assertThat(newcomer.status().memberWarnings().get(former.node()))
+                    .contains("has a damaged table");
+                assertThat(newcomer.failureTolerance()).isZero();
+                assertThat(former.failureTolerance()).isZero();
+              });
     }
   }
 

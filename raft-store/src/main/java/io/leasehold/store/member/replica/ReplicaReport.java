@@ -152,18 +152,20 @@ record ReplicaReport(
     return new ReplicaCondition(
         stateMachine.appliedIndex(),
         // The peers then stop counting this member towards the failure tolerance. Its own view
-        // still
-        // lists it as healthy, which shows a membership change that it can append.
-        problem()
-            .or(
-                () ->
-                    missingFiles
-                        .warning()
-                        .map(why -> "has lost files that it needs for a restart")),
+        // still lists it as healthy, which shows a membership change that it can append.
+        problem().or(this::damage),
         syncTimes.slowest(),
         syncTimes.median(),
         diskStalls.avoidsLeadership() || snapshots.warning().isPresent(),
         slowLeader.report());
+  }
+
+  /** Returns the damage that will stop this member later, although it serves now. */
+  private Optional<String> damage() {
+    return missingFiles
+        .warning()
+        .map(why -> "has lost files that it needs for a restart")
+        .or(() -> snapshots.warning().map(why -> "has a damaged table"));
   }
 
   private Optional<String> problem() {
@@ -245,7 +247,7 @@ record ReplicaReport(
 
   private Set<String> counted(QuorumView view) {
     Set<String> counted = new HashSet<>(view.healthy());
-    missingFiles.warning().ifPresent(why -> counted.remove(config.nodeId()));
+    damage().ifPresent(why -> counted.remove(config.nodeId()));
     return counted;
   }
 
