@@ -33,7 +33,7 @@ final class RecoverCommand implements Callable<Integer> {
 
   @Parameters(
       paramLabel = "SURVIVOR",
-      description = "The stopped survivor's data directory. It is not modified.")
+      description = "The stopped survivor's data directory. No file in it is changed.")
   private Path survivor;
 
   @Mixin private NewMemberOptions member;

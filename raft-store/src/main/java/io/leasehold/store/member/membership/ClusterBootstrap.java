@@ -245,7 +245,7 @@ final class ClusterBootstrap {
         ? Optional.empty()
         : Optional.of(
             Wait.forPeers(
-                "bootstrapping a new cluster needs the same list of members and the same backup on every node; these differ from this node: "
+                "bootstrapping a new cluster needs the same list of members and the same backup or survivor on every node; these differ from this node: "
                     + different));
   }
 

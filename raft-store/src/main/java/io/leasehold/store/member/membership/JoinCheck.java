@@ -85,7 +85,7 @@ public final class JoinCheck {
       return retry(
           link,
           times,
-          "%s does not respond at %s: start it there with a new data directory and the member list, or correct the address"
+          "%s does not respond at %s: start it there with the member list and a new data directory, but keep any old one, or correct the address"
               .formatted(id, member.address()));
     }
     PeerInfo self = membership.peerInfo();

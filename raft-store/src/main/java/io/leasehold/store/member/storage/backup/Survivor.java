@@ -99,7 +99,7 @@ final class Survivor implements AutoCloseable {
         && !groups.isEmpty()
         && groups.stream().noneMatch(found -> sharesHalfOfId(named.get(), found))) {
       losses.add(
-          "skipped the log and snapshots in %s, because %s names another Raft group, %s, so leases that are still held may be missing; put this member's own raft directory back, or prefer another survivor; only if you know that the skipped files are this cluster's, recover from a copy without %s"
+          "skipped the log and snapshots in %s, because %s names another Raft group, %s, so leases that are still held may be missing; put this member's own raft directory back, or use another survivor if its index is higher; only if you know that the skipped files are this cluster's, recover from a copy without %s"
               .formatted(groups, NodeIdentity.FILE, named.get().getFileName(), NodeIdentity.FILE));
       return Optional.empty();
     }
@@ -217,7 +217,7 @@ final class Survivor implements AutoCloseable {
     long reached = Math.max(end.index(), lastRecordedIndex());
     if (reached > replay.index() || end.isDamaged()) {
       losses.add(
-          "the log is damaged or incomplete after entry %s%s, so leases that are still held may be missing; prefer another survivor if there is one"
+          "the log is damaged or incomplete after entry %s%s, so leases that are still held may be missing; use another survivor or a backup if its index is higher"
               .formatted(
                   replay.index(),
                   reached > replay.index() ? ", but once reached entry " + reached : ""));

@@ -186,7 +186,7 @@ final class Database implements AutoCloseable {
             }
             rows.status();
           } catch (RocksDBException e) {
-            throw failed("read the rows from " + KeyLayout.describe(prefix) + " on", e);
+            throw failed("scan the rows", e);
           }
           return true;
         });
