@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.leasehold.LeaseInspector;
 import io.leasehold.bench.compare.Contender;
 import io.leasehold.bench.compare.MemberClient;
 import io.leasehold.bench.compare.Site;
@@ -75,11 +76,12 @@ final class HttpCaller implements MemberClient {
   @Override
   public int list(String prefix) {
     int count = 0;
-    String after = "";
-    for (JsonNode page = page(prefix, after); !page.isEmpty(); page = page(prefix, after)) {
+    JsonNode page = JSON.createArrayNode();
+    do {
+      String after = count == 0 ? "" : page.get(page.size() - 1).required("name").asText();
+      page = page(prefix, after);
       count += page.size();
-      after = "&after=" + page.get(page.size() - 1).required("name").asText();
-    }
+    } while (page.size() == LeaseInspector.PAGE_SIZE_MAX);
     return count;
   }
 
@@ -89,7 +91,9 @@ final class HttpCaller implements MemberClient {
   }
 
   private JsonNode page(String prefix, String after) {
-    return Trial.await(json(request("/leases?prefix=" + prefix + after)));
+    String query =
+        "?limit=%d&prefix=%s&after=%s".formatted(LeaseInspector.PAGE_SIZE_MAX, prefix, after);
+    return Trial.await(json(request("/leases" + query)));
   }
 
   @Override
