@@ -24,8 +24,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * Runs two nodes on loopback, one with TLS, and the common commands against them, so that {@code
- * leasehold --create-archive} can record the classes that they load.
+ * Runs a lone member with TLS and a cluster of two on loopback, and the common commands against
+ * them, so that {@code leasehold --create-archive} can record the classes that they load.
  */
 final class TrainingRun {
 
@@ -77,11 +77,17 @@ final class TrainingRun {
     List<String> clientTls = tlsFlags("admin", clientKey);
     Files.writeString(token, UUID.randomUUID().toString());
 
-    List<Integer> ports = freePorts(6);
-    List<String> secure = startNode("tls", ports.subList(0, 3), memberFlags);
+    List<Integer> ports = freePorts(9);
+    memberFlags.add("--members=n1=" + address(ports.get(0)));
+    List<String> secure = startNode("n1", ports.subList(0, 3), memberFlags);
     secure.addAll(clientTls);
-    List<String> plaintext =
-        startNode("plaintext", ports.subList(3, 6), List.of("--client-monitors=*"));
+    // A lone member loads no code for replication or for its peers.
+    List<String> pair =
+        List.of(
+            "--client-monitors=*",
+            "--members=n2=" + address(ports.get(3)) + ",n3=" + address(ports.get(6)));
+    List<String> plaintext = startNode("n2", ports.subList(3, 6), pair);
+    var unused = startNode("n3", ports.subList(6, 9), pair);
 
     for (List<String> connect : List.of(secure, plaintext)) {
       // Execute `run` first: its --wait also covers the time until the node serves.
@@ -106,24 +112,25 @@ final class TrainingRun {
    *
    * @param ports the Raft, client and HTTP ports
    */
-  private List<String> startNode(String name, List<Integer> ports, List<String> flags) {
+  private List<String> startNode(String id, List<Integer> ports, List<String> flags) {
     String[] node =
         arguments(
             flags,
             "node",
             "--cluster=training",
-            "--id=n1",
-            "--members=n1=" + new HostPort(HostPort.LOOPBACK, ports.get(0)),
+            "--id=" + id,
             "--client-port=" + ports.get(1),
             "--http=" + ports.get(2),
             "--http-token-file=" + token,
-            "--dir=" + directory.resolve(name));
+            "--dir=" + directory.resolve(id));
     Thread thread = new Thread(() -> Main.main(node), "training-node");
     thread.setDaemon(true);
     thread.start();
-    return new ArrayList<>(
-        List.of(
-            "--cluster=training", "--connect=" + new HostPort(HostPort.LOOPBACK, ports.get(1))));
+    return new ArrayList<>(List.of("--cluster=training", "--connect=" + address(ports.get(1))));
+  }
+
+  private static HostPort address(int port) {
+    return new HostPort(HostPort.LOOPBACK, port);
   }
 
   private static List<String> job(List<String> connect, String option) {
