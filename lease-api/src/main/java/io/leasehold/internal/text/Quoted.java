@@ -46,11 +46,13 @@ public final class Quoted {
 
   private static String escaped(String text, int max) {
     StringBuilder escaped = new StringBuilder();
-    text.codePoints().limit(max).forEach(c -> append(escaped, c, isPrintable(c)));
-    if (text.codePointCount(0, text.length()) > max) {
-      escaped.append('…');
+    int i = 0;
+    for (int count = 0; i < text.length() && count < max; count++) {
+      int c = text.codePointAt(i);
+      append(escaped, c, isPrintable(c));
+      i += Character.charCount(c);
     }
-    return escaped.toString();
+    return i < text.length() ? escaped + "…" : escaped.toString();
   }
 
   /** Unicode line separators and bidirectional marks also count as unprintable. */

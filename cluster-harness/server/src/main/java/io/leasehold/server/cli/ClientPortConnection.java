@@ -36,7 +36,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Reaches a cluster through its client ports. Only lease requests open a session. */
 final class ClientPortConnection implements Connection {
-  private static final int PAGE_SIZE = 1_000;
+  /** Each page takes a log entry. The client reads a page in smaller parts. */
+  private static final int PAGE_SIZE = LeaseInspector.PAGE_SIZE_MAX;
 
   private static final int NAME_CHARS_MAX = 128;
 

@@ -20,7 +20,8 @@ final class JsonOutput {
   void print(CommandSpec command, List<?> objects, Function<Colors, String> text) {
     PrintWriter out = command.commandLine().getOut();
     if (enabled) {
-      objects.forEach(object -> out.println(Wire.text(object)));
+      // Unlike println, this does not flush each line.
+      objects.forEach(object -> out.print(Wire.text(object) + System.lineSeparator()));
     } else {
       out.print(text.apply(Colors.of(command.commandLine())));
     }

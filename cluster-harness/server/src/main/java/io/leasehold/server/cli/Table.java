@@ -23,7 +23,13 @@ final class Table {
 
     /** Returns the width in terminal columns. */
     int width() {
-      return text.codePoints().map(Cell::width).sum();
+      int width = 0;
+      for (int i = 0; i < text.length(); ) {
+        int c = text.codePointAt(i);
+        width += c < 0x80 ? 1 : width(c);
+        i += Character.charCount(c);
+      }
+      return width;
     }
 
     private static int width(int c) {

@@ -7,6 +7,7 @@ import io.leasehold.server.wire.LeaseRow;
 import io.leasehold.server.wire.Wire;
 import io.leasehold.store.protocol.Work;
 import io.vertx.core.buffer.Buffer;
+import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -83,13 +84,21 @@ final class Listings {
 
   /** Encodes row by row, because one text would need several copies of the whole listing. */
   private static Buffer encode(List<LeaseStatus> leases, HttpCaller caller) {
-    Buffer json = Buffer.buffer().appendString("[");
-    for (LeaseStatus lease : leases) {
-      if (caller.mayUse(lease.name())) {
-        json.appendString(json.length() > 1 ? "," : "").appendString(Wire.text(LeaseRow.of(lease)));
-      }
-    }
-    return json.appendString("]");
+    Buffer json = Buffer.buffer();
+    Wire.writeArray(
+        leases.stream().filter(lease -> caller.mayUse(lease.name())).map(LeaseRow::of),
+        new OutputStream() {
+          @Override
+          public void write(int value) {
+            json.appendByte((byte) value);
+          }
+
+          @Override
+          public void write(byte[] bytes, int offset, int length) {
+            json.appendBytes(bytes, offset, length);
+          }
+        });
+    return json;
   }
 
   private static int checkedLimit(String text) {

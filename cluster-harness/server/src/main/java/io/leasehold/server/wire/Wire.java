@@ -1,16 +1,24 @@
 package io.leasehold.server.wire;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.SerializableString;
 import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.io.CharacterEscapes;
+import com.fasterxml.jackson.core.io.SerializedString;
 import com.fasterxml.jackson.core.json.JsonReadFeature;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.io.OutputStreamWriter;
 import java.io.UncheckedIOException;
-import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Reads and writes JSON. Thread-safe. */
 public final class Wire {
@@ -28,25 +36,55 @@ public final class Wire {
   static {
     MAPPER
         .getFactory()
+        .setCharacterEscapes(new ControlEscapes())
         .setStreamReadConstraints(StreamReadConstraints.builder().maxNestingDepth(50).build());
   }
 
   /**
-   * Control characters and line separators that JSON allows unescaped, but that terminals and line
-   * readers act on.
+   * Also escapes the control characters and line separators that JSON allows, but that terminals
+   * and line readers act on.
    */
-  private static final Pattern CONTROLS = Pattern.compile("[\\x7f-\\x9f\\x{2028}\\x{2029}]");
+  private static final class ControlEscapes extends CharacterEscapes {
+
+    private static final long serialVersionUID = 1;
+
+    private final int[] ascii = standardAsciiEscapesForJSON();
+
+    ControlEscapes() {
+      ascii[0x7f] = ESCAPE_CUSTOM;
+    }
+
+    @Override
+    public int[] getEscapeCodesForAscii() {
+      return ascii;
+    }
+
+    @Override
+    public @Nullable SerializableString getEscapeSequence(int c) {
+      return Character.isISOControl(c) || c == 0x2028 || c == 0x2029
+          ? new SerializedString("\\u%04x".formatted(c))
+          : null;
+    }
+  }
 
   private Wire() {}
 
   /** Writes a value on one line. */
   public static String text(Object value) {
     try {
-      return CONTROLS
-          .matcher(MAPPER.writeValueAsString(value))
-          .replaceAll(found -> "\\\\u%04x".formatted((int) found.group().charAt(0)));
+      return MAPPER.writeValueAsString(value);
     } catch (JsonProcessingException e) {
       throw new IllegalArgumentException("cannot write JSON for " + value.getClass(), e);
+    }
+  }
+
+  /** Writes an array on one line, as UTF-8. Only one element is in memory at a time. */
+  public static void writeArray(Stream<?> elements, OutputStream out) {
+    try {
+      // Jackson's own encoder would escape the characters beyond 16 bits.
+      MAPPER.writeValue(new OutputStreamWriter(out, UTF_8), elements.iterator());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 
