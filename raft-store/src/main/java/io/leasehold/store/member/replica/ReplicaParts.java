@@ -291,6 +291,7 @@ final class ReplicaParts {
                         .fatalErrors()
                         .failPermanently("this member cannot read its log", e)),
             timers,
+            () -> quorumSyncTime,
             peer -> routes.target(Member.at(PeerIdentity.nameOf(peer.getId()), peer.getAddress())),
             supervisor::abort);
     ElectionTrigger elections = new ElectionTrigger(local, roster::peer, timers);

@@ -21,8 +21,14 @@ final class AppendPacing {
    */
   static final Duration INTERVAL = Duration.ofMillis(10);
 
-  /** How long pacing stays off after a read or a hand-over has waited for a follower. */
+  /** How long pacing stays off after {@link #followerAwaited}. */
   static final Duration SUSPENSION = Duration.ofMillis(100);
+
+  /**
+   * A paced follower gets an awaited entry only with its commit, and must then sync it. With faster
+   * syncs than this, that delay costs less than the messages and syncs that pacing saves.
+   */
+  static final Duration SLOW_SYNC = Duration.ofMillis(1);
 
   private final Ticker ticker;
   private final List<Follower> followers = new ArrayList<>();
@@ -43,10 +49,17 @@ final class AppendPacing {
     followers.remove(follower);
   }
 
-  /** Sends to all followers immediately for a while. */
-  synchronized void suspend() {
-    suspendedUntilNanos = ticker.nanos() + SUSPENSION.toNanos();
-    followers.forEach(follower -> follower.paced = false);
+  /**
+   * Notes that a read or a hand-over waits for a follower. All followers then get their entries
+   * immediately for a while, unless syncs are fast and pacing can still save some.
+   *
+   * @param anyFollower whether the wait may be at any of them, as for a remote client
+   */
+  synchronized void followerAwaited(boolean anyFollower, Duration syncTime) {
+    if (anyFollower || syncTime.compareTo(SLOW_SYNC) >= 0) {
+      suspendedUntilNanos = ticker.nanos() + SUSPENSION.toNanos();
+      followers.forEach(follower -> follower.paced = false);
+    }
   }
 
   /** The pace of one follower. */

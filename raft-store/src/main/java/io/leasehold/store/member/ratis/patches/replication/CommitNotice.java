@@ -44,8 +44,13 @@ final class CommitNotice {
     sent = Math.max(sent, index);
   }
 
+  /** Whether the follower may be waiting for a commit index that it has not been sent. */
+  synchronized boolean isUrgent() {
+    return urgent > sent;
+  }
+
   synchronized boolean isDue(long nowNanos) {
-    return urgent > sent || (deferred > sent && nowNanos - dueNanos >= 0);
+    return isUrgent() || (deferred > sent && nowNanos - dueNanos >= 0);
   }
 
   /**

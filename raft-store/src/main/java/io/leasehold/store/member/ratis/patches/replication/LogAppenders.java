@@ -15,6 +15,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.apache.ratis.RaftConfigKeys;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
@@ -61,19 +62,23 @@ public final class LogAppenders {
   private final AppendPacing pacing = new AppendPacing(System::nanoTime);
   private final UnreadableLog unreadable;
   private final PeerTimers timers;
+  private final Supplier<Duration> syncTime;
   private final Function<RaftPeer, String> targets;
   private final Consumer<Throwable> fatal;
 
   /**
+   * @param syncTime gives the usual time of the log syncs that a commit waits for
    * @param targets gives the gRPC target for a peer's address
    * @param fatal receives failures that restarting an appender does not repair
    */
   public LogAppenders(
       UnreadableLog unreadable,
       PeerTimers timers,
+      Supplier<Duration> syncTime,
       Function<RaftPeer, String> targets,
       Consumer<Throwable> fatal) {
     this.timers = timers;
+    this.syncTime = syncTime;
     this.targets = targets;
     this.fatal = fatal;
     this.unreadable = unreadable;
@@ -114,7 +119,8 @@ public final class LogAppenders {
    * Tells the followers that may be waiting for an entry that it is committed, and the rest soon.
    */
   public void tellCommit(long index, Predicate<RaftPeerId> waiting) {
-    pacing.suspend();
+    pacing.followerAwaited(
+        appenders.stream().map(Appender::getFollowerId).allMatch(waiting), syncTime.get());
     for (Appender appender : appenders) {
       if (waiting.test(appender.getFollowerId())) {
         appender.tell(index);
@@ -129,10 +135,7 @@ public final class LogAppenders {
     appenders.forEach(appender -> appender.tellSoon(index));
   }
 
-  /**
-   * Tells all followers that an entry is committed, unless they have been told. Pacing continues,
-   * because a paced follower learns the commit index from its next append.
-   */
+  /** Tells all followers that an entry is committed, unless they have been told. */
   public void tellCommitOnRequest(long index) {
     appenders.forEach(appender -> appender.tell(index));
   }
@@ -323,7 +326,12 @@ public final class LogAppenders {
 
     @Override
     public boolean hasAppendEntries() {
-      return pace.delayNanos() == 0 && super.hasAppendEntries() && canSendEntries();
+      return pacingNanos() == 0 && super.hasAppendEntries() && canSendEntries();
+    }
+
+    /** A follower that may be waiting for a commit gets its entries immediately. */
+    private long pacingNanos() {
+      return notice.isUrgent() ? 0 : pace.delayNanos();
     }
 
     /** A heartbeat cannot advance the commit index past entries that are unsent or in flight. */
@@ -349,7 +357,7 @@ public final class LogAppenders {
       long pollNanos = super.hasAppendEntries() && !canSendEntries() ? 0 : Long.MAX_VALUE;
       // Read the delays before calling the superclass. If a delay ends in between, the superclass
       // sees the pending work and does not wait.
-      long pacedNanos = pace.delayNanos();
+      long pacedNanos = pacingNanos();
       long delayNanos =
           Math.min(pacedNanos > 0 ? pacedNanos : pollNanos, notice.waitNanos(System.nanoTime()));
       return Math.min(TimeUnit.NANOSECONDS.toMillis(delayNanos) + 1, super.getWaitTimeMs());
@@ -366,7 +374,7 @@ public final class LogAppenders {
         long callId, boolean heartbeat) throws RaftLogIOException {
       membership.check();
       boolean held = !canSendEntries();
-      if (!heartbeat && (held || pace.delayNanos() > 0) && getHeartbeatWaitTimeMs() > 0) {
+      if (!heartbeat && (held || pacingNanos() > 0) && getHeartbeatWaitTimeMs() > 0) {
         return null;
       }
       if (!heartbeat && getHeartbeatWaitTimeMs() <= 0) {

@@ -3,6 +3,7 @@ package io.leasehold.store.member.ratis.patches.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.time.VirtualTime;
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 /** Pacing of appends to two followers. Unless a test says otherwise, a commit needs one of them. */
@@ -57,9 +58,25 @@ final class AppendPacingTest {
   }
 
   @Test
-  void suspensionEndsPacingForAWhile() {
+  void awaitedFollowerStaysPacedIfSyncsAreFast() {
     replicate(1, 1);
-    pacing.suspend();
+    pacing.followerAwaited(false, AppendPacing.SLOW_SYNC.minusNanos(1));
+
+    assertThat(slow.delayNanos()).isEqualTo(AppendPacing.INTERVAL.toNanos());
+  }
+
+  @Test
+  void waitAtAnyFollowerSuspendsPacingEvenIfSyncsAreFast() {
+    replicate(1, 1);
+    pacing.followerAwaited(true, Duration.ZERO);
+
+    assertThat(slow.delayNanos()).isZero();
+  }
+
+  @Test
+  void awaitedFollowerSuspendsPacingForAWhileIfSyncsAreSlow() {
+    replicate(1, 1);
+    pacing.followerAwaited(false, AppendPacing.SLOW_SYNC);
     assertThat(slow.delayNanos()).isZero();
     replicate(2, 1);
     assertThat(slow.delayNanos()).isZero();

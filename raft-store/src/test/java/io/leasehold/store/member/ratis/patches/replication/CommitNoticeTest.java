@@ -29,6 +29,18 @@ final class CommitNoticeTest {
   }
 
   @Test
+  void noticeStaysUrgentUntilAppendsReachItsIndex() {
+    notice.requestSoon(9, 0);
+    assertThat(notice.isUrgent()).isFalse();
+    notice.requestNow(5);
+    notice.sent(4);
+    assertThat(notice.isUrgent()).isTrue();
+
+    notice.sent(5);
+    assertThat(notice.isUrgent()).isFalse();
+  }
+
+  @Test
   void requestForAnOlderIndexKeepsAnUrgentNotice() {
     notice.sent(4);
     notice.requestNow(5);
