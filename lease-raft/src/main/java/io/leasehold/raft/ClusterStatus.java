@@ -60,8 +60,8 @@ public final class ClusterStatus {
    * Returns how many more voters can fail without ending the quorum, or -1 if there is no quorum.
    *
    * <p>A voter counts only if it committed and applied an entry of this cluster for this status,
-   * and the other serving voters reach it. Listeners never count. Three healthy voters tolerate one
-   * failure, and five tolerate two.
+   * knows of no damage in its table, and the other serving voters reach it. Listeners never count.
+   * Three healthy voters tolerate one failure, and five tolerate two.
    */
   public int failureTolerance() {
     return failureTolerance;

@@ -11,7 +11,9 @@ import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.BatchReply;
 import io.leasehold.store.core.Command;
 import io.leasehold.store.member.StoreNode;
+import io.leasehold.store.protocol.FailureTolerance;
 import io.leasehold.store.protocol.ProposeException;
+import io.leasehold.store.protocol.proto.AdminProtos.ClusterReport;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -428,14 +430,17 @@ final class MembershipIT {
                   assertThat(why)
                       .contains("the table of this member is damaged")
                       .contains("docs/operations.md, A lost disk"));
-      await("only the three intact voters count towards the failure tolerance")
+      await("all four voters serve, but only the intact ones count towards the tolerance")
           .atMost(CHANGE_LIMIT)
           .untilAsserted(
               () -> {
-                assertThat(newcomer.status().memberWarnings().get(former.node()))
-                    .contains("has a damaged table");
-                assertThat(newcomer.failureTolerance()).isZero();
-                assertThat(former.failureTolerance()).isZero();
+                ClusterReport report =
+                    StoreCluster.get(
+                        newcomer.replica().administration().checkMembers(), CHANGE_LIMIT);
+                assertThat(FailureTolerance.serving(report))
+                    .hasSize(4)
+                    .allSatisfy(each -> assertThat(each.getQuorum().getHealthyList()).hasSize(4));
+                assertThat(FailureTolerance.of(report)).isZero();
               });
     }
   }

@@ -13,11 +13,18 @@ import java.util.Set;
  * that its disk works and that it has the configured data directory: a member applies only what it
  * has flushed, and rejects entries addressed to another directory.
  *
- * <p>A voter counts only if it serves, and every other serving voter reaches it and sees no
- * problem. That takes a response both on a new connection and on the open ones that an election
- * would use. During a membership change, the lower tolerance of the old and the new voters applies.
+ * <p>A voter counts only if it serves, knows of no damage in its table, and every other serving
+ * voter reaches it and sees no problem. That takes a response both on a new connection and on the
+ * open ones that an election would use. During a membership change, the lower tolerance of the old
+ * and the new voters applies.
  */
 public final class FailureTolerance {
+
+  /**
+   * Part of the warning of a member that stops when a write needs a corrupt block. Other members
+   * and clients look for this text, so it must not change.
+   */
+  public static final String DAMAGED_TABLE = "the table of this member is damaged";
 
   private FailureTolerance() {}
 
@@ -26,6 +33,9 @@ public final class FailureTolerance {
     List<MemberReport> serving = serving(cluster);
     Set<String> counted = new HashSet<>(serving.stream().map(MemberReport::getNode).toList());
     for (MemberReport report : serving) {
+      if (report.getWarning().contains(DAMAGED_TABLE)) {
+        counted.remove(report.getNode());
+      }
       QuorumView view = view(report);
       if (view.isVoter(report.getNode())) {
         // Count only members that every serving voter sees as healthy: voters that reach only the

@@ -106,7 +106,8 @@ public interface LeaseStore {
 
   /**
    * Estimates how many more voters can fail, from this member's latest poll of the others, which
-   * may be several seconds old. Returns -1 if it knows no leader or is not a member. Does no I/O.
+   * may be several seconds old, and misses a damaged table. Returns -1 if it knows no leader or is
+   * not a member. Does no I/O.
    */
   int failureTolerance();
 

@@ -81,6 +81,22 @@ final class FailureToleranceTest {
   }
 
   @Test
+  void voterWithADamagedTableIsNotCountedButStillServes() {
+    start(3, 0);
+    report(1).setWarning("the disk is slow");
+    assertThat(tolerance()).isOne();
+
+    // The text of release 14.
+    String damaged = "the table of this member is damaged (block checksum mismatch): replace it";
+    report(2).setWarning(damaged);
+    assertThat(tolerance()).isZero();
+
+    report(0).setWarning(damaged);
+    report(1).setWarning(damaged);
+    assertThat(tolerance()).isZero();
+  }
+
+  @Test
   void memberWithoutAQuorumViewIsNotCounted() {
     start(3, 0);
     report(2).clearQuorum();

@@ -80,7 +80,7 @@ final class StatusCommand implements Callable<Integer> {
           "there is no quorum; check that a majority of the voters is running and reachable");
     } else if (tolerance < required) {
       throw new CommandFailedException(
-          "the failure tolerance is %s, below the required %s; wait until the voters serve and reach each other, or add voters if there are fewer than %s"
+          "the failure tolerance is %s, below the required %s; wait until the voters serve and reach each other, repair any that is damaged, or add voters if there are fewer than %s"
               .formatted(tolerance, required, 2L * required + 1));
     }
   }

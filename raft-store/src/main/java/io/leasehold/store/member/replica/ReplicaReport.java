@@ -123,10 +123,11 @@ record ReplicaReport(
     }
     long behind = entriesBehind();
     var unused = diskMeasure.use(true);
-    // No warning may hide missing files: some advise a restart, and QuorumGuard reads this one.
-    return Stream.concat(membership.callerWarning().stream(), missingFiles.warning().stream())
+    // No other warning may hide these two: some advise a restart, and other members read them.
+    // Missing files come first, because the remedy for a damaged table is a restart too.
+    Optional<String> damage = missingFiles.warning().or(snapshots::warning);
+    return Stream.concat(membership.callerWarning().stream(), damage.stream())
         .reduce((first, second) -> first + "; " + second)
-        .or(snapshots::warning)
         .or(diskStalls::warning)
         .or(blocked::warning)
         .or(stalledExpiry::warning)
@@ -153,19 +154,16 @@ record ReplicaReport(
         stateMachine.appliedIndex(),
         // The peers then stop counting this member towards the failure tolerance. Its own view
         // still lists it as healthy, which shows a membership change that it can append.
-        problem().or(this::damage),
+        problem()
+            .or(
+                () ->
+                    missingFiles
+                        .warning()
+                        .map(why -> "has lost files that it needs for a restart")),
         syncTimes.slowest(),
         syncTimes.median(),
         diskStalls.avoidsLeadership() || snapshots.warning().isPresent(),
         slowLeader.report());
-  }
-
-  /** Returns the damage that will stop this member later, although it serves now. */
-  private Optional<String> damage() {
-    return missingFiles
-        .warning()
-        .map(why -> "has lost files that it needs for a restart")
-        .or(() -> snapshots.warning().map(why -> "has a damaged table"));
   }
 
   private Optional<String> problem() {
@@ -247,7 +245,7 @@ record ReplicaReport(
 
   private Set<String> counted(QuorumView view) {
     Set<String> counted = new HashSet<>(view.healthy());
-    damage().ifPresent(why -> counted.remove(config.nodeId()));
+    missingFiles.warning().ifPresent(why -> counted.remove(config.nodeId()));
     return counted;
   }
 

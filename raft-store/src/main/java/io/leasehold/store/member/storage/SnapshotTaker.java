@@ -6,6 +6,7 @@ import io.leasehold.internal.text.DurationText;
 import io.leasehold.store.logging.QueuedLogger;
 import io.leasehold.store.member.storage.table.RocksLeaseTable;
 import io.leasehold.store.member.storage.table.TableException;
+import io.leasehold.store.protocol.FailureTolerance;
 import io.leasehold.store.protocol.ProposeException;
 import io.leasehold.store.protocol.codec.RowCodec;
 import io.leasehold.time.Timer;
@@ -313,8 +314,8 @@ public final class SnapshotTaker implements AutoCloseable {
       return;
     }
     String why =
-        "the table of this member is damaged (%s): %s"
-            .formatted(damage.getMessage(), files.tableRemedy());
+        "%s (%s): %s"
+            .formatted(FailureTolerance.DAMAGED_TABLE, damage.getMessage(), files.tableRemedy());
     if (warning.isEmpty()) {
       LOG.error("node {}: {}", nodeId, why, damage);
     }
