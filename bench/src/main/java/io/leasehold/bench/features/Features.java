@@ -65,7 +65,7 @@ public final class Features implements Callable<Integer> {
   private Path launcher = Path.of("cluster-harness/server/target/leasehold");
 
   @Option(names = "--rounds", description = "Timed rounds. Intervals need at least 6.")
-  private int rounds = 2;
+  private int rounds = 3;
 
   @Option(
       names = "--jvm-option",

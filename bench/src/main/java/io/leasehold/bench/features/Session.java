@@ -29,9 +29,12 @@ final class Session {
 
   /** Returns a line for each sample that failed. */
   List<String> run(List<Row> rows, int rounds) {
-    // Starts come last, because they discard a member's compiled code.
-    runRounds(rows.stream().filter(row -> row.feature() != Feature.START).toList(), rounds);
-    runRounds(rows.stream().filter(row -> row.feature() == Feature.START).toList(), rounds);
+    // Starts discard a member's compiled code, and the claims of jobs expire for minutes.
+    List<Feature> last = List.of(Feature.START, Feature.JOBS);
+    runRounds(rows.stream().filter(row -> !last.contains(row.feature())).toList(), rounds);
+    for (Feature feature : last) {
+      runRounds(rows.stream().filter(row -> row.feature() == feature).toList(), rounds);
+    }
     return failures;
   }
 

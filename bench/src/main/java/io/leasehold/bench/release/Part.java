@@ -7,8 +7,7 @@ import java.util.List;
  *
  * @param command the subcommand and its arguments, separated by spaces
  * @param maxExitCode the greatest exit code that is still a result. The fleet programs exit with 1
- *     after a lost lease, and with 2 if an overloaded member does not start in time. The features
- *     exit with 1 after a failed sample
+ *     after a lost lease, and with 2 if an overloaded member does not start in time
  */
 record Part(String name, String command, int maxExitCode) {
 
@@ -36,8 +35,8 @@ record Part(String name, String command, int maxExitCode) {
       List.of(
           of(
               "comparison-short",
-              "compare --warm-up 2m --chart bench/results/comparison-short.png --rows leader-64,leader-1,spread-64,remote-64 --stores leasehold,jgroups,zookeeper,etcd"),
-          new Part("features", "features", 1),
+              "compare --warm-up 2m --rounds 15 --chart bench/results/comparison-short.png --rows leader-64,leader-1,spread-64,remote-64 --stores leasehold,jgroups,zookeeper,etcd"),
+          of("features", "features"),
           of("new-cluster", "compare --rows first-minute --cold-rounds 2"),
           of("kill-loopback", "faults kill --round-trip 0ms --rounds 8 --subjects current,etcd"),
           of("jmh", "jmh checkAlive acquireAndRelease -f 2 -wi 20 -w 2s -i 20 -r 2s"),
@@ -67,7 +66,7 @@ record Part(String name, String command, int maxExitCode) {
               "compare --warm-up 2m --chart bench/results/comparison.png --rows leader-64,leader-256,leader-1,new-names-64,spread-64,spread-256,handover,remote-64,dc-64,dc-1,dc-handover,tls-64"),
           of(
               "handover",
-              "compare --warm-up 1m --chart bench/results/handover.png --rows handover --stores leasehold,jgroups,zookeeper"),
+              "compare --warm-up 2m --rounds 21 --chart bench/results/handover.png --rows handover --stores leasehold,jgroups,zookeeper"),
           of("round-trips", "round-trips"),
           of("zones", "round-trips --settings zones"),
           of(
