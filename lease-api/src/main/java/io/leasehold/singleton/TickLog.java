@@ -53,7 +53,8 @@ record TickLog(String name, Guarantee guarantee) {
   void abandoned(String ticks, String cause) {
     LOGGER.log(
         System.Logger.Level.ERROR,
-        "Singleton %s abandoned %s, because %s".formatted(name, ticks, cause));
+        "Singleton %s abandoned %s, because %s; once no attempt is running, complete any missing work (docs/billing.md, When a tick runs again)"
+            .formatted(name, ticks, cause));
   }
 
   void readFailed(Instant tick, Throwable cause) {
