@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -117,6 +118,18 @@ final class ReadmeTest {
     assertThat(between(read("README.md"), "<dependency>", "</dependency>"))
         .contains("<version>" + version + "</version>");
     assertThat(read("lease-raft/src/it/pom.xml")).contains("<leasehold.version>" + version + "<");
+  }
+
+  @Test
+  void gradleExampleImportsTheBomAndOnlyItsArtifacts() throws IOException {
+    String version = between(read("pom.xml"), "<revision>", "</revision>");
+    String example = between(read("docs/embedding.md"), "```kotlin", "```");
+    String bom = read("lease-api/bom/pom.xml");
+
+    assertThat(example).contains("platform(\"io.leasehold:leasehold-bom:" + version + "\")");
+    assertThat(Pattern.compile("\"io.leasehold:([^:\"]+)").matcher(example).results())
+        .hasSizeGreaterThan(1)
+        .allSatisfy(name -> assertThat(bom).contains("<artifactId>" + name.group(1) + "<"));
   }
 
   @Test
