@@ -67,8 +67,7 @@ final class FencedFileAccessTest {
 
   @Test
   void writeKeepsTheGroupAndTheOwner() throws IOException {
-    giveAway("unix:gid");
-    giveAway("unix:uid");
+    giveAway();
 
     file.write(2, DATA);
 
@@ -116,6 +115,7 @@ final class FencedFileAccessTest {
   @Test
   void writerOutsideTheGroupFailsIfTheGroupDecidesWhoReads() throws IOException {
     setMode("rw-r-----");
+    giveAway();
 
     assertThatIOException()
         .isThrownBy(this::stageAsOutsider)
@@ -125,6 +125,7 @@ final class FencedFileAccessTest {
   @Test
   void writerOutsideTheGroupGivesItsOwnGroupNoFurtherAccess() throws IOException {
     setMode("rw-rw-r--");
+    giveAway();
 
     stageAsOutsider();
 
@@ -132,17 +133,16 @@ final class FencedFileAccessTest {
   }
 
   private void stageAsOutsider() throws IOException {
-    giveAway("unix:gid");
-    giveAway("unix:uid");
     StagedFile.copyAccess(
         path,
         Files.readAttributes(path, PosixFileAttributes.class),
         new Unprivileged(Files.createFile(staged)));
   }
 
-  private void giveAway(String attribute) throws IOException {
+  private void giveAway() throws IOException {
     try {
-      Files.setAttribute(path, attribute, OTHER_ID);
+      Files.setAttribute(path, "unix:gid", OTHER_ID);
+      Files.setAttribute(path, "unix:uid", OTHER_ID);
     } catch (FileSystemException unprivileged) {
       abort("only root can give a file away");
     }
