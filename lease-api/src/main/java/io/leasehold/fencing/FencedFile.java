@@ -38,7 +38,8 @@ import java.util.stream.Stream;
  * write fails if that would change who can read the file.
  *
  * <p>On Windows, a power failure can undo the last writes, because Java cannot sync a directory
- * there. A write also fails there if another program keeps the file open for about two seconds.
+ * there. A write also fails there if a reader keeps the file open, or reopens it without a pause,
+ * for about two seconds.
  *
  * <p>Thread-safe, even with several instances for one path. Writers within a process are serialized
  * before they open the lock file, because closing any of its channels releases the operating
