@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.internal.concurrent.LogQueue;
+import io.leasehold.internal.platform.PlatformFiles;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -122,6 +123,8 @@ public final class ChildJvm {
       return output;
     } finally {
       child.destroyForcibly().waitFor();
+      // Under Wine the log can stay open after the exit. Unlike JUnit's deletion, this one retries.
+      PlatformFiles.CURRENT.deleteIfExists(log);
     }
   }
 
