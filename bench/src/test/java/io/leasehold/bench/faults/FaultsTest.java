@@ -6,12 +6,15 @@ import io.leasehold.bench.cli.Bench;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 final class FaultsTest {
 
   @ParameterizedTest
+  @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs POSIX process control")
   @CsvSource({
     "kill --build=old=no-such.jar, No Leasehold classes in 'no-such.jar'",
     "rollout --subjects=etcd, Unknown subject in [etcd]; choose from [current]",
