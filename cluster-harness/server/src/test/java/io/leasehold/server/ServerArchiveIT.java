@@ -45,6 +45,9 @@ final class ServerArchiveIT {
       "(lease-api|lease-raft|raft-store|cluster-harness|bench|pom.xml|[.]ci"
           + "|[.]github/(CONTRIBUTING.md|workflows))(/.*)?";
 
+  /** These belong to the manual, because they state the limits of other stores and frameworks. */
+  private static final String EXAMPLE_PAGES = "lease-raft/src/it/(.*/)?README[.]md";
+
   @TempDir Path home;
   private final List<ServerProcess> started = new ArrayList<>();
 
@@ -199,7 +202,7 @@ final class ServerArchiveIT {
 
     assertThat(linked)
         .contains("docs/deploy/secrets.sh", ".github/CHANGELOG.md")
-        .filteredOn(path -> !path.matches(SOURCES))
+        .filteredOn(path -> !path.matches(SOURCES) || path.matches(EXAMPLE_PAGES))
         .allSatisfy(path -> assertThat(home.resolve(path)).exists());
   }
 
