@@ -24,8 +24,6 @@ updates:
       - dependency-name: 'io.vertx:*'
       - dependency-name: 'org.hibernate.orm:*'
       - dependency-name: 'org.springframework.boot:spring-boot-actuator'
-      # Newer versions do not run on JDK 17.
-      - dependency-name: 'com.google.errorprone:*'
       # Version 2 is the line for Jackson 2.
       - dependency-name: 'com.networknt:json-schema-validator'
         update-types: ['version-update:semver-major']

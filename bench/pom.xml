@@ -79,6 +79,12 @@
               <!-- src/peers too, also when its profile is off. -->
               <include>src/**/java/**/*.java</include>
             </includes>
+            <excludes>
+              <!-- The packages that Error Prone excludes keep their format. -->
+              <exclude>src/**/io/leasehold/bench/*.java</exclude>
+              <exclude>src/**/io/leasehold/bench/cluster/*.java</exclude>
+              <exclude>src/**/io/leasehold/bench/peers/*.java</exclude>
+            </excludes>
           </java>
         </configuration>
       </plugin>
@@ -127,11 +133,11 @@
       <properties>
         <enforcer.skip>true</enforcer.skip>
         <curator.version>5.9.0</curator.version>
-        <dropwizard-metrics.version>4.2.30</dropwizard-metrics.version>
+        <dropwizard-metrics.version>4.2.40</dropwizard-metrics.version>
         <jetcd.version>0.8.7</jetcd.version>
         <jgroups-raft.version>1.1.4.Final</jgroups-raft.version>
-        <snappy.version>1.1.10.8</snappy.version>
-        <zookeeper.version>3.9.5</zookeeper.version>
+        <snappy.version>1.1.10.13</snappy.version>
+        <zookeeper.version>3.10.0</zookeeper.version>
       </properties>
       <dependencies>
         <dependency>
@@ -189,7 +195,7 @@
           <plugin>
             <groupId>org.codehaus.mojo</groupId>
             <artifactId>build-helper-maven-plugin</artifactId>
-            <version>3.6.1</version>
+            <version>3.9.1</version>
             <executions>
               <execution>
                 <id>peers-sources</id>

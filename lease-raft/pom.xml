@@ -15,7 +15,7 @@
 
   <properties>
     <module.name>io.leasehold.raft</module.name>
-    <spring-boot-3.version>3.4.0</spring-boot-3.version>
+    <spring-boot-3.version>3.4.5</spring-boot-3.version>
     <unit.test.jvms>2</unit.test.jvms>
     <!-- For PIT, in the profile "mutation". -->
     <targetClasses>*.lease.AcquireOperation,*.lease.Grant,*.lease.GrantTable,*.lease.LeaseState,*.internal.session.*</targetClasses>

@@ -16,11 +16,6 @@ jobs:
   gate:
     runs-on: ubuntu-24.04
     timeout-minutes: 75
-    strategy:
-      fail-fast: false
-      matrix:
-        # 17 has every check; 25 is the newest supported JDK.
-        java: [17, 25]
     steps:
       - uses: actions/checkout@v7
         with:
@@ -28,8 +23,9 @@ jobs:
       - uses: actions/setup-java@v6
         with:
           distribution: temurin
-          java-version: ${{ matrix.java }}
+          java-version: 25
           cache: maven
+      - uses: ./.github/actions/maven
       - run: sudo apt-get update -qq && sudo apt-get install -qq -y gcc iproute2 iptables spin
       # As root, for the partitions of chaos. Root's own Maven repository would not be cached.
       - run: sudo -E env "PATH=$PATH" "MAVEN_OPTS=-Dmaven.repo.local=$HOME/.m2/repository" .ci/run
@@ -39,7 +35,7 @@ jobs:
       - uses: actions/upload-artifact@v7
         if: failure() || cancelled()
         with:
-          name: reports-java-${{ matrix.java }}
+          name: reports
           path: |
             **/target/**/surefire-reports/
             **/target/**/failsafe-reports/
@@ -61,7 +57,8 @@ jobs:
       - uses: actions/setup-java@v6
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
+      - uses: ./.github/actions/maven
       - run: mvn -B -Pquick -pl cluster-harness -am package && java -jar cluster-harness/target/cluster-harness.jar demo
         timeout-minutes: 15
       - run: mvn -B verify

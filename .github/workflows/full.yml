@@ -13,11 +13,6 @@ jobs:
   full:
     runs-on: ubuntu-24.04
     timeout-minutes: 195
-    strategy:
-      fail-fast: false
-      matrix:
-        # 17 has every check; 25 is the newest supported JDK.
-        java: [17, 25]
     steps:
       - uses: actions/checkout@v7
         with:
@@ -25,7 +20,8 @@ jobs:
       - uses: actions/setup-java@v6
         with:
           distribution: temurin
-          java-version: ${{ matrix.java }}
+          java-version: 25
+      - uses: ./.github/actions/maven
       # .ci/install-programs uses it for the pinned versions of etcd, Kubernetes and MySQL.
       - uses: mamba-org/setup-micromamba@v3
         with:
@@ -41,7 +37,7 @@ jobs:
       - uses: actions/upload-artifact@v7
         if: failure() || cancelled()
         with:
-          name: reports-java-${{ matrix.java }}
+          name: reports
           path: |
             **/target/**/surefire-reports/
             **/target/**/failsafe-reports/

@@ -39,7 +39,6 @@
       <!-- Relocated gRPC, Netty and protobuf. -->
       <groupId>org.apache.ratis</groupId>
       <artifactId>ratis-thirdparty-misc</artifactId>
-      <version>${ratis-thirdparty.version}</version>
     </dependency>
   </dependencies>
 

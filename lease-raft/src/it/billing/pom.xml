@@ -12,7 +12,7 @@
   <description>A Spring Boot service with a billing job and an outbox</description>
 
   <properties>
-    <spring-boot.version>4.1.3</spring-boot.version>
+    <spring-boot.version>4.2.1</spring-boot.version>
   </properties>
 
   <dependencyManagement>

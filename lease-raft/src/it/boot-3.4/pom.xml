@@ -9,10 +9,10 @@
   </parent>
 
   <artifactId>boot-3.4</artifactId>
-  <description>The application of boot-3.5, unchanged, on Spring Boot 3.4.0</description>
+  <description>The application of boot-3.5, unchanged, on Spring Boot 3.4.5</description>
 
   <properties>
-    <spring-boot.version>3.4.0</spring-boot.version>
+    <spring-boot.version>3.4.5</spring-boot.version>
     <it.test>*IT,!FailoverIT</it.test>
   </properties>
 

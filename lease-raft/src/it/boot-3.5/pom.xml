@@ -12,7 +12,7 @@
   <description>An executable Spring Boot 3.5 application that pins protobuf 3.25</description>
 
   <properties>
-    <spring-boot.version>3.5.7</spring-boot.version>
+    <spring-boot.version>3.5.16</spring-boot.version>
   </properties>
 
   <dependencyManagement>

@@ -9,10 +9,10 @@
   </parent>
 
   <artifactId>jpa-3.4</artifactId>
-  <description>The application of jpa-4.1, unchanged, on Spring Boot 3.4.0</description>
+  <description>The application of jpa-4.2, unchanged, on Spring Boot 3.4.5</description>
 
   <properties>
-    <spring-boot.version>3.4.0</spring-boot.version>
+    <spring-boot.version>3.4.5</spring-boot.version>
   </properties>
 
   <dependencyManagement>
@@ -63,11 +63,11 @@
   </dependencies>
 
   <build>
-    <sourceDirectory>../jpa-4.1/src/main/java</sourceDirectory>
-    <testSourceDirectory>../jpa-4.1/src/test/java</testSourceDirectory>
+    <sourceDirectory>../jpa-4.2/src/main/java</sourceDirectory>
+    <testSourceDirectory>../jpa-4.2/src/test/java</testSourceDirectory>
     <resources>
       <resource>
-        <directory>../jpa-4.1/src/main/resources</directory>
+        <directory>../jpa-4.2/src/main/resources</directory>
       </resource>
     </resources>
     <plugins>

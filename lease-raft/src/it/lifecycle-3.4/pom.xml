@@ -9,10 +9,10 @@
   </parent>
 
   <artifactId>lifecycle-3.4</artifactId>
-  <description>The application of lifecycle-4.1, unchanged, on Spring Boot 3.4.0</description>
+  <description>The application of lifecycle-4.2, unchanged, on Spring Boot 3.4.5</description>
 
   <properties>
-    <spring-boot.version>3.4.0</spring-boot.version>
+    <spring-boot.version>3.4.5</spring-boot.version>
   </properties>
 
   <dependencyManagement>
@@ -51,11 +51,11 @@
   </dependencies>
 
   <build>
-    <sourceDirectory>../lifecycle-4.1/src/main/java</sourceDirectory>
-    <testSourceDirectory>../lifecycle-4.1/src/test/java</testSourceDirectory>
+    <sourceDirectory>../lifecycle-4.2/src/main/java</sourceDirectory>
+    <testSourceDirectory>../lifecycle-4.2/src/test/java</testSourceDirectory>
     <resources>
       <resource>
-        <directory>../lifecycle-4.1/src/main/resources</directory>
+        <directory>../lifecycle-4.2/src/main/resources</directory>
       </resource>
     </resources>
     <plugins>

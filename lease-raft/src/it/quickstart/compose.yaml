@@ -1,5 +1,5 @@
 x-shop: &shop
-  image: eclipse-temurin:17-jre-noble
+  image: eclipse-temurin:25-jre-noble
   command: [java, -jar, /shop.jar]
   restart: unless-stopped
   stop_grace_period: 60s # longer than the job's grace

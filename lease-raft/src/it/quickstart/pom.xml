@@ -12,7 +12,7 @@
   <description>The application of docs/quickstart.md</description>
 
   <properties>
-    <spring-boot.version>4.1.3</spring-boot.version>
+    <spring-boot.version>4.2.1</spring-boot.version>
   </properties>
 
   <dependencyManagement>

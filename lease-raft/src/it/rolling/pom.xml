@@ -12,7 +12,7 @@
   <description>A Spring Boot service with a job, partitions and a lock, under rolling deployments</description>
 
   <properties>
-    <spring-boot.version>4.1.3</spring-boot.version>
+    <spring-boot.version>4.2.1</spring-boot.version>
   </properties>
 
   <dependencyManagement>

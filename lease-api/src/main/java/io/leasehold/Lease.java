@@ -91,8 +91,8 @@ public interface Lease {
    * never changes from false to true.
    *
    * <p>After a process pause longer than the TTL, the first call returns false. The same applies
-   * after a system suspend on Linux with Java 22 or later; elsewhere, and on etcd and Kubernetes, a
-   * suspend is detected within 100 ms of resuming.
+   * after a system suspend on Linux; elsewhere, and on etcd and Kubernetes, a suspend is detected
+   * within 100 ms of resuming.
    */
   boolean checkAlive();
 

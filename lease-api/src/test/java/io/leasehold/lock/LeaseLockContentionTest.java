@@ -12,7 +12,6 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.Timeout.ThreadMode;
@@ -55,19 +54,18 @@ final class LeaseLockContentionTest {
     List<Attempt> attempts = new ArrayList<>();
     for (LeaseLock chosenLock : List.of(lock, lock, lock, other, other)) {
       attempts.add(
-          Attempt.of(
-              () -> {
-                for (int i = 0; i < rounds; i++) {
-                  chosenLock.lock();
-                  try {
-                    int before = count;
-                    pause(1_000);
-                    count = before + 1;
-                  } finally {
-                    chosenLock.unlock();
-                  }
-                }
-              }));
+          Attempt.of(() -> {
+            for (int i = 0; i < rounds; i++) {
+              chosenLock.lock();
+              try {
+                int before = count;
+                pause(1_000);
+                count = before + 1;
+              } finally {
+                chosenLock.unlock();
+              }
+            }
+          }));
     }
 
     attempts.forEach(Attempt::await);
@@ -84,21 +82,19 @@ final class LeaseLockContentionTest {
     for (int round = 0; round < 60; round++) {
       LeaseLock chosenLock = random.nextBoolean() ? lock : other;
       Attempt steady =
-          Attempt.of(
-              () -> {
-                lock.lock();
-                lock.unlock();
-              });
+          Attempt.of(() -> {
+            lock.lock();
+            lock.unlock();
+          });
       Attempt interrupted =
-          Attempt.of(
-              () -> {
-                try {
-                  chosenLock.lockInterruptibly();
-                } catch (InterruptedException expected) {
-                  return;
-                }
-                chosenLock.unlock();
-              });
+          Attempt.of(() -> {
+            try {
+              chosenLock.lockInterruptibly();
+            } catch (InterruptedException expected) {
+              return;
+            }
+            chosenLock.unlock();
+          });
 
       pause(random.nextInt(20_000));
       interrupted.thread().interrupt();
@@ -119,30 +115,21 @@ final class LeaseLockContentionTest {
     CountDownLatch done = new CountDownLatch(threads);
     lock.lock();
     for (int i = 0; i < threads; i++) {
-      startVirtual(
-          () -> {
-            lock.lock();
-            count++;
-            lock.unlock();
-            done.countDown();
-          });
+      Thread.startVirtualThread(() -> {
+        lock.lock();
+        count++;
+        lock.unlock();
+        done.countDown();
+      });
     }
     CountDownLatch unhindered = new CountDownLatch(1);
 
-    startVirtual(unhindered::countDown);
+    Thread.startVirtualThread(unhindered::countDown);
 
     assertThat(unhindered.await(10, TimeUnit.SECONDS)).isTrue();
     assertThat(count).isZero();
     lock.unlock();
     assertThat(done.await(10, TimeUnit.SECONDS)).isTrue();
     assertThat(count).isEqualTo(threads);
-  }
-
-  /** Uses reflection, because virtual threads need Java 21 and this class is compiled for 17. */
-  private static void startVirtual(Runnable work) throws ReflectiveOperationException {
-    Assumptions.assumeTrue(
-        Runtime.version().feature() >= 21, "this JVM has no virtual threads; use Java 21");
-    Object unusedThread =
-        Thread.class.getMethod("startVirtualThread", Runnable.class).invoke(null, work);
   }
 }

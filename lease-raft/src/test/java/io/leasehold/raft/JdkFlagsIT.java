@@ -3,7 +3,6 @@ package io.leasehold.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.leasehold.LeaseSettings;
 import io.leasehold.store.ChildJvm;
@@ -15,7 +14,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Starts under the restrictions of newer JDKs. Each child JVM makes the assertions. */
+/** Starts under the JDK's optional restrictions. Each child JVM makes the assertions. */
 final class JdkFlagsIT {
 
   private static final String DENY_NATIVE = "--illegal-native-access=deny";
@@ -26,7 +25,6 @@ final class JdkFlagsIT {
   @TempDir Path directory;
 
   private ChildJvm jvmWith(String... flags) {
-    assumeTrue(Runtime.version().feature() >= 24, "this JVM cannot deny access; use Java 25");
     return new ChildJvm(directory).options(flags);
   }
 

@@ -1,7 +1,6 @@
 package io.leasehold.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.leasehold.LeaseUnavailableException;
 import io.leasehold.lock.LeaseScope;
@@ -78,7 +77,6 @@ final class SingleNodeIT {
 
   @Test
   void scrapeFromAVirtualThreadStartsOnePlatformThread() throws Exception {
-    assumeTrue(Runtime.version().feature() >= 21, "this JVM has no virtual threads; use Java 21");
     AtomicInteger created = new AtomicInteger();
     // Counts only the threads that the scraping thread creates itself.
     InheritableThreadLocal<Integer> inherited =
@@ -93,14 +91,12 @@ final class SingleNodeIT {
     try (RaftLeases leases = RaftLeases.builder(config).meters(registry).start()) {
       LeaseScope.acquire(leases, "printer", MINUTE, MINUTE).close();
       FutureTask<Double> scrape =
-          new FutureTask<>(
-              () -> {
-                inherited.set(0);
-                registry.forEachMeter(meter -> meter.measure().forEach(Measurement::getValue));
-                return registry.get("leasehold.members").gauge().value();
-              });
-      Object unused =
-          Thread.class.getMethod("startVirtualThread", Runnable.class).invoke(null, scrape);
+          new FutureTask<>(() -> {
+            inherited.set(0);
+            registry.forEachMeter(meter -> meter.measure().forEach(Measurement::getValue));
+            return registry.get("leasehold.members").gauge().value();
+          });
+      Thread.startVirtualThread(scrape);
 
       assertThat(scrape).succeedsWithin(MINUTE).isEqualTo(1.0);
       assertThat(created).hasValue(1);

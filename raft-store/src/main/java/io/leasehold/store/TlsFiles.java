@@ -24,8 +24,7 @@ import org.jspecify.annotations.Nullable;
  *       form. OpenSSH keys and scrypt are not supported.
  *   <li>Certificates are PEM, DER or PKCS#7, without OpenSSL's trust settings.
  *   <li>A key and its certificates may share a PEM file, in any order, or a PKCS12 or JKS store
- *       with exactly one private key. The store and its key must have the same password, which for
- *       PKCS12 on JDK 17 must be ASCII.
+ *       with exactly one private key. The store and its key must have the same password.
  *   <li>A PKCS12 or JKS trust store supplies its trusted entries or, if it has none, the issuers in
  *       its key's chain. The JDK ignores certificates from {@code openssl pkcs12 -export -nokeys};
  *       use the PEM file or {@code keytool -importcert}.

@@ -8,6 +8,7 @@ import static io.leasehold.store.member.ratis.patches.ScriptedPeer.entries;
 import static io.leasehold.store.member.ratis.patches.ScriptedPeer.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import io.leasehold.store.member.StoreNode;
@@ -249,18 +250,43 @@ final class LateMessagesIT {
   }
 
   @Test
-  void membershipIsSavedAlthoughRatisFailsToWriteIt() throws Exception {
+  void memberThatCannotSaveItsMembershipStopsAndSavesItAfterARestart() throws Exception {
+    Path saved = current().resolve("raft-meta.conf");
     // Ratis writes the file under this name first.
-    Files.createDirectories(current().resolve("raft-meta.conf.tmp").resolve("obstacle"));
+    Path obstacle = Files.createDirectories(current().resolve("raft-meta.conf.tmp"));
+    RaftServer.Division failing = division("n1");
 
-    append(leader(1).append(START, 1, configuration(1, 0, three), configuration(1, 1, five)));
+    append(leader(1).append(START, -1, configuration(1, 0, five), entry(1, 1)));
+    // The member may stop before it responds.
+    var _ = catchThrowable(() -> port.send(leader(1).append(at(1, 1), 1)));
+
+    await().atMost(LIMIT).until(() -> cluster.node("n1").status().failure().isPresent());
+    assertThat(failing.getStateMachine().getLastAppliedTermIndex().getIndex()).isNegative();
+
+    Files.delete(obstacle);
+    Files.write(saved, new byte[0]); // What a full disk leaves.
+    restart();
+    awaitReady();
+    append(leader(1).append(at(1, 1), 1));
 
     await()
         .atMost(LIMIT)
         .ignoreExceptions()
         .until(
-            () -> LogEntryProto.parseFrom(Files.readAllBytes(current().resolve("raft-meta.conf"))),
-            configuration(1, 1, five)::equals);
+            () -> LogEntryProto.parseFrom(Files.readAllBytes(saved)),
+            configuration(1, 0, five)::equals);
+  }
+
+  @Test
+  void memberStartsAlthoughRatisHasSavedItsFirstMembersIncompletely() throws Exception {
+    Path bootstrap = current().resolve("raft-meta.bootstrap");
+    assertThat(bootstrap).isNotEmptyFile();
+    Files.write(bootstrap, new byte[0]);
+
+    restart();
+
+    awaitReady();
+    assertThat(voters()).isEqualTo(3);
   }
 
   private Path current() {

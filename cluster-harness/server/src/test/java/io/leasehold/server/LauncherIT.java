@@ -209,7 +209,7 @@ final class LauncherIT {
     return clientPort;
   }
 
-  /** Otherwise, loading RocksDB prints warnings from Java 24 on. */
+  /** Otherwise, loading RocksDB prints warnings. */
   @Test
   void trainingRunEnablesNativeAccess() throws Exception {
     environment.put("JAVA_HOME", fakeJavaHome().toString());

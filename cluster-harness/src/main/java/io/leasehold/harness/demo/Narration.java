@@ -1,7 +1,6 @@
 package io.leasehold.harness.demo;
 
 import java.io.PrintWriter;
-import java.nio.charset.Charset;
 import picocli.CommandLine.Help.Ansi;
 import picocli.CommandLine.Option;
 
@@ -14,12 +13,6 @@ final class Narration {
   Narrator narrator(PrintWriter out) {
     return json
         ? new JsonNarrator(out, System::nanoTime)
-        : new TextNarrator(out, outputCharset(), Ansi.AUTO.enabled(), System::nanoTime);
-  }
-
-  /** Returns the charset of stdout, which may differ from the default charset since Java 18. */
-  private static Charset outputCharset() {
-    String name = System.getProperty("stdout.encoding", System.getProperty("native.encoding"));
-    return name == null ? Charset.defaultCharset() : Charset.forName(name);
+        : new TextNarrator(out, System.out.charset(), Ansi.AUTO.enabled(), System::nanoTime);
   }
 }

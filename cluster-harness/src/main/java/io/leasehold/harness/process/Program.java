@@ -19,12 +19,6 @@ public final class Program {
   /** The system property that overrides the class path of child processes. */
   private static final String CLASS_PATH = "leasehold.class.path";
 
-  /**
-   * The first Java version that warns on stderr about native and unsafe access by Netty and
-   * RocksDB.
-   */
-  private static final int JAVA_WITH_WARNINGS = 24;
-
   private Program() {}
 
   /** The command up to, not including, the program's arguments. */
@@ -42,19 +36,17 @@ public final class Program {
         jar.map(file -> List.of(file.toAbsolutePath())).orElseGet(Program::classPath);
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    if (Runtime.version().feature() >= JAVA_WITH_WARNINGS) {
-      command.add("--enable-native-access=ALL-UNNAMED");
-      command.add("--sun-misc-unsafe-memory-access=allow");
-    }
+    // Otherwise Java warns on stderr about Netty and RocksDB.
+    command.add("--enable-native-access=ALL-UNNAMED");
+    command.add("--sun-misc-unsafe-memory-access=allow");
     archive(classes)
-        .ifPresent(
-            archive ->
-                command.addAll(
-                    List.of(
-                        "-XX:SharedArchiveFile=" + archive,
-                        // A mismatched archive is harmless, so suppress its warnings.
-                        "-Xlog:cds=off",
-                        "-Xlog:cds+dynamic=off")));
+        .ifPresent(archive ->
+            command.addAll(
+                List.of(
+                    "-XX:SharedArchiveFile=" + archive,
+                    // A mismatched archive is harmless, so suppress its warnings.
+                    "-Xlog:cds=off",
+                    "-Xlog:cds+dynamic=off")));
     command.addAll(jvmOptions);
     command.add(jar.isPresent() ? "-jar" : "-cp");
     command.add(

@@ -1,10 +1,7 @@
 package io.leasehold.internal.concurrent;
 
-import java.security.AccessController;
-import java.security.PrivilegedAction;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,14 +19,8 @@ public final class Threads {
    * Returns a daemon thread that may outlive the calling application, and so has neither its
    * context class loader nor its inheritable thread-locals.
    */
-  @SuppressWarnings("removal") // not reached on the versions that may lack these classes
   public static Thread sharedDaemon(String name, Runnable task) {
-    Supplier<Thread> create = () -> new Thread(null, task, name, 0, false);
-    // Before Java 24, a thread also keeps the class loaders of its creator's stack.
-    Thread thread =
-        Runtime.version().feature() < 24
-            ? AccessController.doPrivileged((PrivilegedAction<Thread>) create::get)
-            : create.get();
+    Thread thread = new Thread(null, task, name, 0, false);
     thread.setDaemon(true);
     thread.setContextClassLoader(Threads.class.getClassLoader());
     return thread;

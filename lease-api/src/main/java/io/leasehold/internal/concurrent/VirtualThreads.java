@@ -1,8 +1,5 @@
 package io.leasehold.internal.concurrent;
 
-import java.lang.invoke.MethodHandle;
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.MethodType;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
@@ -19,27 +16,11 @@ import java.util.function.Supplier;
  */
 public final class VirtualThreads {
 
-  private static final MethodHandle IS_VIRTUAL = findIsVirtual();
-
   private VirtualThreads() {}
-
-  private static MethodHandle findIsVirtual() {
-    try {
-      return MethodHandles.publicLookup()
-          .findVirtual(Thread.class, "isVirtual", MethodType.methodType(boolean.class));
-    } catch (ReflectiveOperationException java17) {
-      return MethodHandles.dropArguments(
-          MethodHandles.constant(boolean.class, false), 0, Thread.class);
-    }
-  }
 
   /** Returns whether the calling thread is virtual. */
   public static boolean isCurrent() {
-    try {
-      return (boolean) IS_VIRTUAL.invokeExact(Thread.currentThread());
-    } catch (Throwable linkingNeedsMemory) {
-      return false;
-    }
+    return Thread.currentThread().isVirtual();
   }
 
   /**

@@ -2,7 +2,6 @@ package io.leasehold.internal.concurrent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -57,12 +56,11 @@ final class VirtualCallersTest {
   void busyStrandTakesTheTaskOfAVirtualCallerWithoutTheExecutor() {
     Strand strand = strand(executor::add);
     virtual = false;
-    strand.execute(
-        () -> {
-          virtual = true;
-          strand.execute(() -> ran.add(2));
-          ran.add(1);
-        });
+    strand.execute(() -> {
+      virtual = true;
+      strand.execute(() -> ran.add(2));
+      ran.add(1);
+    });
 
     assertThat(ran).containsExactly(1, 2);
     assertThat(executor).isEmpty();
@@ -71,10 +69,9 @@ final class VirtualCallersTest {
   @Test
   void virtualCallerRunsItsTasksIfTheExecutorIsClosed() {
     Strand strand =
-        strand(
-            task -> {
-              throw new RejectedExecutionException();
-            });
+        strand(task -> {
+          throw new RejectedExecutionException();
+        });
     strand.execute(() -> ran.add(1));
     strand.execute(() -> ran.add(2));
 
@@ -88,15 +85,14 @@ final class VirtualCallersTest {
   }
 
   @Test
-  void realVirtualThreadRunsNoTask() throws Exception {
+  void realVirtualThreadRunsNoTask() {
     Strand strand = new Strand(ran::add, 10, executor::add);
 
     assertThat(
-            onVirtualThread(
-                () -> {
-                  strand.execute(() -> ran.add(1));
-                  return ran.size();
-                }))
+            onVirtualThread(() -> {
+              strand.execute(() -> ran.add(1));
+              return ran.size();
+            }))
         .succeedsWithin(LIMIT)
         .isEqualTo(0);
     executor.remove().run();
@@ -104,7 +100,7 @@ final class VirtualCallersTest {
   }
 
   @Test
-  void callOfARealVirtualThreadMovesAndKeepsItsException() throws Exception {
+  void callOfARealVirtualThreadMovesAndKeepsItsException() {
     RuntimeException thrown = new IllegalArgumentException();
     Supplier<Object> failing =
         () -> {
@@ -124,11 +120,7 @@ final class VirtualCallersTest {
     return new Strand(ran::add, 10, overflow, () -> virtual);
   }
 
-  private static CompletableFuture<Object> onVirtualThread(Supplier<Object> call) throws Exception {
-    assumeTrue(Runtime.version().feature() >= 21, "this JVM has no virtual threads; use Java 21");
-    CompletableFuture<Object> result = new CompletableFuture<>();
-    Runnable task = () -> result.complete(call.get());
-    Object unused = Thread.class.getMethod("startVirtualThread", Runnable.class).invoke(null, task);
-    return result;
+  private static CompletableFuture<Object> onVirtualThread(Supplier<Object> call) {
+    return CompletableFuture.supplyAsync(call, Thread::startVirtualThread);
   }
 }

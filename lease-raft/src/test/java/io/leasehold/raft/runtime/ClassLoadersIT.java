@@ -40,22 +40,21 @@ final class ClassLoadersIT {
         loaders.add(deploy(root.resolve("deployment" + i)));
       }
 
-      // Java 17's method handle caches keep the class loaders that used them last: those of the
+      // The JDK's method handle caches keep the class loaders that used them last: those of the
       // last deployment to start and the last to close.
       Nodes.await("the class loaders are collected")
           .pollInterval(Duration.ofMillis(500))
-          .untilAsserted(
-              () -> {
-                // The serialization cache drops its stale entries only when it is used.
-                var unused = ObjectStreamClass.lookup(ArrayList.class);
-                System.gc();
-                assertThat(loaders)
-                    .filteredOn(loader -> !loader.refersTo(null))
-                    .hasSizeLessThanOrEqualTo(2);
-                assertThat(Thread.getAllStackTraces().keySet())
-                    .extracting(Thread::getName)
-                    .noneMatch(name -> name.matches("timer\\d|grpc.*|lease.*"));
-              });
+          .untilAsserted(() -> {
+            // The serialization cache drops its stale entries only when it is used.
+            var _ = ObjectStreamClass.lookup(ArrayList.class);
+            System.gc();
+            assertThat(loaders)
+                .filteredOn(loader -> !loader.refersTo(null))
+                .hasSizeLessThanOrEqualTo(2);
+            assertThat(Thread.getAllStackTraces().keySet())
+                .extracting(Thread::getName)
+                .noneMatch(name -> name.matches("timer\\d|grpc.*|lease.*"));
+          });
     }
 
     /**

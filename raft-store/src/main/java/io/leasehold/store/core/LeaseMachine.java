@@ -213,28 +213,19 @@ public final class LeaseMachine {
   }
 
   private static Reply apply(LeaseRules rules, Command command, Session session) {
-    if (command instanceof Command.Acquire acquire) {
-      return rules.acquire(acquire, session);
-    } else if (command instanceof Command.Confirm confirm) {
-      return rules.confirm(confirm, session.id());
-    } else if (command instanceof Command.Release release) {
-      return rules.release(release, session.id());
-    } else if (command instanceof Command.Leave leave) {
-      return rules.leave(leave, session.id());
-    } else if (command instanceof Command.Reconcile) {
-      return rules.reconcile(session.id());
-    } else if (command instanceof Command.Revoke revoke) {
-      return rules.revoke(revoke);
-    } else if (command instanceof Command.CloseSession) {
-      return rules.closeSession(session.id());
-    } else if (command instanceof Command.AbandonSession) {
-      return new Reply.Refused("AbandonSession must be the only command of its batch");
-    } else if (command instanceof Command.OpenSession) {
-      return new Reply.Refused("the session is open already");
-    } else if (command instanceof Command.Expire || command instanceof Command.ExpireSession) {
-      return Placeholders.DENIED_REPLY;
-    }
-    throw new IllegalStateException("unknown command: " + command);
+    return switch (command) {
+      case Command.Acquire acquire -> rules.acquire(acquire, session);
+      case Command.Confirm confirm -> rules.confirm(confirm, session.id());
+      case Command.Release release -> rules.release(release, session.id());
+      case Command.Leave leave -> rules.leave(leave, session.id());
+      case Command.Reconcile _ -> rules.reconcile(session.id());
+      case Command.Revoke revoke -> rules.revoke(revoke);
+      case Command.CloseSession _ -> rules.closeSession(session.id());
+      case Command.AbandonSession _ ->
+          new Reply.Refused("AbandonSession must be the only command of its batch");
+      case Command.OpenSession _ -> new Reply.Refused("the session is open already");
+      case Command.Expire _, Command.ExpireSession _ -> Placeholders.DENIED_REPLY;
+    };
   }
 
   private static Step withoutEffect(BatchReply.Status status, Entry entry) {

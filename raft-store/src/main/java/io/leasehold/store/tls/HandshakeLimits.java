@@ -17,10 +17,7 @@ final class HandshakeLimits {
   private static final int MESSAGE_BYTES_MAX =
       Integer.getInteger("jdk.tls.maxHandshakeMessageSize", 32 * 1024);
 
-  /**
-   * The rest of a CertificateRequest, mostly signature algorithms: 85 bytes on JDK 17 and 75 on JDK
-   * 25. With the smaller size, names that fit are never omitted.
-   */
+  /** The rest of a CertificateRequest, mostly signature algorithms, as measured on JDK 25. */
   private static final int REQUEST_OVERHEAD_BYTES = 75;
 
   private HandshakeLimits() {}

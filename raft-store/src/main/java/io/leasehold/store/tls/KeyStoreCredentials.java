@@ -3,7 +3,6 @@ package io.leasehold.store.tls;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.CharBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
@@ -59,11 +58,6 @@ final class KeyStoreCredentials implements Credentials {
     try {
       store.load(new ByteArrayInputStream(bytes), password);
     } catch (IOException e) {
-      if (CharBuffer.wrap(password).chars().anyMatch(c -> c > '~')) {
-        throw new IOException(
-            "the password is wrong, or this JDK accepts only ASCII passwords for key stores; export the store with an ASCII password",
-            e);
-      }
       if (e.getCause() instanceof UnrecoverableKeyException) {
         throw Credentials.decryptionFailure(password, e);
       }

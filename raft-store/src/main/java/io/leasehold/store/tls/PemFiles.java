@@ -93,7 +93,7 @@ public record PemFiles(PrivateKey key, List<X509Certificate> chain, X509TrustMan
             .flatMap(it -> Stream.of(it.getPublicKey().getAlgorithm(), it.getSigAlgName()))
             .anyMatch(algorithm -> algorithm.matches("EC|Ed.*|.*ECDSA"))) {
       throw new IOException(
-          "this Java runtime lacks elliptic curves, which the certificate in %s uses; add the module jdk.crypto.ec to the runtime, and keep its provider SunEC enabled"
+          "this Java runtime lacks elliptic curves, which the certificate in %s uses; enable the security provider SunEC"
               .formatted(CopiedFiles.describe(files.certificates())),
           failure);
     }

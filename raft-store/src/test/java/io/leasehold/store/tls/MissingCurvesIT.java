@@ -13,11 +13,11 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A runtime without the provider of the module {@code jdk.crypto.ec}. */
+/** A runtime without the provider of elliptic curves. */
 final class MissingCurvesIT {
 
   @Test
-  void failureNamesTheModuleAndAnRsaKeyStillLoads(@TempDir Path directory) throws Exception {
+  void failureNamesTheProviderAndAnRsaKeyStillLoads(@TempDir Path directory) throws Exception {
     List<String> paths = new ArrayList<>();
     for (TlsFiles files :
         List.of(
@@ -39,7 +39,7 @@ final class MissingCurvesIT {
 
     assertThat(results).hasSize(5).endsWith("result: CN=n1");
     assertThat(results.subList(0, 4))
-        .allSatisfy(result -> assertThat(result).contains("add the module jdk.crypto.ec"));
+        .allSatisfy(result -> assertThat(result).contains("enable the security provider SunEC"));
   }
 
   public static void main(String[] paths) {

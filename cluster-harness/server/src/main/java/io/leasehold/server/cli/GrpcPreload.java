@@ -34,7 +34,7 @@ final class GrpcPreload {
    * inherited.
    */
   static CompletableFuture<?> start(String... args) {
-    // Without the launcher's option, Java 24 would warn about Unsafe before `run` can prevent that.
+    // Without the launcher's option, Java would warn about Unsafe before `run` can prevent that.
     if (!"allow".equals(System.getProperty("sun.misc.unsafe.memory.access"))
         || Runtime.getRuntime().availableProcessors() < 2
         || !expectsClientPort(List.of(args), System.getenv())) {
@@ -63,7 +63,7 @@ final class GrpcPreload {
               .usePlaintext()
               .directExecutor()
               .build();
-      var unused = DefaultChannelId.newInstance();
+      var _ = DefaultChannelId.newInstance();
       new DefaultHttp2FrameReader().close();
       new DefaultHttp2FrameWriter().close();
     } catch (RuntimeException | LinkageError e) {

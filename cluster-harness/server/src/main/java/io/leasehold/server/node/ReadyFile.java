@@ -12,7 +12,7 @@ import java.util.function.Supplier;
 
 /**
  * Creates a file when the node first serves. The systemd unit waits for the file, and removes it
- * when the process exits. Java 17 lacks the Unix datagram sockets that sd_notify needs.
+ * when the process exits. Java lacks the Unix datagram sockets that sd_notify needs.
  */
 final class ReadyFile {
 
@@ -35,18 +35,17 @@ final class ReadyFile {
   /** Runs one check at a time on the executor, until one passes. */
   static void createOnceServing(
       Path file, Supplier<CompletionStage<Boolean>> check, Executor delayed) {
-    var unused =
+    var _ =
         CompletableFuture.supplyAsync(check, delayed)
             .thenCompose(result -> result)
             .exceptionally(failure -> false)
-            .thenAccept(
-                serves -> {
-                  if (serves) {
-                    delayed.execute(() -> create(file));
-                  } else {
-                    createOnceServing(file, check, delayed);
-                  }
-                });
+            .thenAccept(serves -> {
+              if (serves) {
+                delayed.execute(() -> create(file));
+              } else {
+                createOnceServing(file, check, delayed);
+              }
+            });
   }
 
   private static void create(Path file) {

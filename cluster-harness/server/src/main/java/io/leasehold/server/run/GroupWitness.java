@@ -37,8 +37,7 @@ final class GroupWitness implements AutoCloseable {
     List<String> numbers = signals.stream().map(s -> Integer.toString(s.number())).toList();
     try {
       shell =
-          Tools.startScript(
-              Tools.UNBLOCK_QUIT, SCRIPT, Tools.concat(List.of("leasehold-witness"), numbers));
+          Tools.startScript(List.of(), SCRIPT, Tools.concat(List.of("leasehold-witness"), numbers));
     } catch (IOException e) {
       // Continue without a witness. The Watchdog reports a missing shell.
       shell = null;

@@ -24,11 +24,10 @@ final class JdkInternals {
 
   /** Returns the signal, unless this system has none of that name. */
   static Optional<Signal> signal(String name) {
-    return attempt(
-        () -> {
-          Object signal = Class.forName(SIGNAL).getConstructor(String.class).newInstance(name);
-          return new Signal(name, (int) signal.getClass().getMethod("getNumber").invoke(signal));
-        });
+    return attempt(() -> {
+      Object signal = Class.forName(SIGNAL).getConstructor(String.class).newInstance(name);
+      return new Signal(name, (int) signal.getClass().getMethod("getNumber").invoke(signal));
+    });
   }
 
   /** Runs the action on a new thread for each signal. Returns a task that undoes this. */
@@ -62,37 +61,34 @@ final class JdkInternals {
 
   /** Collects a child's exit status. A {@link Process} for that child still receives it. */
   static void reap(ProcessHandle child) {
-    attempt(
-        () ->
-            method("java.lang.ProcessHandleImpl", "completion", long.class, boolean.class)
-                .invoke(null, child.pid(), true));
+    attempt(() ->
+        method("java.lang.ProcessHandleImpl", "completion", long.class, boolean.class)
+            .invoke(null, child.pid(), true));
   }
 
   /** Returns a redirect to a duplicate of descriptor 1, which one process can be started with. */
   static Optional<Redirect> duplicateStdout() {
-    return attempt(
-        () -> {
-          Class<?> type = Class.forName("java.lang.ProcessBuilder$RedirectPipeImpl");
-          Object redirect = open(type.getDeclaredConstructor()).newInstance();
-          open(FileDescriptor.class.getDeclaredField("fd"))
-              .set(
-                  open(type.getDeclaredMethod("getFd")).invoke(redirect),
-                  method("sun.nio.fs.UnixNativeDispatcher", "dup", int.class).invoke(null, 1));
-          return (Redirect) redirect;
-        });
+    return attempt(() -> {
+      Class<?> type = Class.forName("java.lang.ProcessBuilder$RedirectPipeImpl");
+      Object redirect = open(type.getDeclaredConstructor()).newInstance();
+      open(FileDescriptor.class.getDeclaredField("fd"))
+          .set(
+              open(type.getDeclaredMethod("getFd")).invoke(redirect),
+              method("sun.nio.fs.UnixNativeDispatcher", "dup", int.class).invoke(null, 1));
+      return (Redirect) redirect;
+    });
   }
 
   /**
-   * Java 24 and later warn once that Netty and protobuf use {@code sun.misc.Unsafe}. The option
-   * that allows it cannot be set in a manifest.
+   * Java warns once that Netty and protobuf use {@code sun.misc.Unsafe}. The option that allows it
+   * cannot be set in a manifest.
    */
   static void suppressUnsafeWarning() {
-    attempt(
-        () -> {
-          open(Class.forName("sun.misc.Unsafe").getDeclaredField("memoryAccessWarned"))
-              .setBoolean(null, true);
-          return true;
-        });
+    attempt(() -> {
+      open(Class.forName("sun.misc.Unsafe").getDeclaredField("memoryAccessWarned"))
+          .setBoolean(null, true);
+      return true;
+    });
   }
 
   private static Method method(String type, String name, Class<?>... parameters)

@@ -92,10 +92,7 @@ final class ProcessTree implements Job, AutoCloseable {
     // Start the program without the wrapper tools if it is not executable, so that Java reports the
     // cause, or if env would mistake a name that contains = for an assignment.
     if (Tools.isExecutable(program) && !(marking.isEmpty() && program.contains("="))) {
-      command.command(
-          Stream.of(prefix, Tools.UNBLOCK_QUIT, marking, command.command())
-              .flatMap(List::stream)
-              .toList());
+      command.command(Stream.of(prefix, marking, command.command()).flatMap(List::stream).toList());
     }
     // Keep this check last: the steps above start processes, and a pause among them can outlast the
     // lease. A watchdog that has already fired would not guard the command either.

@@ -24,9 +24,6 @@ final class Tools {
 
   private static final long TIMEOUT_SECONDS = 5;
 
-  /** Before Java 20, a child inherits a blocked SIGQUIT. */
-  static final List<String> UNBLOCK_QUIT = prefix("env", "--default-signal=QUIT");
-
   private static final String IGNORE_SIGNALS =
       "for s in $(kill -l); do [ $s = CHLD ] || command trap '' $s; done\n";
 

@@ -9,8 +9,8 @@ import java.util.function.Consumer;
 
 /**
  * Selects the clock for deadlines. {@code System.nanoTime} includes process pauses, but on Linux
- * and macOS it excludes machine suspends. Java 22 and later on Linux therefore use the boot time
- * clock. Elsewhere, a {@link SuspendDetector} ends all grants after a suspend.
+ * and macOS it excludes machine suspends. On Linux, this class therefore uses the boot time clock.
+ * Elsewhere, a {@link SuspendDetector} ends all grants after a suspend.
  */
 public final class SystemClocks {
 

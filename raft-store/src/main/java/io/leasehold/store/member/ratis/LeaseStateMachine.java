@@ -26,7 +26,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
-import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientRequest;
@@ -252,13 +251,12 @@ public final class LeaseStateMachine extends BaseStateMachine {
   @Override
   public void close() throws IOException {
     getLifeCycle()
-        .checkStateAndClose(
-            () -> {
-              RocksLeaseTable current = table;
-              if (current != null) {
-                current.close();
-              }
-            });
+        .checkStateAndClose(() -> {
+          RocksLeaseTable current = table;
+          if (current != null) {
+            current.close();
+          }
+        });
   }
 
   @Override
@@ -359,18 +357,6 @@ public final class LeaseStateMachine extends BaseStateMachine {
   public void notifyTermIndexUpdated(long term, long index) {
     updateLastAppliedTermIndex(term, index);
     listener.get().passed(index);
-  }
-
-  @Override
-  public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto members) {
-    LogEntryProto.Builder entry = LogEntryProto.newBuilder().setTerm(term).setIndex(index);
-    try {
-      directory.configurationFile().require(entry.setConfigurationEntry(members).build());
-    } catch (IOException e) {
-      fatalErrors.fail("this member cannot save its membership", e);
-      // Apply no later entry, so that the next start applies this one again.
-      throw new UncheckedIOException(e);
-    }
   }
 
   @Override

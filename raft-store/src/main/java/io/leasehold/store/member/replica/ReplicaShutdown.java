@@ -143,7 +143,7 @@ final class ReplicaShutdown {
   }
 
   private void stopServer() {
-    new ServerClosing("leasehold-" + config.nodeId() + "-stop", local, this::closeServer).run();
+    new ServerClosing("leasehold-" + config.nodeId() + "-stop", this::closeServer).run();
     supervisor.close();
     roster.close();
   }
@@ -156,7 +156,7 @@ final class ReplicaShutdown {
         leave();
       }
     } finally {
-      new ServerClosing("leasehold-" + config.nodeId() + "-close", local, this::closeAll).run();
+      new ServerClosing("leasehold-" + config.nodeId() + "-close", this::closeAll).run();
       meters.close();
       ratisGlobals.close();
     }

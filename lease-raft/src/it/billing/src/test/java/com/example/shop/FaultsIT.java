@@ -149,11 +149,10 @@ final class FaultsIT {
         .atMost(JavaProcess.TIMEOUT)
         .pollDelay(Duration.ZERO)
         .pollInterval(Duration.ofMillis(300))
-        .until(
-            () -> {
-              IntStream.range(0, Outbox.PARTITIONS).forEach(part -> tables.enqueue(part, "news"));
-              return !hold.held().isEmpty();
-            });
+        .until(() -> {
+          IntStream.range(0, Outbox.PARTITIONS).forEach(part -> tables.enqueue(part, "news"));
+          return !hold.held().isEmpty();
+        });
     return hold;
   }
 
@@ -164,10 +163,9 @@ final class FaultsIT {
             tables.column("select extract(epoch from tick)::int8 || ' ' || customer from invoices"))
         .containsExactlyInAnyOrderElementsOf(
             Stream.of(ticks)
-                .flatMap(
-                    tick ->
-                        IntStream.rangeClosed(1, CUSTOMERS)
-                            .mapToObj(customer -> tick.getEpochSecond() + " " + customer))
+                .flatMap(tick ->
+                    IntStream.rangeClosed(1, CUSTOMERS)
+                        .mapToObj(customer -> tick.getEpochSecond() + " " + customer))
                 .toList());
     assertThat(tables.column("select key from enqueued where body like '%invoice%'"))
         .hasSize(CUSTOMERS * ticks.length)

@@ -37,9 +37,8 @@ final class FailoverIT {
   @Test
   void anotherNodeTakesOverWithAGreaterTokenAfterKill() throws Exception {
     startCluster();
-    awaitFact(
-        () ->
-            assertThat(nodes).allMatch(node -> node.output().contains("Started ShopApplication")));
+    awaitFact(() ->
+        assertThat(nodes).allMatch(node -> node.output().contains("Started ShopApplication")));
     JavaProcess first = awaitHolder();
     assertThat(nodes).allSatisfy(node -> assertThat(libraryLog(node)).hasSizeBetween(1, 15));
 
@@ -120,10 +119,9 @@ final class FailoverIT {
   private void awaitFact(Runnable assertion) {
     await()
         .atMost(JavaProcess.TIMEOUT)
-        .failFast(
-            () -> {
-              assertThat(nodes).allMatch(JavaProcess::isAlive);
-            })
+        .failFast(() -> {
+          assertThat(nodes).allMatch(JavaProcess::isAlive);
+        })
         .untilAsserted(assertion::run);
   }
 

@@ -73,10 +73,9 @@ final class RemoteClientIT {
               "spring.main.web-application-type=none")) {
         await()
             .atMost(JavaProcess.TIMEOUT)
-            .failFast(
-                () -> {
-                  assertThat(client).matches(JavaProcess::isAlive);
-                })
+            .failFast(() -> {
+              assertThat(client).matches(JavaProcess::isAlive);
+            })
             .untilAsserted(
                 () -> assertThat(client.output()).contains("Polling orders", "Locked the stock"));
 

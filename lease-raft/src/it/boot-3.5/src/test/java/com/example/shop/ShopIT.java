@@ -47,10 +47,9 @@ final class ShopIT {
   void reportsHealth() {
     await()
         .atMost(JavaProcess.TIMEOUT)
-        .untilAsserted(
-            () ->
-                assertThat(actuator("health/leasehold"))
-                    .contains("\"status\":\"UP\"", "\"leader\":\"n1\""));
+        .untilAsserted(() ->
+            assertThat(actuator("health/leasehold"))
+                .contains("\"status\":\"UP\"", "\"leader\":\"n1\""));
   }
 
   @Test
@@ -70,13 +69,11 @@ final class ShopIT {
 
       await()
           .atMost(JavaProcess.TIMEOUT)
-          .untilAsserted(
-              () -> {
-                assertThat(actuator("health/leasehold"))
-                    .contains("\"status\":\"UP\"", "unowned partitions: 0-2");
-                assertThat(actuator("leasehold"))
-                    .contains("\"group\":\"mail\"", "\"unowned\":[0,1,2]");
-              });
+          .untilAsserted(() -> {
+            assertThat(actuator("health/leasehold"))
+                .contains("\"status\":\"UP\"", "unowned partitions: 0-2");
+            assertThat(actuator("leasehold")).contains("\"group\":\"mail\"", "\"unowned\":[0,1,2]");
+          });
     }
   }
 

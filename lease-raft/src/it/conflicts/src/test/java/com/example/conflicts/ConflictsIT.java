@@ -36,7 +36,7 @@ final class ConflictsIT {
     String classPath = replace("ratis-", "other-ratis");
 
     assertThat(JavaProcess.run(1, directory, "-cp", classPath, MAIN))
-        .contains("StoreStartException", "3.2.1", "3.3.0", "allow-unsupported-ratis")
+        .contains("StoreStartException", "3.2.1", "3.3.1", "allow-unsupported-ratis")
         .doesNotContainIgnoringCase("delete", "empty");
   }
 

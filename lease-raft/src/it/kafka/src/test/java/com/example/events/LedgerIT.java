@@ -289,11 +289,10 @@ final class LedgerIT {
   private static void assertEachEventOnceAndInOrder() {
     await()
         .atMost(JavaProcess.TIMEOUT)
-        .untilAsserted(
-            () -> {
-              for (int part = 0; part < PARTITIONS; part++) {
-                assertThat(ledger.events(part)).isEqualTo(EVENTS.get(part));
-              }
-            });
+        .untilAsserted(() -> {
+          for (int part = 0; part < PARTITIONS; part++) {
+            assertThat(ledger.events(part)).isEqualTo(EVENTS.get(part));
+          }
+        });
   }
 }

@@ -21,15 +21,14 @@ final class LedgerMain {
     RemoteLeases leases = RemoteLeases.connect(RemoteLeasesConfig.of("shop", args[0]));
     Partitions.builder(leases, LeaseSettings.of("ledger", leases.name(), Duration.ofSeconds(5)), 6)
         .interruptOnCancel(false) // so that a former holder reaches the fence
-        .start(
-            context -> {
-              try {
-                consumer.run(context);
-              } catch (Exception e) {
-                System.out.println("Partition " + context.partition() + " failed: " + e);
-                throw e;
-              }
-            });
+        .start(context -> {
+          try {
+            consumer.run(context);
+          } catch (Exception e) {
+            System.out.println("Partition " + context.partition() + " failed: " + e);
+            throw e;
+          }
+        });
     Thread.currentThread().join();
   }
 }

@@ -239,15 +239,14 @@ final class RelayIT {
     relays.add(
         Singleton.builder(leases, LeaseSettings.of("outbox-relay", "a", Duration.ofSeconds(30)))
             .retryInterval(Duration.ofMillis(500))
-            .start(
-                context -> {
-                  try {
-                    relay.run(context);
-                  } catch (RuntimeException e) {
-                    failures.add(e + ", caused by " + e.getCause());
-                    throw e;
-                  }
-                }));
+            .start(context -> {
+              try {
+                relay.run(context);
+              } catch (RuntimeException e) {
+                failures.add(e + ", caused by " + e.getCause());
+                throw e;
+              }
+            }));
     await()
         .atMost(JavaProcess.TIMEOUT)
         .untilAsserted(() -> assertThat(failures.toString()).contains(message));
@@ -292,16 +291,15 @@ final class RelayIT {
         .atMost(JavaProcess.TIMEOUT)
         .pollInSameThread()
         .pollInterval(Duration.ofMillis(10))
-        .until(
-            () -> {
-              for (var record : reader.poll(Duration.ofMillis(10))) {
-                assertThat(record.headers().lastHeader("seq").value())
-                    .asString(UTF_8)
-                    .isEqualTo(record.value());
-                SEEN.computeIfAbsent(record.key(), key -> new ArrayList<>())
-                    .add(Long.parseLong(record.value()));
-              }
-              return SEEN.values().stream().anyMatch(events -> events.contains(seq));
-            });
+        .until(() -> {
+          for (var record : reader.poll(Duration.ofMillis(10))) {
+            assertThat(record.headers().lastHeader("seq").value())
+                .asString(UTF_8)
+                .isEqualTo(record.value());
+            SEEN.computeIfAbsent(record.key(), key -> new ArrayList<>())
+                .add(Long.parseLong(record.value()));
+          }
+          return SEEN.values().stream().anyMatch(events -> events.contains(seq));
+        });
   }
 }

@@ -27,16 +27,15 @@ final class RelayMain {
     Singleton.builder(
             leases, LeaseSettings.of("outbox-relay", leases.name(), Duration.ofSeconds(5)))
         .interruptOnCancel(false) // so that a former holder reaches the fence
-        .start(
-            context -> {
-              try {
-                relay.run(context);
-                System.out.println("The run returned.");
-              } catch (Exception e) {
-                System.out.println("The run failed: " + e + ", caused by " + e.getCause());
-                throw e;
-              }
-            });
+        .start(context -> {
+          try {
+            relay.run(context);
+            System.out.println("The run returned.");
+          } catch (Exception e) {
+            System.out.println("The run failed: " + e + ", caused by " + e.getCause());
+            throw e;
+          }
+        });
     Thread.currentThread().join();
   }
 }

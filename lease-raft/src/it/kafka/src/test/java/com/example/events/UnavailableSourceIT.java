@@ -199,12 +199,11 @@ final class UnavailableSourceIT {
   private static void awaitInLedger(List<Long> events) {
     await()
         .atMost(JavaProcess.TIMEOUT)
-        .untilAsserted(
-            () -> {
-              for (int part = 0; part < PARTITIONS; part++) {
-                assertThat(ledger.events(part)).as("partition %s", part).isEqualTo(events);
-              }
-            });
+        .untilAsserted(() -> {
+          for (int part = 0; part < PARTITIONS; part++) {
+            assertThat(ledger.events(part)).as("partition %s", part).isEqualTo(events);
+          }
+        });
   }
 
   private static Set<String> topics() throws Exception {

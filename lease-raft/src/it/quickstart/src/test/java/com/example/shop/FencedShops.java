@@ -116,10 +116,9 @@ final class FencedShops implements AutoCloseable {
     for (JavaProcess shop : running.values()) {
       await()
           .atMost(JavaProcess.TIMEOUT)
-          .failFast(
-              () -> {
-                assertThat(shop).matches(JavaProcess::isAlive);
-              })
+          .failFast(() -> {
+            assertThat(shop).matches(JavaProcess::isAlive);
+          })
           .untilAsserted(
               () -> assertThat(shop.output()).contains("Started ShopApplication", "Consuming"));
     }

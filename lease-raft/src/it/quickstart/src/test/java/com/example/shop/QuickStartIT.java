@@ -67,11 +67,10 @@ final class QuickStartIT {
     startServices(clientPort, "true");
     await()
         .atMost(JavaProcess.TIMEOUT)
-        .untilAsserted(
-            () -> {
-              assertThat(owners()).hasSize(6).containsValues(started.toArray(JavaProcess[]::new));
-              assertThat(started).anyMatch(service -> REPORT.matcher(service.output()).find());
-            });
+        .untilAsserted(() -> {
+          assertThat(owners()).hasSize(6).containsValues(started.toArray(JavaProcess[]::new));
+          assertThat(started).anyMatch(service -> REPORT.matcher(service.output()).find());
+        });
 
     JavaProcess client = startDocumentedClient(clientPort);
     await()
@@ -106,12 +105,10 @@ final class QuickStartIT {
 
     await()
         .atMost(JavaProcess.TIMEOUT)
-        .untilAsserted(
-            () ->
-                assertThat(started)
-                    .map(JavaProcess::output)
-                    .allMatch(
-                        output -> output.matches("(?s).*no listed member.*bootstrap=true.*")));
+        .untilAsserted(() ->
+            assertThat(started)
+                .map(JavaProcess::output)
+                .allMatch(output -> output.matches("(?s).*no listed member.*bootstrap=true.*")));
     assertThat(owners()).isEmpty();
   }
 

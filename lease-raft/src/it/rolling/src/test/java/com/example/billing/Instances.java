@@ -77,9 +77,8 @@ final class Instances implements AutoCloseable {
           .map(ports -> "--leasehold.connect=127.0.0.1:" + ports.client())
           .forEach(command::add);
     } else {
-      members.forEach(
-          (member, ports) ->
-              command.add("--leasehold.members." + member + "=127.0.0.1:" + ports.raft()));
+      members.forEach((member, ports) ->
+          command.add("--leasehold.members." + member + "=127.0.0.1:" + ports.raft()));
       command.addAll(List.of("--leasehold.dir=" + id, "--leasehold.client-port=" + own.client()));
     }
     JavaProcess process = JavaProcess.start(directory, command.toArray(String[]::new));

@@ -170,13 +170,12 @@ final class RollingDeploymentIT {
         .atMost(JavaProcess.TIMEOUT)
         .pollDelay(Duration.ZERO)
         .pollInterval(Duration.ofSeconds(1))
-        .until(
-            () -> {
-              for (String queue : QUEUES) {
-                database.execute("insert into " + queue + " (part) " + rows);
-              }
-              return done.call();
-            });
+        .until(() -> {
+          for (String queue : QUEUES) {
+            database.execute("insert into " + queue + " (part) " + rows);
+          }
+          return done.call();
+        });
   }
 
   /** Returns the job's holder, once the partner has more than that many charges. */

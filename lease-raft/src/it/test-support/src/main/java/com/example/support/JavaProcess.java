@@ -42,9 +42,7 @@ public final class JavaProcess implements AutoCloseable {
     command.addAll(
         List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Djava.io.tmpdir=" + directory));
     command.add("--enable-native-access=ALL-UNNAMED");
-    if (Runtime.version().feature() >= 24) {
-      command.add("--sun-misc-unsafe-memory-access=allow");
-    }
+    command.add("--sun-misc-unsafe-memory-access=allow");
     command.addAll(List.of(arguments));
     Path log = Files.createTempFile(directory, "java", ".log");
     ProcessBuilder builder = new ProcessBuilder(command).directory(directory.toFile());

@@ -100,14 +100,13 @@ public final class Link implements AutoCloseable {
   }
 
   private void start(Work work) {
-    threads.execute(
-        () -> {
-          try {
-            work.run();
-          } catch (IOException closed) {
-            // A socket was closed, which ends this thread's work.
-          }
-        });
+    threads.execute(() -> {
+      try {
+        work.run();
+      } catch (IOException closed) {
+        // A socket was closed, which ends this thread's work.
+      }
+    });
   }
 
   @Override

@@ -34,8 +34,6 @@ public final class RatisNames {
   private static final String ELECTION = RATIS + "server.impl.LeaderElection";
   private static final String VIEW = RATIS + "server.impl.LeaderElection$ServerInterface";
   private static final String STORAGE = RATIS + "server.storage.RaftStorageImpl";
-  private static final String WORKER = RATIS + "server.raftlog.segmented.SegmentedRaftLogWorker";
-  private static final String QUEUE = RATIS + "util.DataBlockingQueue";
   private static final String APPENDER = RATIS + "server.leader.LogAppenderBase";
   private static final String GRPC_APPENDER = RATIS + "grpc.server.GrpcLogAppender";
   private static final String PROXIES = RATIS + "util.PeerProxyMap";
@@ -119,14 +117,6 @@ public final class RatisNames {
   static final PrivateName ACCEPTOR_LOOPS = optional(field(NETTY, "DEFAULT_BOSS_EVENT_LOOP_GROUP"));
   static final PrivateName WORKER_LOOPS = optional(field(NETTY, "DEFAULT_WORKER_EVENT_LOOP_GROUP"));
 
-  // LogWorkerStop
-  public static final PrivateName LOG_WORKER =
-      optional(field(RATIS + "server.raftlog.segmented.SegmentedRaftLog", "fileLogWorker"));
-  public static final PrivateName WORKER_EXECUTOR = optional(field(WORKER, "workerThreadExecutor"));
-  public static final PrivateName WORKER_QUEUE = optional(field(WORKER, "queue"));
-  public static final PrivateName QUEUE_LOCK = optional(field(QUEUE, "lock"));
-  public static final PrivateName QUEUE_NOT_EMPTY = optional(field(QUEUE, "notEmpty"));
-
   // ServerStart, ServerClosing and RatisGlobals
   static final PrivateName LIFE_CYCLE =
       optional(field(RATIS + "server.impl.RaftServerProxy", "lifeCycle"));
@@ -160,7 +150,7 @@ public final class RatisNames {
    */
   public static void check() {
     String remedy =
-        "use Ratis %s with the ratis-thirdparty-misc that it depends on, and do not minimize or obfuscate them"
+        "use Ratis %s with the ratis-thirdparty-misc that raft-store depends on, and do not minimize or obfuscate them"
             .formatted(RatisVersion.SUPPORTED);
     List<PrivateName> required = missing(REQUIRED);
     if (!required.isEmpty()) {

@@ -21,7 +21,7 @@ import java.util.Properties;
  */
 public final class RatisVersion {
 
-  static final String SUPPORTED = "3.3.0";
+  static final String SUPPORTED = "3.3.1";
 
   private static final QueuedLogger LOG = QueuedLogger.of(RatisVersion.class);
 

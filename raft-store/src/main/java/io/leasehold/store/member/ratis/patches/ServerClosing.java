@@ -13,8 +13,7 @@ import org.apache.ratis.server.RaftServer;
  *
  * <p>Ratis waits up to 3 s for each of its two connections to an unresponsive member. Its waiting
  * threads are not exposed, but inherit the closing thread's group. After a grace period, this class
- * interrupts only those that wait for a connection, and Ratis then drops it. It also ends the idle
- * log worker.
+ * interrupts only those that wait for a connection, and Ratis then drops it.
  */
 public final class ServerClosing {
 
@@ -26,7 +25,6 @@ public final class ServerClosing {
   private static final Duration LIMIT = Duration.ofSeconds(5);
   private static final Duration STEP = Duration.ofMillis(5);
 
-  private final ServerView local;
   private final ThreadGroup group;
   private final Thread thread;
   private final Runnable close;
@@ -35,8 +33,7 @@ public final class ServerClosing {
    * @param name the closing thread's name
    * @param close closes the server and dependent resources
    */
-  public ServerClosing(String name, ServerView local, Runnable close) {
-    this.local = local;
+  public ServerClosing(String name, Runnable close) {
     group = new ThreadGroup(name);
     this.close = close;
     thread = Threads.create(group, name, true, close);
@@ -53,7 +50,6 @@ public final class ServerClosing {
     }
     try {
       for (long waited = 0; thread.isAlive() && waited < LIMIT.toMillis(); ) {
-        stopLogWorker();
         if (waited >= GRACE.toMillis()) {
           dropConnections();
         }
@@ -100,16 +96,6 @@ public final class ServerClosing {
     }
   }
 
-  private void stopLogWorker() {
-    try {
-      if (local.isBound()) {
-        LogWorkerStop.ifIdle(local.division().getRaftLog());
-      }
-    } catch (IllegalStateException e) {
-      LOG.debug("The server has not opened its log", e);
-    }
-  }
-
   private void dropConnections() {
     Thread[] threads = new Thread[group.activeCount() + 8];
     int count = group.enumerate(threads);
@@ -122,9 +108,8 @@ public final class ServerClosing {
     // The state is checked first, because taking a stack trace pauses the JVM.
     return thread.getState() == Thread.State.TIMED_WAITING
         && Arrays.stream(thread.getStackTrace())
-            .anyMatch(
-                frame ->
-                    frame.getClassName().equals(GrpcUtil.class.getName())
-                        && RatisNames.SHUTDOWN_CHANNEL.isNamed(frame.getMethodName()));
+            .anyMatch(frame ->
+                frame.getClassName().equals(GrpcUtil.class.getName())
+                    && RatisNames.SHUTDOWN_CHANNEL.isNamed(frame.getMethodName()));
   }
 }

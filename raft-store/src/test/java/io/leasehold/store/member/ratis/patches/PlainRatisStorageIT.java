@@ -2,12 +2,10 @@ package io.leasehold.store.member.ratis.patches;
 
 import static io.leasehold.store.member.ratis.patches.ScriptedPeer.START;
 import static io.leasehold.store.member.ratis.patches.ScriptedPeer.at;
-import static io.leasehold.store.member.ratis.patches.ScriptedPeer.configuration;
 import static io.leasehold.store.member.ratis.patches.ScriptedPeer.entries;
 import static io.leasehold.store.member.ratis.patches.ScriptedPeer.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -64,18 +62,6 @@ final class PlainRatisStorageIT {
     n1.append(append);
 
     assertThat(n1.log().loadMetadata().getTerm()).isZero();
-  }
-
-  @Test
-  void failureToSaveTheMembershipIsIgnored() throws IOException {
-    Files.createDirectories(n1.file("current/raft-meta.conf.tmp/obstacle"));
-
-    n1.append(n1.in(1).append(START, 1, configuration(1, 0, n1.five), entry(1, 1)));
-
-    await()
-        .atMost(PlainServer.LIMIT)
-        .until(() -> n1.division().getInfo().getLastAppliedIndex() == 1);
-    assertThat(n1.file("current/raft-meta.conf")).doesNotExist();
   }
 
   @Test

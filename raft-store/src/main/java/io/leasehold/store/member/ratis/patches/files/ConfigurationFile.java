@@ -27,6 +27,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferExce
 public record ConfigurationFile(Path group) {
 
   private static final String NAME = "raft-meta.conf";
+  private static final String BOOTSTRAP = "raft-meta.bootstrap";
   private static final String STAGED = "snapshot-conf.";
 
   /** Saves the configuration of a snapshot that is about to be published, under its index. */
@@ -45,8 +46,17 @@ public record ConfigurationFile(Path group) {
     }
   }
 
-  /** Completes or undoes an installation that a crash has interrupted. Call it before a start. */
+  /**
+   * Completes or undoes an installation that a crash has interrupted, and deletes two files with
+   * which Ratis may refuse to start. Call it before a start.
+   */
   public void repair() throws IOException {
+    // Ratis' copy of the first members may be incomplete or outdated. The node's identity has them.
+    PlatformFiles.CURRENT.deleteIfExists(file().resolveSibling(BOOTSTRAP));
+    if (saved().isEmpty()) {
+      // Ratis publishes the file even if writing it fails. It then stops, so the log has the entry.
+      PlatformFiles.CURRENT.deleteIfExists(file());
+    }
     adoptStaged();
     for (Path unpublished : staged().values()) {
       PlatformFiles.CURRENT.delete(unpublished);
@@ -54,11 +64,8 @@ public record ConfigurationFile(Path group) {
     }
   }
 
-  /**
-   * Saves a configuration unless the file has it, or a later one. Ratis only logs a failure to
-   * write the file. Call it on the apply thread.
-   */
-  public void require(LogEntryProto configuration) throws IOException {
+  /** Saves a configuration unless the file has it, or a later one. */
+  void require(LogEntryProto configuration) throws IOException {
     if (savedIndex() < configuration.getIndex()) {
       PlatformFiles.CURRENT.replace(file(), configuration.toByteArray());
     }
@@ -93,7 +100,7 @@ public record ConfigurationFile(Path group) {
           LogEntryProto.parseFrom(Files.exists(file()) ? Files.readAllBytes(file()) : new byte[0]);
       return Optional.of(saved).filter(LogEntryProto::hasConfigurationEntry);
     } catch (InvalidProtocolBufferException e) {
-      return Optional.empty(); // Ratis ignores such a file too.
+      return Optional.empty();
     }
   }
 

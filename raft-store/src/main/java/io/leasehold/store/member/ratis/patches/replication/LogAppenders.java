@@ -30,6 +30,7 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.RaftLogIOException;
 import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.util.AwaitForSignal;
@@ -241,6 +242,20 @@ public final class LogAppenders {
       return null;
     }
 
+    /**
+     * Ratis may append without the previous entry once it has purged that. The follower rejects
+     * such an append unless its snapshot ends at that entry.
+     */
+    @Override
+    public boolean shouldInstallSnapshot(boolean hasSnapshot) {
+      long next = getFollower().getNextIndex();
+      return super.shouldInstallSnapshot(hasSnapshot)
+          || (next > RaftLog.LEAST_VALID_LOG_INDEX
+              && next == getRaftLog().getStartIndex()
+              && next < getRaftLog().getNextIndex()
+              && getPrevious(next) == null);
+    }
+
     private boolean canSendEntries() {
       boolean probing =
           conflicts.isActive(getFollower().getMatchIndex())
@@ -363,7 +378,7 @@ public final class LogAppenders {
       return Math.min(TimeUnit.NANOSECONDS.toMillis(delayNanos) + 1, super.getWaitTimeMs());
     }
 
-    /** Disables the pause between two sends, which Java 17 would round up to a millisecond. */
+    /** Disables the pause between two sends, which would add to the commit time. */
     @Override
     protected TimeDuration getRemainingWaitTime() {
       return TimeDuration.ZERO;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.junit.jupiter.api.BeforeEach;
@@ -53,6 +54,19 @@ final class ConfigurationFileTest {
     file.repair();
 
     assertThat(saved()).isEqualTo(configuration(101));
+  }
+
+  @Test
+  void incompleteFileIsDeleted() throws IOException {
+    byte[] whole = configuration(5).toByteArray();
+    for (int length = 0; length < whole.length; length++) {
+      Path saved =
+          Files.write(group.resolve("current/raft-meta.conf"), Arrays.copyOf(whole, length));
+
+      file.repair();
+
+      assertThat(saved).doesNotExist();
+    }
   }
 
   private void publish(long index) throws IOException {
