@@ -53,14 +53,13 @@ public interface LeaseInspector {
     checkPrefix(prefix);
     checkPage(after, limit);
     return list()
-        .thenApply(
-            all ->
-                all.stream()
-                    .filter(lease -> lease.name().startsWith(prefix))
-                    .filter(lease -> NAME_ORDER.compare(lease.name(), after) > 0)
-                    .sorted(Comparator.comparing(LeaseStatus::name, NAME_ORDER))
-                    .limit(limit)
-                    .toList());
+        .thenApply(all ->
+            all.stream()
+                .filter(lease -> lease.name().startsWith(prefix))
+                .filter(lease -> NAME_ORDER.compare(lease.name(), after) > 0)
+                .sorted(Comparator.comparing(LeaseStatus::name, NAME_ORDER))
+                .limit(limit)
+                .toList());
   }
 
   /**
@@ -107,12 +106,11 @@ public interface LeaseInspector {
     if (observer == null) {
       throw new InvalidLeaseArgumentException("observer", "must not be null");
     }
-    return watchAll(
-        event -> {
-          if (event.name().startsWith(prefix)) {
-            observer.accept(event);
-          }
-        });
+    return watchAll(event -> {
+      if (event.name().startsWith(prefix)) {
+        observer.accept(event);
+      }
+    });
   }
 
   /**

@@ -140,10 +140,9 @@ public record LeaseSettings(
   }
 
   private static void refuse(String field, Optional<String> fault) {
-    fault.ifPresent(
-        message -> {
-          throw new InvalidLeaseArgumentException(field, message);
-        });
+    fault.ifPresent(message -> {
+      throw new InvalidLeaseArgumentException(field, message);
+    });
   }
 
   private static Optional<String> faultInRenewalInterval(Duration interval, Duration ttl) {

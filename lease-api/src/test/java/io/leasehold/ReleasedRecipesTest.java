@@ -75,16 +75,16 @@ final class ReleasedRecipesTest {
       LeaseProvider leases = cluster.node("n1");
       ReadWriteLease catalog = ReadWriteLease.of(leases, settings("catalog", "a"), time, random);
       for (int slot = 0; slot < LeaseSemaphore.PERMITS_MAX; slot++) {
-        var unused = leases.lease(settings("exports/permits/" + slot, "other")).acquire();
+        var _ = leases.lease(settings("exports/permits/" + slot, "other")).acquire();
       }
       for (int permits : List.of(1, 17, LeaseSemaphore.PERMITS_MAX)) {
-        var unused =
+        var _ =
             LeaseSemaphore.of(leases, settings("exports", "a"), permits, time, random)
                 .acquireAsync(WAIT);
         time.advance(Duration.ofSeconds(1));
       }
       for (boolean write : List.of(true, true, false, true)) {
-        var unused = write ? catalog.acquireWriteAsync(WAIT) : catalog.acquireReadAsync(WAIT);
+        var _ = write ? catalog.acquireWriteAsync(WAIT) : catalog.acquireReadAsync(WAIT);
         time.advance(Duration.ofSeconds(1));
       }
       return leases.inspector().list().toCompletableFuture().join().stream()
@@ -98,7 +98,7 @@ final class ReleasedRecipesTest {
 
   private void recordLocks(LeaseProvider leases) {
     for (String owner : List.of("a", "b")) {
-      var unused =
+      var _ =
           LeaseSemaphore.of(leases, settings("exports", owner), 1, time, random).acquireAsync(WAIT);
       recordLeases(leases, "exports", owner + " requests the only permit");
     }
@@ -119,7 +119,7 @@ final class ReleasedRecipesTest {
     recordLeases(leases, "orders", "a second worker");
     worker(leases, "c", 1, 5);
     recordLeases(leases, "orders", "a third, with a cap and a priority");
-    var unused = first.shutdown();
+    var _ = first.shutdown();
     recordLeases(leases, "orders", "the first has left");
   }
 
@@ -129,12 +129,11 @@ final class ReleasedRecipesTest {
         .priority(priority)
         .timer(time)
         .random(random)
-        .startAsync(
-            context -> {
-              CompletableFuture<Void> ended = new CompletableFuture<>();
-              context.onCancel(() -> ended.complete(null));
-              return ended;
-            });
+        .startAsync(context -> {
+          CompletableFuture<Void> ended = new CompletableFuture<>();
+          context.onCancel(() -> ended.complete(null));
+          return ended;
+        });
   }
 
   private static LeaseSettings settings(String name, String owner) {

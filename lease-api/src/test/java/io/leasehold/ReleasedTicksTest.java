@@ -118,7 +118,7 @@ final class ReleasedTicksTest {
     InstantSource clock = () -> start.plusNanos(time.nanos());
     try (InMemoryCluster cluster = InMemoryCluster.onVirtualTime(time)) {
       LeaseProvider leases = RecordedClaims.on(cluster.node("n1"), clock, lines::add);
-      var unused =
+      var _ =
           schedule
               .apply(Singleton.builder(leases, LeaseSettings.of("jobs/report", "a", ofHours(1))))
               .timer(time)

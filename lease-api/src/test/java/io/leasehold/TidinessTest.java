@@ -86,15 +86,14 @@ final class TidinessTest {
 
   @ArchTest
   static void adapterDependsOnlyOnItsOwnLibrary(JavaClasses ignored) {
-    LIBRARY_OF_ADAPTER.forEach(
-        (adapter, library) ->
-            classes()
-                .that()
-                .resideInAPackage(adapter)
-                .should()
-                .onlyDependOnClassesThat(inJavaOrLeasehold().or(resideInAnyPackage(library)))
-                .because("an adapter's users may have only that adapter's library")
-                .check(MAIN));
+    LIBRARY_OF_ADAPTER.forEach((adapter, library) ->
+        classes()
+            .that()
+            .resideInAPackage(adapter)
+            .should()
+            .onlyDependOnClassesThat(inJavaOrLeasehold().or(resideInAnyPackage(library)))
+            .because("an adapter's users may have only that adapter's library")
+            .check(MAIN));
   }
 
   @ArchTest

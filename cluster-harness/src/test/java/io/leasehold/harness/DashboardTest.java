@@ -18,13 +18,12 @@ final class DashboardTest {
     assertThat(dashboard.path("panels"))
         .filteredOn(panel -> panel.path("type").asText().equals("stat"))
         .isNotEmpty()
-        .allSatisfy(
-            panel -> {
-              assertThat(panel.findValuesAsText("instant")).containsOnly("true");
-              assertThat(panel.findValuesAsText("range")).containsOnly("false");
-              JsonNode missing = panel.at("/fieldConfig/defaults/mappings/0/options");
-              assertThat(missing.path("match").asText()).isEqualTo("null+nan");
-              assertThat(missing.at("/result/color").asText()).isIn("red", "text");
-            });
+        .allSatisfy(panel -> {
+          assertThat(panel.findValuesAsText("instant")).containsOnly("true");
+          assertThat(panel.findValuesAsText("range")).containsOnly("false");
+          JsonNode missing = panel.at("/fieldConfig/defaults/mappings/0/options");
+          assertThat(missing.path("match").asText()).isEqualTo("null+nan");
+          assertThat(missing.at("/result/color").asText()).isIn("red", "text");
+        });
   }
 }

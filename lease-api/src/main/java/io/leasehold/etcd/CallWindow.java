@@ -83,7 +83,7 @@ final class CallWindow {
     }
     if (!next.isEmpty()) {
       // On the timer, because a call that fails immediately would recurse.
-      Timer.Cancellable unused =
+      Timer.Cancellable _ =
           timer.schedule(Duration.ZERO, () -> next.forEach(turn -> turn.complete(null)));
     }
   }

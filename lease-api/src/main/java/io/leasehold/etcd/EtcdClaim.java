@@ -69,13 +69,12 @@ final class EtcdClaim implements Claim {
   public CompletionStage<OptionalLong> ask() {
     return read()
         .exceptionallyCompose(EtcdClaim::withoutEffect)
-        .thenCompose(
-            found -> {
-              connected.run();
-              return found.isEmpty()
-                  ? askForFreeKey()
-                  : CompletableFuture.completedFuture(OptionalLong.empty());
-            });
+        .thenCompose(found -> {
+          connected.run();
+          return found.isEmpty()
+              ? askForFreeKey()
+              : CompletableFuture.completedFuture(OptionalLong.empty());
+        });
   }
 
   private CompletableFuture<List<KeyValue>> read() {
@@ -112,11 +111,10 @@ final class EtcdClaim implements Claim {
     }
     return hedging
         .send(() -> putIfAbsent(granted.getID()))
-        .exceptionallyCompose(
-            failure ->
-                EtcdFailures.isRejection(failure)
-                    ? giveBack().thenCompose(revoked -> withoutEffect(failure))
-                    : CompletableFuture.failedFuture(failure))
+        .exceptionallyCompose(failure ->
+            EtcdFailures.isRejection(failure)
+                ? giveBack().thenCompose(revoked -> withoutEffect(failure))
+                : CompletableFuture.failedFuture(failure))
         .thenCompose(response -> written(granted.getID(), response));
   }
 
@@ -168,19 +166,18 @@ final class EtcdClaim implements Claim {
   private CompletionStage<Optional<LeaseLost.Reason>> keepAlive(long itsLease, boolean hasKey) {
     return hedging
         .send(() -> client.getLeaseClient().keepAliveOnce(itsLease))
-        .handle(
-            (renewed, failure) -> {
-              if (failure != null && EtcdFailures.isLeaseNotFound(failure)) {
-                return Optional.of(LeaseLost.Reason.EXPIRED);
-              }
-              if (!hasKey) {
-                return Optional.of(LeaseLost.Reason.REVOKED);
-              }
-              if (failure != null) {
-                throw new CompletionException(failure);
-              }
-              return Optional.empty();
-            });
+        .handle((renewed, failure) -> {
+          if (failure != null && EtcdFailures.isLeaseNotFound(failure)) {
+            return Optional.of(LeaseLost.Reason.EXPIRED);
+          }
+          if (!hasKey) {
+            return Optional.of(LeaseLost.Reason.REVOKED);
+          }
+          if (failure != null) {
+            throw new CompletionException(failure);
+          }
+          return Optional.empty();
+        });
   }
 
   @Override
@@ -194,13 +191,12 @@ final class EtcdClaim implements Claim {
     }
     return hedging
         .send(() -> client.getLeaseClient().revoke(itsLease))
-        .handle(
-            (revoked, failure) -> {
-              if (failure != null && !EtcdFailures.isLeaseNotFound(failure)) {
-                throw new CompletionException(failure);
-              }
-              return null;
-            });
+        .handle((revoked, failure) -> {
+          if (failure != null && !EtcdFailures.isLeaseNotFound(failure)) {
+            throw new CompletionException(failure);
+          }
+          return null;
+        });
   }
 
   private synchronized long etcdLease() {

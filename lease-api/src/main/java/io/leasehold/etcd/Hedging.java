@@ -45,12 +45,11 @@ record Hedging(Timer timer, CallWindow window, Duration ttl) {
     boolean last = number == ATTEMPTS_MAX;
     CompletableFuture<Boolean> attempt =
         start(request)
-            .handle(
-                (response, failure) ->
-                    failure == null
-                        ? result.complete(response)
-                        : (last || !EtcdFailures.isMemberUnavailable(failure))
-                            && result.completeExceptionally(failure));
+            .handle((response, failure) ->
+                failure == null
+                    ? result.complete(response)
+                    : (last || !EtcdFailures.isMemberUnavailable(failure))
+                        && result.completeExceptionally(failure));
     if (!last) {
       Timer.Cancellable next = timer.schedule(delay(), () -> attempt(request, number + 1, result));
       CompletableFuture<R> unusedCleanup =

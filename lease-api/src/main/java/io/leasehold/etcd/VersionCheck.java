@@ -71,16 +71,15 @@ final class VersionCheck implements AutoCloseable {
                             .map(this::check)
                             .toArray(CompletableFuture<?>[]::new)),
                 calls::run)
-            .exceptionally(
-                failure -> {
-                  logOnce(
-                      System.Logger.Level.INFO,
-                      "Cannot read the version of every etcd member ("
-                          + Quoted.line(String.valueOf(failure.getCause()))
-                          + "); make sure that all run "
-                          + REQUIRED);
-                  return null;
-                });
+            .exceptionally(failure -> {
+              logOnce(
+                  System.Logger.Level.INFO,
+                  "Cannot read the version of every etcd member ("
+                      + Quoted.line(String.valueOf(failure.getCause()))
+                      + "); make sure that all run "
+                      + REQUIRED);
+              return null;
+            });
   }
 
   private CompletableFuture<Void> check(Member member) {

@@ -114,7 +114,7 @@ public final class FencedFile {
    *     or the new data
    */
   public void write(long token, byte[] data) throws IOException {
-    update(token, unused -> data);
+    update(token, _ -> data);
   }
 
   /**
@@ -128,7 +128,7 @@ public final class FencedFile {
     Tokens.requireValid(token);
     if (!hasLockFile()) {
       // Reject before creating the lock file, with which read() would take text for a header.
-      var unused = contentForWriter(token);
+      var _ = contentForWriter(token);
     }
     Lock writing = writing();
     writing.lock();

@@ -28,10 +28,9 @@ record Abandonment(InstantSource wallClock) {
   static Abandonment startingNow(InstantSource wallClock, Ticker ticker) {
     long startNanos = ticker.nanos();
     Instant start = wallClock.instant();
-    return new Abandonment(
-        () ->
-            Collections.min(
-                List.of(wallClock.instant(), start.plusNanos(ticker.nanos() - startNanos))));
+    return new Abandonment(() ->
+        Collections.min(
+            List.of(wallClock.instant(), start.plusNanos(ticker.nanos() - startNanos))));
   }
 
   /**

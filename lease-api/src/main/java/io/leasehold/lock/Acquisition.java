@@ -121,7 +121,7 @@ final class Acquisition<T extends HeldLease> {
     } catch (InterruptedException interrupted) {
       future.cancel(false);
       // Release a grant that arrived before the cancellation.
-      var unused = future.thenAccept(HeldLease::release);
+      var _ = future.thenAccept(HeldLease::release);
       throw interrupted;
     } catch (ExecutionException failed) {
       Throwable cause = failed.getCause();
@@ -227,11 +227,10 @@ final class Acquisition<T extends HeldLease> {
     Timer.Cancellable stopwatch = timer.schedule(SLOW, () -> slow.set(true));
     return response
         .whenComplete((value, failure) -> stopwatch.cancel())
-        .exceptionallyCompose(
-            failure ->
-                left > 1 && slow.get() && !hasEnded() && keepsOrder.getAsBoolean()
-                    ? attempt(left - 1, keepsOrder, step)
-                    : failedFuture(failure));
+        .exceptionallyCompose(failure ->
+            left > 1 && slow.get() && !hasEnded() && keepsOrder.getAsBoolean()
+                ? attempt(left - 1, keepsOrder, step)
+                : failedFuture(failure));
   }
 
   /** Returns the wait for one lease. The call's own deadline ends it. */
@@ -257,12 +256,11 @@ final class Acquisition<T extends HeldLease> {
 
   /** Makes a failed request fail the call without waiting for its other pending requests. */
   private CompletionStage<Boolean> failEarly(Lease lease, CompletionStage<Boolean> response) {
-    return response.whenComplete(
-        (granted, failure) -> {
-          if (failure != null && isRequested(lease)) {
-            fail(Futures.unwrap(failure));
-          }
-        });
+    return response.whenComplete((granted, failure) -> {
+      if (failure != null && isRequested(lease)) {
+        fail(Futures.unwrap(failure));
+      }
+    });
   }
 
   private CompletionStage<Boolean> register(Lease lease, CompletionStage<Boolean> response) {
@@ -273,16 +271,15 @@ final class Acquisition<T extends HeldLease> {
       requested.push(lease);
     }
     if (endedMeanwhile) {
-      var unused = release(lease);
+      var _ = release(lease);
     }
-    return response.whenComplete(
-        (granted, failure) -> {
-          if (failure == null && !granted) {
-            // Stop tracking the rejected request, since releasing it during cleanup could undo a
-            // later grant of the same name.
-            forget(lease);
-          }
-        });
+    return response.whenComplete((granted, failure) -> {
+      if (failure == null && !granted) {
+        // Stop tracking the rejected request, since releasing it during cleanup could undo a
+        // later grant of the same name.
+        forget(lease);
+      }
+    });
   }
 
   private synchronized boolean forget(Lease lease) {
@@ -310,22 +307,21 @@ final class Acquisition<T extends HeldLease> {
   /** Like {@link #release}, but {@link #keep} does not wait for the response. */
   void discard(Lease lease) {
     if (forget(lease)) {
-      var unused = lease.release();
+      var _ = lease.release();
     }
   }
 
   /** Runs steps beside the recipe's main stage. Their failure fails the call. */
   void inBackground(Supplier<CompletionStage<?>> steps) {
-    var unused =
+    var _ =
         completedFuture(null)
             .thenCompose(now -> steps.get())
-            .whenComplete(
-                (value, failure) -> {
-                  // Ignore timeouts: they come from requests that this call has withdrawn.
-                  if (failure != null && !(Futures.unwrap(failure) instanceof TimeoutException)) {
-                    fail(Futures.unwrap(failure));
-                  }
-                });
+            .whenComplete((value, failure) -> {
+              // Ignore timeouts: they come from requests that this call has withdrawn.
+              if (failure != null && !(Futures.unwrap(failure) instanceof TimeoutException)) {
+                fail(Futures.unwrap(failure));
+              }
+            });
   }
 
   /**
@@ -344,7 +340,7 @@ final class Acquisition<T extends HeldLease> {
     CompletableFuture<Void> phase = newPhase();
     Subscription loss = lease.onLost(lost -> phase.complete(null));
     Subscription close = contender.provider().beforeClose(() -> failOnceClosed(lease, phase));
-    var unused = phase.thenRun(loss::close).thenRun(close::close);
+    var _ = phase.thenRun(loss::close).thenRun(close::close);
     if (!lease.checkAlive()) {
       phase.complete(null);
     }
@@ -357,13 +353,11 @@ final class Acquisition<T extends HeldLease> {
    * as the close begins would be too early: work that is still stopping may need the grant.
    */
   private CompletionStage<?> failOnceClosed(Lease held, CompletableFuture<Void> phase) {
-    inBackground(
-        () -> {
-          Lease waiter =
-              handle(contender.newCaller().withName(held.settings().name()).withValue(""));
-          var unused = take(waiter);
-          return phase.thenRun(() -> discard(waiter));
-        });
+    inBackground(() -> {
+      Lease waiter = handle(contender.newCaller().withName(held.settings().name()).withValue(""));
+      var _ = take(waiter);
+      return phase.thenRun(() -> discard(waiter));
+    });
     return completedFuture(null);
   }
 
@@ -412,7 +406,7 @@ final class Acquisition<T extends HeldLease> {
       others = requested.stream().filter(lease -> !kept.contains(lease)).toList();
     }
     for (Lease lease : others) {
-      var unused = release(lease);
+      var _ = release(lease);
     }
     synchronized (this) {
       return CompletableFuture.allOf(releases.toArray(CompletableFuture<?>[]::new));
@@ -449,17 +443,17 @@ final class Acquisition<T extends HeldLease> {
   private void succeed(T held) {
     Optional<HeldLease.Grant> lost = held.firstLost();
     if (lost.isPresent()) {
-      var unused = held.release();
+      var _ = held.release();
       fail(lost(lost.get().lease()));
     } else if (!end()) {
-      var unused = held.release();
+      var _ = held.release();
     } else {
       // Release any lease that a background step has requested since keep() ran.
       var unusedLate =
           releaseAllExcept(held.grants().stream().map(HeldLease.Grant::lease).toList());
       LocalHolds.of(contender.provider()).add(held);
       if (!result.complete(held)) {
-        var unused = held.release();
+        var _ = held.release();
       }
     }
   }
@@ -476,7 +470,7 @@ final class Acquisition<T extends HeldLease> {
 
   void fail(Throwable failure) {
     if (end()) {
-      var unused = releaseAllExcept(List.of());
+      var _ = releaseAllExcept(List.of());
       deliver(() -> result.completeExceptionally(failure));
     }
   }

@@ -101,7 +101,7 @@ record Contender(
   private static Timer.Cancellable scheduleInRealTime(
       ThreadContext context, Duration delay, Runnable task) {
     CompletableFuture<Boolean> due = new CompletableFuture<>();
-    var unused =
+    var _ =
         due.completeOnTimeout(true, delay.toNanos(), TimeUnit.NANOSECONDS)
             .thenRun(() -> startWhenPossible(context, task));
     return () -> due.cancel(false);
@@ -110,7 +110,7 @@ record Contender(
   /** The task must not run here, where it could block every timeout of the JVM. */
   private static void startWhenPossible(ThreadContext context, Runnable task) {
     if (!context.tryStart("lease-timeout", task)) {
-      var unused = scheduleInRealTime(context, Duration.ofMillis(100), task);
+      var _ = scheduleInRealTime(context, Duration.ofMillis(100), task);
     }
   }
 }

@@ -56,7 +56,7 @@ public abstract sealed class HeldLease implements AutoCloseable permits LeaseSco
       lease.expireOnClose();
       grants.add(new Grant(lease, lease.fencingToken().orElse(0), lease.onLost(loss::complete)));
     }
-    var unused = loss.thenRun(this::reportLoss);
+    var _ = loss.thenRun(this::reportLoss);
   }
 
   /**
@@ -101,7 +101,7 @@ public abstract sealed class HeldLease implements AutoCloseable permits LeaseSco
 
   /** Runs an action, which must not block, at the release or the first loss. */
   void whenEnded(Runnable action) {
-    var unused = ended.thenRun(action);
+    var _ = ended.thenRun(action);
   }
 
   private void reportLoss() {

@@ -69,10 +69,9 @@ public final class LeaseScope extends HeldLease {
     boolean granted =
         LeaseLock.ofUniqueOwner(lease).tryLock(NANOSECONDS.convert(maxWait), NANOSECONDS);
     Optional<LeaseScope> scope = granted ? open(leases, lease) : Optional.empty();
-    return scope.orElseThrow(
-        () ->
-            Acquisition.timeout(
-                "Lease " + Quoted.text(name), maxWait, LocalHolds.of(leases).named(name)));
+    return scope.orElseThrow(() ->
+        Acquisition.timeout(
+            "Lease " + Quoted.text(name), maxWait, LocalHolds.of(leases).named(name)));
   }
 
   /**
@@ -238,7 +237,7 @@ public final class LeaseScope extends HeldLease {
   private static Optional<LeaseScope> open(LeaseProvider leases, Lease granted) {
     LeaseScope scope = new LeaseScope(List.of(granted));
     if (!scope.checkAlive()) {
-      var unused = scope.release();
+      var _ = scope.release();
       return Optional.empty();
     }
     LocalHolds.of(leases).add(scope);

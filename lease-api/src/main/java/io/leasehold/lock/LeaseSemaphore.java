@@ -188,16 +188,13 @@ public final class LeaseSemaphore {
     return call.track(
             lease, calls.granted().exceptionallyCompose(e -> failedFuture(definite(call, e))))
         .thenCompose(granted -> calls.listing().get())
-        .thenCompose(
-            tickets -> {
-              if (lease.checkAlive() && precedesAll(lease, tickets)) {
-                return keep(call, lease, slot);
-              }
-              call.discard(lease);
-              return call.hasEnded()
-                  ? failedFuture(new CancellationException())
-                  : waitInQueue(call);
-            });
+        .thenCompose(tickets -> {
+          if (lease.checkAlive() && precedesAll(lease, tickets)) {
+            return keep(call, lease, slot);
+          }
+          call.discard(lease);
+          return call.hasEnded() ? failedFuture(new CancellationException()) : waitInQueue(call);
+        });
   }
 
   /** The failed call releases the slot, so callers may retry as after any other outage. */
@@ -220,20 +217,18 @@ public final class LeaseSemaphore {
   private CompletionStage<Permit> tryFreeSlot(Acquisition<Permit> call, List<Integer> candidates) {
     return inspector
         .listPrefix(name + WATCHED, "", PERMITS_MAX + permits)
-        .thenCompose(
-            leases -> {
-              Set<String> held = leases.stream().map(LeaseStatus::name).collect(toSet());
-              List<Integer> free = new ArrayList<>(candidates);
-              free.removeIf(slot -> held.contains(nameOf(slot)));
-              if (free.size() <= waitersAmong(leases)) {
-                return failedFuture(call.timeout());
-              }
-              int slot = free.remove(contender.nextInt(free.size()));
-              Lease lease = call.lease(nameOf(slot));
-              return call.tryTake(lease)
-                  .thenCompose(
-                      granted -> granted ? keep(call, lease, slot) : tryFreeSlot(call, free));
-            });
+        .thenCompose(leases -> {
+          Set<String> held = leases.stream().map(LeaseStatus::name).collect(toSet());
+          List<Integer> free = new ArrayList<>(candidates);
+          free.removeIf(slot -> held.contains(nameOf(slot)));
+          if (free.size() <= waitersAmong(leases)) {
+            return failedFuture(call.timeout());
+          }
+          int slot = free.remove(/* index */ contender.nextInt(free.size()));
+          Lease lease = call.lease(nameOf(slot));
+          return call.tryTake(lease)
+              .thenCompose(granted -> granted ? keep(call, lease, slot) : tryFreeSlot(call, free));
+        });
   }
 
   /** Counts the waiters, except for those that have their permit and are releasing their ticket. */
@@ -257,18 +252,16 @@ public final class LeaseSemaphore {
         turn -> {
           int slot = turn.slot();
           if (!first.isDone() && requested.add(slot)) {
-            call.inBackground(
-                () ->
-                    call.takeRetrying(call.lease(nameOf(slot)), turn.lasts())
-                        .thenAccept(lease -> first.complete(new Granted(lease, slot))));
+            call.inBackground(() ->
+                call.takeRetrying(call.lease(nameOf(slot)), turn.lasts())
+                    .thenAccept(lease -> first.complete(new Granted(lease, slot))));
           }
         };
     Subscription place = queue.join(call, SlotTurns.request(permits), request);
-    return first.thenCompose(
-        granted -> {
-          place.close();
-          return keep(call, granted.lease(), granted.slot());
-        });
+    return first.thenCompose(granted -> {
+      place.close();
+      return keep(call, granted.lease(), granted.slot());
+    });
   }
 
   private static CompletionStage<Permit> keep(Acquisition<Permit> call, Lease lease, int slot) {

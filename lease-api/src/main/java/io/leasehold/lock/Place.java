@@ -58,7 +58,7 @@ record Place(
             user);
     CompletableFuture<Void> over = held.copy();
     Runnable next = watch.view().register(number, new Following(over, ended));
-    var unused =
+    var _ =
         over.thenRun(() -> watch.view().unregister(number))
             .thenRun(() -> watch.leave(user, contender.timer()));
     if (!over.isDone()) {
@@ -68,18 +68,17 @@ record Place(
 
   private void sleepUntil(CompletableFuture<Ticket> blockerEnded, Ticket own) {
     var unusedEnd = held.thenRun(() -> blockerEnded.cancel(false));
-    var unused =
-        blockerEnded.whenComplete(
-            (ended, failure) -> {
-              if (held.isDone()) {
-                return;
-              }
-              if (failure != null) {
-                watchFailed(failure);
-              } else {
-                call.inBackground(() -> wake(own, ended));
-              }
-            });
+    var _ =
+        blockerEnded.whenComplete((ended, failure) -> {
+          if (held.isDone()) {
+            return;
+          }
+          if (failure != null) {
+            watchFailed(failure);
+          } else {
+            call.inBackground(() -> wake(own, ended));
+          }
+        });
   }
 
   /**
@@ -98,20 +97,19 @@ record Place(
         .listPrefix(queue.prefix() + conflicting.get(), "", LISTED)
         // A failed listing must not cost the place, and a watch retries its own reads.
         .exceptionally(unavailable -> null)
-        .thenAccept(
-            page -> {
-              if (page == null || page.size() == LISTED || held.isDone()) {
-                follow(ended);
-                return;
-              }
-              List<Ticket> blockers = turns.blockers(own, ahead(page));
-              if (blockers.isEmpty()) {
-                onTurn.accept(0);
-              } else {
-                BlockerWatch.tryStart(queue, blockers)
-                    .ifPresentOrElse(next -> sleepUntil(next, own), () -> follow(ended));
-              }
-            });
+        .thenAccept(page -> {
+          if (page == null || page.size() == LISTED || held.isDone()) {
+            follow(ended);
+            return;
+          }
+          List<Ticket> blockers = turns.blockers(own, ahead(page));
+          if (blockers.isEmpty()) {
+            onTurn.accept(0);
+          } else {
+            BlockerWatch.tryStart(queue, blockers)
+                .ifPresentOrElse(next -> sleepUntil(next, own), () -> follow(ended));
+          }
+        });
   }
 
   /** Returns the earlier tickets, newest first. As in a view, a revoked one counts as ended. */
@@ -155,10 +153,8 @@ record Place(
     @Override
     public void causeChange() {
       String marker = name.substring(0, name.length() - 1) + Ticket.MARKER;
-      call.inBackground(
-          () ->
-              call.takeRetrying(call.ticket(marker), () -> !over.isDone())
-                  .thenAccept(call::discard));
+      call.inBackground(() ->
+          call.takeRetrying(call.ticket(marker), () -> !over.isDone()).thenAccept(call::discard));
     }
 
     @Override
@@ -171,11 +167,10 @@ record Place(
     public void sleep(Ticket own, List<Ticket> blockers) {
       if (ended == null || !blockers.contains(ended)) {
         BlockerWatch.tryStart(queue, blockers)
-            .ifPresent(
-                blockerEnded -> {
-                  over.complete(null);
-                  sleepUntil(blockerEnded, own);
-                });
+            .ifPresent(blockerEnded -> {
+              over.complete(null);
+              sleepUntil(blockerEnded, own);
+            });
       }
     }
   }

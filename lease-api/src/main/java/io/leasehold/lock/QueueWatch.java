@@ -122,7 +122,7 @@ final class QueueWatch {
       }
       unlist.run();
     }
-    var unused = subscription.thenAccept(Subscription::close);
+    var _ = subscription.thenAccept(Subscription::close);
   }
 
   private void onEvent(LeaseEvent event) {
@@ -145,7 +145,7 @@ final class QueueWatch {
   }
 
   private void checkRevocation(LeaseEvent event) {
-    var unused =
+    var _ =
         inspector
             .find(event.name())
             .thenApply(
@@ -164,7 +164,7 @@ final class QueueWatch {
       unlist.run();
       affected = List.copyOf(users);
     }
-    var unused = subscription.thenAccept(Subscription::close);
+    var _ = subscription.thenAccept(Subscription::close);
     affected.forEach(user -> user.accept(cause));
   }
 }

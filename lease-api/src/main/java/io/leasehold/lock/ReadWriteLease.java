@@ -179,27 +179,26 @@ public final class ReadWriteLease {
     }
     Lease reader = newReader(call);
     return takeAndListWriters(call, reader)
-        .thenCompose(
-            writers -> {
-              long token = tokenOf(reader);
-              // Also queue if the page is full and ends in a writer's ticket, since the next page
-              // may have an older ticket.
-              boolean queued =
-                  (writers.size() == WRITERS_LISTED
-                          && isWritersTicketBefore(writers.get(WRITERS_LISTED - 1), Long.MAX_VALUE))
-                      || writers.stream().anyMatch(it -> isWritersTicketBefore(it, token));
-              if (!queued && writers.stream().noneMatch(it -> isWriterBefore(it, token))) {
-                return keep(call, reader);
-              }
-              if (!call.waits()) {
-                return failedFuture(call.timeout());
-              }
-              if (!queued) {
-                return awaitWriter(call, reader);
-              }
-              call.discard(reader);
-              return readInTurn(call);
-            });
+        .thenCompose(writers -> {
+          long token = tokenOf(reader);
+          // Also queue if the page is full and ends in a writer's ticket, since the next page
+          // may have an older ticket.
+          boolean queued =
+              (writers.size() == WRITERS_LISTED
+                      && isWritersTicketBefore(writers.get(WRITERS_LISTED - 1), Long.MAX_VALUE))
+                  || writers.stream().anyMatch(it -> isWritersTicketBefore(it, token));
+          if (!queued && writers.stream().noneMatch(it -> isWriterBefore(it, token))) {
+            return keep(call, reader);
+          }
+          if (!call.waits()) {
+            return failedFuture(call.timeout());
+          }
+          if (!queued) {
+            return awaitWriter(call, reader);
+          }
+          call.discard(reader);
+          return readInTurn(call);
+        });
   }
 
   private CompletionStage<List<LeaseStatus>> takeAndListWriters(
@@ -248,7 +247,7 @@ public final class ReadWriteLease {
   /** Waits until no writer has a lower token. */
   private CompletionStage<LeaseScope> awaitWriter(Acquisition<LeaseScope> call, Lease reader) {
     CompletableFuture<Boolean> served = new CompletableFuture<>();
-    var unused = call.newPhase().thenRun(() -> served.complete(false));
+    var _ = call.newPhase().thenRun(() -> served.complete(false));
     WaitMeters.of(reader).countAsWaiter(name + WRITER, served);
     return watchWriter(call, reader, served);
   }
@@ -262,34 +261,33 @@ public final class ReadWriteLease {
     long token = tokenOf(reader);
     CompletableFuture<Next> next = new CompletableFuture<>();
     CompletableFuture<Void> waiting = call.newPhaseHolding(reader);
-    var unused = waiting.thenRun(() -> next.complete(Next.START_OVER));
+    var _ = waiting.thenRun(() -> next.complete(Next.START_OVER));
     Subscription watch =
         inspector.watch(
             name + WRITER,
             new DenialObserver(
                 event -> nextAfter(event, token).ifPresent(next::complete), call::fail));
-    return next.thenCompose(
-        step -> {
-          watch.close();
-          waiting.complete(null);
-          return switch (reader.checkAlive() ? step : Next.START_OVER) {
-            case ENTER -> {
-              served.complete(true);
-              yield keep(call, reader);
-            }
-            case LOOK_AGAIN -> watchWriter(call, reader, served);
-            case REJECT_UNMARKED_WRITER ->
-                failedFuture(
-                    new LeaseUnavailableException(
-                        "Lease %s is held by a plain lease or by a release that is too old; give that lease another name, or stop all users of the read-write lease and upgrade them together"
-                            .formatted(Quoted.text(name + WRITER))));
-            case START_OVER -> {
-              call.discard(reader);
-              served.complete(false);
-              yield call.hasEnded() ? failedFuture(new CancellationException()) : read(call);
-            }
-          };
-        });
+    return next.thenCompose(step -> {
+      watch.close();
+      waiting.complete(null);
+      return switch (reader.checkAlive() ? step : Next.START_OVER) {
+        case ENTER -> {
+          served.complete(true);
+          yield keep(call, reader);
+        }
+        case LOOK_AGAIN -> watchWriter(call, reader, served);
+        case REJECT_UNMARKED_WRITER ->
+            failedFuture(
+                new LeaseUnavailableException(
+                    "Lease %s is held by a plain lease or by a release that is too old; give that lease another name, or stop all users of the read-write lease and upgrade them together"
+                        .formatted(Quoted.text(name + WRITER))));
+        case START_OVER -> {
+          call.discard(reader);
+          served.complete(false);
+          yield call.hasEnded() ? failedFuture(new CancellationException()) : read(call);
+        }
+      };
+    });
   }
 
   private static Optional<Next> nextAfter(LeaseEvent writer, long readersToken) {
@@ -327,14 +325,13 @@ public final class ReadWriteLease {
         AcquireAndList.of(inspector)
             .start(writer, Duration.ZERO, name + "/", name + READERS, FIRST_LISTED);
     return call.track(writer, calls.granted())
-        .thenCompose(
-            granted ->
-                granted
-                    ? calls
-                        .listing()
-                        .get()
-                        .thenCompose(page -> writeUnlessOthersWait(call, writer, page))
-                    : writeInTurn(call, writer));
+        .thenCompose(granted ->
+            granted
+                ? calls
+                    .listing()
+                    .get()
+                    .thenCompose(page -> writeUnlessOthersWait(call, writer, page))
+                : writeInTurn(call, writer));
   }
 
   /**
@@ -350,11 +347,10 @@ public final class ReadWriteLease {
     }
     return inspector
         .listPrefix(name + TICKETS, "", PAGE_SIZE)
-        .thenCompose(
-            tickets ->
-                hasEarlierTicket(tickets, writer)
-                    ? writeInTurn(call, writer)
-                    : awaitReadersAfter(call, writer, ""));
+        .thenCompose(tickets ->
+            hasEarlierTicket(tickets, writer)
+                ? writeInTurn(call, writer)
+                : awaitReadersAfter(call, writer, ""));
   }
 
   private boolean hasEarlierTicket(List<LeaseStatus> leases, Lease writer) {
@@ -398,15 +394,14 @@ public final class ReadWriteLease {
                 .map(gate -> gate.thenAccept(call::discard))
                 .map(CompletionStage::toCompletableFuture)
                 .toArray(CompletableFuture<?>[]::new))
-        .thenCompose(
-            gone -> {
-              if (earlier.size() > PAGE_SIZE) {
-                return awaitReadersAfter(call, writer, after);
-              }
-              return page.size() < READERS_LISTED
-                  ? keep(call, writer)
-                  : awaitReadersAfter(call, writer, page.get(page.size() - 1).name());
-            });
+        .thenCompose(gone -> {
+          if (earlier.size() > PAGE_SIZE) {
+            return awaitReadersAfter(call, writer, after);
+          }
+          return page.size() < READERS_LISTED
+              ? keep(call, writer)
+              : awaitReadersAfter(call, writer, page.get(page.size() - 1).name());
+        });
   }
 
   /**

@@ -31,20 +31,19 @@ final class Span {
       Arguments.checkNotNull("work", work);
     } catch (RuntimeException invalid) {
       result.completeExceptionally(invalid);
-      var unused = acquisition.thenAccept(HeldLease::release);
+      var _ = acquisition.thenAccept(HeldLease::release);
       throw invalid;
     }
-    var unused =
-        acquisition.whenComplete(
-            (held, failure) -> {
-              if (failure != null) {
-                result.completeExceptionally(Futures.unwrap(failure));
-              } else if (result.isDone()) {
-                var unusedRelease = held.release();
-              } else {
-                workAndRelease(held, work, result);
-              }
-            });
+    var _ =
+        acquisition.whenComplete((held, failure) -> {
+          if (failure != null) {
+            result.completeExceptionally(Futures.unwrap(failure));
+          } else if (result.isDone()) {
+            var unusedRelease = held.release();
+          } else {
+            workAndRelease(held, work, result);
+          }
+        });
     return result;
   }
 
@@ -59,19 +58,18 @@ final class Span {
       }
       CompletionStage<T> stage = work.apply(held);
       Arguments.checkNotNull("the work's stage", stage);
-      var unused = stage.whenComplete((value, failure) -> complete(ended, value, failure));
+      var _ = stage.whenComplete((value, failure) -> complete(ended, value, failure));
     } catch (Throwable failure) { // other JVM languages throw checked exceptions, too
       ended.completeExceptionally(failure);
     }
-    var unused =
-        ended.whenComplete(
-            (value, failure) -> {
-              var unusedRelease =
-                  completedFuture(held)
-                      .thenCompose(HeldLease::release)
-                      .whenComplete(
-                          (done, ofRelease) -> complete(result, value, first(failure, ofRelease)));
-            });
+    var _ =
+        ended.whenComplete((value, failure) -> {
+          var unusedRelease =
+              completedFuture(held)
+                  .thenCompose(HeldLease::release)
+                  .whenComplete(
+                      (done, ofRelease) -> complete(result, value, first(failure, ofRelease)));
+        });
   }
 
   /** Combines two failures as try-with-resources does. */

@@ -75,13 +75,12 @@ record TicketQueue(Contender contender, String prefix, String watched, Supplier<
           CompletableFuture<Void> held = call.newPhaseHolding(ticket);
           var unusedLeaving = left.thenRun(() -> held.complete(null));
           var unusedEnd =
-              held.thenRun(
-                  () -> {
-                    call.discard(ticket);
-                    if (!left.isDone()) {
-                      takeTicket(call, name, onTurn, left, false);
-                    }
-                  });
+              held.thenRun(() -> {
+                call.discard(ticket);
+                if (!left.isDone()) {
+                  takeTicket(call, name, onTurn, left, false);
+                }
+              });
           BooleanSupplier lasts = () -> !held.isDone() && ticket.checkAlive();
           new Place(this, call, name, number, held, slot -> onTurn.accept(new Turn(slot, lasts)))
               .follow(null);

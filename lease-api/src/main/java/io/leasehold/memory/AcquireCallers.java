@@ -44,13 +44,12 @@ final class AcquireCallers {
     completed = true;
     recipients.expect(callers.size());
     for (CompletableFuture<Boolean> caller : callers) {
-      client.later(
-          () -> {
-            recipients.told(caller.complete(true));
-            if (recipients.haveLeft()) {
-              allHaveLeft.run();
-            }
-          });
+      client.later(() -> {
+        recipients.told(caller.complete(true));
+        if (recipients.haveLeft()) {
+          allHaveLeft.run();
+        }
+      });
     }
   }
 

@@ -115,6 +115,7 @@ final class AcquireOperation {
   }
 
   /** Removes a caller that completed its own stage. Withdraws the acquire if it was the last. */
+  @SuppressWarnings("ReferenceEquality") // Identity is intended.
   void forget(CompletableFuture<Boolean> result) {
     Optional<Caller> leaving =
         callers.stream().filter(caller -> caller.result == result).findFirst();
@@ -187,16 +188,11 @@ final class AcquireOperation {
   }
 
   private void onResponse(StoreReply reply) {
-    if (reply instanceof StoreReply.Granted granted) {
-      granted(granted.token());
-    } else if (reply instanceof StoreReply.Queued) {
-      queued();
-    } else if (reply instanceof StoreReply.HeldByOther) {
-      heldByOther();
-    } else if (reply instanceof StoreReply.Refused refused) {
-      fail(unavailable(refused.reason()));
-    } else {
-      throw new IllegalStateException("unknown reply: " + reply);
+    switch (reply) {
+      case StoreReply.Granted granted -> granted(granted.token());
+      case StoreReply.Queued _ -> queued();
+      case StoreReply.HeldByOther _ -> heldByOther();
+      case StoreReply.Refused refused -> fail(unavailable(refused.reason()));
     }
   }
 

@@ -136,15 +136,14 @@ public final class InMemoryCluster implements AutoCloseable {
    */
   public InMemoryLeases node(String name) {
     requireNonNull(name, "name");
-    return store.call(
-        () -> {
-          InMemoryLeases running = nodes.get(name);
-          if (running == null || running.client().hasEnded()) {
-            running = newNode(name, () -> {});
-            nodes.put(name, running);
-          }
-          return running;
-        });
+    return store.call(() -> {
+      InMemoryLeases running = nodes.get(name);
+      if (running == null || running.client().hasEnded()) {
+        running = newNode(name, () -> {});
+        nodes.put(name, running);
+      }
+      return running;
+    });
   }
 
   /**
@@ -206,14 +205,13 @@ public final class InMemoryCluster implements AutoCloseable {
   }
 
   private void with(String name, Consumer<LeaseClient> action) {
-    store.run(
-        () -> {
-          InMemoryLeases leases = nodes.get(name);
-          if (leases == null) {
-            throw new IllegalArgumentException("no such node: " + name);
-          }
-          action.accept(leases.client());
-        });
+    store.run(() -> {
+      InMemoryLeases leases = nodes.get(name);
+      if (leases == null) {
+        throw new IllegalArgumentException("no such node: " + name);
+      }
+      action.accept(leases.client());
+    });
   }
 
   /** Closes all nodes and stops the threads. Idempotent; never throws. */

@@ -102,11 +102,10 @@ final class LeaseState extends Lockable implements SharedHold {
             handler, client::later, closed -> client.store().run(() -> forget(closed)));
     client
         .store()
-        .run(
-            () -> {
-              handlers.add(registration);
-              updateUse();
-            });
+        .run(() -> {
+          handlers.add(registration);
+          updateUse();
+        });
     return registration;
   }
 
@@ -259,15 +258,14 @@ final class LeaseState extends Lockable implements SharedHold {
         updateUse();
       }
       for (CompletableFuture<Void> released : List.copyOf(waiting)) {
-        client.later(
-            () -> {
-              if (fault.isPresent()) {
-                released.completeExceptionally(
-                    new LeaseIndeterminateException("lease " + name + ": " + fault.get()));
-              } else {
-                released.complete(null);
-              }
-            });
+        client.later(() -> {
+          if (fault.isPresent()) {
+            released.completeExceptionally(
+                new LeaseIndeterminateException("lease " + name + ": " + fault.get()));
+          } else {
+            released.complete(null);
+          }
+        });
       }
       waiting.clear();
     }

@@ -88,32 +88,30 @@ final class MemoryTimedLease implements TimedLease {
     CompletableFuture<Boolean> result = new CompletableFuture<>();
     Runnable onNoResponse =
         () ->
-            client.later(
-                () ->
-                    result.completeExceptionally(
-                        new LeaseIndeterminateException(
-                            "Request for timed lease '" + name + "' got no response")));
+            client.later(() ->
+                result.completeExceptionally(
+                    new LeaseIndeterminateException(
+                        "Request for timed lease '" + name + "' got no response")));
     client
         .store()
-        .run(
-            () -> {
-              Optional<LeaseUnavailableException> refusal = client.refusal();
-              if (refusal.isPresent()) {
-                client.later(() -> result.completeExceptionally(refusal.get()));
-                return;
-              }
-              Timer.Cancellable timeout =
-                  retryAfterTimeout ? client.schedule(TIMEOUT, onNoResponse) : () -> {};
-              var unused =
-                  client.send(
-                      request,
-                      value -> {
-                        timeout.cancel();
-                        client.later(() -> result.complete(value));
-                      },
-                      retryAfterTimeout ? null : TIMEOUT,
-                      onNoResponse);
-            });
+        .run(() -> {
+          Optional<LeaseUnavailableException> refusal = client.refusal();
+          if (refusal.isPresent()) {
+            client.later(() -> result.completeExceptionally(refusal.get()));
+            return;
+          }
+          Timer.Cancellable timeout =
+              retryAfterTimeout ? client.schedule(TIMEOUT, onNoResponse) : () -> {};
+          var _ =
+              client.send(
+                  request,
+                  value -> {
+                    timeout.cancel();
+                    client.later(() -> result.complete(value));
+                  },
+                  retryAfterTimeout ? null : TIMEOUT,
+                  onNoResponse);
+        });
     return result;
   }
 }

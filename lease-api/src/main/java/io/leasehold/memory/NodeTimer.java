@@ -100,7 +100,7 @@ final class NodeTimer implements TimerDecorator, Ticker {
 
   private void scheduleDue() {
     if (!paused && !due.isEmpty()) {
-      var unused = delegate.schedule(Duration.ZERO, this::runDue);
+      var _ = delegate.schedule(Duration.ZERO, this::runDue);
     }
   }
 }

@@ -80,11 +80,10 @@ final class SharedStore {
   /** As {@link #call}, without a result. */
   void run(Runnable action) {
     boolean unusedResult =
-        call(
-            () -> {
-              action.run();
-              return true;
-            });
+        call(() -> {
+          action.run();
+          return true;
+        });
   }
 
   /** Runs a task under the lock later. */
@@ -103,17 +102,16 @@ final class SharedStore {
   private void setAlarm() {
     rules
         .dueNanos()
-        .ifPresent(
-            dueNanos -> {
-              if (alarm != null && alarmNanos - dueNanos <= 0) {
-                return;
-              }
-              if (alarm != null) {
-                alarm.cancel();
-              }
-              alarmNanos = dueNanos;
-              alarm = timer.schedule(Duration.ofNanos(dueNanos - ticker.nanos()), this::onAlarm);
-            });
+        .ifPresent(dueNanos -> {
+          if (alarm != null && alarmNanos - dueNanos <= 0) {
+            return;
+          }
+          if (alarm != null) {
+            alarm.cancel();
+          }
+          alarmNanos = dueNanos;
+          alarm = timer.schedule(Duration.ofNanos(dueNanos - ticker.nanos()), this::onAlarm);
+        });
   }
 
   /** Triggers expiry, which is the first step of every {@link #call}. */

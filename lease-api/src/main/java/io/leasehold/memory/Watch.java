@@ -80,12 +80,11 @@ final class Watch implements Subscription {
   }
 
   private void deliver(LeaseEvent event) {
-    strand.add(
-        () -> {
-          if (open) {
-            observer.accept(event);
-          }
-        });
+    strand.add(() -> {
+      if (open) {
+        observer.accept(event);
+      }
+    });
     client.later(strand::runOne);
   }
 

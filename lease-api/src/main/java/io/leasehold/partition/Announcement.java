@@ -50,7 +50,7 @@ final class Announcement {
       value = null;
       CompletionStage<Void> released = holder.shutdown();
       if (first) {
-        var unused = released.thenRun(onReleased);
+        var _ = released.thenRun(onReleased);
       }
     }
   }

@@ -75,12 +75,11 @@ final class GroupWatch implements Subscription {
     long opened = generation;
     Executor ifCurrent =
         task ->
-            events.execute(
-                () -> {
-                  if (opened == generation) {
-                    task.run();
-                  }
-                });
+            events.execute(() -> {
+              if (opened == generation) {
+                task.run();
+              }
+            });
     watch =
         inspector.watchPrefix(
             wanted,
@@ -104,15 +103,14 @@ final class GroupWatch implements Subscription {
 
   /** Runs an action if a read finds no lease, which the watch itself does not report. */
   void ifEmpty(Runnable action) {
-    var unused =
+    var _ =
         inspector
             .listPrefix(prefix, "", 1)
-            .thenAccept(
-                page -> {
-                  if (page.isEmpty()) {
-                    events.execute(action);
-                  }
-                });
+            .thenAccept(page -> {
+              if (page.isEmpty()) {
+                events.execute(action);
+              }
+            });
   }
 
   /** Watches either all of the group's leases or only the workers' ones. Idempotent. */
@@ -146,22 +144,19 @@ final class GroupWatch implements Subscription {
       return;
     }
     for (String name : unconfirmed.stream().limit(FINDS_MAX).toList()) {
-      var unused =
+      var _ =
           inspector
               .find(name)
-              .thenAccept(
-                  lease ->
-                      events.execute(
-                          () -> {
-                            if (lease.filter(it -> !it.revoked()).isEmpty()
-                                && unconfirmed.contains(name)) {
-                              reportFree(name);
-                            } else if (lease
-                                .map(LeaseStatus::fencingToken)
-                                .equals(Optional.ofNullable(tokens.get(name)))) {
-                              unconfirmed.remove(name);
-                            }
-                          }));
+              .thenAccept(lease ->
+                  events.execute(() -> {
+                    if (lease.filter(it -> !it.revoked()).isEmpty() && unconfirmed.contains(name)) {
+                      reportFree(name);
+                    } else if (lease
+                        .map(LeaseStatus::fencingToken)
+                        .equals(Optional.ofNullable(tokens.get(name)))) {
+                      unconfirmed.remove(name);
+                    }
+                  }));
     }
   }
 
@@ -199,17 +194,15 @@ final class GroupWatch implements Subscription {
     long audit = ++audits;
     Set<String> ignored = new HashSet<>();
     changed = ignored;
-    var unused =
+    var _ =
         inspector
             .listPrefix(prefix, cursor, PAGE_SIZE)
-            .thenAccept(
-                page ->
-                    events.execute(
-                        () -> {
-                          if (audit == audits) {
-                            compare(page, ignored);
-                          }
-                        }));
+            .thenAccept(page ->
+                events.execute(() -> {
+                  if (audit == audits) {
+                    compare(page, ignored);
+                  }
+                }));
   }
 
   private void compare(List<LeaseStatus> page, Set<String> ignored) {

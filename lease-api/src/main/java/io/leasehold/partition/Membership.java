@@ -134,15 +134,14 @@ final class Membership {
 
     @Override
     public void ended(boolean cancelled, @Nullable Throwable cause) {
-      events.execute(
-          () -> {
-            // Report no loss if the worker released the lease itself, to leave or to change its
-            // cap.
-            if (worker.announces(value)) {
-              log.unregistered();
-              onLoss.run();
-            }
-          });
+      events.execute(() -> {
+        // Report no loss if the worker released the lease itself, to leave or to change its
+        // cap.
+        if (worker.announces(value)) {
+          log.unregistered();
+          onLoss.run();
+        }
+      });
     }
 
     @Override

@@ -422,15 +422,14 @@ public final class Partitions implements AutoCloseable {
                       factory != null
                           ? factory
                           : captured.daemons("partition-" + settings.name() + "-" + number))
-                  .start(
-                      context -> {
-                        running.add(Thread.currentThread());
-                        try {
-                          task.run(new TaskContext(context, settings.name(), number, count));
-                        } finally {
-                          running.remove(Thread.currentThread());
-                        }
-                      }));
+                  .start(context -> {
+                    running.add(Thread.currentThread());
+                    try {
+                      task.run(new TaskContext(context, settings.name(), number, count));
+                    } finally {
+                      running.remove(Thread.currentThread());
+                    }
+                  }));
     }
 
     /** Like {@link #build}, for tasks that need no dedicated threads. */
@@ -482,7 +481,7 @@ public final class Partitions implements AutoCloseable {
               retry,
               used);
       if (own != null) {
-        var unused = worker.closed().thenRun(own::close);
+        var _ = worker.closed().thenRun(own::close);
       }
       return worker;
     }

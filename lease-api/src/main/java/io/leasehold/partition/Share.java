@@ -254,11 +254,10 @@ final class Share {
   private List<Ranked> withProbation(List<Ranked> workers) {
     boolean covered = haveRoomForAll(workers.stream().filter(it -> !probation.appliesTo(it.id())));
     return workers.stream()
-        .map(
-            it ->
-                probation.appliesTo(it.id())
-                    ? it.withCap(covered ? 0 : view.holders.heldBy(it.id()))
-                    : it)
+        .map(it ->
+            probation.appliesTo(it.id())
+                ? it.withCap(covered ? 0 : view.holders.heldBy(it.id()))
+                : it)
         .toList();
   }
 

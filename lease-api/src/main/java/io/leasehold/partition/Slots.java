@@ -180,11 +180,10 @@ final class Slots {
   }
 
   private List<Integer> withTask(Predicate<SingletonContext> condition) {
-    return select(
-        slot -> {
-          SingletonContext run = slot.run;
-          return run != null && condition.test(run);
-        });
+    return select(slot -> {
+      SingletonContext run = slot.run;
+      return run != null && condition.test(run);
+    });
   }
 
   private List<Integer> select(Predicate<Slot> condition) {
@@ -230,7 +229,7 @@ final class Slots {
     private static void repeatShutdown(Singleton singleton) {
       Singleton.State state = singleton.state();
       if (state != Singleton.State.STOPPING && state != Singleton.State.RELEASING) {
-        var unused = singleton.shutdown();
+        var _ = singleton.shutdown();
       }
     }
 
@@ -239,7 +238,7 @@ final class Slots {
         remove();
       } else if (!closing) {
         closing = true;
-        var unused = singleton.shutdown().thenRun(() -> events.execute(this::remove));
+        var _ = singleton.shutdown().thenRun(() -> events.execute(this::remove));
       }
     }
 

@@ -101,10 +101,9 @@ final class Successors {
     long silenceMax = 2 * clock.ttl + clock.ticks(FIRST_DELAY);
     offers
         .values()
-        .removeIf(
-            it ->
-                !partitions.contains(it.partition)
-                    || (clock.since(it.activeAt) > silenceMax && !due.contains(it)));
+        .removeIf(it ->
+            !partitions.contains(it.partition)
+                || (clock.since(it.activeAt) > silenceMax && !due.contains(it)));
     reading.removeIf(it -> !it.isOpen());
     for (int partition : partitions) {
       if (!offers.containsKey(partition)) {
@@ -118,15 +117,14 @@ final class Successors {
 
   private void readLater(Offer offer) {
     offer.activeAt = clock.now();
-    var unused =
+    var _ =
         timer.schedule(
             offer.delay,
             () ->
-                events.execute(
-                    () -> {
-                      due.add(offer);
-                      readDue();
-                    }));
+                events.execute(() -> {
+                  due.add(offer);
+                  readDue();
+                }));
   }
 
   private void readDue() {
@@ -140,12 +138,11 @@ final class Successors {
         reading.add(offer);
         readsThisSecond++;
         offer.activeAt = clock.now();
-        var unused =
+        var _ =
             finder
                 .apply(offer.partition)
-                .handle(
-                    (lease, failure) ->
-                        failure == null && lease.filter(it -> it.waiters() > 0).isPresent())
+                .handle((lease, failure) ->
+                    failure == null && lease.filter(it -> it.waiters() > 0).isPresent())
                 .thenAccept(queued -> events.execute(() -> onResponse(offer, queued)));
       }
     }

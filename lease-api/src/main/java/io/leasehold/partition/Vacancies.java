@@ -75,15 +75,14 @@ final class Vacancies {
     int rank = healthy.indexOf(id);
     return overdue(margin)
         .filter(partition -> !plan.isOwn(partition))
-        .filter(
-            partition -> {
-              String planned = plan.workerOf(partition);
-              int skipped = planned == null ? -1 : healthy.indexOf(planned);
-              int adopters = healthy.size() - (skipped < 0 ? 0 : 1);
-              int turn = skipped >= 0 && skipped < rank ? rank - 1 : rank;
-              return (rank >= 0 && partition % adopters == turn)
-                  || isOverdue(partition, margin + clock.ttl / 2);
-            });
+        .filter(partition -> {
+          String planned = plan.workerOf(partition);
+          int skipped = planned == null ? -1 : healthy.indexOf(planned);
+          int adopters = healthy.size() - (skipped < 0 ? 0 : 1);
+          int turn = skipped >= 0 && skipped < rank ? rank - 1 : rank;
+          return (rank >= 0 && partition % adopters == turn)
+              || isOverdue(partition, margin + clock.ttl / 2);
+        });
   }
 
   /** Returns whether all partitions are free, and overdue by more than half a TTL. */

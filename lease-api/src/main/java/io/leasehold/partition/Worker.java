@@ -133,30 +133,29 @@ final class Worker implements PartitionStatistics {
     opened.open();
     // Register now, so that this hook runs before those of the worker's singletons.
     Subscription hook = provider.beforeClose(this::stopWork);
-    events.execute(
-        () -> {
-          begun = true;
-          watch = opened;
-          successors =
-              new Successors(
-                  number -> inspector.find(names.partition(number)),
-                  slots::close,
-                  clock,
-                  timer,
-                  events::execute);
-          subscriptions.addAll(List.of(opened, hook));
-          ticks.start();
-          if (closing) {
-            leave();
-          } else if (coldStart.pause().isZero() || view.hasWorkers()) {
-            register();
-          } else {
-            Timer.Cancellable wait =
-                timer.schedule(coldStart.pause(), () -> events.execute(this::register));
-            subscriptions.add(wait::cancel);
-            opened.ifEmpty(this::register);
-          }
-        });
+    events.execute(() -> {
+      begun = true;
+      watch = opened;
+      successors =
+          new Successors(
+              number -> inspector.find(names.partition(number)),
+              slots::close,
+              clock,
+              timer,
+              events::execute);
+      subscriptions.addAll(List.of(opened, hook));
+      ticks.start();
+      if (closing) {
+        leave();
+      } else if (coldStart.pause().isZero() || view.hasWorkers()) {
+        register();
+      } else {
+        Timer.Cancellable wait =
+            timer.schedule(coldStart.pause(), () -> events.execute(this::register));
+        subscriptions.add(wait::cancel);
+        opened.ifEmpty(this::register);
+      }
+    });
   }
 
   /**
@@ -334,7 +333,7 @@ final class Worker implements PartitionStatistics {
 
   private void schedulePlan(Duration delay) {
     planDeadline = clock.now() + clock.ticks(delay) + clock.ttl;
-    var unused = timer.schedule(delay, () -> events.execute(this::rebalance));
+    var _ = timer.schedule(delay, () -> events.execute(this::rebalance));
   }
 
   /**
@@ -373,7 +372,7 @@ final class Worker implements PartitionStatistics {
         share.requestFirst(workers);
         return;
       }
-      var unused = founding.tryBegin(false);
+      var _ = founding.tryBegin(false);
       offer(founding.isActive() ? share.reconcileAsFounder(workers) : share.reconcile(workers));
     } catch (IllegalStateException providerClosed) {
       close();
@@ -432,11 +431,10 @@ final class Worker implements PartitionStatistics {
 
   private void finishIfStopped() {
     if (slots.isEmpty() && membership.isReleased()) {
-      events.defer(
-          () -> {
-            ticks.cancel();
-            closed.complete(null);
-          });
+      events.defer(() -> {
+        ticks.cancel();
+        closed.complete(null);
+      });
     }
   }
 

@@ -204,7 +204,7 @@ final class WorkerLog {
     if (!recent.add(kind)) {
       return Level.DEBUG;
     }
-    var unused = timer.schedule(QUIET_PERIOD, () -> recent.remove(kind));
+    var _ = timer.schedule(QUIET_PERIOD, () -> recent.remove(kind));
     return level;
   }
 }

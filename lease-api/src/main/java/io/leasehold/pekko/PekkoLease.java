@@ -119,15 +119,14 @@ final class PekkoLease extends org.apache.pekko.coordination.lease.javadsl.Lease
                 ? resolver.orElseThrow().decide(decisions.get(), lease)
                 : lease.acquire(settings.acquireWait()).toCompletableFuture());
     CompletableFuture<Boolean> unusedAnswered =
-        acquired.whenComplete(
-            (granted, failure) -> {
-              if (failure != null) {
-                outcome.completeExceptionally(toPekkoException("acquire", failure));
-              } else {
-                outcome.complete(granted && (timed || holds.test(outcome, resultDelivered)));
-              }
-              resultDelivered.complete(null);
-            });
+        acquired.whenComplete((granted, failure) -> {
+          if (failure != null) {
+            outcome.completeExceptionally(toPekkoException("acquire", failure));
+          } else {
+            outcome.complete(granted && (timed || holds.test(outcome, resultDelivered)));
+          }
+          resultDelivered.complete(null);
+        });
     return outcome;
   }
 
@@ -158,14 +157,13 @@ final class PekkoLease extends org.apache.pekko.coordination.lease.javadsl.Lease
   private void sendRelease(CompletableFuture<Boolean> outcome) {
     CompletableFuture<Boolean> unusedAnswered =
         withTimeout(lease.release().thenApply(done -> true).toCompletableFuture())
-            .whenComplete(
-                (released, failure) -> {
-                  if (failure != null) {
-                    outcome.completeExceptionally(toPekkoException("release", failure));
-                  } else {
-                    outcome.complete(released);
-                  }
-                });
+            .whenComplete((released, failure) -> {
+              if (failure != null) {
+                outcome.completeExceptionally(toPekkoException("release", failure));
+              } else {
+                outcome.complete(released);
+              }
+            });
   }
 
   /** Returns whether the lease is held and valid. Local and non-blocking. */

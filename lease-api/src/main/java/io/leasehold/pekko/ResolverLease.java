@@ -63,36 +63,34 @@ record ResolverLease(Duration releaseAfter, Duration otherSideDelay) {
   CompletableFuture<Boolean> decide(TimedLease lease, Lease fallback) {
     Duration duration = asTtl(Collections.max(List.of(releaseAfter, otherSideDelay)));
     CompletableFuture<Boolean> won = new CompletableFuture<>();
-    var unused =
+    var _ =
         lease
             .expireAfter(duration)
             .thenCompose(held -> held ? completedFuture(true) : acquire(lease, duration, won))
-            .exceptionallyCompose(
-                failure ->
-                    Futures.unwrap(failure) instanceof LeaseUnavailableException && !won.isDone()
-                        ? acquire(fallback, won)
-                        : CompletableFuture.failedFuture(failure))
-            .whenComplete(
-                (granted, failure) -> {
-                  if (failure == null) {
-                    won.complete(granted);
-                  } else {
-                    won.completeExceptionally(failure);
-                  }
-                });
+            .exceptionallyCompose(failure ->
+                Futures.unwrap(failure) instanceof LeaseUnavailableException && !won.isDone()
+                    ? acquire(fallback, won)
+                    : CompletableFuture.failedFuture(failure))
+            .whenComplete((granted, failure) -> {
+              if (failure == null) {
+                won.complete(granted);
+              } else {
+                won.completeExceptionally(failure);
+              }
+            });
     return won;
   }
 
   private static CompletionStage<Boolean> acquire(
       TimedLease lease, Duration duration, CompletableFuture<Boolean> won) {
     CompletionStage<Boolean> acquired = lease.acquire(duration);
-    var unused = won.exceptionallyCompose(failure -> lease.release().thenApply(done -> false));
+    var _ = won.exceptionallyCompose(failure -> lease.release().thenApply(done -> false));
     return acquired;
   }
 
   private static CompletionStage<Boolean> acquire(Lease lease, CompletableFuture<Boolean> won) {
     CompletableFuture<Boolean> acquired = lease.acquire().toCompletableFuture();
-    var unused = won.whenComplete((granted, failure) -> acquired.cancel(false));
+    var _ = won.whenComplete((granted, failure) -> acquired.cancel(false));
     return acquired;
   }
 
@@ -117,7 +115,7 @@ record ResolverLease(Duration releaseAfter, Duration otherSideDelay) {
 
   /** Schedules the release on the JDK's timer, since the actor system's scheduler has stopped. */
   void releaseLater(Lease lease) {
-    var unused =
+    var _ =
         CompletableFuture.supplyAsync(
             lease::release,
             CompletableFuture.delayedExecutor(releaseAfter.toMillis(), TimeUnit.MILLISECONDS));

@@ -108,16 +108,15 @@ final class SystemLeases implements Extension {
         this::awaitReleases);
     system.registerOnTermination(this::end);
     Subscription beforeClose =
-        leases.beforeClose(
-            () -> {
-              // Release the leases here too, since the application's termination callback may close
-              // the provider before this class's callback runs.
-              if (system.provider().terminationFuture().isCompleted()) {
-                end();
-              }
-              return awaitActors(shutdown);
-            });
-    var unused = ended.thenRun(beforeClose::close);
+        leases.beforeClose(() -> {
+          // Release the leases here too, since the application's termination callback may close
+          // the provider before this class's callback runs.
+          if (system.provider().terminationFuture().isCompleted()) {
+            end();
+          }
+          return awaitActors(shutdown);
+        });
+    var _ = ended.thenRun(beforeClose::close);
   }
 
   private static final class Id extends AbstractExtensionId<SystemLeases> {
@@ -130,11 +129,10 @@ final class SystemLeases implements Extension {
               .setup()
               .get(LeaseholdSetup.class)
               .map(LeaseholdSetup::leases)
-              .orElseThrow(
-                  () ->
-                      new ConfigurationException(
-                          "No lease provider is configured; create the ActorSystem with"
-                              + " LeaseholdSetup.of(leases)"));
+              .orElseThrow(() ->
+                  new ConfigurationException(
+                      "No lease provider is configured; create the ActorSystem with"
+                          + " LeaseholdSetup.of(leases)"));
       SystemLeases made = new SystemLeases(leases);
       made.register(system);
       return made;

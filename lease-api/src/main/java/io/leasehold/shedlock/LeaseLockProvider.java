@@ -126,7 +126,7 @@ public final class LeaseLockProvider implements ExtensibleLockProvider, AutoClos
   private static Timer.Cancellable scheduleInJdk(Duration delay, Runnable task) {
     var due =
         new CompletableFuture<Boolean>().completeOnTimeout(true, delay.toNanos(), NANOSECONDS);
-    var unused = due.thenRun(task);
+    var _ = due.thenRun(task);
     return () -> due.cancel(false);
   }
 
@@ -152,14 +152,13 @@ public final class LeaseLockProvider implements ExtensibleLockProvider, AutoClos
     }
     LockSchedule schedule = new LockSchedule(lease, settings, configuration, ticker, timer);
     Subscription beforeClose = leases.beforeClose(schedule::providerClosing);
-    var unused =
+    var _ =
         schedule
             .finished()
-            .thenRun(
-                () -> {
-                  beforeClose.close();
-                  releaseTimer();
-                });
+            .thenRun(() -> {
+              beforeClose.close();
+              releaseTimer();
+            });
     return HeldLock.await(schedule.acquire())
         ? Optional.of(new HeldLock(configuration, schedule))
         : Optional.empty();

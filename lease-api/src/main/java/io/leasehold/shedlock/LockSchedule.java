@@ -81,37 +81,34 @@ final class LockSchedule {
   }
 
   CompletionStage<Boolean> acquire() {
-    return onStrand(
-        () -> {
-          state = State.RUNNING;
-          return request(lease::acquire, failure -> end());
-        });
+    return onStrand(() -> {
+      state = State.RUNNING;
+      return request(lease::acquire, failure -> end());
+    });
   }
 
   CompletionStage<Boolean> extend(LockConfiguration extended) {
-    return onStrand(
-        () -> {
-          if (state == State.RUNNING && !remaining().isZero()) {
-            configuration = extended;
-            startNanos = ticker.nanos();
-          }
-          return update();
-        });
+    return onStrand(() -> {
+      if (state == State.RUNNING && !remaining().isZero()) {
+        configuration = extended;
+        startNanos = ticker.nanos();
+      }
+      return update();
+    });
   }
 
   CompletionStage<Boolean> unlock() {
-    return onStrand(
-        () -> {
-          if (state == State.LOST) {
-            end();
-            return lastRequest.exceptionally(this::unlockFailed);
-          }
-          if (state != State.RUNNING) {
-            return completedFuture(false);
-          }
-          state = State.UNLOCKED;
-          return update().exceptionally(this::unlockFailed);
-        });
+    return onStrand(() -> {
+      if (state == State.LOST) {
+        end();
+        return lastRequest.exceptionally(this::unlockFailed);
+      }
+      if (state != State.RUNNING) {
+        return completedFuture(false);
+      }
+      state = State.UNLOCKED;
+      return update().exceptionally(this::unlockFailed);
+    });
   }
 
   /** Does not fail the finished task: the request is retried, and the lease expires by itself. */
@@ -126,14 +123,13 @@ final class LockSchedule {
 
   /** Stores the lock's whole remaining time, because nothing will advance its expiry later. */
   CompletionStage<Boolean> providerClosing() {
-    return onStrand(
-        () -> {
-          providerClosing = true;
-          wakeUp.cancel();
-          finished.complete(null);
-          boolean upToDate = coversEnd && !lastRequest.isCompletedExceptionally();
-          return upToDate || state == State.NEW || state == State.ENDED ? lastRequest : update();
-        });
+    return onStrand(() -> {
+      providerClosing = true;
+      wakeUp.cancel();
+      finished.complete(null);
+      boolean upToDate = coversEnd && !lastRequest.isCompletedExceptionally();
+      return upToDate || state == State.NEW || state == State.ENDED ? lastRequest : update();
+    });
   }
 
   private CompletionStage<Boolean> update() {
@@ -153,6 +149,7 @@ final class LockSchedule {
     return lastRequest;
   }
 
+  @SuppressWarnings("ReferenceEquality") // Identity is intended.
   private CompletionStage<Boolean> request(
       Function<Duration, CompletionStage<Boolean>> send, Consumer<Throwable> onFailure) {
     wakeUp.cancel();
@@ -169,24 +166,22 @@ final class LockSchedule {
     CompletableFuture<Boolean> request =
         completedFuture(max(duration, LeaseLimits.TTL_MIN)).thenCompose(send);
     lastRequest = request;
-    return request.whenComplete(
-        (held, failure) ->
-            strand.execute(
-                () -> {
-                  if (lastRequest != request) {
-                    return;
-                  }
-                  if (failure != null) {
-                    onFailure.accept(Futures.unwrap(failure));
-                  } else if (held) {
-                    updateAfter(untilUpdate.minusNanos(ticker.nanos() - sentNanos));
-                  } else if (state == State.RUNNING) {
-                    state = State.LOST;
-                    finished.complete(null);
-                  } else {
-                    end();
-                  }
-                }));
+    return request.whenComplete((held, failure) ->
+        strand.execute(() -> {
+          if (lastRequest != request) {
+            return;
+          }
+          if (failure != null) {
+            onFailure.accept(Futures.unwrap(failure));
+          } else if (held) {
+            updateAfter(untilUpdate.minusNanos(ticker.nanos() - sentNanos));
+          } else if (state == State.RUNNING) {
+            state = State.LOST;
+            finished.complete(null);
+          } else {
+            end();
+          }
+        }));
   }
 
   private void updateFailed(Throwable cause) {
@@ -210,24 +205,23 @@ final class LockSchedule {
 
   private void updateInBackground() {
     boolean expected = state == State.RUNNING && !remaining().isZero();
-    var unused =
+    var _ =
         update()
-            .thenAccept(
-                held -> {
-                  if (expected && !held) {
-                    LOGGER.log(
-                        System.Logger.Level.WARNING,
-                        "Lock {0} expired or was revoked while its task is running",
-                        settings.name());
-                  }
-                });
+            .thenAccept(held -> {
+              if (expected && !held) {
+                LOGGER.log(
+                    System.Logger.Level.WARNING,
+                    "Lock {0} expired or was revoked while its task is running",
+                    settings.name());
+              }
+            });
   }
 
   private void end() {
     state = State.ENDED;
     wakeUp.cancel();
     lastRequest = lease.release().thenApply(released -> false).toCompletableFuture();
-    var unused = lastRequest.whenComplete((held, failure) -> finished.complete(null));
+    var _ = lastRequest.whenComplete((held, failure) -> finished.complete(null));
   }
 
   private Duration remaining() {

@@ -154,12 +154,11 @@ final class AtLeastOnceLoop extends TickLoop {
     attempted = tick;
     TaskRun context = grant.newTick(tick.time());
     // A run that ends is cancelled too, but then the exit must wait for its record.
-    context.onCancel(
-        () -> {
-          if (!context.hasStopped()) {
-            hold.run();
-          }
-        });
+    context.onCancel(() -> {
+      if (!context.hasStopped()) {
+        hold.run();
+      }
+    });
     run(context);
   }
 

@@ -68,7 +68,7 @@ record CalendarRule(ZoneId zone, UnaryOperator<ZonedDateTime> next) {
     try {
       Instant first = after(now);
       if (!first.equals(Tick.NEVER)) {
-        var unused = after(first);
+        var _ = after(first);
         return;
       }
       if (hadTimeBefore(now)) {

@@ -37,7 +37,7 @@ interface ExitHold {
               "singleton-exit-" + name,
               () -> {
                 stop.run();
-                var unused = Futures.awaitUninterruptibly(over, limit);
+                var _ = Futures.awaitUninterruptibly(over, limit);
                 LogQueue.SHARED.flush();
               });
       try {
@@ -48,11 +48,10 @@ interface ExitHold {
       } catch (SecurityException hooksForbidden) {
         return NONE.begin();
       }
-      return Optional.of(
-          () -> {
-            over.complete(null);
-            remove(hook);
-          });
+      return Optional.of(() -> {
+        over.complete(null);
+        remove(hook);
+      });
     };
   }
 

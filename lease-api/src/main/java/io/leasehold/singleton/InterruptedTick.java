@@ -60,17 +60,16 @@ final class InterruptedTick {
       watch(tick); // The wall clock is behind the timer.
       return;
     }
-    var unused =
+    var _ =
         job.claims()
             .find(job.schedule().claimName(tick))
-            .whenComplete(
-                (claim, failure) -> {
-                  if (failure != null) {
-                    abandon(tick, "this node lost the lease, and cannot read whether it is done");
-                  } else if (claim.isEmpty() && recordWouldBeLive(tick)) {
-                    abandon(tick, TickLog.NOT_RECORDED);
-                  }
-                });
+            .whenComplete((claim, failure) -> {
+              if (failure != null) {
+                abandon(tick, "this node lost the lease, and cannot read whether it is done");
+              } else if (claim.isEmpty() && recordWouldBeLive(tick)) {
+                abandon(tick, TickLog.NOT_RECORDED);
+              }
+            });
   }
 
   private boolean recordWouldBeLive(Tick tick) {

@@ -101,7 +101,7 @@ final class JobOptions {
     if (calendar != null) {
       calendar.check(used.instant());
       schedule = new CalendarSchedule(calendar, ticks, guarantee, log);
-      var unused = schedule.current(used.instant()); // The statistics then have a next tick.
+      var _ = schedule.current(used.instant()); // The statistics then have a next tick.
     }
     return new JobPlan(schedule, guarantee, used, claims, timeout, log);
   }

@@ -51,12 +51,11 @@ final class MissedTicks {
     CompletableFuture<Optional<Tick>> result =
         CompletableFuture.completedFuture(job.claims())
             .thenCompose(TickClaims::live)
-            .thenCompose(
-                claims ->
-                    CompletableFuture.completedFuture(claims)
-                        .thenApply(this::firstUnrecorded)
-                        .exceptionally(calendarFailure -> Optional.empty()));
-    var unused = result.whenComplete((first, failure) -> wake.run());
+            .thenCompose(claims ->
+                CompletableFuture.completedFuture(claims)
+                    .thenApply(this::firstUnrecorded)
+                    .exceptionally(calendarFailure -> Optional.empty()));
+    var _ = result.whenComplete((first, failure) -> wake.run());
     return result;
   }
 

@@ -63,7 +63,7 @@ final class ScheduleChange {
     if (live == null) {
       live = claims.live();
       listing = live;
-      var unused = live.whenComplete((result, failure) -> wake.run());
+      var _ = live.whenComplete((result, failure) -> wake.run());
     }
     if (!live.isDone()) {
       return false;

@@ -55,8 +55,7 @@ record SingletonAssembly(
       // A closing provider waits for the longest TTL of its handles. Unlike a new method, this
       // unused handle passes through any decorator.
       Duration wait = settings.ttl().plus(grace.length());
-      var unused =
-          provider.lease(settings.withTtl(Collections.min(List.of(wait, LeaseLimits.TTL_MAX))));
+      var _ = provider.lease(settings.withTtl(Collections.min(List.of(wait, LeaseLimits.TTL_MAX))));
     }
     Lease lease = provider.lease(settings);
     TimerUse use = timers.get();

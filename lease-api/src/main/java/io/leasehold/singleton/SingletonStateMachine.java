@@ -167,16 +167,15 @@ final class SingletonStateMachine implements ShutdownGrace.Machine {
   }
 
   void begin() {
-    events.execute(
-        () -> {
-          if (registration.isFirstDuplicate) {
-            listener.sharesGrant();
-          }
-          checks.start();
-          subscribeToLosses();
-          subscriptions.add(provider.beforeClose(this::stopWork));
-          compete();
-        });
+    events.execute(() -> {
+      if (registration.isFirstDuplicate) {
+        listener.sharesGrant();
+      }
+      checks.start();
+      subscribeToLosses();
+      subscriptions.add(provider.beforeClose(this::stopWork));
+      compete();
+    });
   }
 
   CompletionStage<Void> stepDown(Duration cooldown) {
@@ -190,13 +189,12 @@ final class SingletonStateMachine implements ShutdownGrace.Machine {
   @Override
   public void endGrace(String why) {
     graceWithdrawn = true;
-    events.execute(
-        () -> {
-          TaskRun current = taskRun;
-          if (current != null && current.isFinishing() && !current.hasStopped()) {
-            cancel(current, why);
-          }
-        });
+    events.execute(() -> {
+      TaskRun current = taskRun;
+      if (current != null && current.isFinishing() && !current.hasStopped()) {
+        cancel(current, why);
+      }
+    });
   }
 
   CompletionStage<Void> shutdown() {
@@ -358,11 +356,10 @@ final class SingletonStateMachine implements ShutdownGrace.Machine {
 
   private void observe(TaskRun current) {
     if (unobserved != null) {
-      unobserved.whenComplete(
-          (done, failure) -> {
-            current.stopped(failure);
-            current.reportIfStopped();
-          });
+      unobserved.whenComplete((done, failure) -> {
+        current.stopped(failure);
+        current.reportIfStopped();
+      });
       unobserved = null;
     }
   }
@@ -515,12 +512,11 @@ final class SingletonStateMachine implements ShutdownGrace.Machine {
         timer.schedule(
             pause,
             () ->
-                events.execute(
-                    () -> {
-                      if (state == State.RESTING && attempt == attempts) {
-                        compete();
-                      }
-                    }));
+                events.execute(() -> {
+                  if (state == State.RESTING && attempt == attempts) {
+                    compete();
+                  }
+                }));
   }
 
   private void stepDown(Duration cooldown, CompletableFuture<Void> done) {

@@ -204,6 +204,7 @@ final class StartedSingletons {
     }
 
     @Override
+    @SuppressWarnings("ReferenceEquality") // Identity is intended.
     public boolean equals(@Nullable Object other) {
       // By identity, because a proxy that forwards equals is not equal to itself.
       return other instanceof Key that

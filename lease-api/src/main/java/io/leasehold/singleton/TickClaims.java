@@ -60,7 +60,7 @@ record TickClaims(LeaseProvider provider, String job, String owner) {
   /** Rejects a provider with which {@link #find} cannot work. No request is sent. */
   void requireInspector() {
     try {
-      var unused = provider.inspector();
+      var _ = provider.inspector();
     } catch (UnsupportedOperationException noInspector) {
       throw new IllegalArgumentException(
           "atLeastOnce needs an inspector, which %s lacks; forward inspector in a decorator"
@@ -73,10 +73,9 @@ record TickClaims(LeaseProvider provider, String job, String owner) {
   TimedLease named(String name) {
     return provider
         .timedLease(name, Ticks.claimOwner(owner))
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "A periodic singleton needs timed leases, which %s lacks; use the Raft or in-memory provider, and forward timedLease in a decorator"
-                        .formatted(provider.getClass().getName())));
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                "A periodic singleton needs timed leases, which %s lacks; use the Raft or in-memory provider, and forward timedLease in a decorator"
+                    .formatted(provider.getClass().getName())));
   }
 }

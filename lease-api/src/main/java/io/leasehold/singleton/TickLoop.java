@@ -116,7 +116,7 @@ abstract sealed class TickLoop permits AtMostOnceLoop, AtLeastOnceLoop {
     grant.onCancel(this::wake);
     grant.onFinishRequest(this::wake);
     // Not on this thread: if this method throws, the lease is released, so no tick may be running.
-    var unused = parts.timer().schedule(Duration.ZERO, this::wake);
+    var _ = parts.timer().schedule(Duration.ZERO, this::wake);
     return ended;
   }
 
@@ -135,7 +135,7 @@ abstract sealed class TickLoop permits AtMostOnceLoop, AtLeastOnceLoop {
   }
 
   final void wakeWhenDone(CompletableFuture<?> request) {
-    var unused = request.whenComplete((result, failure) -> wake());
+    var _ = request.whenComplete((result, failure) -> wake());
   }
 
   /** Returns the cause of a request that has failed. */
@@ -156,7 +156,7 @@ abstract sealed class TickLoop permits AtMostOnceLoop, AtLeastOnceLoop {
     TickRun run = running;
     if (run != null) {
       if (skipsTicksDuringRun()) {
-        var unused = advance(); // Also in a grace, a run can make the job skip ticks.
+        var _ = advance(); // Also in a grace, a run can make the job skip ticks.
       }
       if (run.poll()) {
         running = null;

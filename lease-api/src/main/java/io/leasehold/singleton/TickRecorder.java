@@ -71,9 +71,8 @@ final class TickRecorder {
     } else if (sent == null && !now.isBefore(retryAt) && loop.grant.isHeld()) {
       pending =
           CompletableFuture.completedFuture(job.schedule().claimName(tick))
-              .thenCompose(
-                  name ->
-                      job.claims().named(name).acquire(job.schedule().claimDuration(tick, now)));
+              .thenCompose(name ->
+                  job.claims().named(name).acquire(job.schedule().claimDuration(tick, now)));
       loop.wakeWhenDone(pending);
     }
   }

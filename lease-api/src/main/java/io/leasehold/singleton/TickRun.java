@@ -95,11 +95,10 @@ final class TickRun {
   /** Enforces the timeout, and returns whether the task has stopped. */
   boolean poll() {
     if (unobserved != null) {
-      unobserved.whenComplete(
-          (result, failure) -> {
-            context.stopped(failure);
-            context.reportIfStopped();
-          });
+      unobserved.whenComplete((result, failure) -> {
+        context.stopped(failure);
+        context.reportIfStopped();
+      });
       unobserved = null;
     }
     noticeLoss();

@@ -184,11 +184,10 @@ public final class FencedTransactions {
 
   /** The template applies the transaction's timeout, and translates errors. */
   private void admit(String lease, long token) {
-    jdbc.execute(
-        (Connection connection) -> {
-          fencing.admit(connection, lease, token);
-          return token;
-        });
+    jdbc.execute((Connection connection) -> {
+      fencing.admit(connection, lease, token);
+      return token;
+    });
   }
 
   private static List<ResourceHolderSupport> resourcesOutsideTransactions() {

@@ -130,10 +130,9 @@ final class LocalLock {
     long token =
         lease
             .fencingToken()
-            .orElseThrow(
-                () ->
-                    new CannotAcquireLockException(
-                        "Lock '" + name + "' was lost immediately after it was granted"));
+            .orElseThrow(() ->
+                new CannotAcquireLockException(
+                    "Lock '" + name + "' was lost immediately after it was granted"));
     Hold hold = new Hold(lease, token, Thread.currentThread());
     grant = new Grant(gate, hold);
     gate.hold(hold);

@@ -25,7 +25,7 @@ public final class LeasedLock implements Lock {
    */
   @Override
   public void release() {
-    var unused = ReleaseAfterWork.start(lease).ended();
+    var _ = ReleaseAfterWork.start(lease).ended();
   }
 
   /** Returns whether the lock is still held; see {@link Lease#checkAlive()}. */

@@ -38,7 +38,7 @@ final class LockRequest implements Closeable {
     // Acquire first: a release by the close hook only undoes earlier acquires.
     CompletionStage<Boolean> acquired = lease.acquire(maxWait);
     if (!context.closeFuture().add(this)) {
-      var unused = lease.release();
+      var _ = lease.release();
       return Future.failedFuture(cancellation());
     }
     Future.fromCompletionStage(acquired, context).onComplete(this::deliver);
@@ -63,7 +63,7 @@ final class LockRequest implements Closeable {
   @Override
   public void close(Completable<Void> completion) {
     if (settled.compareAndSet(false, true)) {
-      var unused = lease.release();
+      var _ = lease.release();
       result.fail(cancellation());
     }
     completion.succeed();

@@ -124,11 +124,10 @@ final class OrderConsumerTest {
         .atMost(Duration.ofMinutes(1))
         .dontCatchUncaughtExceptions()
         .pollInSameThread()
-        .until(
-            () -> {
-              time.advance(Duration.ofSeconds(1));
-              return condition.call();
-            });
+        .until(() -> {
+          time.advance(Duration.ofSeconds(1));
+          return condition.call();
+        });
   }
 
   private void addOrders(int first, int last) throws SQLException {

@@ -94,16 +94,14 @@ public interface CloseRules {
     LeaseProvider provider = scene.cluster().node(N3);
     List<Boolean> aliveWhenStopped = new CopyOnWriteArrayList<>();
     var unusedWork =
-        provider.beforeClose(
-            () -> {
-              aliveWhenStopped.add(lease.checkAlive());
-              return CompletableFuture.completedFuture(null);
-            });
+        provider.beforeClose(() -> {
+          aliveWhenStopped.add(lease.checkAlive());
+          return CompletableFuture.completedFuture(null);
+        });
     Subscription finishedWork =
-        provider.beforeClose(
-            () -> {
-              throw new AssertionError("an unsubscribed stop action ran");
-            });
+        provider.beforeClose(() -> {
+          throw new AssertionError("an unsubscribed stop action ran");
+        });
     finishedWork.close();
 
     scene.cluster().close(N3);

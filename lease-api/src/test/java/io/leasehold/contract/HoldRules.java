@@ -80,11 +80,10 @@ public interface HoldRules {
     LeaseSettings base = scene.settings(N1);
     List<Lease> leases =
         IntStream.range(1, 6)
-            .mapToObj(
-                i ->
-                    base.withName(scene.name() + "/" + i)
-                        .withTtl(scene.ttls(i))
-                        .withRenewalInterval(scene.ttls(i).dividedBy(2)))
+            .mapToObj(i ->
+                base.withName(scene.name() + "/" + i)
+                    .withTtl(scene.ttls(i))
+                    .withRenewalInterval(scene.ttls(i).dividedBy(2)))
             .map(settings -> scene.cluster().node(N1).lease(settings))
             .toList();
     leases.forEach(scene::hold);

@@ -33,17 +33,16 @@ public interface InputRules {
 
   private static void assertAllRejected(
       String field, LeaseSettings base, Map<String, UnaryOperator<LeaseSettings>> rows) {
-    rows.forEach(
-        (description, change) -> {
-          ThrowingCallable call = () -> change.apply(base);
-          assertRejected(field, description, call);
-          assertThatThrownBy(call)
-              .asInstanceOf(
-                  org.assertj.core.api.InstanceOfAssertFactories.type(
-                      InvalidLeaseArgumentException.class))
-              .extracting(InvalidLeaseArgumentException::field)
-              .isEqualTo(field);
-        });
+    rows.forEach((description, change) -> {
+      ThrowingCallable call = () -> change.apply(base);
+      assertRejected(field, description, call);
+      assertThatThrownBy(call)
+          .asInstanceOf(
+              org.assertj.core.api.InstanceOfAssertFactories.type(
+                  InvalidLeaseArgumentException.class))
+          .extracting(InvalidLeaseArgumentException::field)
+          .isEqualTo(field);
+    });
   }
 
   /** cases.md, 91, 92, 94: the values include those just beyond each limit. */

@@ -119,6 +119,7 @@ public interface LockRecipeRules {
 
   @Test
   @DisplayName("R114 acquireAll grants all names or none, without deadlock")
+  @SuppressWarnings("ReferenceEquality") // Identity is intended.
   default void acquireAllGrantsAllOrNone() {
     Scene scene = scene();
     LockRecipes recipes = new LockRecipes(scene);
@@ -156,7 +157,7 @@ public interface LockRecipeRules {
     assertThat(nextPermit.checkAlive()).isTrue();
     assertThat(permit.checkAlive()).isFalse();
     // Ignore the result: a leader change may already have ended this reader's lease.
-    var unused = living.release();
+    var _ = living.release();
     assertThat(recipes.retried(() -> recipes.write(N3)).checkAlive()).isTrue();
     assertThat(reader.checkAlive()).isFalse();
   }

@@ -68,11 +68,10 @@ public interface LossRules {
     Lease lease = scene.held(N1);
     AtomicInteger thrown = new AtomicInteger();
     Subscription unusedThrower =
-        lease.onLost(
-            lost -> {
-              thrown.incrementAndGet();
-              throw new IllegalStateException("a handler of the contract kit throws");
-            });
+        lease.onLost(lost -> {
+          thrown.incrementAndGet();
+          throw new IllegalStateException("a handler of the contract kit throws");
+        });
     Losses losses = Losses.of(lease);
 
     scene.revoke(N2, lease);
@@ -94,13 +93,12 @@ public interface LossRules {
     List<Losses> added = new CopyOnWriteArrayList<>();
     List<Subscription> ownSubscription = new CopyOnWriteArrayList<>();
     ownSubscription.add(
-        lease.onLost(
-            lost -> {
-              calls.incrementAndGet();
-              ownSubscription.forEach(Subscription::close);
-              other.unsubscribe();
-              added.add(Losses.of(lease));
-            }));
+        lease.onLost(lost -> {
+          calls.incrementAndGet();
+          ownSubscription.forEach(Subscription::close);
+          other.unsubscribe();
+          added.add(Losses.of(lease));
+        }));
 
     scene.revoke(N2, lease);
     scene.until("the handler ran", () -> added.size() == 1);
@@ -277,18 +275,16 @@ public interface LossRules {
     Lease lease = scene.held(N1);
     List<Boolean> seen = new CopyOnWriteArrayList<>();
     Subscription unusedBlocker =
-        lease.onLost(
-            lost -> {
-              CompletableFuture<Boolean> otherThread =
-                  CompletableFuture.supplyAsync(
-                      () -> {
-                        lease.onLost(ignored -> {}).close();
-                        CompletionStage<Boolean> unusedResult = lease.acquire();
-                        CompletionStage<Void> unusedEnd = lease.release();
-                        return lease.remaining().isZero();
-                      });
-              seen.add(otherThread.orTimeout(10, TimeUnit.SECONDS).join());
-            });
+        lease.onLost(lost -> {
+          CompletableFuture<Boolean> otherThread =
+              CompletableFuture.supplyAsync(() -> {
+                lease.onLost(ignored -> {}).close();
+                CompletionStage<Boolean> unusedResult = lease.acquire();
+                CompletionStage<Void> unusedEnd = lease.release();
+                return lease.remaining().isZero();
+              });
+          seen.add(otherThread.orTimeout(10, TimeUnit.SECONDS).join());
+        });
 
     scene.revoke(N2, lease);
 

@@ -17,11 +17,10 @@ public final class Losses {
 
   private Losses(Lease lease) {
     this.subscription =
-        lease.onLost(
-            lost -> {
-              aliveInside.add(lease.checkAlive());
-              seen.add(lost);
-            });
+        lease.onLost(lost -> {
+          aliveInside.add(lease.checkAlive());
+          seen.add(lost);
+        });
   }
 
   /** Starts recording the losses of a lease. */

@@ -112,13 +112,12 @@ final class PartitionGroup implements AutoCloseable {
           .forEach(earlier -> violations.add(run + " does not follow " + earlier));
       runs.add(run);
     }
-    context.onCancel(
-        () -> {
-          run.heldWhenCancelled = context.isHeld();
-          if (stopsOnCancel) {
-            run.stop();
-          }
-        });
+    context.onCancel(() -> {
+      run.heldWhenCancelled = context.isHeld();
+      if (stopsOnCancel) {
+        run.stop();
+      }
+    });
     if (failing.contains(node)) {
       run.stopped.completeExceptionally(new IllegalStateException("injected failure"));
     }

@@ -27,14 +27,13 @@ public interface PartitionRules {
 
   private static boolean reportsOwners(Partitions observer, List<Run> runs) {
     return runs.stream()
-        .allMatch(
-            run ->
-                observer
-                    .ownerOf(run.context.partition())
-                    .equals(
-                        Optional.of(
-                            new PartitionOwner(
-                                PartitionGroup.OWNER, run.node, run.context.fencingToken()))));
+        .allMatch(run ->
+            observer
+                .ownerOf(run.context.partition())
+                .equals(
+                    Optional.of(
+                        new PartitionOwner(
+                            PartitionGroup.OWNER, run.node, run.context.fencingToken()))));
   }
 
   @Test

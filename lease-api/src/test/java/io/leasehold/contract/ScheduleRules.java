@@ -56,13 +56,12 @@ public interface ScheduleRules {
         builder(N1, clock)
             .atLeastOnce()
             .shutdownGrace(Duration.ZERO)
-            .startAsync(
-                context -> {
-                  starts.add(N1 + " at " + context.tickTime().getEpochSecond());
-                  CompletableFuture<Void> cancelled = new CompletableFuture<>();
-                  context.onCancel(() -> cancelled.complete(null));
-                  return cancelled;
-                });
+            .startAsync(context -> {
+              starts.add(N1 + " at " + context.tickTime().getEpochSecond());
+              CompletableFuture<Void> cancelled = new CompletableFuture<>();
+              context.onCancel(() -> cancelled.complete(null));
+              return cancelled;
+            });
     scene.until("the first attempt", () -> !starts.isEmpty());
     Singleton second = start(builder(N2, clock).atLeastOnce(), N2, starts);
     scene.await("the shutdown", cutShort.shutdown());
@@ -89,10 +88,9 @@ public interface ScheduleRules {
   }
 
   private static Singleton start(Singleton.Builder job, String node, List<String> starts) {
-    return job.startAsync(
-        context -> {
-          starts.add(node + " at " + context.tickTime().getEpochSecond());
-          return CompletableFuture.completedStage(null);
-        });
+    return job.startAsync(context -> {
+      starts.add(node + " at " + context.tickTime().getEpochSecond());
+      return CompletableFuture.completedStage(null);
+    });
   }
 }

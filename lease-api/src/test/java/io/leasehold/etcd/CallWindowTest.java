@@ -49,7 +49,7 @@ final class CallWindowTest {
   @ParameterizedTest
   @CsvSource({"PT10S, PT10S", "PT1H, PT30S"})
   void callWithoutRoomFailsAsUnavailableAndIsNeverSent(Duration ttl, Duration wait) {
-    var unused = call(CALLS_MAX);
+    var _ = call(CALLS_MAX);
     CompletableFuture<Boolean> unavailable =
         window
             .call(this::send, ttl)
@@ -68,7 +68,7 @@ final class CallWindowTest {
   @Test
   void silentMemberDelaysNoCallWhileAnotherResponds() {
     for (int round = 0; round < 4 * CALLS_MAX; round++) {
-      var unused = call(2);
+      var _ = call(2);
       assertThat(sent).hasSize(2 * round + 2);
       sent.get(2 * round).complete("response");
     }

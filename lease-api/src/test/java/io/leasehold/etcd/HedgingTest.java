@@ -95,7 +95,7 @@ final class HedgingTest {
 
   private void fillWindow() {
     for (int i = 1; i < CallWindow.CALLS_MAX; i++) {
-      var unused = hedging.window().call(CompletableFuture::new, TTL);
+      var _ = hedging.window().call(CompletableFuture::new, TTL);
     }
   }
 

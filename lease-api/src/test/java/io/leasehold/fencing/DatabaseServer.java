@@ -135,11 +135,10 @@ public record DatabaseServer(ServerProcess process, String url) implements AutoC
 
   private static DatabaseServer ready(ServerProcess process, String url) {
     DatabaseServer server = new DatabaseServer(process, url);
-    process.awaitReady(
-        () -> {
-          server.execute("select 1");
-          return true;
-        });
+    process.awaitReady(() -> {
+      server.execute("select 1");
+      return true;
+    });
     return server;
   }
 

@@ -81,13 +81,12 @@ final class FencedFileAccessTest {
     Set<String> seen = new HashSet<>();
     AtomicInteger sightings = new AtomicInteger();
     FutureTask<Void> writer =
-        new FutureTask<>(
-            () -> {
-              while (sightings.get() < 1_000) {
-                file.write(2, DATA);
-              }
-              return null;
-            });
+        new FutureTask<>(() -> {
+          while (sightings.get() < 1_000) {
+            file.write(2, DATA);
+          }
+          return null;
+        });
     new Thread(writer, "writer").start();
 
     while (!writer.isDone()) {

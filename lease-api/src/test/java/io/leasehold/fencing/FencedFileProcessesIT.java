@@ -142,7 +142,7 @@ final class FencedFileProcessesIT {
       }
       default -> {
         try (FileChannel lockFile = FileChannel.open(directory.resolve("a.lock"), CREATE, WRITE)) {
-          var unused = lockFile.lock();
+          var _ = lockFile.lock();
           pause();
         }
       }
@@ -152,7 +152,7 @@ final class FencedFileProcessesIT {
   private static void pause() {
     System.out.println();
     try {
-      var unused = System.in.readAllBytes();
+      var _ = System.in.readAllBytes();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

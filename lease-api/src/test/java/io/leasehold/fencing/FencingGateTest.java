@@ -31,19 +31,18 @@ final class FencingGateTest {
     for (int holder = 0; holder < 4; holder++) {
       SplittableRandom own = random.split();
       holders.add(
-          CompletableFuture.runAsync(
-              () -> {
-                long token = granted.incrementAndGet();
-                for (int i = 0; i < 500; i++) {
-                  token = own.nextInt(10) == 0 ? granted.incrementAndGet() : token;
-                  try {
-                    long current = token;
-                    gate.admit(current, () -> accepted.add(current));
-                  } catch (StaleTokenException stale) {
-                    assertThat(stale.refused()).isLessThan(stale.seen());
-                  }
-                }
-              }));
+          CompletableFuture.runAsync(() -> {
+            long token = granted.incrementAndGet();
+            for (int i = 0; i < 500; i++) {
+              token = own.nextInt(10) == 0 ? granted.incrementAndGet() : token;
+              try {
+                long current = token;
+                gate.admit(current, () -> accepted.add(current));
+              } catch (StaleTokenException stale) {
+                assertThat(stale.refused()).isLessThan(stale.seen());
+              }
+            }
+          }));
     }
 
     holders.forEach(holder -> holder.orTimeout(10, TimeUnit.SECONDS).join());
@@ -57,15 +56,14 @@ final class FencingGateTest {
     CountDownLatch mayEnd = new CountDownLatch(1);
     List<String> written = new CopyOnWriteArrayList<>();
     Thread older =
-        new Thread(
-            () ->
-                gate.admit(
-                    1,
-                    () -> {
-                      begun.countDown();
-                      awaitLatch(mayEnd);
-                      written.add("older");
-                    }));
+        new Thread(() ->
+            gate.admit(
+                1,
+                () -> {
+                  begun.countDown();
+                  awaitLatch(mayEnd);
+                  written.add("older");
+                }));
     Thread newer = new Thread(() -> gate.admit(2, () -> written.add("newer")));
 
     older.start();
@@ -88,13 +86,12 @@ final class FencingGateTest {
 
   @Test
   void failedWriteStillRecordsItsToken() {
-    assertThatThrownBy(
-            () ->
-                gate.admit(
-                    2,
-                    () -> {
-                      throw new IllegalStateException("half done");
-                    }))
+    assertThatThrownBy(() ->
+            gate.admit(
+                2,
+                () -> {
+                  throw new IllegalStateException("half done");
+                }))
         .isInstanceOf(IllegalStateException.class);
 
     assertThatThrownBy(() -> gate.admit(1, () -> {})).isInstanceOf(StaleTokenException.class);

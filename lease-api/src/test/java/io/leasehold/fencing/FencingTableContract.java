@@ -86,13 +86,12 @@ abstract class FencingTableContract {
     server.execute("create table counter as select 0 as total");
 
     List<Exception> failures =
-        race(
-            (transaction, round, client) -> {
-              fencing.admit(transaction, "printer-" + round, 9);
-              try (Statement statement = transaction.createStatement()) {
-                statement.execute("update counter set total = " + (total(transaction) + 1));
-              }
-            });
+        race((transaction, round, client) -> {
+          fencing.admit(transaction, "printer-" + round, 9);
+          try (Statement statement = transaction.createStatement()) {
+            statement.execute("update counter set total = " + (total(transaction) + 1));
+          }
+        });
 
     assertThat(failures).map(Exception::getMessage).isEmpty();
     try (Connection transaction = server.begin()) {
@@ -116,12 +115,11 @@ abstract class FencingTableContract {
         Stream.<List<Integer>>generate(CopyOnWriteArrayList::new).limit(ROUNDS).toList();
 
     List<Exception> failures =
-        race(
-            (transaction, round, client) -> {
-              transaction.setTransactionIsolation(isolation);
-              fencing.admit(transaction, "printer-" + round, client + 1L);
-              admitted.get(round).add(client);
-            });
+        race((transaction, round, client) -> {
+          transaction.setTransactionIsolation(isolation);
+          fencing.admit(transaction, "printer-" + round, client + 1L);
+          admitted.get(round).add(client);
+        });
 
     assertThat(admitted).allSatisfy(clients -> assertThat(clients).isNotEmpty().isSorted());
     for (Exception failure : failures) {

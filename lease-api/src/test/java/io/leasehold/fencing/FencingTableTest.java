@@ -62,14 +62,13 @@ final class FencingTableTest {
     try (Connection newer = begin()) {
       fencing.admit(newer, "printer", 2);
       CompletableFuture<Void> older =
-          CompletableFuture.runAsync(
-              () -> {
-                try {
-                  write(1);
-                } catch (SQLException failed) {
-                  throw new IllegalStateException(failed);
-                }
-              });
+          CompletableFuture.runAsync(() -> {
+            try {
+              write(1);
+            } catch (SQLException failed) {
+              throw new IllegalStateException(failed);
+            }
+          });
       await("the older transaction waits for the row lock").until(database::hasBlockedSession);
       assertThat(older).isNotDone();
 

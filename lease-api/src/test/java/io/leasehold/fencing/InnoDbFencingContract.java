@@ -27,11 +27,11 @@ abstract class InnoDbFencingContract extends FencingTableContract {
   @Override
   String recommendedTable() {
     return """
-        create table fencing (
-          lease varchar(512) character set utf8mb4 collate %s primary key,
-          fencing_token bigint not null
-        ) engine = InnoDB
-        """
+    create table fencing (
+      lease varchar(512) character set utf8mb4 collate %s primary key,
+      fencing_token bigint not null
+    ) engine = InnoDB
+    """
         .formatted(collation());
   }
 

@@ -51,9 +51,9 @@ final class MariaDbFencingIT extends InnoDbFencingContract {
     @Override
     String blockersQuery() {
       return """
-          select trx_mysql_thread_id, trx_started from information_schema.innodb_trx
-          where trx_id in (select blocking_trx_id from information_schema.innodb_lock_waits)
-          """;
+      select trx_mysql_thread_id, trx_started from information_schema.innodb_trx
+      where trx_id in (select blocking_trx_id from information_schema.innodb_lock_waits)
+      """;
     }
 
     @Override

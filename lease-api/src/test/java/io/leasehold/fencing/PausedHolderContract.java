@@ -269,16 +269,15 @@ abstract class PausedHolderContract {
   }
 
   private <T> Future<T> startWithOneRetry(Isolation isolation, Callable<T> transaction) {
-    return threads.submit(
-        () -> {
-          try {
-            return transaction.call();
-          } catch (SQLException failure) {
-            assertThat(failure.getSQLState()).isEqualTo("40001");
-            assertThat(isolation).isNotEqualTo(Isolation.READ_COMMITTED);
-            return transaction.call();
-          }
-        });
+    return threads.submit(() -> {
+      try {
+        return transaction.call();
+      } catch (SQLException failure) {
+        assertThat(failure.getSQLState()).isEqualTo("40001");
+        assertThat(isolation).isNotEqualTo(Isolation.READ_COMMITTED);
+        return transaction.call();
+      }
+    });
   }
 
   private List<Long> awaitBlockers(int count) throws IOException {

@@ -223,9 +223,9 @@ final class PostgresFencingIT extends FencingTableContract {
     @Override
     String blockersQuery() {
       return """
-          select pid, client_addr, xact_start from pg_stat_activity
-          where pid in (select unnest(pg_blocking_pids(pid)) from pg_stat_activity)
-          """;
+      select pid, client_addr, xact_start from pg_stat_activity
+      where pid in (select unnest(pg_blocking_pids(pid)) from pg_stat_activity)
+      """;
     }
 
     @Override

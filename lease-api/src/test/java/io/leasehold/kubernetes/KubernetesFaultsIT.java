@@ -118,14 +118,13 @@ final class KubernetesFaultsIT {
         Singleton singleton =
             Singleton.builder(leases, LeaseSettings.of("forbidden-poller", "a", TTL))
                 .retryInterval(Duration.ofHours(1))
-                .timer(
-                    (pause, task) -> {
-                      // The shorter pauses are the singleton's checks of its lease.
-                      if (pause.compareTo(TTL) > 0) {
-                        retries.add(task);
-                      }
-                      return () -> {};
-                    })
+                .timer((pause, task) -> {
+                  // The shorter pauses are the singleton's checks of its lease.
+                  if (pause.compareTo(TTL) > 0) {
+                    retries.add(task);
+                  }
+                  return () -> {};
+                })
                 .start(context -> {})) {
       for (int i = 0; i < 3; i++) {
         await().atMost(TIMEOUT).until(() -> !retries.isEmpty());

@@ -37,7 +37,7 @@ final class AcquireAllTest {
 
     fixture.time.advance(Duration.ofSeconds(1));
     assertThat(backward).isNotDone();
-    var unused = granted(forward).release();
+    var _ = granted(forward).release();
     fixture.time.advance(Duration.ofSeconds(1));
 
     assertThat(granted(backward).checkAlive()).isTrue();

@@ -94,7 +94,7 @@ final class AcquisitionTest {
             }
             fixture.time.advance(STEP);
           }
-          var unused = call.thenAccept(HeldLease::release);
+          var _ = call.thenAccept(HeldLease::release);
           fixture.time.advance(recovery);
 
           String scenario = "contended %s, step %s".formatted(contended, faultStep);
@@ -146,7 +146,7 @@ final class AcquisitionTest {
         .hasMessageContaining("this process holds lease");
 
     unblock.run();
-    Runnable unused = recipe.block(fixture);
+    var _ = recipe.block(fixture);
     assertThat(failure(recipe.start(fixture, node, ZERO)))
         .isInstanceOf(TimeoutException.class)
         .hasMessageNotContaining("this process");
@@ -186,7 +186,7 @@ final class AcquisitionTest {
   @ParameterizedTest
   @EnumSource
   void contendedZeroWaitTimesOutAndLeavesTheStoreUnchanged(Recipe recipe) {
-    Runnable unused = recipe.block(fixture);
+    var _ = recipe.block(fixture);
     List<LeaseStatus> before = fixture.stored();
 
     assertThat(failure(recipe.start(fixture, fixture.node("n1"), ZERO)))
@@ -224,7 +224,7 @@ final class AcquisitionTest {
   @ParameterizedTest
   @EnumSource
   void closingTheProviderFreesTheLeasesOfAWaiterImmediately(Recipe recipe) {
-    Runnable unused = recipe.block(fixture);
+    var _ = recipe.block(fixture);
     List<LeaseStatus> before = fixture.stored();
     LeaseProvider node = fixture.node("n1");
     var call = recipe.start(fixture, node, FOREVER);
@@ -272,7 +272,7 @@ final class AcquisitionTest {
 
   @Test
   void blockedCallThrowsItsTimeoutOrTheStoresFailure() {
-    Runnable unused = Recipe.PERMIT.block(fixture);
+    var _ = Recipe.PERMIT.block(fixture);
     LeaseSemaphore exports = LeaseSemaphore.of(fixture.node("n1"), settings("exports"), 3);
 
     assertThatThrownBy(() -> exports.acquire(STEP))
@@ -298,12 +298,11 @@ final class AcquisitionTest {
     Runnable unblock = recipe.block(fixture);
     LeaseProvider node = fixture.node("n1");
     List<CompletionStage<Void>> calls = new ArrayList<>();
-    node.beforeClose(
-        () -> {
-          calls.add(recipe.start(fixture, node, FOREVER).thenCompose(HeldLease::release));
-          unblock.run();
-          return calls.get(0);
-        });
+    node.beforeClose(() -> {
+      calls.add(recipe.start(fixture, node, FOREVER).thenCompose(HeldLease::release));
+      unblock.run();
+      return calls.get(0);
+    });
 
     node.close();
 

@@ -20,15 +20,14 @@ record Attempt(Thread thread, CompletableFuture<Void> end) {
   static Attempt of(Work work) {
     CompletableFuture<Void> end = new CompletableFuture<>();
     Thread thread =
-        new Thread(
-            () -> {
-              try {
-                work.run();
-                end.complete(null);
-              } catch (Throwable failure) {
-                end.completeExceptionally(failure);
-              }
-            });
+        new Thread(() -> {
+          try {
+            work.run();
+            end.complete(null);
+          } catch (Throwable failure) {
+            end.completeExceptionally(failure);
+          }
+        });
     thread.setDaemon(true);
     thread.start();
     return new Attempt(thread, end);
@@ -38,10 +37,9 @@ record Attempt(Thread thread, CompletableFuture<Void> end) {
   void awaitBlocked() {
     Awaitility.await("the thread blocks on the lock")
         .pollInterval(POLL)
-        .until(
-            () ->
-                thread.getState() == Thread.State.WAITING
-                    || thread.getState() == Thread.State.TIMED_WAITING);
+        .until(() ->
+            thread.getState() == Thread.State.WAITING
+                || thread.getState() == Thread.State.TIMED_WAITING);
   }
 
   /** Waits for the action to finish, and asserts that it succeeded. */
@@ -52,9 +50,8 @@ record Attempt(Thread thread, CompletableFuture<Void> end) {
   /** Waits for the action to finish, and returns its exception. */
   Throwable failure() {
     Awaitility.await("the action finishes").pollInterval(POLL).until(end::isDone);
-    return end.handle(
-            (nothing, failure) ->
-                requireNonNullElse(failure, new AssertionError("the action did not throw")))
+    return end.handle((nothing, failure) ->
+            requireNonNullElse(failure, new AssertionError("the action did not throw")))
         .join();
   }
 }

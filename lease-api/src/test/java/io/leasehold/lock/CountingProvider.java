@@ -46,7 +46,7 @@ final class CountingProvider implements LeaseProvider, LeaseInspector {
             RecipeFixture.settings("silent"),
             Contender.SYSTEM_TIMER,
             new SplittableRandom(1));
-    var unused =
+    var _ =
         BlockerWatch.tryStart(
             new TicketQueue(contender, SILENT, SILENT, AccessTurns::new),
             Collections.nCopies(BlockerWatch.WATCHES_MAX, new Ticket(1, "", "")));

@@ -83,7 +83,7 @@ final class DecoratedLockTest {
     Function<Lease, OptionalLong> busy =
         lease -> {
           assertThat(leader.checkAlive()).isFalse();
-          var unused = lease.fencingToken();
+          var _ = lease.fencingToken();
           return OptionalLong.of(lease.fencingToken().orElseThrow());
         };
 
@@ -144,7 +144,7 @@ final class DecoratedLockTest {
   void decoratorThatReadsAnotherTokenAndForwardsOnlyWhileHeldWarnsAtTheSecondLock() {
     Function<Lease, OptionalLong> token =
         lease -> {
-          var unused = leader.fencingToken();
+          var _ = leader.fencingToken();
           return lease.checkAlive() ? lease.fencingToken() : OptionalLong.empty();
         };
     assertThat(tryLock(decorate(lease("order"), token))).isTrue();
@@ -197,7 +197,7 @@ final class DecoratedLockTest {
                       .acquire()
                       .thenCompose(held -> held ? own.acquire() : completedFuture(false));
               case "fencingToken" -> {
-                var unused = account.fencingToken();
+                var _ = account.fencingToken();
                 yield own.fencingToken();
               }
               default -> method.invoke(own, arguments);
@@ -205,13 +205,13 @@ final class DecoratedLockTest {
   }
 
   private OptionalLong leaderFirst(Lease lease) {
-    var unused = leader.fencingToken();
+    var _ = leader.fencingToken();
     return lease.fencingToken();
   }
 
   private OptionalLong leaderLast(Lease lease) {
     OptionalLong token = lease.fencingToken();
-    var unused = leader.fencingToken();
+    var _ = leader.fencingToken();
     return token;
   }
 

@@ -27,10 +27,9 @@ final class HeldLeaseTest {
 
   @Test
   void eachHandlerReceivesTheFirstLossOnly() {
-    held.onLost(
-        lost -> {
-          throw new IllegalStateException("expected by the test");
-        });
+    held.onLost(lost -> {
+      throw new IllegalStateException("expected by the test");
+    });
     held.onLost(lost -> losses.add("early " + lost.lease()));
     held.onLost(lost -> losses.add("unsubscribed")).close();
 
@@ -66,11 +65,10 @@ final class HeldLeaseTest {
 
   private static void awaitCollected(WeakReference<?> reference) {
     await()
-        .until(
-            () -> {
-              System.gc();
-              return reference.refersTo(null);
-            });
+        .until(() -> {
+          System.gc();
+          return reference.refersTo(null);
+        });
   }
 
   @Test

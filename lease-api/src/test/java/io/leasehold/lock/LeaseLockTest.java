@@ -79,11 +79,10 @@ final class LeaseLockTest {
     lock.lock();
     AtomicBoolean inside = new AtomicBoolean();
     Attempt attempt =
-        Attempt.of(
-            () -> {
-              lock.lock();
-              inside.set(true);
-            });
+        Attempt.of(() -> {
+          lock.lock();
+          inside.set(true);
+        });
     attempt.awaitBlocked();
     assertThat(lock.tryLock()).isFalse();
     assertThat(lock.tryLock(1, TimeUnit.MILLISECONDS)).isFalse();

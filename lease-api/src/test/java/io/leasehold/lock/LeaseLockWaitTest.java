@@ -152,11 +152,10 @@ final class LeaseLockWaitTest {
     other.lock();
     AtomicBoolean kept = new AtomicBoolean();
     Attempt attempt =
-        Attempt.of(
-            () -> {
-              lock.lock();
-              kept.set(Thread.currentThread().isInterrupted());
-            });
+        Attempt.of(() -> {
+          lock.lock();
+          kept.set(Thread.currentThread().isInterrupted());
+        });
     printer.awaitWaiters(1);
 
     attempt.thread().interrupt();

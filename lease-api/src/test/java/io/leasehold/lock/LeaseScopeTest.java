@@ -100,7 +100,7 @@ final class LeaseScopeTest {
   void tryAcquireReportsALossDuringTheBlock() {
     Consumer<LeaseScope> block =
         scope -> {
-          var unused = leases.inspector().revoke("printer", scope.fencingToken(), "test");
+          var _ = leases.inspector().revoke("printer", scope.fencingToken(), "test");
           await().until(() -> !scope.checkAlive());
         };
 

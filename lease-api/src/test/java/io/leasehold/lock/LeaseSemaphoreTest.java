@@ -75,7 +75,7 @@ final class LeaseSemaphoreTest {
     var loser = fixture.permit(fixture.slowNode("n2"), 1, FOREVER);
     fixture.time.advance(Duration.ofSeconds(1));
 
-    var unused = granted(winner).release();
+    var _ = granted(winner).release();
     fixture.time.advance(Duration.ofSeconds(1));
 
     assertThat(granted(loser).checkAlive()).isTrue();
@@ -97,7 +97,7 @@ final class LeaseSemaphoreTest {
   @Test
   void deadWaiterDelaysTheNextByItsTtlAtMost() {
     Permit held = granted(fixture.permit(n1, 1, ZERO));
-    var unused = fixture.permit(fixture.node("dead"), 1, FOREVER);
+    var _ = fixture.permit(fixture.node("dead"), 1, FOREVER);
     var next = fixture.permit(n2, 1, FOREVER);
 
     fixture.cluster.crash("dead");
@@ -238,7 +238,7 @@ final class LeaseSemaphoreTest {
   @Test
   void deadWaiterKeepsOnlyOnePermitFromTheOthers() {
     var held = Stream.generate(() -> granted(fixture.permit(n1, 3, ZERO))).limit(3).toList();
-    var unused = fixture.permit(fixture.node("dead"), 3, FOREVER);
+    var _ = fixture.permit(fixture.node("dead"), 3, FOREVER);
     fixture.cluster.crash("dead");
 
     held.forEach(Permit::close);

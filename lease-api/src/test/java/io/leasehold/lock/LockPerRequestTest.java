@@ -141,11 +141,10 @@ final class LockPerRequestTest {
   @Test
   void threadWaitsForItsOwnLockThatAnotherThreadUnlocks() {
     Attempt requests =
-        Attempt.of(
-            () -> {
-              first.lock();
-              second.lock();
-            });
+        Attempt.of(() -> {
+          first.lock();
+          second.lock();
+        });
     requests.awaitBlocked();
 
     first.unlock();
@@ -162,11 +161,10 @@ final class LockPerRequestTest {
 
     await()
         .pollDelay(Duration.ZERO)
-        .until(
-            () -> {
-              System.gc();
-              return leases.stream().allMatch(lease -> lease.refersTo(null));
-            });
+        .until(() -> {
+          System.gc();
+          return leases.stream().allMatch(lease -> lease.refersTo(null));
+        });
   }
 
   private WeakReference<Lease> usedOnce(String prefix, boolean unlocks) {

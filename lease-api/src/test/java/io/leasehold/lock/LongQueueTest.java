@@ -60,18 +60,17 @@ final class LongQueueTest {
   void readersAndWritersEventsDoNotGrowWithTheQueue(int writerEvery) {
     assertServedInOrderAtAFixedCost(
         IntStream.range(0, WAITERS)
-            .mapToObj(
-                i ->
-                    i < 2 || i % writerEvery == 0
-                        ? fixture.write(newNode(), FOREVER)
-                        : fixture.read(newNode(), FOREVER))
+            .mapToObj(i ->
+                i < 2 || i % writerEvery == 0
+                    ? fixture.write(newNode(), FOREVER)
+                    : fixture.read(newNode(), FOREVER))
             .toList());
   }
 
   @Test
   void deadWaitersWithAGreaterPermitCountDoNotKeepAWaiterAsleep() {
     var held = permits(64, 64);
-    var unused = permits(20, 64);
+    var _ = permits(20, 64);
     var waiter = fixture.permit(newNode(), 1, FOREVER);
     IntStream.range(64, 84).forEach(i -> fixture.cluster.crash("n" + i));
 
@@ -96,7 +95,7 @@ final class LongQueueTest {
   @Test
   void closingTheProviderFailsASleepingWaiter() {
     granted(fixture.permit(newNode(), 1, ZERO));
-    var unused = permits(QueueView.LONG, 1);
+    var _ = permits(QueueView.LONG, 1);
     CountingProvider node = newNode();
     var sleeper = fixture.permit(node, 1, FOREVER);
     assertThat(node.blockersWatched).isOne();

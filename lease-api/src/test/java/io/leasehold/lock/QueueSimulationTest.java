@@ -72,7 +72,7 @@ final class QueueSimulationTest {
   void noWaiterSleepsThroughItsTurnOrOvertakes(int permitCount, long seed) {
     permits = permitCount;
     random.setSeed(seed);
-    var unused = fixture.node("observer").inspector().watchAll(this::checkOrder);
+    var _ = fixture.node("observer").inspector().watchAll(this::checkOrder);
 
     for (int round = 0; round < ROUNDS; round++) {
       revokeSomeTicket();
@@ -145,7 +145,7 @@ final class QueueSimulationTest {
 
   private void release(Call holder) {
     calls.remove(holder);
-    var unused = holder.result().join().release();
+    var _ = holder.result().join().release();
   }
 
   /** Spares the first tickets, whose calls keep a request that they have already made. */

@@ -113,7 +113,7 @@ final class ReadWriteLeaseTest {
     fixture.time.advance(Duration.ofSeconds(1));
 
     assertThat(writer).isNotDone();
-    var unused = granted(reader).release();
+    var _ = granted(reader).release();
     assertThat(writer).isCompleted();
   }
 
@@ -141,11 +141,10 @@ final class ReadWriteLeaseTest {
     assertThat(fixture.read(n2, FOREVER)).isNotDone();
 
     assertThat(fixture.stored())
-        .map(
-            it ->
-                (it.name() + " " + it.owner() + " " + it.value())
-                    .replaceAll("[0-9a-f]{16} ", "ID ")
-                    .replaceAll("[0-9a-f]{15}", "ID"))
+        .map(it ->
+            (it.name() + " " + it.owner() + " " + it.value())
+                .replaceAll("[0-9a-f]{16} ", "ID ")
+                .replaceAll("[0-9a-f]{15}", "ID"))
         .containsExactly(
             "catalog/writer pod#IDt ", "catalog/writer#eID pod#ID ", "catalog/writer#sID pod#ID ");
   }
@@ -192,7 +191,7 @@ final class ReadWriteLeaseTest {
     fixture.time.advance(Duration.ofSeconds(1));
 
     assertThat(third).isNotDone();
-    var unused = granted(second).release();
+    var _ = granted(second).release();
     assertThat(third).isCompleted();
   }
 

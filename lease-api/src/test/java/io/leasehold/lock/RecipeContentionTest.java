@@ -76,25 +76,22 @@ final class RecipeContentionTest {
   void writerExcludesReadersAndOtherWriters() {
     ReadWriteLease lease = ReadWriteLease.of(leases, settings);
 
-    contend(
-        round -> {
-          hold(lease::acquireRead, round, 1, THREADS);
-          hold(lease::acquireWrite, round, THREADS, THREADS);
-        });
+    contend(round -> {
+      hold(lease::acquireRead, round, 1, THREADS);
+      hold(lease::acquireWrite, round, THREADS, THREADS);
+    });
   }
 
   @Test
   void overlappingScopesExcludeEachOther() {
     List<List<String>> pairs = List.of(List.of("a", "b"), List.of("b", "c"), List.of("c", "a"));
 
-    contend(
-        round ->
-            hold(
-                maxWait ->
-                    LeaseScope.acquireAll(leases, pairs.get(round % 3), settings.ttl(), maxWait),
-                round,
-                1,
-                1));
+    contend(round ->
+        hold(
+            maxWait -> LeaseScope.acquireAll(leases, pairs.get(round % 3), settings.ttl(), maxWait),
+            round,
+            1,
+            1));
   }
 
   @Test
@@ -103,19 +100,18 @@ final class RecipeContentionTest {
     Permit held = semaphore.acquire(FOREVER);
     CompletableFuture<Void> unblocked = new CompletableFuture<>();
     for (int i = 0; i < ROUNDS; i++) {
-      var unused =
+      var _ =
           semaphore
               .acquireAsync(FOREVER)
-              .thenAccept(
-                  permit -> {
-                    permit.close();
-                    load.incrementAndGet();
-                    unblocked.join();
-                  });
+              .thenAccept(permit -> {
+                permit.close();
+                load.incrementAndGet();
+                unblocked.join();
+              });
     }
 
     try {
-      var unused = held.release();
+      var _ = held.release();
       await().until(() -> load.get() == ROUNDS);
     } finally {
       unblocked.complete(null);

@@ -43,7 +43,7 @@ final class ExpireOnCloseTest {
     Lease lease = leases.lease(BUSY);
     lease.releaseOnClose();
     assertThat(lease.acquire()).isCompletedWithValue(true);
-    var unused = leases.beforeClose(CompletableFuture::new);
+    var _ = leases.beforeClose(CompletableFuture::new);
 
     leases.close();
 

@@ -336,12 +336,11 @@ final class InMemoryClusterTest {
     boolean alive =
         node.client()
             .store()
-            .call(
-                () ->
-                    CompletableFuture.supplyAsync(
-                            () -> lease.checkAlive() && lease.fencingToken().isPresent())
-                        .orTimeout(10, TimeUnit.SECONDS)
-                        .join());
+            .call(() ->
+                CompletableFuture.supplyAsync(
+                        () -> lease.checkAlive() && lease.fencingToken().isPresent())
+                    .orTimeout(10, TimeUnit.SECONDS)
+                    .join());
 
     assertThat(alive).isTrue();
   }

@@ -50,7 +50,7 @@ final class FoundingTest {
   }
 
   private void leave(String node) {
-    var unused = workers.remove(node).shutdown();
+    var _ = workers.remove(node).shutdown();
   }
 
   private void assertBalanced() {

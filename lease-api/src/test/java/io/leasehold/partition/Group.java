@@ -69,12 +69,11 @@ final class Group implements AutoCloseable {
     }
     CompletableFuture<Void> ended = new CompletableFuture<>();
     runs.add(new Run(node, context, ended));
-    context.onCancel(
-        () -> {
-          if (!stuck.test(context.partition())) {
-            ended.complete(null);
-          }
-        });
+    context.onCancel(() -> {
+      if (!stuck.test(context.partition())) {
+        ended.complete(null);
+      }
+    });
     onStart.accept(runs.get(runs.size() - 1));
     return ended;
   }
@@ -84,7 +83,7 @@ final class Group implements AutoCloseable {
     onStart =
         run -> {
           if (which.test(run)) {
-            var unused =
+            var _ =
                 time.schedule(
                     delay, () -> run.ended().completeExceptionally(new IOException("injected")));
           }
@@ -119,7 +118,7 @@ final class Group implements AutoCloseable {
   }
 
   void leave(Partitions worker) {
-    var unused = worker.shutdown();
+    var _ = worker.shutdown();
     settle();
   }
 

@@ -100,7 +100,7 @@ final class InterruptOnMoveTest {
     Partitions worker = group.join("a", 8);
     group.stuck = partition -> true;
     Partitions successor = group.join("b", 8, builder -> builder.maxPerWorker(0));
-    var unused = worker.shutdown();
+    var _ = worker.shutdown();
     assertThat(worker.statistics().stopping()).isEqualTo(8);
     group.advance(29);
     assertThat(worker.statistics().stuck()).isEmpty();
@@ -118,13 +118,12 @@ final class InterruptOnMoveTest {
     Partitions worker =
         Partitions.builder(group.cluster.node("a"), Group.settings("a").withName(name), 1)
             .timer(group.time)
-            .start(
-                context -> {
-                  while (context.checkAlive()) {
-                    started.complete(null);
-                    new CountDownLatch(1).await();
-                  }
-                });
+            .start(context -> {
+              while (context.checkAlive()) {
+                started.complete(null);
+                new CountDownLatch(1).await();
+              }
+            });
     group.settle();
     started.join();
 

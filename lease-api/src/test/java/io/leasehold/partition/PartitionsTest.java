@@ -36,15 +36,14 @@ final class PartitionsTest {
     List<String> checkpoints = new CopyOnWriteArrayList<>();
     Partitions worker =
         Partitions.builder(leases, SETTINGS, 3)
-            .start(
-                context -> {
-                  try {
-                    running.countDown();
-                    new CountDownLatch(1).await();
-                  } finally {
-                    checkpoints.add(Thread.currentThread().getName() + " " + context.isHeld());
-                  }
-                });
+            .start(context -> {
+              try {
+                running.countDown();
+                new CountDownLatch(1).await();
+              } finally {
+                checkpoints.add(Thread.currentThread().getName() + " " + context.isHeld());
+              }
+            });
     await().until(() -> running.getCount() == 0);
 
     worker.close();
@@ -62,11 +61,10 @@ final class PartitionsTest {
     Partitions worker =
         Partitions.builder(leases, SETTINGS, 2)
             .threadFactory(task -> new Thread(task, "application"))
-            .start(
-                context -> {
-                  threads.add(Thread.currentThread().getName());
-                  new CountDownLatch(1).await();
-                });
+            .start(context -> {
+              threads.add(Thread.currentThread().getName());
+              new CountDownLatch(1).await();
+            });
     await().until(() -> threads.size() == 2);
     worker.close();
 
@@ -78,11 +76,10 @@ final class PartitionsTest {
     try (Partitions worker =
         Partitions.builder(leases, SETTINGS, 3).start(context -> new CountDownLatch(1).await())) {
       await()
-          .untilAsserted(
-              () ->
-                  assertThat(worker.statistics())
-                      .hasToString(
-                          "PartitionStatistics[workers=1, stopping=0, taskStarts=3, taskFailures=0, failing=[], stuck=[], backingOff=false, unowned=[]]"));
+          .untilAsserted(() ->
+              assertThat(worker.statistics())
+                  .hasToString(
+                      "PartitionStatistics[workers=1, stopping=0, taskStarts=3, taskFailures=0, failing=[], stuck=[], backingOff=false, unowned=[]]"));
     }
   }
 
@@ -92,11 +89,10 @@ final class PartitionsTest {
     CompletableFuture<Void> returned = new CompletableFuture<>();
     self.complete(
         Partitions.builder(leases, SETTINGS, 1)
-            .start(
-                context -> {
-                  self.join().close();
-                  returned.complete(null);
-                }));
+            .start(context -> {
+              self.join().close();
+              returned.complete(null);
+            }));
 
     returned.get(60, SECONDS);
     assertThat(self.join().shutdown()).succeedsWithin(Duration.ofMinutes(1));
@@ -141,11 +137,10 @@ final class PartitionsTest {
             .maxPerWorker(1)
             .start(context -> new CountDownLatch(1).await());
     await()
-        .until(
-            () -> {
-              time.advance(Duration.ofSeconds(4));
-              return worker.ownerOf(0).isPresent();
-            });
+        .until(() -> {
+          time.advance(Duration.ofSeconds(4));
+          return worker.ownerOf(0).isPresent();
+        });
     assertThat(worker.ownerOf(0).orElseThrow().value()).isEqualTo(longest.value());
 
     assertRejected(longest.withOwner("o".repeat(244)), "owner must have at most 243 bytes");

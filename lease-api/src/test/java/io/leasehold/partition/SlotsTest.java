@@ -34,14 +34,13 @@ final class SlotsTest {
         builder
             .listener(listener)
             .timer(group.time)
-            .startAsync(
-                context -> {
-                  CompletableFuture<Void> ended = new CompletableFuture<>();
-                  if (!stuck) {
-                    context.onCancel(() -> ended.complete(null));
-                  }
-                  return ended;
-                });
+            .startAsync(context -> {
+              CompletableFuture<Void> ended = new CompletableFuture<>();
+              if (!stuck) {
+                context.onCancel(() -> ended.complete(null));
+              }
+              return ended;
+            });
     return started;
   }
 

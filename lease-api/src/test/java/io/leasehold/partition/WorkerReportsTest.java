@@ -34,7 +34,7 @@ final class WorkerReportsTest {
   void workersOfOneProviderAndOwnerDivideThePartitionsWithoutAWarning() {
     Partitions first = group.join("a", builder());
     Partitions second = group.join("a", builder());
-    var unused = first.stop();
+    var _ = first.stop();
     first.start();
     group.advance(30);
 
@@ -48,12 +48,11 @@ final class WorkerReportsTest {
       builder()
           .timer(group.time)
           .random(new SplittableRandom(1))
-          .startAsync(
-              context -> {
-                CompletableFuture<Void> ended = new CompletableFuture<>();
-                context.onCancel(() -> ended.complete(null));
-                return ended;
-              });
+          .startAsync(context -> {
+            CompletableFuture<Void> ended = new CompletableFuture<>();
+            context.onCancel(() -> ended.complete(null));
+            return ended;
+          });
     }
     group.advance(30);
 

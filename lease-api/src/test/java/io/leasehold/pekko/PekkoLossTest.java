@@ -137,12 +137,11 @@ final class PekkoLossTest {
     CompletionStage<Void> unusedResult =
         lease
             .acquire(reason -> order.add("lost"))
-            .thenAccept(
-                held -> {
-                  order.add("acquired: " + held);
-                  revoke("printer");
-                  order.add("revoked meanwhile: " + !lease.checkLease());
-                });
+            .thenAccept(held -> {
+              order.add("acquired: " + held);
+              revoke("printer");
+              order.add("revoked meanwhile: " + !lease.checkLease());
+            });
 
     assertThat(former.release()).isCompletedWithValue(true);
 
@@ -158,13 +157,12 @@ final class PekkoLossTest {
     CompletionStage<Void> unusedResult =
         lease
             .acquire(reason -> order.add("lost"))
-            .thenRun(
-                () -> {
-                  CompletableFuture.runAsync(
-                          () -> revoke("printer"), task -> Threads.daemon("loss", task).start())
-                      .join();
-                  order.add("unblocked");
-                });
+            .thenRun(() -> {
+              CompletableFuture.runAsync(
+                      () -> revoke("printer"), task -> Threads.daemon("loss", task).start())
+                  .join();
+              order.add("unblocked");
+            });
 
     assertThat(former.release()).isCompletedWithValue(true);
 
@@ -194,10 +192,9 @@ final class PekkoLossTest {
   void throwingCallbackDoesNotAffectTheNextAcquire() {
     Lease lease = nodes.start("n1").lease("printer", A);
     assertThat(
-            lease.acquire(
-                reason -> {
-                  throw new IllegalStateException("the printer is on fire");
-                }))
+            lease.acquire(reason -> {
+              throw new IllegalStateException("the printer is on fire");
+            }))
         .isCompletedWithValue(true);
 
     revoke("printer");

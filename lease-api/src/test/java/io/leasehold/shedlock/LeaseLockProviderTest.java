@@ -150,7 +150,7 @@ final class LeaseLockProviderTest {
 
   @Test
   void storedOwnerStartsWithTheConfiguredOwner() {
-    SimpleLock unused = lock(locks, AT_MOST, Duration.ZERO);
+    var _ = lock(locks, AT_MOST, Duration.ZERO);
 
     assertThat(stored())
         .hasValueSatisfying(held -> assertThat(held.owner()).startsWith("app/shedlock-"));
@@ -208,7 +208,7 @@ final class LeaseLockProviderTest {
 
   @Test
   void lockAtLeastForMayBeLongerThanAnyTtl() {
-    SimpleLock unused = lock(locks, Duration.ofDays(3), Duration.ofDays(2));
+    var _ = lock(locks, Duration.ofDays(3), Duration.ofDays(2));
 
     assertThat(stored())
         .hasValueSatisfying(held -> assertThat(held.ttl()).isEqualTo(Duration.ofHours(24)));
@@ -416,11 +416,10 @@ final class LeaseLockProviderTest {
     CompletableFuture<Optional<SimpleLock>> result =
         CompletableFuture.supplyAsync(() -> locks.lock(report(AT_MOST, Duration.ZERO)));
     await("the request times out")
-        .until(
-            () -> {
-              time.advance(Duration.ofSeconds(1));
-              return result.isDone();
-            });
+        .until(() -> {
+          time.advance(Duration.ofSeconds(1));
+          return result.isDone();
+        });
 
     assertThat(result)
         .isCompletedExceptionally()
@@ -439,11 +438,10 @@ final class LeaseLockProviderTest {
 
     CompletableFuture<Void> unlocked = CompletableFuture.runAsync(lock::unlock);
     await("the request times out")
-        .until(
-            () -> {
-              time.advance(Duration.ofSeconds(1));
-              return unlocked.isDone();
-            });
+        .until(() -> {
+          time.advance(Duration.ofSeconds(1));
+          return unlocked.isDone();
+        });
 
     assertThat(unlocked).isCompleted();
     cluster.reconnect("n1");

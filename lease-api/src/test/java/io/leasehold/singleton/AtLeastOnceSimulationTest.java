@@ -108,7 +108,7 @@ final class AtLeastOnceSimulationTest {
       this.random = new SplittableRandom(seed);
       Ticks numbers = new Ticks(name, calendar ? ofSeconds(1) : period, Duration.ZERO);
       String prefix = Ticks.claimPrefix(name);
-      var unused =
+      var _ =
           cluster
               .node("observer")
               .inspector()
@@ -135,11 +135,10 @@ final class AtLeastOnceSimulationTest {
               .shutdownGrace(ofSeconds(2))
               .timer(timer)
               .random(random)
-              .clock(
-                  () ->
-                      Instant.EPOCH
-                          .plusNanos(time.nanos())
-                          .plusMillis(clockErrorMillis.getOrDefault(node, 0L)));
+              .clock(() ->
+                  Instant.EPOCH
+                      .plusNanos(time.nanos())
+                      .plusMillis(clockErrorMillis.getOrDefault(node, 0L)));
       long seconds = period.toSeconds();
       singletons.put(
           node,
@@ -160,38 +159,36 @@ final class AtLeastOnceSimulationTest {
       if (recorded.contains(tick)) {
         violations.add(tick + " ran after its record");
       }
-      active.forEach(
-          (other, itsProcess) -> {
-            if (other.isHeld() || itsProcess.equals(process)) {
-              violations.add(tick + " overlapped " + other.tickTime());
-            }
-          });
+      active.forEach((other, itsProcess) -> {
+        if (other.isHeld() || itsProcess.equals(process)) {
+          violations.add(tick + " overlapped " + other.tickTime());
+        }
+      });
       active.put(context, process);
       boolean fails = faulty && random.nextInt(3) == 0;
       return within(process, faulty ? period.dividedBy(2) : Duration.ZERO)
-          .thenCompose(
-              due -> {
-                active.remove(context);
-                if (fails) {
-                  return CompletableFuture.failedStage(new IOException("no database"));
-                }
-                if (context.checkAlive()) {
-                  done.add(tick);
-                }
-                return CompletableFuture.completedStage(null);
-              });
+          .thenCompose(due -> {
+            active.remove(context);
+            if (fails) {
+              return CompletableFuture.failedStage(new IOException("no database"));
+            }
+            if (context.checkAlive()) {
+              done.add(tick);
+            }
+            return CompletableFuture.completedStage(null);
+          });
     }
 
     private CompletableFuture<Void> within(Timer timer, Duration longest) {
       CompletableFuture<Void> due = new CompletableFuture<>();
-      var unused =
+      var _ =
           timer.schedule(
               ofMillis(random.nextLong(longest.toMillis() + 1)), () -> due.complete(null));
       return due;
     }
 
     private void within(Duration longest, Runnable action) {
-      var unused = time.schedule(ofMillis(random.nextLong(longest.toMillis() + 1)), action);
+      var _ = time.schedule(ofMillis(random.nextLong(longest.toMillis() + 1)), action);
     }
 
     void withFaults() {
@@ -220,7 +217,7 @@ final class AtLeastOnceSimulationTest {
           within(TTL.multipliedBy(3), () -> cluster.resume(node));
         }
         case 3 -> {
-          var unused = singletons.get(node).stepDown(Duration.ZERO);
+          var _ = singletons.get(node).stepDown(Duration.ZERO);
         }
         default -> clockErrorMillis.put(node, random.nextLong(-30_000, 30_001));
       }
@@ -233,12 +230,11 @@ final class AtLeastOnceSimulationTest {
     boolean isAbandoned(Instant tick) {
       return log.messages().stream()
           .flatMap(line -> ABANDONED.matcher(line).results())
-          .anyMatch(
-              report ->
-                  report.group(2) == null
-                      ? tick.equals(Instant.parse(report.group(1)))
-                      : !tick.isBefore(Instant.parse(report.group(1)))
-                          && tick.isBefore(Instant.parse(report.group(2))));
+          .anyMatch(report ->
+              report.group(2) == null
+                  ? tick.equals(Instant.parse(report.group(1)))
+                  : !tick.isBefore(Instant.parse(report.group(1)))
+                      && tick.isBefore(Instant.parse(report.group(2))));
     }
 
     List<Instant> startsAfterRecovery() {

@@ -88,22 +88,20 @@ final class AtLeastOnceTest extends JobTestBase {
   void blockingTaskRunsUntilItReturns() {
     List<Instant> ticks = new CopyOnWriteArrayList<>();
     hourly("a")
-        .threadFactory(
-            body ->
-                new Thread() {
-                  @Override
-                  public synchronized void start() {
-                    body.run();
-                  }
-                })
-        .interruptOnCancel(false)
-        .start(
-            context -> {
-              ticks.add(context.tickTime());
-              if (ticks.size() < 3) {
-                throw new IOException("no database");
+        .threadFactory(body ->
+            new Thread() {
+              @Override
+              public synchronized void start() {
+                body.run();
               }
-            });
+            })
+        .interruptOnCancel(false)
+        .start(context -> {
+          ticks.add(context.tickTime());
+          if (ticks.size() < 3) {
+            throw new IOException("no database");
+          }
+        });
     time.advance(ofMinutes(59));
 
     assertThat(ticks).containsExactly(Instant.EPOCH, Instant.EPOCH, Instant.EPOCH);
@@ -264,7 +262,7 @@ final class AtLeastOnceTest extends JobTestBase {
   void formerHolderReportsATickThatNobodyTakesOverUnlessItHasStopped(String outcome) {
     Singleton first = hourly("a").startAsync(this::fail);
     time.advance(ofMinutes(30));
-    var unused = first.stepDown(ofHours(2));
+    var _ = first.stepDown(ofHours(2));
     if (outcome.equals("finished")) {
       hourly("b").startAsync(context -> completedStage(null));
     } else if (outcome.equals("stopped")) {

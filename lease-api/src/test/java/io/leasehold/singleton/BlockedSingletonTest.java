@@ -64,18 +64,16 @@ final class BlockedSingletonTest extends JobTestBase {
     List<PartitionContext> tasks = new ArrayList<>();
     List<Boolean> cancelled = new ArrayList<>();
     Partitions.builder(cluster.node("a"), LeaseSettings.of(name, "a", ttl), 1)
-        .timer(
-            (delay, task) -> {
-              if (!tasks.isEmpty() && !tasks.get(0).isHeld()) {
-                cancelled.add(tasks.get(0).isCancelled());
-              }
-              return time.schedule(delay, task);
-            })
-        .startAsync(
-            context -> {
-              tasks.add(context);
-              return job.start(context);
-            });
+        .timer((delay, task) -> {
+          if (!tasks.isEmpty() && !tasks.get(0).isHeld()) {
+            cancelled.add(tasks.get(0).isCancelled());
+          }
+          return time.schedule(delay, task);
+        })
+        .startAsync(context -> {
+          tasks.add(context);
+          return job.start(context);
+        });
     time.advance(ttl.plusMillis(100));
 
     PartitionContext task = tasks.get(0);
@@ -93,14 +91,13 @@ final class BlockedSingletonTest extends JobTestBase {
   void tickIsCancelledWhileTheClockBlocksAndIsLoggedOnce() {
     start(
         everyMinute("a")
-            .clock(
-                () -> {
-                  if (clockBlocks) {
-                    clockBlocks = false;
-                    blockDuringLoss();
-                  }
-                  return origin.plusNanos(time.nanos());
-                }));
+            .clock(() -> {
+              if (clockBlocks) {
+                clockBlocks = false;
+                blockDuringLoss();
+              }
+              return origin.plusNanos(time.nanos());
+            }));
     job.last().context.onCancel(job.last()::end);
     clockBlocks = true;
 

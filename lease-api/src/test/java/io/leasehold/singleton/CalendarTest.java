@@ -123,11 +123,10 @@ final class CalendarTest extends JobTestBase {
   void functionIsCalledOncePerTickAndItsFractionsAreDropped() {
     AtomicInteger calls = new AtomicInteger();
     record(
-        calendar(
-            from -> {
-              calls.incrementAndGet();
-              return MINUTELY.apply(from).plusNanos(5);
-            }));
+        calendar(from -> {
+          calls.incrementAndGet();
+          return MINUTELY.apply(from).plusNanos(5);
+        }));
     calls.set(0);
     time.advance(ofMinutes(10));
 
@@ -149,13 +148,12 @@ final class CalendarTest extends JobTestBase {
     AtomicBoolean broken = new AtomicBoolean(fromTheStart);
     Singleton singleton =
         record(
-            calendar(
-                from -> {
-                  if (broken.get()) {
-                    throw new IllegalArgumentException("no holidays");
-                  }
-                  return MINUTELY.apply(from);
-                }));
+            calendar(from -> {
+              if (broken.get()) {
+                throw new IllegalArgumentException("no holidays");
+              }
+              return MINUTELY.apply(from);
+            }));
     broken.set(true);
     ticks.clear();
     time.advance(ofMinutes(3));
@@ -172,13 +170,12 @@ final class CalendarTest extends JobTestBase {
   @Test
   void functionThatThrowsForOneTickCostsOnlyThatTick() {
     record(
-        calendar(
-            from -> {
-              if (from.toEpochSecond() == 180) {
-                throw new IllegalStateException("no holidays");
-              }
-              return MINUTELY.apply(from);
-            }));
+        calendar(from -> {
+          if (from.toEpochSecond() == 180) {
+            throw new IllegalStateException("no holidays");
+          }
+          return MINUTELY.apply(from);
+        }));
     time.advance(ofMinutes(5));
 
     assertThat(ticks).hasSize(5).doesNotContain("1970-01-01T00:03:00Z");

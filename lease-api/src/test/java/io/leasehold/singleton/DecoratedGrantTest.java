@@ -46,7 +46,7 @@ final class DecoratedGrantTest extends JobTestBase {
   @EnumSource
   void singletonOfAnotherNameDoesNotDelayTheRelease(Decorator kind) {
     LeaseProvider provider = decorated(kind);
-    var unused = startOn(provider, name + "-other");
+    var _ = startOn(provider, name + "-other");
     var unusedClose = startOn(provider, name).shutdown();
     builder("b").startAsync(otherNode);
 
@@ -56,7 +56,7 @@ final class DecoratedGrantTest extends JobTestBase {
   private void assertReplacementWaits(Singleton old, LeaseProvider ofReplacement) {
     Job.Run first = job.last();
     var unusedClose = old.shutdown();
-    var unused = startOn(ofReplacement, name);
+    var _ = startOn(ofReplacement, name);
     assertThat(job.started()).isOne();
     assertThat(first.context.isHeld()).isTrue();
 
@@ -95,12 +95,12 @@ final class DecoratedGrantTest extends JobTestBase {
             return method.invoke(lease, arguments);
           }
           if (kind == Decorator.READS_LEADER_FIRST || kind == Decorator.BOTH) {
-            var unused = leader.fencingToken();
+            var _ = leader.fencingToken();
           }
           boolean forwards = kind == Decorator.READS_LEADER_FIRST || lease.checkAlive();
           OptionalLong token = forwards ? lease.fencingToken() : OptionalLong.empty();
           if (kind == Decorator.FORWARDS_WHILE_HELD_AND_READS_LEADER_LAST) {
-            var unused = leader.fencingToken();
+            var _ = leader.fencingToken();
           }
           return token;
         });

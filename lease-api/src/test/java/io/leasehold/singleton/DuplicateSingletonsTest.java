@@ -41,7 +41,7 @@ final class DuplicateSingletonsTest extends JobTestBase {
   @Test
   void restartGetsNoWarning() {
     Singleton singleton = start(builder("a"));
-    var unused = singleton.stop();
+    var _ = singleton.stop();
     singleton.start();
     job.last().end();
     time.runDue();
@@ -54,7 +54,7 @@ final class DuplicateSingletonsTest extends JobTestBase {
   void replacementGetsNoWarningButItsDuplicateDoes() {
     Singleton old = start(builder("a"));
     Singleton replacement = builder("a").buildAsync(job);
-    var unused = old.shutdown();
+    var _ = old.shutdown();
     job.last().end();
     replacement.start();
     old.close();
@@ -81,11 +81,10 @@ final class DuplicateSingletonsTest extends JobTestBase {
     await()
         .pollDelay(Duration.ZERO)
         .atMost(Duration.ofMinutes(1))
-        .until(
-            () -> {
-              System.gc();
-              return provider.get() == null;
-            });
+        .until(() -> {
+          System.gc();
+          return provider.get() == null;
+        });
   }
 
   private WeakReference<LeaseProvider> abandonedProvider() {

@@ -49,16 +49,15 @@ final class GracefulStopTest extends JobTestBase {
     try (LeaseProvider leases = InMemoryLeases.create()) {
       Singleton singleton =
           Singleton.builder(leases, LeaseSettings.of(name, "a", ofSeconds(3)))
-              .start(
-                  context -> {
-                    while (context.checkAlive()) {
-                      started.complete(context);
-                      for (int item = 0; item < 40; item++) {
-                        itemsDone.acquire();
-                        handled.incrementAndGet();
-                      }
-                    }
-                  });
+              .start(context -> {
+                while (context.checkAlive()) {
+                  started.complete(context);
+                  for (int item = 0; item < 40; item++) {
+                    itemsDone.acquire();
+                    handled.incrementAndGet();
+                  }
+                }
+              });
       SingletonContext context = started.join();
 
       var closed = CompletableFuture.runAsync(ofProvider ? leases::close : singleton::close);
@@ -76,7 +75,7 @@ final class GracefulStopTest extends JobTestBase {
   void taskIsInterruptedWithAWarningWhenTheGraceEndsAndIsStuckATtlLater() {
     Singleton singleton = startStep(builder("a"));
     start(builder("b"));
-    var unused = singleton.stop();
+    var _ = singleton.stop();
     assertThat(singleton.state()).isEqualTo(Singleton.State.STOPPING);
     assertThat(step.awaitStart().checkAlive()).isFalse();
     assertThat(step.cancellations()).isOne();
@@ -102,7 +101,7 @@ final class GracefulStopTest extends JobTestBase {
 
   @Test
   void tickIsLeftAloneUntilTheGraceEnds() {
-    var unused = startStep(everyMinute("a")).stop();
+    var _ = startStep(everyMinute("a")).stop();
     time.advance(ofMillis(19_999));
     assertThat(step.awaitStart().checkAlive()).isTrue();
 
@@ -126,24 +125,23 @@ final class GracefulStopTest extends JobTestBase {
     Singleton singleton =
         builder("a")
             .threadFactory(step)
-            .start(
-                context -> {
-                  switch (call) {
-                    case "checkAlive" -> assertThat(context.checkAlive()).isTrue();
-                    case "isCancelled" -> assertThat(context.isCancelled()).isFalse();
-                    case "remaining" -> assertThat(context.remaining()).isPositive();
-                    case "onCancel" -> context.onCancel(() -> {});
-                    case "fencingToken" -> assertThat(context.fencingToken()).isPositive();
-                    case "isHeld" -> assertThat(context.isHeld()).isTrue();
-                    default -> {}
-                  }
-                  started.complete(context);
-                  end.join();
-                });
+            .start(context -> {
+              switch (call) {
+                case "checkAlive" -> assertThat(context.checkAlive()).isTrue();
+                case "isCancelled" -> assertThat(context.isCancelled()).isFalse();
+                case "remaining" -> assertThat(context.remaining()).isPositive();
+                case "onCancel" -> context.onCancel(() -> {});
+                case "fencingToken" -> assertThat(context.fencingToken()).isPositive();
+                case "isHeld" -> assertThat(context.isHeld()).isTrue();
+                default -> {}
+              }
+              started.complete(context);
+              end.join();
+            });
     assertThat(started).succeedsWithin(ofMinutes(1));
     assertThat(singleton.fencingToken()).as("a check by another caller").isPresent();
 
-    var unused = singleton.stop();
+    var _ = singleton.stop();
 
     assertThat(step.wasInterrupted()).isEqualTo(interrupted);
     assertThat(log.messages()).isEmpty();
@@ -177,13 +175,12 @@ final class GracefulStopTest extends JobTestBase {
     Singleton singleton =
         (scheduled ? everyMinute("a") : builder("a"))
             .timer(cluster.timer("a"))
-            .start(
-                context -> {
-                  while (context.checkAlive()) {
-                    started.complete(context);
-                    new CountDownLatch(1).await();
-                  }
-                });
+            .start(context -> {
+              while (context.checkAlive()) {
+                started.complete(context);
+                new CountDownLatch(1).await();
+              }
+            });
     time.runDue();
     started.join();
 
@@ -239,10 +236,10 @@ final class GracefulStopTest extends JobTestBase {
   void revocationInterruptsImmediately(boolean scheduled, boolean duringTheGrace) {
     Singleton singleton = startStep(scheduled ? everyMinute("a") : builder("a"));
     if (duringTheGrace) {
-      var unused = singleton.stop();
+      var _ = singleton.stop();
     }
 
-    var unused = cluster.node("b").inspector().revoke(name, step.awaitStart().fencingToken(), "x");
+    var _ = cluster.node("b").inspector().revoke(name, step.awaitStart().fencingToken(), "x");
     time.runDue();
 
     assertThat(step.wasInterrupted()).isTrue();
@@ -251,14 +248,13 @@ final class GracefulStopTest extends JobTestBase {
 
   @Test
   void expiryDuringTheGraceInterruptsBeforeTheSuccessorStarts() {
-    var unused = startStep(builder("a")).stop();
+    var _ = startStep(builder("a")).stop();
     CompletableFuture<Boolean> interruptedFirst = new CompletableFuture<>();
     builder("b")
-        .startAsync(
-            context -> {
-              interruptedFirst.complete(step.wasInterrupted());
-              return new CompletableFuture<>();
-            });
+        .startAsync(context -> {
+          interruptedFirst.complete(step.wasInterrupted());
+          return new CompletableFuture<>();
+        });
     cluster.disconnect("a");
     time.advance(ofSeconds(15));
 
@@ -268,7 +264,7 @@ final class GracefulStopTest extends JobTestBase {
 
   @Test
   void zeroGraceInterruptsImmediatelyWithoutAWarning() {
-    var unused = startStep(builder("a").shutdownGrace(Duration.ZERO)).stop();
+    var _ = startStep(builder("a").shutdownGrace(Duration.ZERO)).stop();
 
     assertThat(step.wasInterrupted()).isTrue();
     assertThat(log.messages()).isEmpty();
@@ -296,13 +292,12 @@ final class GracefulStopTest extends JobTestBase {
           Singleton.builder(leases, LeaseSettings.of(name, "a", ofMinutes(5)));
       self.complete(
           (scheduled ? builder.every(ofMinutes(1)).clock(() -> Instant.EPOCH) : builder)
-              .start(
-                  context -> {
-                    if (context.checkAlive()) {
-                      self.join().close();
-                      interrupted.complete(Thread.interrupted());
-                    }
-                  }));
+              .start(context -> {
+                if (context.checkAlive()) {
+                  self.join().close();
+                  interrupted.complete(Thread.interrupted());
+                }
+              }));
 
       assertThat(interrupted).succeedsWithin(ofMinutes(1)).isEqualTo(false);
       await().until(() -> self.join().state() == Singleton.State.CLOSED);

@@ -75,7 +75,7 @@ final class InterruptOnCancelTest extends JobTestBase {
   void taskThatDoesNotEndIsStuckAndStillNotInterrupted() throws InterruptedException {
     Singleton first = startStep(builder("a").interruptOnCancel(false));
     start(builder("b"));
-    var unused = first.stop();
+    var _ = first.stop();
     time.advance(ofSeconds(29));
     assertThat(first.statistics().stuck()).isFalse();
 
@@ -188,7 +188,7 @@ final class InterruptOnCancelTest extends JobTestBase {
     singleton.start();
     time.runDue();
     step.awaitStart();
-    var unused = singleton.stop();
+    var _ = singleton.stop();
 
     assertCancelled(false);
   }

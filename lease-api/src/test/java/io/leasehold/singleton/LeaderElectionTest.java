@@ -29,12 +29,11 @@ final class LeaderElectionTest {
               .withValue(node + ":8443");
       Singleton.builder(cluster.node(node), settings)
           .timer(time)
-          .startAsync(
-              context -> {
-                CompletableFuture<Void> ended = new CompletableFuture<>();
-                context.onCancel(() -> ended.complete(null));
-                return ended;
-              });
+          .startAsync(context -> {
+            CompletableFuture<Void> ended = new CompletableFuture<>();
+            context.onCancel(() -> ended.complete(null));
+            return ended;
+          });
     }
     LeaseProvider leases = cluster.node("observer");
     AtomicReference<LeaseEvent> leader = new AtomicReference<>();

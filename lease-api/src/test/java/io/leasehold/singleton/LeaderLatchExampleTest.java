@@ -34,11 +34,10 @@ final class LeaderLatchExampleTest extends JobTestBase {
     var unusedFirst = first.shutdown();
     var unusedSecond = second.shutdown();
     await()
-        .until(
-            () -> {
-              time.runDue();
-              return first.state() == Singleton.State.CLOSED
-                  && second.state() == Singleton.State.CLOSED;
-            });
+        .until(() -> {
+          time.runDue();
+          return first.state() == Singleton.State.CLOSED
+              && second.state() == Singleton.State.CLOSED;
+        });
   }
 }

@@ -64,10 +64,9 @@ final class ScheduleChangeTest extends JobTestBase {
     Singleton started =
         schedule
             .apply(builder)
-            .startAsync(
-                context ->
-                    CompletableFuture.completedStage(
-                        ticks.add(LocalTime.ofInstant(context.tickTime(), UTC).toString())));
+            .startAsync(context ->
+                CompletableFuture.completedStage(
+                    ticks.add(LocalTime.ofInstant(context.tickTime(), UTC).toString())));
     time.runDue();
     return started;
   }
@@ -81,10 +80,9 @@ final class ScheduleChangeTest extends JobTestBase {
   static Stream<Arguments> changes() {
     return Stream.of(Plan.values())
         .flatMap(from -> Stream.of(Plan.values()).map(to -> List.of(from, to)))
-        .flatMap(
-            plans ->
-                Stream.of(ofSeconds(590), ofMinutes(10), ofMinutes(25), ofMinutes(50))
-                    .map(after -> Arguments.of(plans.get(0), plans.get(1), after)));
+        .flatMap(plans ->
+            Stream.of(ofSeconds(590), ofMinutes(10), ofMinutes(25), ofMinutes(50))
+                .map(after -> Arguments.of(plans.get(0), plans.get(1), after)));
   }
 
   @ParameterizedTest
@@ -168,8 +166,7 @@ final class ScheduleChangeTest extends JobTestBase {
   void otherLeasesUnderTheClaimsPrefixSkipNoTick() {
     for (String lease : List.of("/tick/7", "/tick/inner/tick/7")) {
       String owner = lease.contains("inner") ? "a#tick" : "a";
-      var unused =
-          cluster.node("a").timedLease(name + lease, owner).orElseThrow().acquire(ofHours(1));
+      var _ = cluster.node("a").timedLease(name + lease, owner).orElseThrow().acquire(ofHours(1));
     }
     runFor(ofSeconds(1), "a", Plan.HOURLY);
 
@@ -179,11 +176,10 @@ final class ScheduleChangeTest extends JobTestBase {
   @Test
   void failedListingIsRepeated() {
     List<Boolean> calls = new ArrayList<>();
-    deployWithListing(
-        () ->
-            calls.add(true) && calls.size() == 1
-                ? CompletableFuture.failedStage(new LeaseUnavailableException("no quorum"))
-                : CompletableFuture.completedStage(List.of()));
+    deployWithListing(() ->
+        calls.add(true) && calls.size() == 1
+            ? CompletableFuture.failedStage(new LeaseUnavailableException("no quorum"))
+            : CompletableFuture.completedStage(List.of()));
     assertThat(ticks).isEmpty();
 
     time.advance(ofSeconds(5));

@@ -50,7 +50,7 @@ final class SharedGrantTest extends JobTestBase {
   void replacementStartedByAStuckTaskWaitsForIt() {
     Singleton old = start(builder("a"));
     job.last().context.onCancel(builder("a").buildAsync(job)::start);
-    var unused = old.shutdown();
+    var _ = old.shutdown();
     time.advance(ofMinutes(5));
 
     assertNextTaskWaitsForTheEndOf(job.last());
@@ -58,7 +58,7 @@ final class SharedGrantTest extends JobTestBase {
 
   @Test
   void replacementBehindAnotherDecoratorWaits() {
-    var unused = start(builderOn(intercepted())).shutdown();
+    var _ = start(builderOn(intercepted())).shutdown();
     start(builderOn(intercepted()));
 
     assertNextTaskWaitsForTheEndOf(job.last());
@@ -97,7 +97,7 @@ final class SharedGrantTest extends JobTestBase {
   @Test
   void replacementClosedWhileCompetingLeavesTheGrantToTheOldTask() {
     LeaseProvider provider = intercepted();
-    var unused = start(builderOn(provider)).shutdown();
+    var _ = start(builderOn(provider)).shutdown();
     queueOtherNode();
     acquireHangs = true;
     var closed = start(builderOn(provider)).shutdown();
@@ -110,7 +110,7 @@ final class SharedGrantTest extends JobTestBase {
 
   @Test
   void replacementOfATaskThatIsStuckOnAnEarlierGrantLeavesTheLeaseToOtherNodes() {
-    var unused = start(builder("a")).shutdown();
+    var _ = start(builder("a")).shutdown();
     var unusedRelease = cluster.node("a").lease(LeaseSettings.of(name, "a", ttl)).release();
     start(builder("a"));
     queueOtherNode();
@@ -126,7 +126,7 @@ final class SharedGrantTest extends JobTestBase {
         "acquire",
         () -> {
           start(builder("a"));
-          var unused = cluster.node("a").lease(LeaseSettings.of(name, "a", ttl)).release();
+          var _ = cluster.node("a").lease(LeaseSettings.of(name, "a", ttl)).release();
         });
     start(builderOn(provider));
     queueOtherNode();
@@ -138,7 +138,7 @@ final class SharedGrantTest extends JobTestBase {
   @Test
   void replacementGrantedDuringTheReleaseStartsOnTheNextGrant() {
     LeaseProvider provider = intercepted();
-    var unused = start(builderOn(provider)).shutdown();
+    var _ = start(builderOn(provider)).shutdown();
     before.put("release", () -> start(builderOn(provider)));
     end(job.last());
     queueOtherNode();
@@ -153,7 +153,7 @@ final class SharedGrantTest extends JobTestBase {
     List<Callable<?>> calls = new ArrayList<>();
     queuedCalls = calls;
     start(builderOn(provider));
-    var unused = start(builderOn(provider)).shutdown();
+    var _ = start(builderOn(provider)).shutdown();
 
     while (!calls.isEmpty()) {
       var unusedStage = calls.remove(0).call();
@@ -212,10 +212,9 @@ final class SharedGrantTest extends JobTestBase {
           }
           if (queuedCalls != null && Set.of("acquire", "release").contains(method.getName())) {
             CompletableFuture<Object> queued = new CompletableFuture<>();
-            queuedCalls.add(
-                () ->
-                    ((CompletionStage<?>) method.invoke(target, arguments))
-                        .thenAccept(queued::complete));
+            queuedCalls.add(() ->
+                ((CompletionStage<?>) method.invoke(target, arguments))
+                    .thenAccept(queued::complete));
             return queued;
           }
           Object result = method.invoke(target, arguments);

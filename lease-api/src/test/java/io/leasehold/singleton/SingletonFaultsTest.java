@@ -52,7 +52,7 @@ final class SingletonFaultsTest {
 
   private Lease competitor(String node) {
     Lease lease = cluster.node(node).lease(LeaseSettings.of("poller", node, TTL));
-    var unused = lease.acquire(Duration.ofHours(1));
+    var _ = lease.acquire(Duration.ofHours(1));
     return lease;
   }
 
@@ -139,7 +139,7 @@ final class SingletonFaultsTest {
 
   @Test
   void stuckTaskIsReportedOnceAndKeepsItsLease() {
-    var unused = start().stepDown(TTL);
+    var _ = start().stepDown(TTL);
 
     time.advance(TTL.multipliedBy(5));
 
@@ -163,7 +163,7 @@ final class SingletonFaultsTest {
   @ParameterizedTest
   @MethodSource("exceptions")
   void cancelledTasksExceptionIsLoggedUnlessItIsTheInterrupt(Exception thrown, int logged) {
-    var unused = start().shutdown();
+    var _ = start().shutdown();
 
     job.last().ended.completeExceptionally(thrown);
 
@@ -176,7 +176,7 @@ final class SingletonFaultsTest {
   void deniedSingletonBacksOffAndStartsOnceAuthorized() {
     WithdrawnRights rights = new WithdrawnRights();
     rights.denying = true;
-    var unused =
+    var _ =
         Singleton.builder(rights.on(cluster.node("a")), LeaseSettings.of("poller", "a", TTL))
             .timer(time)
             .startAsync(job);

@@ -25,7 +25,7 @@ final class SingletonRestartTest {
 
   @AfterEach
   void close() {
-    var unused = singleton.shutdown();
+    var _ = singleton.shutdown();
     if (job.isRunning()) {
       job.last().end();
     }
@@ -69,7 +69,7 @@ final class SingletonRestartTest {
   @Test
   void shutdownWithdrawsAWaitingStartAndIsPermanent() {
     singleton.start();
-    var unused = singleton.stop();
+    var _ = singleton.stop();
     singleton.start();
     var closed = singleton.shutdown();
     assertThat(closed).isNotDone();
@@ -85,7 +85,7 @@ final class SingletonRestartTest {
   @Test
   void restartOnAClosedProviderFailsAndDoesNotBlockShutdown() {
     singleton.start();
-    var unused = singleton.stop();
+    var _ = singleton.stop();
     job.last().end();
     assertThat(singleton.state()).isEqualTo(State.RESTING);
     provider.close();

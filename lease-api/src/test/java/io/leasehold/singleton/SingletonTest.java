@@ -291,10 +291,9 @@ final class SingletonTest {
     Singleton unusedSingleton = start("n1", job1);
     job1.last()
         .context
-        .onCancel(
-            () -> {
-              throw new AssertionError("injected");
-            });
+        .onCancel(() -> {
+          throw new AssertionError("injected");
+        });
 
     job1.last().end();
 
@@ -353,11 +352,10 @@ final class SingletonTest {
             "n1",
             context -> {
               CompletableFuture<Void> ended = new CompletableFuture<>();
-              context.onCancel(
-                  () -> {
-                    heldWhenCancelled.add(held().isPresent());
-                    ended.complete(null);
-                  });
+              context.onCancel(() -> {
+                heldWhenCancelled.add(held().isPresent());
+                ended.complete(null);
+              });
               return ended;
             });
 
@@ -413,11 +411,10 @@ final class SingletonTest {
     var unusedSteps =
         singleton
             .stepDown(Duration.ofMinutes(1))
-            .thenRun(
-                () -> {
-                  singleton.close();
-                  seen.add(singleton.state());
-                });
+            .thenRun(() -> {
+              singleton.close();
+              seen.add(singleton.state());
+            });
 
     job1.last().end();
 
@@ -441,13 +438,11 @@ final class SingletonTest {
     Singleton second = start("n2", job2);
     List<String> leaders = new ArrayList<>();
     var unusedObserver =
-        second.observe(
-            event -> {
-              if (event.kind() == LeaseEvent.Kind.CURRENT
-                  || event.kind() == LeaseEvent.Kind.GRANTED) {
-                leaders.add(event.node());
-              }
-            });
+        second.observe(event -> {
+          if (event.kind() == LeaseEvent.Kind.CURRENT || event.kind() == LeaseEvent.Kind.GRANTED) {
+            leaders.add(event.node());
+          }
+        });
 
     var unusedShutdown = first.shutdown();
     job1.last().end();

@@ -80,7 +80,7 @@ final class SlowStartTest {
     LeaseProvider leases = cluster.node("a");
     cluster.disconnect("a");
     try (Warnings log = Warnings.about("nightly is scheduled")) {
-      var unused =
+      var _ =
           Singleton.builder(leases, LeaseSettings.of("nightly", "a", Duration.ofSeconds(10)))
               .timer(time)
               .clock(InstantSource.fixed(Instant.parse("2030-01-01T12:00:00Z")))
@@ -99,7 +99,7 @@ final class SlowStartTest {
     LeaseProvider leases = cluster.node("a");
     cluster.disconnect("a");
     LeaseSettings settings = LeaseSettings.of(name, "a", Duration.ofSeconds(10));
-    var unused =
+    var _ =
         switch (recipe) {
           case SINGLETON ->
               Singleton.builder(leases, settings)

@@ -52,7 +52,7 @@ final class TaskThreadsTest {
 
   @Test
   void closingTheProviderWaitsForTheTask() {
-    var unused = Singleton.builder(leases, SETTINGS).start(this::blockUntilInterrupted);
+    var _ = Singleton.builder(leases, SETTINGS).start(this::blockUntilInterrupted);
     await().until(() -> log.size() == 1);
 
     leases.close();
@@ -65,11 +65,10 @@ final class TaskThreadsTest {
     CompletableFuture<Singleton> self = new CompletableFuture<>();
     Singleton singleton =
         Singleton.builder(leases, SETTINGS)
-            .start(
-                context -> {
-                  self.get().close();
-                  log.add("closed from inside");
-                });
+            .start(context -> {
+              self.get().close();
+              log.add("closed from inside");
+            });
     self.complete(singleton);
 
     await().until(() -> singleton.state() == Singleton.State.CLOSED);
@@ -84,9 +83,8 @@ final class TaskThreadsTest {
     singleton.close();
 
     await()
-        .until(
-            () ->
-                Thread.getAllStackTraces().keySet().stream()
-                    .noneMatch(thread -> thread.getName().startsWith("singleton-")));
+        .until(() ->
+            Thread.getAllStackTraces().keySet().stream()
+                .noneMatch(thread -> thread.getName().startsWith("singleton-")));
   }
 }

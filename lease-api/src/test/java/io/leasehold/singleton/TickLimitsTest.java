@@ -131,7 +131,7 @@ final class TickLimitsTest extends JobTestBase {
   void lossGetsNoGrace(boolean whileStopping) {
     Singleton singleton = withGrace("a");
     if (whileStopping) {
-      var unused = singleton.stop();
+      var _ = singleton.stop();
     }
     cluster.disconnect("a");
     time.advance(ttl);
@@ -142,7 +142,7 @@ final class TickLimitsTest extends JobTestBase {
 
   @Test
   void timeoutAlsoAppliesDuringTheGrace() {
-    var unused = start(everyMinute("a").timeout(ofSeconds(5)).shutdownGrace(ofHours(1))).stop();
+    var _ = start(everyMinute("a").timeout(ofSeconds(5)).shutdownGrace(ofHours(1))).stop();
     time.advance(ofSeconds(5));
 
     assertThat(job.last().cancellations).isOne();
@@ -159,7 +159,7 @@ final class TickLimitsTest extends JobTestBase {
                   fired.incrementAndGet();
                   task.run();
                 });
-    var unused =
+    var _ =
         start(
                 builder("a")
                     .timer(counting)
@@ -194,7 +194,7 @@ final class TickLimitsTest extends JobTestBase {
   void missedRenewalNamesTheQuorumOnlyDuringAGrace(boolean whileStopping) {
     Singleton singleton = withGrace("a");
     if (whileStopping) {
-      var unused = singleton.stop();
+      var _ = singleton.stop();
     }
     cluster.disconnect("a");
     time.advance(ttl);

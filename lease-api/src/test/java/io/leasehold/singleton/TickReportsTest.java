@@ -21,7 +21,7 @@ final class TickReportsTest extends JobTestBase {
 
   @Test
   void stopWithoutGraceWarnsOnceWithoutWaitingForTheRun() {
-    var unused = start(everyMinute("a").shutdownGrace(Duration.ZERO)).stop();
+    var _ = start(everyMinute("a").shutdownGrace(Duration.ZERO)).stop();
     assertThat(log.messages())
         .singleElement()
         .asString()
@@ -34,7 +34,7 @@ final class TickReportsTest extends JobTestBase {
 
   @Test
   void stepDownNamesTheCancelledTick() {
-    var unused = start(everyMinute("a").shutdownGrace(Duration.ZERO)).stepDown(ofMinutes(1));
+    var _ = start(everyMinute("a").shutdownGrace(Duration.ZERO)).stepDown(ofMinutes(1));
 
     assertThat(log.messages())
         .singleElement()
@@ -54,7 +54,7 @@ final class TickReportsTest extends JobTestBase {
   @Test
   void runThatReturnsBeforeItsLossIsReportedCountsAsCancelled() {
     start(everyMinute("a"));
-    var unused = cluster.node("a").lease(LeaseSettings.of(name, "a", ttl)).release();
+    var _ = cluster.node("a").lease(LeaseSettings.of(name, "a", ttl)).release();
     time.runDue();
     assertThat(job.last().context.checkAlive()).isFalse();
     assertThat(job.last().context.isCancelled()).isFalse();

@@ -46,14 +46,13 @@ final class TickSimulationTest {
   @ValueSource(strings = {"PT1S", "PT7S", "PT1M", "PT1H", "P1D", "P7D"})
   void noTickStartsTwiceAndTheScheduleRecovers(Duration period) {
     seeds()
-        .forEach(
-            seed -> {
-              Run run = new Run(period, seed, true);
-              assertThat(run.withFaults()).as("seed %s", seed).isNotEmpty().doesNotHaveDuplicates();
-              assertThat(run.fivePeriodsAfterRecovery()).as("seed %s", seed).hasSize(5);
-              assertThat(run.overlapped).as("overlap with seed %s", seed).isFalse();
-              assertThat(run.starts).as("seed %s", seed).doesNotHaveDuplicates();
-            });
+        .forEach(seed -> {
+          Run run = new Run(period, seed, true);
+          assertThat(run.withFaults()).as("seed %s", seed).isNotEmpty().doesNotHaveDuplicates();
+          assertThat(run.fivePeriodsAfterRecovery()).as("seed %s", seed).hasSize(5);
+          assertThat(run.overlapped).as("overlap with seed %s", seed).isFalse();
+          assertThat(run.starts).as("seed %s", seed).doesNotHaveDuplicates();
+        });
   }
 
   @ParameterizedTest
@@ -70,20 +69,16 @@ final class TickSimulationTest {
   static Stream<Change> changes() {
     return Stream.of("Europe/Berlin", "America/New_York", "America/Santiago", "Australia/Sydney")
         .map(ZoneId::of)
-        .flatMap(
-            zone ->
-                Stream.of("2026-01-01T00:00:00Z", "2026-07-01T00:00:00Z")
-                    .map(from -> zone.getRules().nextTransition(Instant.parse(from)))
-                    .map(
-                        change ->
-                            new Change(
-                                zone,
-                                change.getInstant().minus(ofHours(60)),
-                                (change.isGap()
-                                        ? change.getDateTimeBefore()
-                                        : change.getDateTimeAfter())
-                                    .toLocalTime()
-                                    .plusMinutes(15))));
+        .flatMap(zone ->
+            Stream.of("2026-01-01T00:00:00Z", "2026-07-01T00:00:00Z")
+                .map(from -> zone.getRules().nextTransition(Instant.parse(from)))
+                .map(change ->
+                    new Change(
+                        zone,
+                        change.getInstant().minus(ofHours(60)),
+                        (change.isGap() ? change.getDateTimeBefore() : change.getDateTimeAfter())
+                            .toLocalTime()
+                            .plusMinutes(15))));
   }
 
   record Change(ZoneId zone, Instant origin, LocalTime time) {
@@ -205,19 +200,17 @@ final class TickSimulationTest {
               .timer(untilCrash)
               .random(random)
               .retryInterval(ttl)
-              .clock(
-                  () ->
-                      origin
-                          .plusNanos(time.nanos())
-                          .plusMillis(clockErrorMillis.getOrDefault(node, 0L)))
-              .startAsync(
-                  context -> {
-                    starts.add(context.tickTime());
-                    overlapped |= active.stream().anyMatch(SingletonContext::isHeld);
-                    active.add(context);
-                    return sometimesAfter(period.multipliedBy(2), 5)
-                        .thenRun(() -> active.remove(context));
-                  }));
+              .clock(() ->
+                  origin
+                      .plusNanos(time.nanos())
+                      .plusMillis(clockErrorMillis.getOrDefault(node, 0L)))
+              .startAsync(context -> {
+                starts.add(context.tickTime());
+                overlapped |= active.stream().anyMatch(SingletonContext::isHeld);
+                active.add(context);
+                return sometimesAfter(period.multipliedBy(2), 5)
+                    .thenRun(() -> active.remove(context));
+              }));
     }
 
     private CompletionStage<Void> sometimesAfter(Duration longest, int oneIn) {
@@ -228,7 +221,7 @@ final class TickSimulationTest {
     }
 
     private void within(Duration longest, Runnable action) {
-      var unused = time.schedule(ofMillis(random.nextLong(longest.toMillis() + 1)), action);
+      var _ = time.schedule(ofMillis(random.nextLong(longest.toMillis() + 1)), action);
     }
 
     List<Instant> withFaults() {
@@ -257,7 +250,7 @@ final class TickSimulationTest {
           within(ttl.multipliedBy(3), () -> cluster.reconnect(node));
         }
         case 2 -> {
-          var unused = singletons.get(node).stepDown(Duration.ZERO);
+          var _ = singletons.get(node).stepDown(Duration.ZERO);
         }
         default -> clockErrorMillis.put(node, random.nextLong(-30_000, 30_001));
       }

@@ -291,11 +291,10 @@ final class FencedTransactionsTest extends FencedTransactionsFixture {
     TransactionTemplate scope = new TransactionTemplate(manager);
     scope.setPropagationBehavior(propagation);
 
-    scope.executeWithoutResult(
-        none -> {
-          assertThat(pages()).isEmpty(); // binds a connection to the thread
-          fenced.inTransaction(LEASE, 7, () -> write(1));
-        });
+    scope.executeWithoutResult(none -> {
+      assertThat(pages()).isEmpty(); // binds a connection to the thread
+      fenced.inTransaction(LEASE, 7, () -> write(1));
+    });
 
     assertThat(pages()).containsExactly(1);
   }
@@ -308,15 +307,14 @@ final class FencedTransactionsTest extends FencedTransactionsFixture {
     TransactionTemplate scope = new TransactionTemplate(manager);
     scope.setPropagationBehavior(TransactionDefinition.PROPAGATION_SUPPORTS);
 
-    scope.executeWithoutResult(
-        none -> {
-          if (connectionIsBound) {
-            assertThat(pages()).isEmpty();
-          }
-          assertThatIllegalStateException()
-              .isThrownBy(() -> mismatched.inTransaction(LEASE, 7, this::mustNotRun))
-              .withMessageContainingAll("does not use the given", "pass the manager and the");
-        });
+    scope.executeWithoutResult(none -> {
+      if (connectionIsBound) {
+        assertThat(pages()).isEmpty();
+      }
+      assertThatIllegalStateException()
+          .isThrownBy(() -> mismatched.inTransaction(LEASE, 7, this::mustNotRun))
+          .withMessageContainingAll("does not use the given", "pass the manager and the");
+    });
 
     assertThat(tokens()).isEmpty();
     assertThat(other.openConnections()).isZero();

@@ -178,15 +178,14 @@ final class LeaseLockRegistryTest {
     lock.lock();
 
     AnotherThread<String> unlocking =
-        onAnotherThread(
-            () -> {
-              try {
-                lock.unlock();
-                return "unlocked";
-              } catch (IllegalMonitorStateException e) {
-                return String.valueOf(e.getMessage());
-              }
-            });
+        onAnotherThread(() -> {
+          try {
+            lock.unlock();
+            return "unlocked";
+          } catch (IllegalMonitorStateException e) {
+            return String.valueOf(e.getMessage());
+          }
+        });
 
     assertThat(unlocking.get()).isEqualTo("Lock 'locks/printer' is not held by this thread");
     assertThat(lock.checkAlive()).isTrue();
@@ -284,13 +283,12 @@ final class LeaseLockRegistryTest {
   @Test
   void unlockReturnsIfTheStoreDoesNotConfirmTheRelease() throws Exception {
     AnotherThread<Boolean> working =
-        onAnotherThread(
-            () -> {
-              lock.lock();
-              cluster.disconnect("n1");
-              lock.unlock();
-              return true;
-            });
+        onAnotherThread(() -> {
+          lock.lock();
+          cluster.disconnect("n1");
+          lock.unlock();
+          return true;
+        });
     working.awaitState(Thread.State.WAITING);
 
     time.advance(TTL);
@@ -376,12 +374,11 @@ final class LeaseLockRegistryTest {
   void interruptedLockCallKeepsWaitingAndPreservesTheFlag() throws Exception {
     lock.lock();
     AnotherThread<Boolean> taking =
-        onAnotherThread(
-            () -> {
-              other.lock();
-              other.unlock();
-              return Thread.interrupted();
-            });
+        onAnotherThread(() -> {
+          other.lock();
+          other.unlock();
+          return Thread.interrupted();
+        });
     awaitWaiter();
 
     taking.interrupt();
@@ -397,15 +394,14 @@ final class LeaseLockRegistryTest {
   void lockTimesOutOnAnUnresponsiveStore() throws Exception {
     cluster.disconnect("n1");
     AnotherThread<Exception> taking =
-        onAnotherThread(
-            () -> {
-              try {
-                lock.lock();
-                return new IllegalStateException("taken");
-              } catch (CannotAcquireLockException e) {
-                return e;
-              }
-            });
+        onAnotherThread(() -> {
+          try {
+            lock.lock();
+            return new IllegalStateException("taken");
+          } catch (CannotAcquireLockException e) {
+            return e;
+          }
+        });
     taking.awaitState(Thread.State.WAITING);
 
     time.advance(TTL);

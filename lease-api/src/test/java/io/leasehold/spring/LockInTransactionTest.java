@@ -53,18 +53,17 @@ final class LockInTransactionTest {
             () -> registry.executeLocked("printer", () -> {}),
             new BasicLeaseLockRegistry(leases, SETTINGS).obtain("printer")::lock);
 
-    inTransaction(
-        () -> {
-          for (ThrowingCallable way : ways) {
-            assertThatIllegalStateException()
-                .isThrownBy(way)
-                .withMessageContainingAll(
-                    "locks/printer",
-                    "take the lock around the transaction",
-                    "leasehold.locks.allow-in-transaction=true",
-                    "allowInTransaction");
-          }
-        });
+    inTransaction(() -> {
+      for (ThrowingCallable way : ways) {
+        assertThatIllegalStateException()
+            .isThrownBy(way)
+            .withMessageContainingAll(
+                "locks/printer",
+                "take the lock around the transaction",
+                "leasehold.locks.allow-in-transaction=true",
+                "allowInTransaction");
+      }
+    });
 
     assertThat(registry.table.locals).isEmpty();
     assertThat(leases.inspector().find("locks/printer").toCompletableFuture().join()).isEmpty();
@@ -74,11 +73,10 @@ final class LockInTransactionTest {
   void onlyTheLockTakenAroundTheTransactionCanBeReenteredInIt() {
     assertThat(lock.tryLock()).isTrue();
 
-    inTransaction(
-        () -> {
-          assertThat(locksAndUnlocks(registry.obtain("printer"))).isTrue();
-          assertThatIllegalStateException().isThrownBy(registry.obtain("scanner")::lock);
-        });
+    inTransaction(() -> {
+      assertThat(locksAndUnlocks(registry.obtain("printer"))).isTrue();
+      assertThatIllegalStateException().isThrownBy(registry.obtain("scanner")::lock);
+    });
 
     assertThat(lock.checkAlive()).isTrue();
   }
@@ -105,15 +103,14 @@ final class LockInTransactionTest {
   void listenerAfterTheCommitCanLock() {
     List<Boolean> locked = new ArrayList<>();
 
-    inTransaction(
-        () ->
-            TransactionSynchronizationManager.registerSynchronization(
-                new TransactionSynchronization() {
-                  @Override
-                  public void afterCompletion(int status) {
-                    locked.add(locksAndUnlocks(lock));
-                  }
-                }));
+    inTransaction(() ->
+        TransactionSynchronizationManager.registerSynchronization(
+            new TransactionSynchronization() {
+              @Override
+              public void afterCompletion(int status) {
+                locked.add(locksAndUnlocks(lock));
+              }
+            }));
 
     assertThat(locked).containsExactly(true);
   }
@@ -134,10 +131,9 @@ final class LockInTransactionTest {
     var aggregator = new AggregatingMessageHandler(group -> group.size());
     aggregator.setLockRegistry(locks);
     aggregator.setOutputChannel(output);
-    inTransaction(
-        () ->
-            aggregator.handleMessage(
-                MessageBuilder.withPayload("page").pushSequenceDetails("order", 1, 1).build()));
+    inTransaction(() ->
+        aggregator.handleMessage(
+            MessageBuilder.withPayload("page").pushSequenceDetails("order", 1, 1).build()));
     return output.clear();
   }
 

@@ -69,14 +69,12 @@ final class LockedUpdatesIT {
     CompletableFuture<Void> readAgain = new CompletableFuture<>();
 
     var first =
-        request(
-            () ->
-                service.run(
-                    () -> {
-                      locked(lock, () -> deposit(() -> {}));
-                      unlocked.complete(null);
-                      readAgain.join();
-                    }));
+        request(() ->
+            service.run(() -> {
+              locked(lock, () -> deposit(() -> {}));
+              unlocked.complete(null);
+              readAgain.join();
+            }));
     assertThat(CompletableFuture.anyOf(unlocked, first)).succeedsWithin(TIMEOUT);
     var second =
         request(

@@ -35,20 +35,19 @@ public final class CallbackContexts {
     List<CallerContext> seen = new CopyOnWriteArrayList<>();
     while (seen.size() < CALLBACKS && !finished.isDone()) {
       CompletableFuture<Void> begun = new CompletableFuture<>();
-      var unused =
+      var _ =
           lease
               .release()
-              .thenRun(
-                  () -> {
-                    // A stage that is already complete runs its dependents on the caller's thread.
-                    if (Thread.currentThread() == caller) {
-                      begun.complete(null);
-                    } else {
-                      seen.add(CallerContext.current());
-                      begun.complete(null);
-                      finished.join();
-                    }
-                  });
+              .thenRun(() -> {
+                // A stage that is already complete runs its dependents on the caller's thread.
+                if (Thread.currentThread() == caller) {
+                  begun.complete(null);
+                } else {
+                  seen.add(CallerContext.current());
+                  begun.complete(null);
+                  finished.join();
+                }
+              });
       begun.get(1, MINUTES);
     }
     return seen;

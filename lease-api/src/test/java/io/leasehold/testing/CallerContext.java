@@ -29,21 +29,19 @@ public record CallerContext(@Nullable String tenant, @Nullable ClassLoader loade
   /** Runs a call on a new thread with this context, and waits for the result. */
   public <T> T call(Callable<T> call) throws Exception {
     FutureTask<T> result =
-        new FutureTask<>(
-            () -> {
-              enter();
-              return call.call();
-            });
+        new FutureTask<>(() -> {
+          enter();
+          return call.call();
+        });
     new Thread(result, "caller-" + tenant).start();
     return result.get(1, MINUTES);
   }
 
   public void run(Runnable action) throws Exception {
-    boolean unused =
-        call(
-            () -> {
-              action.run();
-              return true;
-            });
+    boolean _ =
+        call(() -> {
+          action.run();
+          return true;
+        });
   }
 }

@@ -47,9 +47,8 @@ public enum RestrictedTechnique {
 
   private static boolean accesses(JavaClass type, String pattern) {
     return type.getAccessesFromSelf().stream()
-        .anyMatch(
-            access ->
-                (access.getTargetOwner().getName() + "#" + access.getName()).matches(pattern));
+        .anyMatch(access ->
+            (access.getTargetOwner().getName() + "#" + access.getName()).matches(pattern));
   }
 
   private static Stream<JavaClass> caughtOrTested(JavaClass type) {

@@ -39,7 +39,7 @@ final class LeaseLocksTest {
 
   @AfterAll
   static void closeVertx() throws Exception {
-    Void unused = VERTX.close().await(10, TimeUnit.SECONDS);
+    var _ = VERTX.close().await(10, TimeUnit.SECONDS);
   }
 
   private static LeasedLock await(Future<LeasedLock> lock) throws Exception {
@@ -183,16 +183,14 @@ final class LeaseLocksTest {
     LeasedLock held = await(locks.getLock("report"));
     CountDownLatch requested = new CountDownLatch(1);
     Future<Boolean> onCallersContext =
-        Future.future(
-            promise ->
-                context.runOnContext(
-                    start -> {
-                      other
-                          .getLock("report")
-                          .map(lock -> Vertx.currentContext() == context)
-                          .onComplete(promise);
-                      requested.countDown();
-                    }));
+        Future.future(promise ->
+            context.runOnContext(start -> {
+              other
+                  .getLock("report")
+                  .map(lock -> Vertx.currentContext() == context)
+                  .onComplete(promise);
+              requested.countDown();
+            }));
     assertThat(requested.await(10, TimeUnit.SECONDS)).isTrue();
 
     held.release();

@@ -68,16 +68,15 @@ final class QuorumProbe {
     Timer.Cancellable timeout =
         timer.schedule(
             limit, () -> probe.complete(Optional.of(CheckTimeout.explain(limit, replica.get()))));
-    var unused =
+    var _ =
         quorumRead
             .get()
-            .whenComplete(
-                (answer, failure) -> {
-                  timeout.cancel();
-                  probe.complete(
-                      failure == null
-                          ? Optional.empty()
-                          : Optional.of(String.valueOf(Futures.unwrap(failure).getMessage())));
-                });
+            .whenComplete((answer, failure) -> {
+              timeout.cancel();
+              probe.complete(
+                  failure == null
+                      ? Optional.empty()
+                      : Optional.of(String.valueOf(Futures.unwrap(failure).getMessage())));
+            });
   }
 }

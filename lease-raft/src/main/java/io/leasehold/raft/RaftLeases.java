@@ -407,8 +407,7 @@ public final class RaftLeases implements LeaseProvider {
       ClientMetrics metrics = measure(store, assembly);
       ExecutorTimer timer = new ExecutorTimer("lease-timer-" + store.node(), store::abort);
       assembly.closeLast(timer);
-      var unused =
-          timer.schedule(Duration.ZERO, () -> {}); // Starts its thread while that is possible.
+      var _ = timer.schedule(Duration.ZERO, () -> {}); // Starts its thread while that is possible.
       ClientRuntime runtime =
           assembly.startRuntime(timer, new WorkerThreads(), callbacks, store::abort);
       assembly.closeLast(JvmExitBlocker.start(store.node()));

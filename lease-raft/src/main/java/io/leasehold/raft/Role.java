@@ -25,10 +25,9 @@ public enum Role {
     return Stream.of(values())
         .filter(role -> role.name().equalsIgnoreCase(text.strip()))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "the role must be member, client or auto: " + Quoted.text(text)));
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                "the role must be member, client or auto: " + Quoted.text(text)));
   }
 
   /** Returns the role as it is written in settings. */

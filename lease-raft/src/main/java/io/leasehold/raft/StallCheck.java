@@ -31,11 +31,8 @@ final class StallCheck {
         request
             .get()
             .thenCompose(read -> passed)
-            .handle(
-                (done, failure) ->
-                    failure == null
-                        ? result.complete(true)
-                        : result.completeExceptionally(failure));
+            .handle((done, failure) ->
+                failure == null ? result.complete(true) : result.completeExceptionally(failure));
     return result;
   }
 
@@ -53,6 +50,6 @@ final class StallCheck {
                     result.completeExceptionally(
                         new LeaseUnavailableException(
                             "the lease client is blocked or lacks CPU time; take a thread dump if it does not recover")));
-    var unused = awaited.whenComplete((done, failure) -> alarm.cancel());
+    var _ = awaited.whenComplete((done, failure) -> alarm.cancel());
   }
 }

@@ -214,12 +214,11 @@ final class AcquireTest {
     assertThat(fixture.holderInStore()).as("the grant is applied").hasValue("a");
     assertThat(acquired).isNotDone();
     CompletionStage<Boolean> second =
-        acquired.thenCompose(
-            granted -> {
-              Lease next = fixture.holder.lease(ClientFixture.settings("a").withName("scanner"));
-              acquiredInside.add(next);
-              return next.acquire();
-            });
+        acquired.thenCompose(granted -> {
+          Lease next = fixture.holder.lease(ClientFixture.settings("a").withName("scanner"));
+          acquiredInside.add(next);
+          return next.acquire();
+        });
 
     assertThat(fixture.result(second)).isTrue();
     assertThat(acquiredInside.get(0).checkAlive()).isTrue();

@@ -137,12 +137,11 @@ final class BlockedStrandTest {
     store.holdProposals();
     lease.acquire().thenRun(look);
 
-    runtime.run(
-        () -> {
-          store.resumeProposals();
-          lease.release().thenRun(look);
-          seen.add("returned");
-        });
+    runtime.run(() -> {
+      store.resumeProposals();
+      lease.release().thenRun(look);
+      seen.add("returned");
+    });
     time.advance(ofSeconds(1));
 
     assertThat(seen).containsExactly("returned", "true 1", "false 0");
@@ -259,12 +258,11 @@ final class BlockedStrandTest {
   void closeReportsTheHoldsOfABlockedStrandAndLeavesThemToExpire() {
     hold("a", TTL);
 
-    runtime.run(
-        () -> {
-          var unused = client.close(false);
-          client.node().loseRemaining();
-          time.advance(ofSeconds(1));
-        });
+    runtime.run(() -> {
+      var _ = client.close(false);
+      client.node().loseRemaining();
+      time.advance(ofSeconds(1));
+    });
 
     assertThat(losses).containsExactly("a CLOSED 0");
     assertThat(counted).containsExactly(CLOSED);
@@ -275,7 +273,7 @@ final class BlockedStrandTest {
   void strandThatBlocksDuringTheCloseDoesNotSilenceTheLoss() {
     hold("a", TTL).releaseOnClose();
     store.holdProposals();
-    var unused = client.close();
+    var _ = client.close();
 
     blockFor(LONG);
 
@@ -287,7 +285,7 @@ final class BlockedStrandTest {
     hold("a", ofSeconds(1)).releaseOnClose();
     store.holdProposals();
 
-    var unused = client.close();
+    var _ = client.close();
     time.advance(TTL);
 
     assertThat(losses).containsExactly("a CLOSED 850");
@@ -336,12 +334,11 @@ final class BlockedStrandTest {
     store.holdProposals();
     CompletionStage<Boolean> acquired = client.lease(LeaseSettings.of("a", "me", TTL)).acquire();
 
-    runtime.run(
-        () -> {
-          store.resumeProposals();
-          var unused = client.close();
-          client.node().loseRemaining();
-        });
+    runtime.run(() -> {
+      store.resumeProposals();
+      var _ = client.close();
+      client.node().loseRemaining();
+    });
 
     assertThat(acquired).isCompletedExceptionally();
   }
@@ -367,12 +364,11 @@ final class BlockedStrandTest {
   /** Records each loss with its time in milliseconds. */
   private Lease hold(String name, Duration ttl) {
     Lease lease = client.lease(LeaseSettings.of(name, "me", ttl));
-    lease.onLost(
-        lost ->
-            losses.add(
-                lease.checkAlive()
-                    ? "still alive"
-                    : name + " " + lost.reason() + " " + time.nanos() / 1_000_000));
+    lease.onLost(lost ->
+        losses.add(
+            lease.checkAlive()
+                ? "still alive"
+                : name + " " + lost.reason() + " " + time.nanos() / 1_000_000));
     assertThat(lease.acquire()).isCompletedWithValue(true);
     return lease;
   }

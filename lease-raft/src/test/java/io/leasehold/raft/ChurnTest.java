@@ -80,7 +80,7 @@ final class ChurnTest {
         case 0 -> calls.add(lease.acquire());
         case 1 -> calls.add(lease.acquire(Duration.ofMillis(random.nextInt(2_000))));
         case 2 -> {
-          CompletionStage<Void> unused = lease.release();
+          var _ = lease.release();
         }
         case 3 -> {
           if (!calls.isEmpty()) {

@@ -220,14 +220,14 @@ final class ClientMetricsTest {
 
     small.store.holdProposals();
     for (int i = 0; i <= ClientDriver.CALLS_MAX + 1; i++) {
-      var unused = small.holder.inspector().list();
+      var _ = small.holder.inspector().list();
     }
     assertThat(count("leasehold.limited", "limit", "node")).isPositive();
   }
 
   @Test
   void watcherThatHasMissedEventsIsCounted() {
-    var unused = fixture.holder.inspector().watchAll(event -> {});
+    var _ = fixture.holder.inspector().watchAll(event -> {});
     fixture.settle();
     fixture.store.replace();
     fixture.settle();

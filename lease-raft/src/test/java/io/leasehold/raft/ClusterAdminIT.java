@@ -113,14 +113,13 @@ final class ClusterAdminIT {
     assertThat(status.failureTolerance()).isOne();
     assertThat(status.members()).extracting(MemberStatus::member).isEqualTo(members);
     assertThat(status.members())
-        .allSatisfy(
-            each -> {
-              String id = each.member().id();
-              assertThat(each.health().map(NodeHealth::serves)).contains(true);
-              assertThat(each.health().orElseThrow().status().node()).isEqualTo(id);
-              assertThat(each.release()).hasValue(Release.NUMBER);
-              assertThat(each.clientAddress()).contains("127.0.0.1:" + clientPorts.get(id));
-            });
+        .allSatisfy(each -> {
+          String id = each.member().id();
+          assertThat(each.health().map(NodeHealth::serves)).contains(true);
+          assertThat(each.health().orElseThrow().status().node()).isEqualTo(id);
+          assertThat(each.release()).hasValue(Release.NUMBER);
+          assertThat(each.clientAddress()).contains("127.0.0.1:" + clientPorts.get(id));
+        });
   }
 
   @Test
@@ -178,11 +177,10 @@ final class ClusterAdminIT {
     assertThat(join(admin.snapshot("n2"))).isPositive();
     await()
         .atMost(LIMIT)
-        .untilAsserted(
-            () -> {
-              TableDigest digest = join(admin.digestAt("n1", 0));
-              assertThat(join(admin.digestAt("n3", digest.index()))).isEqualTo(digest);
-            });
+        .untilAsserted(() -> {
+          TableDigest digest = join(admin.digestAt("n1", 0));
+          assertThat(join(admin.digestAt("n3", digest.index()))).isEqualTo(digest);
+        });
     assertFails(
         admin.snapshot("n9\n"),
         InvalidLeaseArgumentException.class,
@@ -329,7 +327,7 @@ final class ClusterAdminIT {
   }
 
   private void start(String id, String dataDirectory) {
-    int port = clientPorts.computeIfAbsent(id, unused -> FreeMembers.named(id).port());
+    int port = clientPorts.computeIfAbsent(id, _ -> FreeMembers.named(id).port());
     running.put(
         id,
         RaftLeases.start(

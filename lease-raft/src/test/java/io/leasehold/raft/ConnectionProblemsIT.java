@@ -246,7 +246,7 @@ final class ConnectionProblemsIT {
     while (!server.isClosed()) {
       try (Socket socket = server.accept()) {
         socket.getOutputStream().write("HTTP/1.1 400 Bad Request\r\n\r\n".getBytes(US_ASCII));
-        var unused = socket.getInputStream().readAllBytes();
+        var _ = socket.getInputStream().readAllBytes();
       } catch (IOException ignored) {
         // The client has reset the connection, or the test has ended.
       }
@@ -269,10 +269,8 @@ final class ConnectionProblemsIT {
             .start()) {
       await()
           .atMost(LIMIT)
-          .untilAsserted(
-              () ->
-                  assertThat(member.status().waitsFor().orElseThrow())
-                      .contains("; n1: ", expected));
+          .untilAsserted(() ->
+              assertThat(member.status().waitsFor().orElseThrow()).contains("; n1: ", expected));
     }
   }
 
@@ -282,22 +280,20 @@ final class ConnectionProblemsIT {
       Lease lease = client.lease(LeaseSettings.of("invoices", "a", Duration.ofMinutes(1)));
       await()
           .atMost(LIMIT)
-          .untilAsserted(
-              () ->
-                  assertThatThrownBy(() -> lease.acquire().toCompletableFuture().join())
-                      .hasMessageContaining(expected)
-                      .hasMessageNotContainingAny(
-                          "error(", "Hex dump", "unknown reason", "SSL/TLS record"));
+          .untilAsserted(() ->
+              assertThatThrownBy(() -> lease.acquire().toCompletableFuture().join())
+                  .hasMessageContaining(expected)
+                  .hasMessageNotContainingAny(
+                      "error(", "Hex dump", "unknown reason", "SSL/TLS record"));
     }
   }
 
   private void awaitLog(String start, String part) {
     await()
         .atMost(LIMIT)
-        .untilAsserted(
-            () ->
-                assertThat(log.messages())
-                    .anyMatch(line -> line.startsWith(start) && line.contains(part)));
+        .untilAsserted(() ->
+            assertThat(log.messages())
+                .anyMatch(line -> line.startsWith(start) && line.contains(part)));
   }
 
   private double warningGauge(String node) {

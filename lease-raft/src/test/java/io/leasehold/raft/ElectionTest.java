@@ -44,7 +44,7 @@ final class ElectionTest {
 
   @Test
   void losingTheLeaderTriggersNoRetry() {
-    CompletionStage<Boolean> unused = acquireDuringAnOutage();
+    var _ = acquireDuringAnOutage();
 
     fixture.store.lead(Optional.empty());
 
@@ -54,7 +54,7 @@ final class ElectionTest {
   @Test
   void newLeaderTriggersNoRetryOfABatchInFlight() {
     fixture.store.holdProposals();
-    CompletionStage<Boolean> unused = fixture.lease("a").acquire();
+    var _ = fixture.lease("a").acquire();
     Proposal first = fixture.store.next();
 
     fixture.store.lead(Optional.of("n2"));
@@ -66,7 +66,7 @@ final class ElectionTest {
   @Test
   void retriesAreFrequentDuringAnElectionAndThenBackOff() {
     fixture.store.holdProposals();
-    CompletionStage<Boolean> unused = fixture.lease("a").acquire();
+    var _ = fixture.lease("a").acquire();
 
     int early = outage(ELECTION);
     int late = outage(LONG_OUTAGE);
@@ -78,7 +78,7 @@ final class ElectionTest {
   @Test
   void indeterminateBatchIsRetriedFrequentlyDuringAnElection() {
     fixture.store.holdProposals();
-    CompletionStage<Boolean> unused = fixture.lease("a").acquire();
+    var _ = fixture.lease("a").acquire();
     fixture.store.next().fail();
 
     assertThat(outage(ELECTION)).isBetween(9, 15);

@@ -145,10 +145,8 @@ final class EmbeddedCluster implements ContractCluster {
   void awaitLeader() {
     await()
         .atMost(Duration.ofMinutes(1))
-        .until(
-            () ->
-                nodes.values().stream()
-                    .allMatch(node -> node.leases.status().leader().isPresent()));
+        .until(() ->
+            nodes.values().stream().allMatch(node -> node.leases.status().leader().isPresent()));
   }
 
   void shutDown() {

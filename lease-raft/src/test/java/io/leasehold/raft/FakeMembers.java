@@ -249,13 +249,12 @@ final class FakeMembers implements Network {
         topology.setClusterId(isForeign ? "foreign" : "own");
       }
       (IDS.contains(member) ? IDS : List.of(member))
-          .forEach(
-              id ->
-                  topology
-                      .addMembersBuilder()
-                      .setMember(id)
-                      .setAddress(id + advertisedSuffix + ":1")
-                      .setIp(id.equals(member) ? ByteString.EMPTY : reportedIp(id)));
+          .forEach(id ->
+              topology
+                  .addMembersBuilder()
+                  .setMember(id)
+                  .setAddress(id + advertisedSuffix + ":1")
+                  .setIp(id.equals(member) ? ByteString.EMPTY : reportedIp(id)));
       return topology;
     }
 

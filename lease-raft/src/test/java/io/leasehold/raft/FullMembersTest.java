@@ -43,22 +43,21 @@ final class FullMembersTest {
   }
 
   private void acquireUntilGranted(Lease lease) {
-    var unused =
+    var _ =
         lease
             .acquire()
-            .whenComplete(
-                (granted, failure) -> {
-                  if (failure != null || !granted) {
-                    time.schedule(Duration.ofSeconds(1), () -> acquireUntilGranted(lease));
-                  }
-                });
+            .whenComplete((granted, failure) -> {
+              if (failure != null || !granted) {
+                time.schedule(Duration.ofSeconds(1), () -> acquireUntilGranted(lease));
+              }
+            });
   }
 
   @Test
   void clientsThatKeepAcquiringMakeFewAttemptsAndAreServedWhenTheMemberReturns() {
     List<Lease> leases = holders(RemoteLeasesConfig.of("shop", "n2:1"), Duration.ofSeconds(10));
     for (Lease lease : leases) {
-      var unused = lease.onLost(lost -> acquireUntilGranted(lease));
+      var _ = lease.onLost(lost -> acquireUntilGranted(lease));
     }
     int before = members.streams.size();
 

@@ -54,7 +54,7 @@ final class FullStopIT {
     cluster.stop("n1");
     cluster.stop("n2");
     // Keeps a batch in flight, so that the releases cannot reach this member's log.
-    var unused = last.lease(LeaseSettings.of("late", "a", TTL)).acquire();
+    var _ = last.lease(LeaseSettings.of("late", "a", TTL)).acquire();
     cluster.stop("n3");
   }
 
@@ -62,11 +62,10 @@ final class FullStopIT {
     await()
         .atMost(LIMIT)
         .ignoreException(CompletionException.class)
-        .untilAsserted(
-            () ->
-                assertThat(cluster.member("n1").inspector().list().toCompletableFuture().join())
-                    .map(LeaseStatus::name)
-                    .containsExactly("timed", "working"));
+        .untilAsserted(() ->
+            assertThat(cluster.member("n1").inspector().list().toCompletableFuture().join())
+                .map(LeaseStatus::name)
+                .containsExactly("timed", "working"));
   }
 
   private static Lease held(RaftLeases member, String name) {

@@ -227,7 +227,7 @@ final class HealthCheckTest {
     probes.get(0).complete("free");
 
     assertThat(checks).allSatisfy(health -> assertThat(result(health).serves()).isTrue());
-    CompletionStage<NodeHealth> unused = check.run();
+    var _ = check.run();
     assertThat(probes).as("a later check starts a new probe").hasSize(2);
   }
 

@@ -112,7 +112,7 @@ final class HoldInterleavingsTest {
       if (choice < 5) {
         acquire(member);
       } else if (choice == 5) {
-        var unused = members.set(at, cluster.start("shop")).stop("restart");
+        var _ = members.set(at, cluster.start("shop")).stop("restart");
       } else if (choice == 6) {
         cluster.store.holdEvents();
       } else if (choice == 7) {
@@ -146,12 +146,11 @@ final class HoldInterleavingsTest {
               Duration.ofSeconds(4L * random.nextInt(3)),
               Optional.empty()),
           result ->
-              result.ifPresent(
-                  hold -> {
-                    Caller caller = new Caller(hold);
-                    caller.confirmed(sentNanos, hold);
-                    callers.add(caller);
-                  }));
+              result.ifPresent(hold -> {
+                Caller caller = new Caller(hold);
+                caller.confirmed(sentNanos, hold);
+                callers.add(caller);
+              }));
     }
 
     /** Few ids, so that they are also repeated after their holds have ended. */
@@ -166,13 +165,12 @@ final class HoldInterleavingsTest {
               Optional.empty(),
               new RepeatableRequest(id, () -> CompletableFuture.completedFuture(true))),
           result ->
-              result.ifPresent(
-                  hold -> {
-                    Caller caller = callerOf(hold);
-                    check(caller.hold.id().equals(hold.id()), "a grant has two ids");
-                    check(!hadEnded.contains(caller), "a repeat returned an ended hold");
-                    caller.confirmed(sentNanos, hold);
-                  }));
+              result.ifPresent(hold -> {
+                Caller caller = callerOf(hold);
+                check(caller.hold.id().equals(hold.id()), "a grant has two ids");
+                check(!hadEnded.contains(caller), "a repeat returned an ended hold");
+                caller.confirmed(sentNanos, hold);
+              }));
     }
 
     Caller callerOf(Hold hold) {
@@ -224,11 +222,10 @@ final class HoldInterleavingsTest {
           later(proposal::apply);
         }
         default ->
-            later(
-                () -> {
-                  BatchReply reply = proposal.apply();
-                  later(() -> proposal.respond(reply));
-                });
+            later(() -> {
+              BatchReply reply = proposal.apply();
+              later(() -> proposal.respond(reply));
+            });
       }
     }
 
@@ -239,7 +236,7 @@ final class HoldInterleavingsTest {
 
     <T> void on(CompletableFuture<T> request, Consumer<T> next) {
       requests.add(request);
-      var unused = request.thenAccept(next);
+      var _ = request.thenAccept(next);
     }
 
     Optional<HeldLease> grant(Caller caller) {
@@ -248,15 +245,14 @@ final class HoldInterleavingsTest {
 
     long expiryInStore(Caller caller) {
       return grant(caller)
-          .map(
-              lease ->
-                  lease.expiryNanos(
-                      cluster
-                          .store
-                          .table()
-                          .session(lease.holder().session())
-                          .orElseThrow()
-                          .renewedNanos()))
+          .map(lease ->
+              lease.expiryNanos(
+                  cluster
+                      .store
+                      .table()
+                      .session(lease.holder().session())
+                      .orElseThrow()
+                      .renewedNanos()))
           .orElse(0L);
     }
 

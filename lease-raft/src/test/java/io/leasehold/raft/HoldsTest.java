@@ -287,7 +287,7 @@ final class HoldsTest {
   @Test
   void sessionLimitRejectsAcquiresButNotRenewals() {
     for (int i = 1; i < Holds.SESSIONS_MAX; i++) {
-      var unused = store.new OtherNode("client", i);
+      var _ = store.new OtherNode("client", i);
     }
     Hold last = acquire();
 

@@ -118,11 +118,10 @@ final class JobExitIT {
           await().atMost(ofMinutes(1)).until(() -> idle.statistics().finishedRuns() == 1);
         }
         case "asynchronous" ->
-            job.startAsync(
-                context -> {
-                  started.complete(context);
-                  return new CompletableFuture<>();
-                });
+            job.startAsync(context -> {
+              started.complete(context);
+              return new CompletableFuture<>();
+            });
         case "on virtual time" -> {
           VirtualTime time = new VirtualTime();
           job(InMemoryCluster.onVirtualTime(time).node("a"))

@@ -150,18 +150,17 @@ final class LargeSessionTest {
   void changesDuringAPagedWatchAreReportedOnceAndAfterTheState() {
     List<Lease> held = hold(HELD);
     List<LeaseEvent> seen = new ArrayList<>();
-    var unused =
+    var _ =
         fixture
             .holder
             .inspector()
-            .watchAll(
-                event -> {
-                  if (seen.isEmpty()) {
-                    held.get(1).release(); // on the first page, which has been read
-                    held.get(999).release(); // on the last page
-                  }
-                  seen.add(event);
-                });
+            .watchAll(event -> {
+              if (seen.isEmpty()) {
+                held.get(1).release(); // on the first page, which has been read
+                held.get(999).release(); // on the last page
+              }
+              seen.add(event);
+            });
     fixture.advance(ClientFixture.PAST_LINGER);
 
     assertThat(seen).hasSize(HELD).extracting(LeaseEvent::name).doesNotContain("held-999");

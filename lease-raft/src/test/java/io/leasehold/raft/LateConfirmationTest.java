@@ -76,7 +76,7 @@ final class LateConfirmationTest {
   void grantThatIsReleasedManuallyIsKept() {
     ManualRelease.enable(lease);
     long lost = fixture.tokenInStore();
-    var unused = acquireAndPause();
+    var _ = acquireAndPause();
 
     rejectProposalsFor(ClientDriver.REQUEST_TIMEOUT.plusSeconds(1));
     resume();
@@ -100,11 +100,10 @@ final class LateConfirmationTest {
     Proposal batch = fixture.store.next();
     assertThat(batch.commands()).hasSize(2).last().isInstanceOf(Command.Confirm.class);
     var reply = batch.apply();
-    fixture.onCallbackSubmitted(
-        () -> {
-          fixture.onCallbackSubmitted(() -> {});
-          fixture.pauseProcess(VALIDITY);
-        });
+    fixture.onCallbackSubmitted(() -> {
+      fixture.onCallbackSubmitted(() -> {});
+      fixture.pauseProcess(VALIDITY);
+    });
     batch.respond(reply);
     assertThat(lease.checkAlive()).isFalse();
     return again;

@@ -78,7 +78,7 @@ final class LateMembersTest {
   void releaseDoesNotWaitOutThePause() {
     RemoteLeases client = connect(LARGE_FLEET_SPREAD_MILLIS);
     Lease lease = held(client);
-    var unused = acquireInOverload(client);
+    var _ = acquireInOverload(client);
     time.advance(Duration.ofMillis(100));
 
     CompletableFuture<?> released = lease.release().toCompletableFuture();
@@ -91,7 +91,7 @@ final class LateMembersTest {
   void readsAndHealthDoNotWaitOutThePause() {
     RemoteLeases client = connect(LARGE_FLEET_SPREAD_MILLIS);
     held(client);
-    var unused = acquireInOverload(client);
+    var _ = acquireInOverload(client);
     time.advance(Duration.ofMillis(100));
     long start = time.nanos();
 
@@ -115,7 +115,7 @@ final class LateMembersTest {
             ClientMetrics.NONE);
     assertThat(members.result(client.lease(LeaseSettings.of("held", "a", TTL)).acquire())).isTrue();
     members.setAll(Fault.OVERLOADED);
-    var unused = client.lease(LeaseSettings.of("new", "a", TTL)).acquire();
+    var _ = client.lease(LeaseSettings.of("new", "a", TTL)).acquire();
     time.advance(Duration.ofMillis(100));
 
     CompletableFuture<Boolean> closed = client.close().toCompletableFuture();
@@ -155,7 +155,7 @@ final class LateMembersTest {
     members.setAll(Fault.STALLED);
     members.requests.clear();
 
-    var unused = client.lease(LeaseSettings.of("new", "a", TTL)).acquire();
+    var _ = client.lease(LeaseSettings.of("new", "a", TTL)).acquire();
     time.advance(Duration.ofSeconds(7));
 
     assertThat(proposals()).isOne();
@@ -174,7 +174,7 @@ final class LateMembersTest {
     CompletableFuture<Void> complete = new CompletableFuture<>();
     long start = time.nanos();
 
-    var unused =
+    var _ =
         client
             .inspector()
             .watchPrefix(
@@ -201,7 +201,7 @@ final class LateMembersTest {
     int others = 2 * ClientDriver.Options.DEFAULT.batchSize();
     holdNumberedLeases(client, others);
     List<LeaseEvent> events = new ArrayList<>();
-    var unused =
+    var _ =
         client
             .inspector()
             .watchPrefix(
@@ -229,7 +229,7 @@ final class LateMembersTest {
   @Test
   void newClientDialsASecondMemberPromptlyAndFurtherOnesSlowly() {
     members.setAll(Fault.SILENT);
-    var unused = connect(0).lease(LeaseSettings.of("new", "a", TTL)).acquire();
+    var _ = connect(0).lease(LeaseSettings.of("new", "a", TTL)).acquire();
 
     time.advance(Duration.ofSeconds(2));
     assertThat(members.streams).hasSize(2);
@@ -239,7 +239,7 @@ final class LateMembersTest {
 
   private void holdNumberedLeases(RemoteLeases client, int count) {
     for (int i = 0; i < count; i++) {
-      var unused = client.lease(LeaseSettings.of("lease-" + i, "a", TTL)).acquire();
+      var _ = client.lease(LeaseSettings.of("lease-" + i, "a", TTL)).acquire();
     }
     time.advance(Duration.ofSeconds(1));
   }
@@ -257,7 +257,7 @@ final class LateMembersTest {
     members.setAll(Fault.STALLED);
     members.requests.clear();
 
-    var unused = client.lease(LeaseSettings.of("new", "a", TTL)).acquire();
+    var _ = client.lease(LeaseSettings.of("new", "a", TTL)).acquire();
     time.advance(Duration.ofSeconds(7));
 
     assertThat(proposals()).isGreaterThan(1);

@@ -119,7 +119,7 @@ final class LossRaceTest {
     }
 
     void close() {
-      var unused = client.close();
+      var _ = client.close();
       client.node().loseRemaining();
     }
 
@@ -135,14 +135,13 @@ final class LossRaceTest {
     static void together(Executor threads, Runnable... tasks) {
       Phaser start = new Phaser(tasks.length);
       Stream.of(tasks)
-          .map(
-              task ->
-                  CompletableFuture.runAsync(
-                      () -> {
-                        start.arriveAndAwaitAdvance();
-                        task.run();
-                      },
-                      threads))
+          .map(task ->
+              CompletableFuture.runAsync(
+                  () -> {
+                    start.arriveAndAwaitAdvance();
+                    task.run();
+                  },
+                  threads))
           .toList()
           .forEach(CompletableFuture::join);
     }
@@ -162,7 +161,7 @@ final class LossRaceTest {
       void release() {
         long deadlineNanos = time.nanos() + lease.remaining().toNanos();
         aliveAtRelease = lease.checkAlive();
-        var unused = lease.release();
+        var _ = lease.release();
         releasedInTime = aliveAtRelease && time.nanos() < deadlineNanos && !runtime.isClosing();
       }
     }

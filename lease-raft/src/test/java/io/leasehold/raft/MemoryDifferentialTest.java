@@ -158,14 +158,13 @@ final class MemoryDifferentialTest {
       if (action == Action.QUEUE) {
         lastQueued.put(handle, call.toCompletableFuture());
       }
-      call.whenComplete(
-          (value, failure) ->
-              observed.add(
-                  "%s on %s: %s"
-                      .formatted(
-                          action,
-                          handle,
-                          failure == null ? value : Futures.unwrap(failure).getClass())));
+      call.whenComplete((value, failure) ->
+          observed.add(
+              "%s on %s: %s"
+                  .formatted(
+                      action,
+                      handle,
+                      failure == null ? value : Futures.unwrap(failure).getClass())));
     }
 
     /** Returns the current state and the outcomes since the last call. */

@@ -120,15 +120,14 @@ final class MetersDocumentTest {
           Partitions.builder(cluster.node("a"), settings, 9)
               .maxPerWorker(5)
               .timer(time)
-              .startAsync(
-                  context -> {
-                    if (context.partition() < 2) {
-                      throw new IOException("planned");
-                    }
-                    CompletableFuture<Void> ended = new CompletableFuture<>();
-                    context.onCancel(() -> ended.complete(null));
-                    return ended;
-                  });
+              .startAsync(context -> {
+                if (context.partition() < 2) {
+                  throw new IOException("planned");
+                }
+                CompletableFuture<Void> ended = new CompletableFuture<>();
+                context.onCancel(() -> ended.complete(null));
+                return ended;
+              });
       PartitionMeters meters = PartitionMeters.register(worker, registry);
       time.advance(Duration.ofSeconds(1));
 
@@ -170,15 +169,14 @@ final class MetersDocumentTest {
         Limits.DEFAULT, store -> NodeMeters.open(registry, "shop", store, () -> 0, false).holder());
 
     Accounts accounts = new Accounts(ClientPortConfig.CLOSED, () -> StoreState.INITIAL);
-    var unused = new IdentityMeters(registry, "shop", "n1", accounts.report());
+    var _ = new IdentityMeters(registry, "shop", "n1", accounts.report());
 
     Set<Row> exported = registry.getMeters().stream().map(Row::of).collect(toSet());
     assertThat(exported).containsExactlyInAnyOrderElementsOf(documented());
     assertThat(registry.getMeters())
-        .allSatisfy(
-            meter -> {
-              assertThat(meter.getId().getTag("cluster")).isEqualTo("shop");
-              assertThat(meter.getId().getTag("node")).isEqualTo("n1");
-            });
+        .allSatisfy(meter -> {
+          assertThat(meter.getId().getTag("cluster")).isEqualTo("shop");
+          assertThat(meter.getId().getTag("node")).isEqualTo("n1");
+        });
   }
 }

@@ -58,13 +58,12 @@ final class ObserverTest {
         fixture
             .holder
             .inspector()
-            .watchAll(
-                event -> {
-                  seen.add(event);
-                  if (seen.size() == 3) {
-                    watch.get().close();
-                  }
-                }));
+            .watchAll(event -> {
+              seen.add(event);
+              if (seen.size() == 3) {
+                watch.get().close();
+              }
+            }));
     fixture.settle();
 
     burst(5);
@@ -74,19 +73,18 @@ final class ObserverTest {
 
   @Test
   void observerThatThrowsReceivesAWholeBurstInOrder() {
-    var unused =
+    var _ =
         fixture
             .holder
             .inspector()
-            .watchAll(
-                event -> {
-                  seen.add(event);
-                  if (seen.size() == 3) {
-                    throw new IllegalStateException("expected by the test");
-                  } else if (seen.size() == 5) {
-                    throwUndeclared(new IOException("as a Kotlin observer may"));
-                  }
-                });
+            .watchAll(event -> {
+              seen.add(event);
+              if (seen.size() == 3) {
+                throw new IllegalStateException("expected by the test");
+              } else if (seen.size() == 5) {
+                throwUndeclared(new IOException("as a Kotlin observer may"));
+              }
+            });
     fixture.settle();
 
     burst(100);
@@ -108,7 +106,7 @@ final class ObserverTest {
   }
 
   private void watch() {
-    var unused = fixture.holder.inspector().watchAll(seen::add);
+    var _ = fixture.holder.inspector().watchAll(seen::add);
     fixture.settle();
   }
 }

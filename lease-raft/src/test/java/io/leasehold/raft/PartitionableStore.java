@@ -72,15 +72,14 @@ final class PartitionableStore implements MinimalStore {
     CompletableFuture<BatchReply> reply = new CompletableFuture<>();
     boolean sentWhileBlocked = responsesBlocked;
     if (!requestsBlocked) {
-      CompletionStage<BatchReply> unused =
+      CompletionStage<BatchReply> _ =
           store
               .propose(batch, attempt)
-              .whenComplete(
-                  (response, failure) -> {
-                    if (!requestsBlocked) {
-                      arrive(sentWhileBlocked, () -> complete(reply, response, failure));
-                    }
-                  });
+              .whenComplete((response, failure) -> {
+                if (!requestsBlocked) {
+                  arrive(sentWhileBlocked, () -> complete(reply, response, failure));
+                }
+              });
     }
     return reply;
   }

@@ -67,7 +67,7 @@ final class PausedReleaseTest {
           client.advance(ClientFixture.INTERVAL);
           if (!acquired[0] && !lease.checkAlive()) {
             acquired[0] = true;
-            var unused = lease.acquire();
+            var _ = lease.acquire();
             client.advance(ClientFixture.INTERVAL);
           }
         };

@@ -148,7 +148,7 @@ final class PekkoOnRaftIT {
         kind == Deployment.Kind.EMBEDDED
             ? members.member(node)
             : RemoteLeases.connect(RemoteLeasesConfig.of(ServingCluster.NAME, members.seed(node)));
-    var unused = stored(leases, "ready");
+    var _ = stored(leases, "ready");
     return leases;
   }
 
@@ -206,11 +206,10 @@ final class PekkoOnRaftIT {
             CoordinatedShutdown.PhaseBeforeActorSystemTerminate(),
             "close-leases",
             () ->
-                closed.completeAsync(
-                    () -> {
-                      leases.close();
-                      return Done.getInstance();
-                    }));
+                closed.completeAsync(() -> {
+                  leases.close();
+                  return Done.getInstance();
+                }));
     ClusterSharding.get(system)
         .start(
             "customer",

@@ -31,7 +31,7 @@ final class PendingReleasesTest {
     Lease finished = held("finished");
     held("working");
     store.holdProposals();
-    var unused = finished.release();
+    var _ = finished.release();
 
     List<Batch> record = close(true, lastBatchCommits);
     restart(record);
@@ -56,7 +56,7 @@ final class PendingReleasesTest {
 
     ClientFixture idle = new ClientFixture();
     idle.store.holdProposals();
-    var unused = idle.holder.close();
+    var _ = idle.holder.close();
     idle.advance(ClientDriver.CLOSE_TIMEOUT);
     assertThat(idle.holder.unfinishedBatches()).isEmpty();
   }
@@ -65,7 +65,7 @@ final class PendingReleasesTest {
   void acquireThatCommitsAfterTheCloseIsUndone() {
     held("working");
     store.holdProposals();
-    var unused = fixture.lease("a").acquire();
+    var _ = fixture.lease("a").acquire();
 
     List<Batch> record = close(true, true);
     assertThat(isHeld(PRINTER)).isTrue();
@@ -133,7 +133,7 @@ final class PendingReleasesTest {
   /** Closes the client, and then restores the quorum. */
   private List<Batch> close(boolean workStopped, boolean lastBatchCommits) {
     fixture.advance(ClientFixture.PAST_LINGER);
-    var unused = fixture.holder.close(workStopped);
+    var _ = fixture.holder.close(workStopped);
     fixture.advance(ClientDriver.CLOSE_TIMEOUT);
     while (!lastBatchCommits && !store.arrived().isEmpty()) {
       store.next();

@@ -39,7 +39,7 @@ final class RaftExpireOnCloseTest {
   void confirmationInFlightDoesNotReleaseTheLease() {
     Lease lease = fixture.held();
     fixture.store.holdProposals();
-    var unused = lease.acquire();
+    var _ = lease.acquire();
 
     CompletionStage<Boolean> closed = fixture.holder.close();
     fixture.store.resumeProposals();
@@ -83,7 +83,7 @@ final class RaftExpireOnCloseTest {
     Lease lease = leases.lease(ClientFixture.settings("a").withTtl(LeaseLimits.TTL_MIN));
     lease.releaseOnClose();
     assertThat(fixture.result(lease.acquire())).isTrue();
-    var unused = leases.beforeClose(CompletableFuture::new);
+    var _ = leases.beforeClose(CompletableFuture::new);
 
     leases.close();
 

@@ -53,7 +53,7 @@ final class RaftTimedLeaseTest {
   void burstIsRetriedLaterThanASingleCall() {
     fixture.store.holdProposals();
     for (int i = 0; i < 100; i++) {
-      var unused = leases.timedLease("job" + i, "a").acquire(HOUR);
+      var _ = leases.timedLease("job" + i, "a").acquire(HOUR);
     }
 
     fixture.advance(ofSeconds(1));
@@ -67,7 +67,7 @@ final class RaftTimedLeaseTest {
   void burstOfShortLeasesIsRetriedInTime() {
     fixture.store.holdProposals();
     for (int i = 0; i < 100; i++) {
-      var unused = leases.timedLease("job" + i, "a").acquire(ofSeconds(1));
+      var _ = leases.timedLease("job" + i, "a").acquire(ofSeconds(1));
     }
 
     fixture.advance(Duration.ofMillis(600));
@@ -93,7 +93,7 @@ final class RaftTimedLeaseTest {
     fixture.store.holdProposals();
     int closes = 0;
     for (int i = 0; i < 1_010; i++) {
-      var unused = leases.timedLease(PRINTER, "b").acquire(HOUR);
+      var _ = leases.timedLease(PRINTER, "b").acquire(HOUR);
       for (fixture.advance(Duration.ZERO);
           !fixture.store.arrived().isEmpty();
           fixture.advance(Duration.ZERO)) {
@@ -312,7 +312,7 @@ final class RaftTimedLeaseTest {
     fixture.store.holdProposals();
     for (int step = 0; step < 300; step++) {
       if (random.nextInt(8) == 0) {
-        var unused = lease.expireAfter(HOUR.plusMinutes(random.nextInt(3)));
+        var _ = lease.expireAfter(HOUR.plusMinutes(random.nextInt(3)));
       }
       fixture.advance(Duration.ofMillis(random.nextInt(400)));
       List<ManualStore.Proposal> seen = fixture.store.seen();

@@ -168,7 +168,7 @@ final class RecipeMetricsTest {
               .random(random)
               .startAsync(context -> CompletableFuture.failedFuture(new IllegalStateException()));
       fixture.advance(Duration.ofMinutes(1));
-      var unused = settled(worker.shutdown());
+      var _ = settled(worker.shutdown());
     }
 
     assertThat(leaseTags())

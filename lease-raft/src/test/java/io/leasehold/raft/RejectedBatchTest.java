@@ -80,7 +80,7 @@ final class RejectedBatchTest {
   @Test
   void attemptsThatOnlyTimeOutKeepTheirCommands() {
     fixture.store.holdProposals();
-    var unused = other().acquire();
+    var _ = other().acquire();
     fixture.advance(STEP);
     fixture.store.next().fail();
     serve(ClientFixture.INTERVAL, proposal -> true);

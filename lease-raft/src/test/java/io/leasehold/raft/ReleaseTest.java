@@ -51,7 +51,7 @@ final class ReleaseTest {
     fixture.store.holdProposals();
     fixture.advance(INTERVAL); // a renewal is in flight, which blocks other batches
     for (int i = 0; i < ClientDriver.CALLS_MAX; i++) {
-      var unused = fixture.holder.lease(LeaseSettings.of("wanted-" + i, "a", TTL)).acquire();
+      var _ = fixture.holder.lease(LeaseSettings.of("wanted-" + i, "a", TTL)).acquire();
     }
 
     CompletionStage<Void> released = lease.release();

@@ -85,7 +85,7 @@ final class RemoteContractIT extends LeaseContract {
           .pollDelay(Duration.ZERO)
           .atMost(ServingCluster.LIMIT)
           .until(() -> leases.health().toCompletableFuture().join().serves());
-      var unused =
+      var _ =
           leases.beforeClose(() -> CompletableFuture.completedFuture(running.remove(name, client)));
       return client;
     }
@@ -148,15 +148,14 @@ final class RemoteContractIT extends LeaseContract {
      */
     private void block(ClientRuntime runtime, CompletableFuture<Void> paused) {
       Thread own = Thread.currentThread();
-      runtime.run(
-          () -> {
-            if (Thread.currentThread().equals(own)) {
-              paused.complete(null);
-              resumed.join();
-            } else {
-              runtime.offload(() -> block(runtime, paused));
-            }
-          });
+      runtime.run(() -> {
+        if (Thread.currentThread().equals(own)) {
+          paused.complete(null);
+          resumed.join();
+        } else {
+          runtime.offload(() -> block(runtime, paused));
+        }
+      });
     }
 
     @Override

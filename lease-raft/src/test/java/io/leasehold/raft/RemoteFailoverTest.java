@@ -267,7 +267,7 @@ final class RemoteFailoverTest {
   @EnumSource(names = {"NOT_APPLYING", "SILENT", "STALLED"})
   void aWatchOfAClientWithoutLeasesCatchesUpWithinATtl(Fault fault) {
     List<LeaseEvent> seen = new ArrayList<>();
-    var unused = members.connect("n2:1").inspector().watch("lease-0", seen::add);
+    var _ = members.connect("n2:1").inspector().watch("lease-0", seen::add);
     time.advance(TTL.plusSeconds(1));
 
     members.set("n2", fault);
@@ -444,7 +444,7 @@ final class RemoteFailoverTest {
   void leavesAMemberThatCannotServeReads() {
     members.set("n2", Fault.LAGGING);
     List<LeaseEvent> seen = new ArrayList<>();
-    var unused = members.connect("n2:1").inspector().watch("printer", seen::add);
+    var _ = members.connect("n2:1").inspector().watch("printer", seen::add);
     time.advance(Duration.ofSeconds(2));
 
     assertThat(seen).extracting(LeaseEvent::kind).containsOnly(LeaseEvent.Kind.FREE);

@@ -107,11 +107,10 @@ final class RemoteLeasesIT {
         RemoteLeases.connect(config.withRequestTimeout(Duration.ofMillis(100)))) {
       await()
           .atMost(LIMIT)
-          .untilAsserted(
-              () ->
-                  assertThatThrownBy(() -> held(client, "unavailable"))
-                      .hasCauseInstanceOf(LeaseUnavailableException.class)
-                      .hasMessageContainingAll(parts));
+          .untilAsserted(() ->
+              assertThatThrownBy(() -> held(client, "unavailable"))
+                  .hasCauseInstanceOf(LeaseUnavailableException.class)
+                  .hasMessageContainingAll(parts));
       assertThat(join(client.health()).problem().orElseThrow()).contains(parts);
     }
   }
@@ -122,7 +121,7 @@ final class RemoteLeasesIT {
     RemoteLeases client = connect(via(leader));
     Lease lease = held(client, "failover");
     List<LeaseEvent.Kind> seen = new CopyOnWriteArrayList<>();
-    var unused = client.inspector().watch("watched", event -> seen.add(event.kind()));
+    var _ = client.inspector().watch("watched", event -> seen.add(event.kind()));
     await().atMost(LIMIT).until(() -> seen.size() == 1);
 
     cluster.stop(leader);
@@ -211,14 +210,13 @@ final class RemoteLeasesIT {
   void aSingletonMovesWhenItsClientCloses() {
     List<Long> tokens = new CopyOnWriteArrayList<>();
     for (String member : List.of("n1", "n2")) {
-      var unused =
+      var _ =
           Singleton.builder(
                   connect(via(member)), LeaseSettings.of("poller", member, Duration.ofHours(1)))
-              .start(
-                  context -> {
-                    tokens.add(context.fencingToken());
-                    new CountDownLatch(1).await();
-                  });
+              .start(context -> {
+                tokens.add(context.fencingToken());
+                new CountDownLatch(1).await();
+              });
       await().atMost(LIMIT).until(() -> tokens.size() == 1);
     }
 
@@ -350,7 +348,7 @@ final class RemoteLeasesIT {
       assertThat(registry.get("leasehold.remote.connects").functionCounter().count()).isPositive();
       // Capture a callback thread while it runs, because a client's threads end when idle.
       CompletableFuture<Thread> callback = new CompletableFuture<>();
-      var unused =
+      var _ =
           client.inspector().watch("measured", event -> callback.complete(Thread.currentThread()));
       assertThat(callback)
           .succeedsWithin(LIMIT)

@@ -78,13 +78,13 @@ final class RemoteQueueTest {
   @Test
   void distantWaiterSendsTwoBatchesAndWatchesOnlyOnceItHasATicket() {
     for (int i = 0; i < 20; i++) {
-      var unused = exclusive(true);
+      var _ = exclusive(true);
     }
     RemoteLeases client = connect();
     members.result(client.inspector().find("other"));
     members.requests.clear();
 
-    var unused = permit(client);
+    var _ = permit(client);
     advanceUntil(() -> members.requests.stream().anyMatch(Request::hasWatch));
     assertThat(storedNames()).hasSize(21);
     members.time.advance(MOMENT);
@@ -115,7 +115,7 @@ final class RemoteQueueTest {
     HeldLease held = members.result(exclusive(semaphore));
     var calls = Stream.generate(() -> exclusive(semaphore)).limit(3).toList();
 
-    var unused = held.release();
+    var _ = held.release();
     members.setAll(Fault.OVERLOADED);
     members.time.advance(PEAK);
     members.setAll(Fault.NONE);
@@ -147,7 +147,7 @@ final class RemoteQueueTest {
     Permit held = members.result(permit(connect()));
     var waiter = exclusive(true);
 
-    var unused = held.release();
+    var _ = held.release();
     members.setAll(Fault.OVERLOADED);
     members.time.advance(Duration.ofMinutes(1));
 
@@ -214,7 +214,7 @@ final class RemoteQueueTest {
   /** Leaves a request for a slot, or a writer's listing, unanswered beyond the request timeout. */
   private void stallAtTheTurnOf(CompletableFuture<?> waiter, HeldLease held) {
     List<String> before = storedNames();
-    var unused = held.release();
+    var _ = held.release();
     advanceUntil(() -> !storedNames().equals(before));
     members.setAll(Fault.STALLED);
     members.time.advance(PEAK);
@@ -224,7 +224,7 @@ final class RemoteQueueTest {
   @Test
   void longQueueIsServedInOrderWithoutMarkers() {
     List<String> names = new ArrayList<>();
-    var unused = connect().inspector().watchAll(event -> names.add(event.name()));
+    var _ = connect().inspector().watchAll(event -> names.add(event.name()));
     List<CompletableFuture<Permit>> calls = new ArrayList<>();
     for (int i = 0; i < 40; i++) {
       calls.add(permit(connect()));
@@ -245,13 +245,13 @@ final class RemoteQueueTest {
   void onlyAStateOfOnePageIsDeliveredWhole(int leases) {
     RemoteLeases client = connect();
     for (int i = 0; i < leases; i++) {
-      var unused = client.lease(ClientFixture.settings("a").withName("a/" + i)).acquire();
+      var _ = client.lease(ClientFixture.settings("a").withName("a/" + i)).acquire();
     }
     members.time.advance(Duration.ofSeconds(1));
     List<LeaseEvent> single = new ArrayList<>();
     List<LeaseEvent> whole = new ArrayList<>();
 
-    var unused =
+    var _ =
         client.inspector().watchAll(new DenialObserver(single::add, denied -> {}, whole::addAll));
     members.time.advance(Duration.ofSeconds(1));
 

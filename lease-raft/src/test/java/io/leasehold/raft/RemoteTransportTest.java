@@ -39,7 +39,7 @@ final class RemoteTransportTest {
 
   @BeforeEach
   void connect() {
-    var unused = transport.watch(new Recorder());
+    var _ = transport.watch(new Recorder());
     members.time.advance(SECOND);
     seen.clear(); // of the session that opens with the connection
   }
@@ -152,7 +152,7 @@ final class RemoteTransportTest {
   @Test
   void watchesBeyondTheLimitShareAWatchOfAllLeases() {
     for (int i = 0; i < ClientProtocol.WATCHES_MAX + 5; i++) {
-      var unused = transport.watch(NameFilter.name("job-" + i), new Recorder());
+      var _ = transport.watch(NameFilter.name("job-" + i), new Recorder());
     }
 
     assertThat(members.stream().watches)

@@ -287,8 +287,7 @@ final class RenewalTest {
     fixture.store.next().reject();
 
     for (int i = 0; i < 300; i++) {
-      CompletionStage<Boolean> unused =
-          fixture.holder.lease(ClientFixture.settings("a").withName("x" + i)).acquire();
+      var _ = fixture.holder.lease(ClientFixture.settings("a").withName("x" + i)).acquire();
       fixture.advance(Duration.ofMillis(1));
     }
 

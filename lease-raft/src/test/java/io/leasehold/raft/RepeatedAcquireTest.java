@@ -158,12 +158,11 @@ final class RepeatedAcquireTest {
     Hold hold = done(ask(n1, "a", ZERO)).orElseThrow();
 
     Map.of("owner", lease.withOwner("b"), "ttl", lease.withTtl(WAIT), "value", lease.withValue("v"))
-        .forEach(
-            (field, other) ->
-                assertThatThrownBy(() -> done(n2.acquire(other, WAIT, Optional.empty(), id("a"))))
-                    .cause()
-                    .isInstanceOf(InvalidLeaseArgumentException.class)
-                    .hasMessageContaining("another " + field));
+        .forEach((field, other) ->
+            assertThatThrownBy(() -> done(n2.acquire(other, WAIT, Optional.empty(), id("a"))))
+                .cause()
+                .isInstanceOf(InvalidLeaseArgumentException.class)
+                .hasMessageContaining("another " + field));
     assertThatThrownBy(() -> n2.acquire(lease.withReclaim(true), ZERO, Optional.empty(), id("a")))
         .hasMessageContaining("cannot be combined with requestId");
     assertThat(queue()).isEmpty();

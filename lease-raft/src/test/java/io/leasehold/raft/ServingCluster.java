@@ -35,7 +35,7 @@ final class ServingCluster implements AutoCloseable {
   }
 
   void start(String id) {
-    int port = clientPorts.computeIfAbsent(id, unused -> FreeMembers.named(id).port());
+    int port = clientPorts.computeIfAbsent(id, _ -> FreeMembers.named(id).port());
     MemberConfig config =
         MemberConfig.of(NAME, id, members, directory.resolve(id))
             .withCloseTimeout(Duration.ZERO)

@@ -55,12 +55,11 @@ final class ShutdownGraceIT {
           Singleton.builder(leases, LeaseSettings.of("report", "a", ofSeconds(5)))
               .every(ofSeconds(1))
               .shutdownGrace(ofMinutes(1))
-              .start(
-                  context -> {
-                    started.countDown();
-                    await().during(ofSeconds(9)).atMost(ofMinutes(1)).until(context::checkAlive);
-                    Files.writeString(Path.of(args[1], "alive"), "" + context.checkAlive());
-                  });
+              .start(context -> {
+                started.countDown();
+                await().during(ofSeconds(9)).atMost(ofMinutes(1)).until(context::checkAlive);
+                Files.writeString(Path.of(args[1], "alive"), "" + context.checkAlive());
+              });
       started.await();
       switch (args[0]) {
         case "job" -> job.close();

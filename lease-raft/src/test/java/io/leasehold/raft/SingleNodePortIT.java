@@ -54,14 +54,13 @@ final class SingleNodePortIT {
   void otherFailuresAreNotRetried() throws IOException {
     Path file = Files.createFile(directory.resolve("file"));
 
-    assertThatThrownBy(
-            () ->
-                SingleNodeConfig.start(
-                    file,
-                    config -> {
-                      attempts.incrementAndGet();
-                      return RaftLeases.start(config);
-                    }))
+    assertThatThrownBy(() ->
+            SingleNodeConfig.start(
+                file,
+                config -> {
+                  attempts.incrementAndGet();
+                  return RaftLeases.start(config);
+                }))
         .isInstanceOf(StoreStartException.class);
     assertThat(attempts).hasValue(1);
   }

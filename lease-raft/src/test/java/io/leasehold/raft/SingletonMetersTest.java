@@ -45,7 +45,7 @@ final class SingletonMetersTest {
             .timer(time)
             .random(new SplittableRandom(node.hashCode()))
             .buildAsync(task);
-    var unused = SingletonMeters.register(singleton, registry, "instance", node);
+    var _ = SingletonMeters.register(singleton, registry, "instance", node);
     return singleton;
   }
 
@@ -119,7 +119,7 @@ final class SingletonMetersTest {
   @Test
   void cooldownIsNotWaiting() {
     Singleton a = start("a", RETRY, SingletonMetersTest::untilCancelled);
-    var unused = a.stepDown(Duration.ofMinutes(10));
+    var _ = a.stepDown(Duration.ofMinutes(10));
 
     assertRaisedFor(Duration.ofMinutes(9), "a", "started");
   }
@@ -180,7 +180,7 @@ final class SingletonMetersTest {
     Singleton a = start("a", RETRY, this::failUntilFixed);
     time.advance(Duration.ofSeconds(30));
     assertThat(value("a", "failing")).isOne();
-    var unused = a.stop();
+    var _ = a.stop();
 
     assertRaisedFor(TTL, "a");
   }
@@ -189,7 +189,7 @@ final class SingletonMetersTest {
   void taskIsStuckAfterATtlEvenIfItsSingletonIsClosed() {
     Singleton a = start("a", RETRY, context -> fixed);
     start("b", RETRY, SingletonMetersTest::untilCancelled);
-    var unused = a.shutdown();
+    var _ = a.shutdown();
     assertRaisedFor(TTL, "a");
     assertRaisedFor(TTL, "a", "stuck");
     assertThat(raised("b")).containsExactly("started", "waiting");

@@ -73,7 +73,7 @@ final class SleepIT {
       try (RaftLeases leases = RaftLeases.startSingleNode(Path.of("data"))) {
         Lease lease = leases.lease(LeaseSettings.of("printer", "a", Duration.ofMinutes(10)));
         CompletableFuture<String> loss = new CompletableFuture<>();
-        var unused = lease.onLost(lost -> loss.complete(lost.message()));
+        var _ = lease.onLost(lost -> loss.complete(lost.message()));
         await()
             .atMost(Duration.ofMinutes(1))
             .ignoreExceptions()

@@ -73,7 +73,7 @@ final class StandbyTest {
   @Test
   void waiterOpensAStandby() {
     holdFor(TTL);
-    var unused = members.connect("n1:1").lease(LeaseSettings.of("invoices", "b", TTL)).acquire(TTL);
+    var _ = members.connect("n1:1").lease(LeaseSettings.of("invoices", "b", TTL)).acquire(TTL);
     time.advance(Duration.ofSeconds(4));
 
     assertThat(standbys()).hasSize(2);
@@ -139,7 +139,7 @@ final class StandbyTest {
   @Test
   void watchReportsChangesFromBeforeAndAfterAFailover() {
     List<LeaseEvent> seen = new ArrayList<>();
-    var unused = client.inspector().watch("other", seen::add);
+    var _ = client.inspector().watch("other", seen::add);
     holdFor(TTL);
     Lease other = members.connect("n1:1").lease(LeaseSettings.of("other", "b", TTL));
 

@@ -108,10 +108,9 @@ final class TlsThreadShortageIT {
     RaftLeases member = RaftLeases.start(config);
     try (ThreadLimit limit = ThreadLimit.create()) {
       FutureTask<String> client =
-          new FutureTask<>(
-              () ->
-                  new ChildJvm(root)
-                      .run(Client.class, limit.group(), "127.0.0.1:" + port, encode(ofClient)));
+          new FutureTask<>(() ->
+              new ChildJvm(root)
+                  .run(Client.class, limit.group(), "127.0.0.1:" + port, encode(ofClient)));
       new Thread(client, "client-jvm").start();
       await().forever().until(() -> Files.exists(root.resolve(LIMITED)) || client.isDone());
 
@@ -161,10 +160,9 @@ final class TlsThreadShortageIT {
   /** Waits until a pool's idle threads have ended, so that its next task needs a new one. */
   private static void awaitNoThread(String suffix) {
     await()
-        .until(
-            () ->
-                Thread.getAllStackTraces().keySet().stream()
-                    .noneMatch(thread -> thread.getName().endsWith(suffix)));
+        .until(() ->
+            Thread.getAllStackTraces().keySet().stream()
+                .noneMatch(thread -> thread.getName().endsWith(suffix)));
   }
 
   private static String encode(TlsFiles files) {

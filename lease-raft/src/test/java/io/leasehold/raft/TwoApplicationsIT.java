@@ -336,11 +336,10 @@ final class TwoApplicationsIT {
                 .start(context -> new CountDownLatch(1).await());
         Partitions first = partitions(shop, "shop/orders");
         Partitions second = partitions(shop, "shop/orders")) {
-      eventually(
-          () ->
-              singleton.state() == Singleton.State.RUNNING
-                  && first.owned().size() == 1
-                  && second.owned().size() == 1);
+      eventually(() ->
+          singleton.state() == Singleton.State.RUNNING
+              && first.owned().size() == 1
+              && second.owned().size() == 1);
     }
     try (LeaseLockProvider locks = new LeaseLockProvider(shop, "a")) {
       locks
@@ -369,7 +368,7 @@ final class TwoApplicationsIT {
     assertThat(join(timed.acquire(TTL))).isTrue();
     CompletableFuture<LeaseEvent> seen = new CompletableFuture<>();
     try (RecordedLog log = RecordedLog.of("io.leasehold.raft.internal.lease.LeaseWatch")) {
-      var unused = shop.inspector().watch("renamed/a", seen::complete);
+      var _ = shop.inspector().watch("renamed/a", seen::complete);
       eventually(() -> !log.warningsWith("renamed/a").isEmpty());
       assertThat(seen).isNotDone();
 
@@ -503,25 +502,22 @@ final class TwoApplicationsIT {
     AtomicLong minute = new AtomicLong();
     List<Singleton> jobs =
         IntStream.range(0, 50)
-            .mapToObj(
-                job ->
-                    Singleton.builder(
-                            shop,
-                            LeaseSettings.of("shop/job" + job, "a", TTL)
-                                .withRenewalInterval(Duration.ofMillis(500)))
-                        .clock(() -> Instant.ofEpochSecond(60 * minute.get()))
-                        .every(Duration.ofMinutes(1))
-                        .start(context -> {}))
+            .mapToObj(job ->
+                Singleton.builder(
+                        shop,
+                        LeaseSettings.of("shop/job" + job, "a", TTL)
+                            .withRenewalInterval(Duration.ofMillis(500)))
+                    .clock(() -> Instant.ofEpochSecond(60 * minute.get()))
+                    .every(Duration.ofMinutes(1))
+                    .start(context -> {}))
             .toList();
 
     // In real time, a job's first claim would have expired before its fourth.
     for (; minute.get() < 4; minute.incrementAndGet()) {
       await()
           .atMost(LIMIT)
-          .untilAsserted(
-              () ->
-                  assertThat(jobs)
-                      .allMatch(job -> job.statistics().taskStarts() == minute.get() + 1));
+          .untilAsserted(() ->
+              assertThat(jobs).allMatch(job -> job.statistics().taskStarts() == minute.get() + 1));
     }
   }
 }

@@ -29,11 +29,8 @@ final class UnsupportedValueTest {
         ManualStore.Proposal next = fixture.store.next();
         List<Command> commands =
             next.commands().stream()
-                .map(
-                    each ->
-                        each instanceof Command.Acquire
-                            ? new Command.Confirm("unsupported", 0)
-                            : each)
+                .map(each ->
+                    each instanceof Command.Acquire ? new Command.Confirm("unsupported", 0) : each)
                 .toList();
         next.respond(fixture.store.apply(new Batch(next.batch().origin(), commands)));
       }

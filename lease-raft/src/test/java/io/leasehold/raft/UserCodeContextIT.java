@@ -70,25 +70,22 @@ final class UserCodeContextIT {
     // A callback that is still running delays the end of the pool.
     await()
         .atMost(ServingCluster.LIMIT)
-        .untilAsserted(
-            () -> {
-              try (RemoteLeases third = later.call(client()::connect)) {
-                assertThat(CallbackContexts.of(third)).containsOnly(later);
-              }
-            });
+        .untilAsserted(() -> {
+          try (RemoteLeases third = later.call(client()::connect)) {
+            assertThat(CallbackContexts.of(third)).containsOnly(later);
+          }
+        });
   }
 
   @Test
   void threadsOfTheUsersExecutorKeepTheirContext() throws Exception {
     CallerContext own = CallerContext.of("executor");
     ExecutorService executor =
-        Executors.newCachedThreadPool(
-            task ->
-                new Thread(
-                    () -> {
-                      own.enter();
-                      task.run();
-                    }));
+        Executors.newCachedThreadPool(task ->
+            new Thread(() -> {
+              own.enter();
+              task.run();
+            }));
     try (RemoteLeases leases = application.call(client().callbackExecutor(executor)::connect)) {
       assertThat(CallbackContexts.of(leases)).containsOnly(own);
     } finally {
@@ -103,18 +100,17 @@ final class UserCodeContextIT {
   }
 
   private CallerContext contextOfLoss(LeaseProvider provider, String name) throws Exception {
-    return request.call(
-        () -> {
-          CompletableFuture<CallerContext> seen = new CompletableFuture<>();
-          Lease lease = provider.lease(LeaseSettings.of(name, "a", Duration.ofMinutes(1)));
-          var unusedHandler = lease.onLost(lost -> seen.complete(CallerContext.current()));
-          lease.acquire(ServingCluster.LIMIT).toCompletableFuture().join();
-          var unused =
-              cluster
-                  .member(cluster.leader())
-                  .inspector()
-                  .revoke(name, lease.fencingToken().orElseThrow(), "test");
-          return seen.get(1, MINUTES);
-        });
+    return request.call(() -> {
+      CompletableFuture<CallerContext> seen = new CompletableFuture<>();
+      Lease lease = provider.lease(LeaseSettings.of(name, "a", Duration.ofMinutes(1)));
+      var unusedHandler = lease.onLost(lost -> seen.complete(CallerContext.current()));
+      lease.acquire(ServingCluster.LIMIT).toCompletableFuture().join();
+      var _ =
+          cluster
+              .member(cluster.leader())
+              .inspector()
+              .revoke(name, lease.fencingToken().orElseThrow(), "test");
+      return seen.get(1, MINUTES);
+    });
   }
 }

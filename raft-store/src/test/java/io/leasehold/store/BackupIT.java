@@ -107,15 +107,14 @@ final class BackupIT {
     try (StoreCluster cluster = StoreCluster.start("new", root.resolve("new"), members)) {
       await("the members report the backup mismatch")
           .atMost(LIMIT)
-          .untilAsserted(
-              () -> {
-                assertThat(cluster.node("n1").status().waitsFor()).get().asString().endsWith("n3");
-                assertThat(cluster.node("n3").status().waitsFor())
-                    .get()
-                    .asString()
-                    .contains("the same backup")
-                    .endsWith("n1, n2");
-              });
+          .untilAsserted(() -> {
+            assertThat(cluster.node("n1").status().waitsFor()).get().asString().endsWith("n3");
+            assertThat(cluster.node("n3").status().waitsFor())
+                .get()
+                .asString()
+                .contains("the same backup")
+                .endsWith("n1, n2");
+          });
     }
   }
 
@@ -145,10 +144,8 @@ final class BackupIT {
 
   @Test
   void restoreUnderTheOriginalClusterNameIsRejected() {
-    assertThatThrownBy(
-            () ->
-                StoreNode.restore(
-                    file, StoreConfig.of("test", "n1", members, root.resolve("again"))))
+    assertThatThrownBy(() ->
+            StoreNode.restore(file, StoreConfig.of("test", "n1", members, root.resolve("again"))))
         .isInstanceOf(StoreStartException.class)
         .hasMessageContaining("is a backup of cluster test")
         .hasMessageContaining("give the new cluster another name");

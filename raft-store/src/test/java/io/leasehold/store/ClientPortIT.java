@@ -241,18 +241,16 @@ final class ClientPortIT {
       await()
           .atMost(StoreCluster.LIMIT)
           .pollInterval(Duration.ofMillis(1))
-          .until(
-              () -> {
-                writer.call(
-                    node,
-                    Stream.generate(
-                            () ->
-                                StoreCluster.acquire(
-                                    "x".repeat(500), StoreCluster.LIMIT, ids.incrementAndGet()))
-                        .limit(200)
-                        .toArray(Command[]::new));
-                return node.clientRejections() > 0;
-              });
+          .until(() -> {
+            writer.call(
+                node,
+                Stream.generate(() ->
+                        StoreCluster.acquire(
+                            "x".repeat(500), StoreCluster.LIMIT, ids.incrementAndGet()))
+                    .limit(200)
+                    .toArray(Command[]::new));
+            return node.clientRejections() > 0;
+          });
       assertThat(stalled.end().getDescription()).contains("reads too slowly");
     }
   }
@@ -267,10 +265,9 @@ final class ClientPortIT {
     }
     assertThat(client.end().getDescription()).contains("shutting down");
     await()
-        .until(
-            () ->
-                Thread.getAllStackTraces().keySet().stream()
-                    .noneMatch(thread -> thread.getName().startsWith("leasehold-solo-clients")));
+        .until(() ->
+            Thread.getAllStackTraces().keySet().stream()
+                .noneMatch(thread -> thread.getName().startsWith("leasehold-solo-clients")));
   }
 
   @Test

@@ -76,13 +76,12 @@ record ClusterLifecycle(Path root, List<Member> members, UnaryOperator<StoreConf
     }
     await()
         .atMost(LIMIT)
-        .untilAsserted(
-            () -> {
-              client.call(n1);
-              get(n1.snapshot(), LIMIT);
-              get(n2.snapshot(), LIMIT);
-              assertThat(files()).noneMatch(name -> name.matches("log_(inprogress_)?0(-.*)?"));
-            });
+        .untilAsserted(() -> {
+          client.call(n1);
+          get(n1.snapshot(), LIMIT);
+          get(n2.snapshot(), LIMIT);
+          assertThat(files()).noneMatch(name -> name.matches("log_(inprogress_)?0(-.*)?"));
+        });
   }
 
   /** Lists file names; files may disappear meanwhile. */

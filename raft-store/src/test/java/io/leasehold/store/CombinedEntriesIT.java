@@ -54,14 +54,13 @@ final class CombinedEntriesIT {
       long last = index;
       await()
           .atMost(LIMIT)
-          .untilAsserted(
-              () -> {
-                Set<TableDigest> digests = new HashSet<>();
-                for (StoreNode node : cluster.nodes()) {
-                  digests.add(get(node.digestAt(last), LIMIT));
-                }
-                assertThat(digests).hasSize(1);
-              });
+          .untilAsserted(() -> {
+            Set<TableDigest> digests = new HashSet<>();
+            for (StoreNode node : cluster.nodes()) {
+              digests.add(get(node.digestAt(last), LIMIT));
+            }
+            assertThat(digests).hasSize(1);
+          });
     }
   }
 

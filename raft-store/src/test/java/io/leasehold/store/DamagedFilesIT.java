@@ -61,11 +61,10 @@ final class DamagedFilesIT {
   static Stream<Arguments> cases() {
     return Stream.of(3, 1)
         .filter(size -> isSelected("members", size))
-        .flatMap(
-            size ->
-                Stream.of(FileDamage.values())
-                    .filter(damage -> isSelected("damage", damage))
-                    .map(damage -> Arguments.of(size, damage)));
+        .flatMap(size ->
+            Stream.of(FileDamage.values())
+                .filter(damage -> isSelected("damage", damage))
+                .map(damage -> Arguments.of(size, damage)));
   }
 
   private static boolean isSelected(String property, Object value) {
@@ -135,12 +134,11 @@ final class DamagedFilesIT {
   private Optional<String> messageOf(StoreStatus status) {
     return status
         .failure()
-        .or(
-            () ->
-                Stream.of(status.waitsFor(), status.warning())
-                    .flatMap(Optional::stream)
-                    .filter(text -> procedureFor(text).isPresent())
-                    .findFirst());
+        .or(() ->
+            Stream.of(status.waitsFor(), status.warning())
+                .flatMap(Optional::stream)
+                .filter(text -> procedureFor(text).isPresent())
+                .findFirst());
   }
 
   /** A backup reads every block, and so meets damage that a start does not. */

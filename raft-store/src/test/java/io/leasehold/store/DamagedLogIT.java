@@ -136,11 +136,10 @@ final class DamagedLogIT {
 
       await()
           .atMost(LIMIT.multipliedBy(2))
-          .until(
-              () -> {
-                client.call(leader);
-                return added.isDone();
-              });
+          .until(() -> {
+            client.call(leader);
+            return added.isDone();
+          });
 
       assertThatThrownBy(added::join).hasMessageContaining("cannot reach the new member");
       get(leader.removeMember("n3"), LIMIT);

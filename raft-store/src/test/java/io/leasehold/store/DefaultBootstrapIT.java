@@ -130,11 +130,10 @@ final class DefaultBootstrapIT {
     await()
         .during(Duration.ofSeconds(1))
         .atMost(LIMIT)
-        .untilAsserted(
-            () ->
-                assertThat(node.status().waitsFor().orElse("it has formed a cluster"))
-                    .containsSubsequence(
-                        "never served", "bootstrap=true", "otherwise", "restore a backup"));
+        .untilAsserted(() ->
+            assertThat(node.status().waitsFor().orElse("it has formed a cluster"))
+                .containsSubsequence(
+                    "never served", "bootstrap=true", "otherwise", "restore a backup"));
     assertThat(node.status().leader()).isEmpty();
   }
 }

@@ -78,11 +78,10 @@ final class DeletedFilesIT {
     for (StoreNode node : cluster.nodes()) {
       await()
           .atMost(LIMIT)
-          .until(
-              () ->
-                  FailureTolerance.of(get(node.replica().administration().checkMembers(), LIMIT))
-                          == expected
-                      && node.failureTolerance() == expected);
+          .until(() ->
+              FailureTolerance.of(get(node.replica().administration().checkMembers(), LIMIT))
+                      == expected
+                  && node.failureTolerance() == expected);
     }
   }
 
@@ -293,15 +292,14 @@ final class DeletedFilesIT {
       // Each term closes a segment, which a later snapshot purges.
       await()
           .atMost(LIMIT.multipliedBy(2))
-          .until(
-              () -> {
-                get(cluster.leader().transferLeadership(cluster.follower().node()), LIMIT);
-                for (StoreNode node : cluster.nodes()) {
-                  assertHeldOn(node);
-                  get(node.snapshot(), LIMIT);
-                }
-                return StoreLock.server(cluster.leader()).getRaftLog().getStartIndex() > 20;
-              });
+          .until(() -> {
+            get(cluster.leader().transferLeadership(cluster.follower().node()), LIMIT);
+            for (StoreNode node : cluster.nodes()) {
+              assertHeldOn(node);
+              get(node.snapshot(), LIMIT);
+            }
+            return StoreLock.server(cluster.leader()).getRaftLog().getStartIndex() > 20;
+          });
       delete(root, "OPTIONS.*");
       StoreNode leader = cluster.leader();
       cluster.awaitSameIndex(cluster.start(absent), leader);
@@ -309,9 +307,8 @@ final class DeletedFilesIT {
       await()
           .during(Duration.ofSeconds(4))
           .atMost(LIMIT)
-          .until(
-              () ->
-                  log.linesWith(ALARM).stream().noneMatch(line -> line.contains(root.toString())));
+          .until(() ->
+              log.linesWith(ALARM).stream().noneMatch(line -> line.contains(root.toString())));
       assertThat(log.linesWith("snapshot of the leader installed")).isNotEmpty();
       awaitTolerance(cluster, 1);
     }

@@ -46,7 +46,7 @@ final class DiskFailureIT {
       failAtNextSegment(cluster, failing);
 
       // The new leader starts a segment with the first entry of its term.
-      var unused = cluster.leader().transferLeadership(failing.node());
+      var _ = cluster.leader().transferLeadership(failing.node());
 
       assertHasStopped(cluster, failing, "start it again");
     }
@@ -79,12 +79,8 @@ final class DiskFailureIT {
       assertThat(get(cluster.node("n2").transferLeadership("n1"), LIMIT)).isTrue();
       StoreNode full = cluster.node("n1");
       await("a warning before the disk is full")
-          .until(
-              () ->
-                  full.status()
-                      .warning()
-                      .filter(text -> text.contains("free some space"))
-                      .isPresent());
+          .until(() ->
+              full.status().warning().filter(text -> text.contains("free some space")).isPresent());
       Path ballast = disk.folder().resolve("ballast");
       fill(ballast);
 
@@ -93,15 +89,14 @@ final class DiskFailureIT {
       client.open(cluster.node("n2"), TTL);
       await("the full disk is detected")
           .atMost(LIMIT.multipliedBy(2))
-          .until(
-              () -> {
-                for (int i = 0; i < 20; i++) {
-                  client.call(
-                      cluster.node("n2"), acquire("x".repeat(400) + names.get(), TTL, names.get()));
-                  names.incrementAndGet();
-                }
-                return full.status().failure().isPresent();
-              });
+          .until(() -> {
+            for (int i = 0; i < 20; i++) {
+              client.call(
+                  cluster.node("n2"), acquire("x".repeat(400) + names.get(), TTL, names.get()));
+              names.incrementAndGet();
+            }
+            return full.status().failure().isPresent();
+          });
 
       assertHasStopped(cluster, full, "this member cannot");
       assertThat(full.status().failure().orElseThrow())
@@ -133,16 +128,15 @@ final class DiskFailureIT {
 
       await("the full disk is noticed")
           .atMost(LIMIT.multipliedBy(2))
-          .until(
-              () -> {
-                // Fills any space that deleted files have freed meanwhile.
-                ballast.add(disk.folder().resolve("ballast-" + ballast.size()));
-                fill(ballast.get(ballast.size() - 1));
-                // The transfer starts a new term, in which n1 has to vote.
-                String next = ballast.size() % 2 == 1 ? "n3" : "n2";
-                get(cluster.node("n2").transferLeadership(next), LIMIT);
-                return full.status().failure().isPresent();
-              });
+          .until(() -> {
+            // Fills any space that deleted files have freed meanwhile.
+            ballast.add(disk.folder().resolve("ballast-" + ballast.size()));
+            fill(ballast.get(ballast.size() - 1));
+            // The transfer starts a new term, in which n1 has to vote.
+            String next = ballast.size() % 2 == 1 ? "n3" : "n2";
+            get(cluster.node("n2").transferLeadership(next), LIMIT);
+            return full.status().failure().isPresent();
+          });
 
       assertHasStopped(cluster, full, "this member cannot"); // A table write may fail first.
       cluster.stop("n1");
@@ -214,16 +208,11 @@ final class DiskFailureIT {
         .hasMessageContaining(why);
     await("the remaining members have a leader")
         .atMost(LIMIT)
-        .until(
-            () ->
-                cluster.nodes().stream()
-                    .filter(node -> node != failed)
-                    .allMatch(
-                        node ->
-                            node.status()
-                                .leader()
-                                .filter(id -> !id.equals(failed.node()))
-                                .isPresent()));
+        .until(() ->
+            cluster.nodes().stream()
+                .filter(node -> node != failed)
+                .allMatch(node ->
+                    node.status().leader().filter(id -> !id.equals(failed.node())).isPresent()));
     Client other = new Client(8);
     for (StoreNode node : cluster.nodes()) {
       if (node != failed) {

@@ -96,7 +96,7 @@ final class DivergedLogIT {
 
   private void proposeOne(StoreNode node) {
     Command open = new Command.OpenSession("c", Duration.ofHours(1).toNanos());
-    var unused = node.propose(newClient().batch(open), 0);
+    var _ = node.propose(newClient().batch(open), 0);
   }
 
   private Client newClient() {

@@ -40,7 +40,7 @@ final class HostLibrariesIT {
     public static void main(String[] args) throws Exception {
       StoreNode node = start();
       Client client = new Client(1);
-      var unused = client.open(node, Duration.ofHours(1));
+      var _ = client.open(node, Duration.ofHours(1));
       LongFlush flush = new LongFlush();
       Options options = new Options().setCreateIfMissing(true).setListeners(List.of(flush));
       RocksDB other = RocksDB.open(options, "other");

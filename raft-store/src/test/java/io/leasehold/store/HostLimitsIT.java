@@ -80,11 +80,10 @@ final class HostLimitsIT {
       }
 
       assertThat(List.of(whileRunning, atStart.getMessage()))
-          .allSatisfy(
-              text ->
-                  assertThat(text)
-                      .contains("out of file descriptors", "ulimit -n")
-                      .doesNotContain("disk", "empty"));
+          .allSatisfy(text ->
+              assertThat(text)
+                  .contains("out of file descriptors", "ulimit -n")
+                  .doesNotContain("disk", "empty"));
       try (StoreNode node = SingleNodes.start(config)) {
         assertServes(node);
       }

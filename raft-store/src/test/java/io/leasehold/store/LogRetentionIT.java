@@ -73,11 +73,10 @@ final class LogRetentionIT {
 
       await("the large segments are purged")
           .atMost(LIMIT)
-          .until(
-              () -> {
-                grantAndSnapshot(cluster.leader());
-                return segments("n1").stream().allMatch(file -> file.length() <= SEGMENT_BYTES);
-              });
+          .until(() -> {
+            grantAndSnapshot(cluster.leader());
+            return segments("n1").stream().allMatch(file -> file.length() <= SEGMENT_BYTES);
+          });
     }
   }
 
@@ -93,12 +92,11 @@ final class LogRetentionIT {
       long missing = leader.status().appliedIndex() + 2;
       AtomicBoolean loaded = new AtomicBoolean(true);
       CompletableFuture<Void> load =
-          CompletableFuture.runAsync(
-              () -> {
-                while (loaded.get()) {
-                  grant(leader, 1);
-                }
-              });
+          CompletableFuture.runAsync(() -> {
+            while (loaded.get()) {
+              grant(leader, 1);
+            }
+          });
       try {
         await("the entries that the member lacks are purged")
             .atMost(LIMIT.multipliedBy(2))

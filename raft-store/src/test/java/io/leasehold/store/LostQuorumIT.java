@@ -93,10 +93,9 @@ final class LostQuorumIT {
       // A rejected campaign makes it a follower again, which restarts the role's time.
       await()
           .atMost(timeoutMax.multipliedBy(4).minusMillis(500))
-          .until(
-              () ->
-                  Duration.ofNanos(System.nanoTime() - followerSince).toMillis()
-                      > info.getRoleInfoProto().getRoleElapsedTimeMs() + 1_000);
+          .until(() ->
+              Duration.ofNanos(System.nanoTime() - followerSince).toMillis()
+                  > info.getRoleInfoProto().getRoleElapsedTimeMs() + 1_000);
     }
   }
 

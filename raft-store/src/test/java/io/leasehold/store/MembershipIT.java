@@ -140,12 +140,8 @@ final class MembershipIT {
   void addressOfAMemberIsNotChangedByAddingIt() throws Exception {
     Member member = cluster.member(cluster.follower().node());
 
-    assertThatThrownBy(
-            () ->
-                change(
-                    cluster
-                        .leader()
-                        .addMember(new Member(member.id(), "localhost", member.port()))))
+    assertThatThrownBy(() ->
+            change(cluster.leader().addMember(new Member(member.id(), "localhost", member.port()))))
         .cause()
         .hasMessageContaining(member.id() + " is already a member at " + member.address());
   }
@@ -182,12 +178,10 @@ final class MembershipIT {
     await("the node learns of its removal")
         .atMost(StoreCluster.LIMIT)
         .pollInterval(Duration.ofMillis(20))
-        .until(
-            () -> {
-              assertThat(StoreCluster.attempt(former, opening, attempts.getAndIncrement()))
-                  .isEmpty();
-              return former.status().failure().isPresent();
-            });
+        .until(() -> {
+          assertThat(StoreCluster.attempt(former, opening, attempts.getAndIncrement())).isEmpty();
+          return former.status().failure().isPresent();
+        });
     assertThat(former.status().failure())
         .hasValueSatisfying(
             why -> assertThat(why).contains("was removed from its cluster").contains("add it"));
@@ -219,15 +213,13 @@ final class MembershipIT {
         .until(() -> late.status().leader().isPresent());
     await("the lagging member has the lease that it missed")
         .atMost(StoreCluster.LIMIT)
-        .untilAsserted(
-            () ->
-                assertThat(
-                        StoreCluster.get(
-                                late.readAt(late.status().appliedIndex()), StoreCluster.LIMIT)
-                            .all()
-                            .leases())
-                    .extracting(each -> each.lease().name())
-                    .containsExactly("held", "later"));
+        .untilAsserted(() ->
+            assertThat(
+                    StoreCluster.get(late.readAt(late.status().appliedIndex()), StoreCluster.LIMIT)
+                        .all()
+                        .leases())
+                .extracting(each -> each.lease().name())
+                .containsExactly("held", "later"));
     // The leader now sends requests for the former member to the wiped node's address.
     await()
         .during(Duration.ofSeconds(2))
@@ -248,11 +240,10 @@ final class MembershipIT {
 
     awaitWaiting(cluster.start(wiped), "members add " + wiped);
 
-    assertThatThrownBy(
-            () ->
-                StoreCluster.get(
-                    leader.propose(client.batch(StoreCluster.acquire("free", TTL, 9)), 0),
-                    Duration.ofSeconds(3)))
+    assertThatThrownBy(() ->
+            StoreCluster.get(
+                leader.propose(client.batch(StoreCluster.acquire("free", TTL, 9)), 0),
+                Duration.ofSeconds(3)))
         .isInstanceOfAny(ExecutionException.class, TimeoutException.class);
     await("the leader loses its quorum")
         .atMost(StoreCluster.LIMIT)
@@ -284,10 +275,9 @@ final class MembershipIT {
 
       await("the moved member completes the quorum")
           .atMost(StoreCluster.LIMIT)
-          .until(
-              () ->
-                  elsewhere.status().leader().filter(others.get(1)::equals).isPresent()
-                      || elsewhere.status().role() == StoreStatus.Role.LEADER);
+          .until(() ->
+              elsewhere.status().leader().filter(others.get(1)::equals).isPresent()
+                  || elsewhere.status().role() == StoreStatus.Role.LEADER);
       client.call(elsewhere, StoreCluster.acquire("later", TTL, 2));
     }
   }
@@ -325,9 +315,8 @@ final class MembershipIT {
       }
       await("every node lists five members")
           .atMost(StoreCluster.LIMIT)
-          .until(
-              () ->
-                  cluster.nodes().stream().allMatch(each -> each.status().members().equals(five)));
+          .until(() ->
+              cluster.nodes().stream().allMatch(each -> each.status().members().equals(five)));
 
       for (String leaves : List.of("n1", "n2")) {
         change(more.get(0).removeMember(leaves));
@@ -425,23 +414,20 @@ final class MembershipIT {
       assertHeldOn(newcomer);
       assertThat(newcomer.status().leader()).isNotEqualTo(Optional.of(former.node()));
       assertThat(former.status().warning())
-          .hasValueSatisfying(
-              why ->
-                  assertThat(why)
-                      .contains("the table of this member is damaged")
-                      .contains("docs/operations.md, A lost disk"));
+          .hasValueSatisfying(why ->
+              assertThat(why)
+                  .contains("the table of this member is damaged")
+                  .contains("docs/operations.md, A lost disk"));
       await("all four voters serve, but only the intact ones count towards the tolerance")
           .atMost(CHANGE_LIMIT)
-          .untilAsserted(
-              () -> {
-                ClusterReport report =
-                    StoreCluster.get(
-                        newcomer.replica().administration().checkMembers(), CHANGE_LIMIT);
-                assertThat(FailureTolerance.serving(report))
-                    .hasSize(4)
-                    .allSatisfy(each -> assertThat(each.getQuorum().getHealthyList()).hasSize(4));
-                assertThat(FailureTolerance.of(report)).isZero();
-              });
+          .untilAsserted(() -> {
+            ClusterReport report =
+                StoreCluster.get(newcomer.replica().administration().checkMembers(), CHANGE_LIMIT);
+            assertThat(FailureTolerance.serving(report))
+                .hasSize(4)
+                .allSatisfy(each -> assertThat(each.getQuorum().getHealthyList()).hasSize(4));
+            assertThat(FailureTolerance.of(report)).isZero();
+          });
     }
   }
 

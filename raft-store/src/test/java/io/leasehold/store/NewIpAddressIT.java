@@ -101,7 +101,7 @@ final class NewIpAddressIT {
               .atMost(LIMIT.multipliedBy(2))
               .until(() -> cluster.nodes().stream().allMatch(node -> node.failureTolerance() == 1));
           OldAddress old = new OldAddress(silent, args[1].equals(OLD));
-          int unused = old.acceptAll();
+          var _ = old.acceptAll();
 
           // Both successors are possible: n1 either leads, or forwards its batch to n3.
           cluster.stop("n2");

@@ -177,11 +177,10 @@ final class OldFolderIT {
 
       await()
           .atMost(LIMIT)
-          .untilAsserted(
-              () -> {
-                TableDigest first = get(n1.digestAt(n2.status().appliedIndex()), LIMIT);
-                assertThat(get(n2.digestAt(first.index()), LIMIT)).isEqualTo(first);
-              });
+          .untilAsserted(() -> {
+            TableDigest first = get(n1.digestAt(n2.status().appliedIndex()), LIMIT);
+            assertThat(get(n2.digestAt(first.index()), LIMIT)).isEqualTo(first);
+          });
     }
   }
 
@@ -262,11 +261,10 @@ final class OldFolderIT {
             .extracting(each -> each.lease().name())
             .containsExactly("grüße", "in the log", "in the snapshot", "revoked");
         assertThat(held)
-            .allSatisfy(
-                each -> {
-                  assertThat(each.lease().holder().session()).isEqualTo(HOLDER.id());
-                  assertThat(each.remainingNanos()).isPositive();
-                });
+            .allSatisfy(each -> {
+              assertThat(each.lease().holder().session()).isEqualTo(HOLDER.id());
+              assertThat(each.remainingNanos()).isPositive();
+            });
         assertThat(held)
             .extracting(each -> each.lease().queue().size())
             .containsExactly(0, 1, 1, 0);

@@ -42,14 +42,14 @@ final class PrivateDataIT {
   static final class Lifecycle {
     public static void main(String[] args) throws Exception {
       try (StoreNode node = SingleNodes.start(config("old", "first"))) {
-        var unused = new Client(1).open(node, LIMIT);
+        var _ = new Client(1).open(node, LIMIT);
         assertThat(node.backup(Path.of("backup.zip"))).succeedsWithin(LIMIT);
       }
       SingleNodes.start(config("old", "parent/started")).close();
       for (String name : List.of("restored", "server/store", "existing", "volume/data/store")) {
-        var unused = StoreNode.restore(Path.of("backup.zip"), config("new", name));
+        var _ = StoreNode.restore(Path.of("backup.zip"), config("new", name));
       }
-      var unused = StoreNode.recover(Path.of("first"), config("new", "recovered"));
+      var _ = StoreNode.recover(Path.of("first"), config("new", "recovered"));
     }
 
     private static StoreConfig config(String cluster, String directory) {

@@ -75,21 +75,19 @@ final class ProcedureSequencesIT {
 
     await()
         .atMost(LIMIT)
-        .untilAsserted(
-            () ->
-                assertThat(second.status().warning())
-                    .get()
-                    .asString()
-                    .contains("n2 calls this node as a member of another cluster"));
+        .untilAsserted(() ->
+            assertThat(second.status().warning())
+                .get()
+                .asString()
+                .contains("n2 calls this node as a member of another cluster"));
 
     Files.delete(root.resolve("n1/table/CURRENT")); // Neither warning may hide the other.
 
     await()
         .atMost(LIMIT)
-        .untilAsserted(
-            () ->
-                assertThat(second.status().warning().orElse(""))
-                    .contains("a member of another cluster", "needs for a restart"));
+        .untilAsserted(() ->
+            assertThat(second.status().warning().orElse(""))
+                .contains("a member of another cluster", "needs for a restart"));
   }
 
   @ParameterizedTest

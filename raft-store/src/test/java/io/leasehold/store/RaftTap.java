@@ -128,23 +128,28 @@ final class RaftTap implements ServerInterceptor {
     Kind kind;
     RaftRpcRequestProto header;
     long term;
-    if (request instanceof AppendEntriesRequestProto append) {
-      kind = append.getEntriesCount() == 0 ? Kind.HEARTBEAT : Kind.APPEND;
-      header = append.getServerRequest();
-      term = append.getLeaderTerm();
-    } else if (request instanceof InstallSnapshotRequestProto chunk) {
-      kind = Kind.SNAPSHOT_CHUNK;
-      header = chunk.getServerRequest();
-      term = chunk.getLeaderTerm();
-    } else if (request instanceof RequestVoteRequestProto vote) {
-      kind = vote.getPreVote() ? Kind.PRE_VOTE : Kind.VOTE;
-      header = vote.getServerRequest();
-      term = vote.getCandidateTerm();
-    } else {
-      StartLeaderElectionRequestProto start = (StartLeaderElectionRequestProto) request;
-      kind = Kind.START_ELECTION;
-      header = start.getServerRequest();
-      term = start.getLeaderLastEntry().getTerm();
+    switch (request) {
+      case AppendEntriesRequestProto append -> {
+        kind = append.getEntriesCount() == 0 ? Kind.HEARTBEAT : Kind.APPEND;
+        header = append.getServerRequest();
+        term = append.getLeaderTerm();
+      }
+      case InstallSnapshotRequestProto chunk -> {
+        kind = Kind.SNAPSHOT_CHUNK;
+        header = chunk.getServerRequest();
+        term = chunk.getLeaderTerm();
+      }
+      case RequestVoteRequestProto vote -> {
+        kind = vote.getPreVote() ? Kind.PRE_VOTE : Kind.VOTE;
+        header = vote.getServerRequest();
+        term = vote.getCandidateTerm();
+      }
+      default -> {
+        StartLeaderElectionRequestProto start = (StartLeaderElectionRequestProto) request;
+        kind = Kind.START_ELECTION;
+        header = start.getServerRequest();
+        term = start.getLeaderLastEntry().getTerm();
+      }
     }
     return new Message(
         kind,

@@ -160,12 +160,10 @@ final class RecoveryIT {
       await()
           .atMost(LIMIT)
           .ignoreExceptions()
-          .until(
-              () ->
-                  get(
-                      n1.addMember(members.get(1))
-                          .thenCompose(added -> n1.transferLeadership("n2")),
-                      LIMIT));
+          .until(() ->
+              get(
+                  n1.addMember(members.get(1)).thenCompose(added -> n1.transferLeadership("n2")),
+                  LIMIT));
       Client client = new Client(2);
       client.open(n2, TTL);
       assertThat(token(client.call(n2, acquire("missed", TTL, 1)))).isGreaterThan(missedToken);

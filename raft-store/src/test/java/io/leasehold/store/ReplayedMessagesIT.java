@@ -136,7 +136,7 @@ final class ReplayedMessagesIT {
     StoreNode old = leader();
     tap.partition(old.node());
     for (int i = steps.nextInt(4); i >= 0; i--) {
-      var unused = old.propose(newSession(), 0);
+      var _ = old.propose(newSession(), 0);
     }
     until("another member leads", () -> !leader().node().equals(old.node()));
     replayToAll();

@@ -42,8 +42,7 @@ final class SameDamageIT {
 
   private record Grant(String name, long token, long index) {}
 
-  private record Incident(
-      String name, boolean losesGrants, CheckedConsumer<Path, IOException> damage) {
+  record Incident(String name, boolean losesGrants, CheckedConsumer<Path, IOException> damage) {
     @Override
     public String toString() {
       return name;
@@ -121,9 +120,8 @@ final class SameDamageIT {
       rival.open(leader, TTL);
       Command[] acquires =
           IntStream.rangeClosed(0, GRANTS.size())
-              .mapToObj(
-                  i ->
-                      new Command.Acquire("held-" + i, "rival", TTL.toNanos(), i + 1, false, false))
+              .mapToObj(i ->
+                  new Command.Acquire("held-" + i, "rival", TTL.toNanos(), i + 1, false, false))
               .toArray(Command[]::new);
       List<Reply> replies = rival.call(leader, acquires).replies();
 

@@ -73,7 +73,7 @@ final class SharedVolumeIT {
         assertServes(node);
         heartbeats().forEach(Thread::interrupt); // as an application may do to its thread group
         System.out.println("The owner serves");
-        var unused = System.in.read();
+        var _ = System.in.read();
       }
     }
   }

@@ -70,7 +70,7 @@ final class SlowLeaderIT {
     trigger.open(proposer, TTL);
     Block block = new Block();
     var unusedWatch = leader.watch(block);
-    var unused = proposer.propose(trigger.batch(StoreCluster.acquire("trigger", TTL, 1)), 0);
+    var _ = proposer.propose(trigger.batch(StoreCluster.acquire("trigger", TTL, 1)), 0);
     await().atMost(LIMIT).until(block.reached::isDone);
     return block;
   }
@@ -137,7 +137,7 @@ final class SlowLeaderIT {
       String leaves = followers.get(3).node();
 
       try (Block block = block(sick, follower)) {
-        var unused = follower.removeMember(leaves);
+        var _ = follower.removeMember(leaves);
         assertGrants(follower, "during", 1);
         assertThat(cluster.nodes()).anyMatch(node -> node.leaderReplacements() > 0);
       }
@@ -147,13 +147,12 @@ final class SlowLeaderIT {
           .atMost(LIMIT)
           .pollInterval(Duration.ofSeconds(1))
           .ignoreException(InvalidLeaseArgumentException.class)
-          .until(
-              () -> {
-                if (follower.status().members().size() == 5) {
-                  var unused = follower.removeMember(leaves);
-                }
-                return sick.status().members().size() == 4;
-              });
+          .until(() -> {
+            if (follower.status().members().size() == 5) {
+              var _ = follower.removeMember(leaves);
+            }
+            return sick.status().members().size() == 4;
+          });
       assertGrants(sick, "after", 2);
     }
   }

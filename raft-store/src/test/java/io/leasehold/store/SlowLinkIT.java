@@ -78,9 +78,8 @@ final class SlowLinkIT {
 
   private Command[] leases(int batch) {
     return IntStream.range(batch * LEASES_PER_BATCH, (batch + 1) * LEASES_PER_BATCH)
-        .mapToObj(
-            i ->
-                new Command.Acquire("lease-" + i, "o", TTL.toNanos(), i, false, false, value(), ""))
+        .mapToObj(i ->
+            new Command.Acquire("lease-" + i, "o", TTL.toNanos(), i, false, false, value(), ""))
         .toArray(Command[]::new);
   }
 

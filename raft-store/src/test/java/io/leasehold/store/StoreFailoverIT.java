@@ -151,12 +151,11 @@ final class StoreFailoverIT {
           .ignoreExceptionsInstanceOf(
               UncheckedIOException.class) // a file was deleted while listing
           .atMost(LIMIT)
-          .untilAsserted(
-              () -> {
-                for (StoreNode node : cluster.nodes()) {
-                  assertThat(logBytes(cluster.folder(node.node()))).isLessThan(300_000);
-                }
-              });
+          .untilAsserted(() -> {
+            for (StoreNode node : cluster.nodes()) {
+              assertThat(logBytes(cluster.folder(node.node()))).isLessThan(300_000);
+            }
+          });
     }
   }
 

@@ -128,11 +128,9 @@ final class StoreNodeIT {
 
     await("all nodes have reported the release")
         .atMost(LIMIT)
-        .until(
-            () ->
-                received.stream()
-                    .allMatch(
-                        events -> events.stream().anyMatch(Event.Released.class::isInstance)));
+        .until(() ->
+            received.stream()
+                .allMatch(events -> events.stream().anyMatch(Event.Released.class::isInstance)));
     assertThat(received.get(1)).isEqualTo(received.get(0));
     assertThat(received.get(2)).isEqualTo(received.get(0));
     subscriptions.forEach(Subscription::close);

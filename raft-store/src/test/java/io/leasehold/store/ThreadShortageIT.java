@@ -109,7 +109,7 @@ final class ThreadShortageIT {
               return true;
             });
         StoreNode winner = cluster.follower();
-        var unused = winner.transferLeadership(winner.node());
+        var _ = winner.transferLeadership(winner.node());
         await("a member has won").untilTrue(imposed);
         assertNoneStops(cluster, Duration.ofSeconds(4));
         limit.lift();
@@ -180,10 +180,9 @@ final class ThreadShortageIT {
 
       await("it neither votes nor appends").until(() -> !division.getInfo().isAlive());
       await("its port is closed")
-          .untilAsserted(
-              () ->
-                  assertThatThrownBy(() -> new Socket("127.0.0.1", port).close())
-                      .isInstanceOf(ConnectException.class));
+          .untilAsserted(() ->
+              assertThatThrownBy(() -> new Socket("127.0.0.1", port).close())
+                  .isInstanceOf(ConnectException.class));
       assertThat(failed.status().failure().orElseThrow()).contains("simulated");
 
       cluster.stop(failed.node());
@@ -225,10 +224,9 @@ final class ThreadShortageIT {
   private static void assertNoneStops(StoreCluster cluster, Duration time) {
     await("no member stops")
         .during(time)
-        .failFast(
-            () ->
-                assertThat(cluster.nodes())
-                    .allSatisfy(node -> assertThat(node.status().failure()).isEmpty()))
+        .failFast(() ->
+            assertThat(cluster.nodes())
+                .allSatisfy(node -> assertThat(node.status().failure()).isEmpty()))
         .until(() -> true);
   }
 

@@ -27,13 +27,12 @@ final class TlsFormatsIT {
 
   @Test
   void pkcs1Pkcs12AndEd25519MembersFormACluster() {
-    assertEveryMemberServes(
-        id ->
-            switch (id) {
-              case "n1" -> files("rsa-pkcs1.key", "rsa.crt");
-              case "n2" -> files("ec-open.p12", "ec-open.p12");
-              default -> files("ed25519.key", "ed25519.crt");
-            });
+    assertEveryMemberServes(id ->
+        switch (id) {
+          case "n1" -> files("rsa-pkcs1.key", "rsa.crt");
+          case "n2" -> files("ec-open.p12", "ec-open.p12");
+          default -> files("ed25519.key", "ed25519.crt");
+        });
   }
 
   @Test

@@ -321,25 +321,21 @@ final class TlsIT {
     StoreConfig config = StoreConfig.of("test", "n1", List.of(member), root.resolve("n1"));
 
     assertThatExceptionOfType(StoreStartException.class)
-        .isThrownBy(
-            () ->
-                StoreNode.start(
-                    config.withTls(new TlsFiles(none, files.certificates(), files.trusted()))))
+        .isThrownBy(() ->
+            StoreNode.start(
+                config.withTls(new TlsFiles(none, files.certificates(), files.trusted()))))
         .withMessageContaining("there is no file " + none);
     assertThatExceptionOfType(StoreStartException.class)
-        .isThrownBy(
-            () ->
-                StoreNode.start(
-                    config.withTls(
-                        new TlsFiles(files.certificates(), files.certificates(), files.trusted()))))
+        .isThrownBy(() ->
+            StoreNode.start(
+                config.withTls(
+                    new TlsFiles(files.certificates(), files.certificates(), files.trusted()))))
         .withMessageContaining("openssl pkcs8 -topk8 -nocrypt");
     assertThatExceptionOfType(StoreStartException.class)
-        .isThrownBy(
-            () ->
-                StoreNode.start(
-                    config.withTls(
-                        new TlsFiles(
-                            files(FILES, "n2").key(), files.certificates(), files.trusted()))))
+        .isThrownBy(() ->
+            StoreNode.start(
+                config.withTls(
+                    new TlsFiles(files(FILES, "n2").key(), files.certificates(), files.trusted()))))
         .withMessageContaining("does not match the certificate");
   }
 

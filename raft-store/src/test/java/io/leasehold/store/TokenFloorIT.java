@@ -91,11 +91,10 @@ final class TokenFloorIT {
   private static void assertEqualDigests(StoreNode one, StoreNode other) {
     await()
         .atMost(LIMIT)
-        .untilAsserted(
-            () -> {
-              TableDigest first = get(one.digestAt(other.status().appliedIndex()), LIMIT);
-              assertThat(get(other.digestAt(first.index()), LIMIT)).isEqualTo(first);
-            });
+        .untilAsserted(() -> {
+          TableDigest first = get(one.digestAt(other.status().appliedIndex()), LIMIT);
+          assertThat(get(other.digestAt(first.index()), LIMIT)).isEqualTo(first);
+        });
   }
 
   private Path backup(long floor) throws Exception {

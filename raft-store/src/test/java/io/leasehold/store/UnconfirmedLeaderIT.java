@@ -50,15 +50,14 @@ final class UnconfirmedLeaderIT {
       await()
           .atMost(LIMIT)
           .pollInterval(Duration.ofMillis(10))
-          .until(
-              () -> {
-                for (StoreNode node : cluster.nodes()) {
-                  StoreStatus status = node.status();
-                  assertThat(status.role()).isNotEqualTo(StoreStatus.Role.LEADER);
-                  assertThat(status.leader()).isEmpty();
-                }
-                return elected.size() >= 2;
-              });
+          .until(() -> {
+            for (StoreNode node : cluster.nodes()) {
+              StoreStatus status = node.status();
+              assertThat(status.role()).isNotEqualTo(StoreStatus.Role.LEADER);
+              assertThat(status.leader()).isEmpty();
+            }
+            return elected.size() >= 2;
+          });
 
       deliverAppends();
 

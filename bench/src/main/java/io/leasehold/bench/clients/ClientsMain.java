@@ -102,11 +102,10 @@ final class ClientsMain {
   private static void startThread(String name, Runnable task) {
     Thread thread = new Thread(task, name);
     thread.setDaemon(true);
-    thread.setUncaughtExceptionHandler(
-        (failed, error) -> {
-          error.printStackTrace();
-          Runtime.getRuntime().halt(1);
-        });
+    thread.setUncaughtExceptionHandler((failed, error) -> {
+      error.printStackTrace();
+      Runtime.getRuntime().halt(1);
+    });
     thread.start();
   }
 }

@@ -34,10 +34,9 @@ final class CpuAccounts {
   String take() throws IOException {
     read();
     List<String> parts = new ArrayList<>();
-    used.forEach(
-        (name, time) ->
-            parts.add(
-                String.format(Locale.ROOT, "%s %.1f (%.1f)", name, time.total(), time.compiler())));
+    used.forEach((name, time) ->
+        parts.add(
+            String.format(Locale.ROOT, "%s %.1f (%.1f)", name, time.total(), time.compiler())));
     used.clear();
     return String.join(", ", parts);
   }

@@ -81,7 +81,7 @@ final class FleetRun implements AutoCloseable {
     System.out.println(
         "| Phase | Took, s | Clients that lost a lease | Least validity left, s | All served after, s | Connections opened | Attempts a second | Open at the end | CPU (JIT), s |");
     System.out.println("| --- | --: | --: | --: | --: | --: | --: | --- | --- |");
-    var unused = cpu.take();
+    var _ = cpu.take();
     phaseStart = System.nanoTime();
     acceptedBefore = accepted();
     attemptedBefore = attempted();

@@ -83,14 +83,13 @@ final class HttpFleet implements AutoCloseable {
 
   /** Starts holders at even intervals. */
   void addHolders(int count, Duration within, HttpHolder.Connections connections) {
-    loop.execute(
-        () -> {
-          for (int i = 0; i < count; i++) {
-            HttpHolder holder = new HttpHolder(this, holders.size(), connections);
-            holders.add(holder);
-            var unused = schedule(within.multipliedBy(i).dividedBy(count), holder::acquire);
-          }
-        });
+    loop.execute(() -> {
+      for (int i = 0; i < count; i++) {
+        HttpHolder holder = new HttpHolder(this, holders.size(), connections);
+        holders.add(holder);
+        var _ = schedule(within.multipliedBy(i).dividedBy(count), holder::acquire);
+      }
+    });
   }
 
   /** Takes a lease for an hour, and starts callers that poll for it, all within a second. */
@@ -102,7 +101,7 @@ final class HttpFleet implements AutoCloseable {
     }
     for (int i = 0; i < count; i++) {
       HttpLink link = new HttpLink(this, ports.get(i % ports.size()));
-      var unused =
+      var _ =
           schedule(
               POLL_INTERVAL.multipliedBy(i).dividedBy(count),
               () -> poll(link, path, body.formatted("10s")));
@@ -120,7 +119,7 @@ final class HttpFleet implements AutoCloseable {
               response.retryAfter().isZero()
                   ? POLL_INTERVAL.minusNanos(System.nanoTime() - sent)
                   : response.retryAfter();
-          var unused = schedule(pause, () -> poll(link, path, body));
+          var _ = schedule(pause, () -> poll(link, path, body));
         });
   }
 
@@ -149,7 +148,7 @@ final class HttpFleet implements AutoCloseable {
           probes.failed += Math.min(1, failures);
           probes.reachedThreshold |= failures >= FAILURE_THRESHOLD;
           Duration period = liveness ? LIVENESS_PERIOD : READINESS_PERIOD;
-          var unused =
+          var _ =
               schedule(
                   period.minusNanos(System.nanoTime() - sent),
                   () -> probe(port, liveness, failures));
@@ -157,7 +156,7 @@ final class HttpFleet implements AutoCloseable {
   }
 
   void stopProbing(int member) {
-    var unused = call(() -> killed.add(ports.get(member)));
+    var _ = call(() -> killed.add(ports.get(member)));
   }
 
   /** Sends one request on a new connection, and waits for its outcome. */
@@ -174,13 +173,12 @@ final class HttpFleet implements AutoCloseable {
 
   /** Returns the results since the previous call. */
   Tally endPhase() {
-    return call(
-        () -> {
-          holders.forEach(HttpHolder::check);
-          Tally ended = tally;
-          tally = new Tally();
-          return ended;
-        });
+    return call(() -> {
+      holders.forEach(HttpHolder::check);
+      Tally ended = tally;
+      tally = new Tally();
+      return ended;
+    });
   }
 
   private <T> T call(Supplier<T> task) {
@@ -211,6 +209,6 @@ final class HttpFleet implements AutoCloseable {
 
   @Override
   public void close() {
-    var unused = loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
+    var _ = loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
   }
 }

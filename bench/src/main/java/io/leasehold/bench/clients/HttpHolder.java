@@ -183,7 +183,7 @@ final class HttpHolder {
     after(INTERVAL.minusNanos(System.nanoTime() - sent), this::renew);
     if (standby && !replacing && openLinks() < 2) {
       replacing = true;
-      var unused =
+      var _ =
           fleet.schedule(Duration.ofMillis(random.nextInt(REPLACEMENT_MAX_MILLIS)), this::replace);
     }
   }

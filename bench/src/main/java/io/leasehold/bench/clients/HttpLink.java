@@ -95,22 +95,21 @@ final class HttpLink {
         .setInt("Content-Length", request.content().readableBytes());
     pending = new Pending(then, fleet.schedule(timeout, () -> fail(Outcome.TIMEOUT)));
     if (channel != null) {
-      var unused = channel.writeAndFlush(request);
+      var _ = channel.writeAndFlush(request);
       return;
     }
     ChannelFuture connecting = connect();
     Channel opened = connecting.channel();
     channel = opened;
-    var unused =
-        connecting.addListener(
-            connected -> {
-              if (connected.isSuccess()) {
-                fleet.tally().connections++;
-                var unusedWrite = opened.writeAndFlush(request);
-              } else if (opened.equals(channel)) {
-                fail(Outcome.BROKEN);
-              }
-            });
+    var _ =
+        connecting.addListener(connected -> {
+          if (connected.isSuccess()) {
+            fleet.tally().connections++;
+            var unusedWrite = opened.writeAndFlush(request);
+          } else if (opened.equals(channel)) {
+            fail(Outcome.BROKEN);
+          }
+        });
   }
 
   private ChannelFuture connect() {
@@ -142,7 +141,7 @@ final class HttpLink {
     Channel closing = channel;
     channel = null;
     if (closing != null) {
-      var unused = closing.close();
+      var _ = closing.close();
     }
   }
 

@@ -95,29 +95,27 @@ final class LeaseholdFleet implements FleetStore {
     @Override
     public void hold(Runnable onLoss) {
       for (Lease lease : leases) {
-        var unused =
-            lease.onLost(
-                lost -> {
-                  held.decrementAndGet();
-                  onLoss.run();
-                  acquireLater(lease);
-                });
+        var _ =
+            lease.onLost(lost -> {
+              held.decrementAndGet();
+              onLoss.run();
+              acquireLater(lease);
+            });
         acquire(lease);
       }
     }
 
     private void acquire(Lease lease) {
-      var unused =
+      var _ =
           lease
               .acquire()
-              .whenComplete(
-                  (acquired, failure) -> {
-                    if (failure == null && acquired) {
-                      held.incrementAndGet();
-                    } else {
-                      acquireLater(lease);
-                    }
-                  });
+              .whenComplete((acquired, failure) -> {
+                if (failure == null && acquired) {
+                  held.incrementAndGet();
+                } else {
+                  acquireLater(lease);
+                }
+              });
     }
 
     private void acquireLater(Lease lease) {

@@ -56,13 +56,12 @@ final class TcpBalancer implements AutoCloseable {
     member.connect(
         new InetSocketAddress(LOOPBACK, port),
         List.of(client, member),
-        new Then<>(
-            connected -> {
-              client.setOption(StandardSocketOptions.TCP_NODELAY, true);
-              member.setOption(StandardSocketOptions.TCP_NODELAY, true);
-              forward(client, member, ByteBuffer.allocate(BUFFER_BYTES).flip());
-              forward(member, client, ByteBuffer.allocate(BUFFER_BYTES).flip());
-            }));
+        new Then<>(connected -> {
+          client.setOption(StandardSocketOptions.TCP_NODELAY, true);
+          member.setOption(StandardSocketOptions.TCP_NODELAY, true);
+          forward(client, member, ByteBuffer.allocate(BUFFER_BYTES).flip());
+          forward(member, client, ByteBuffer.allocate(BUFFER_BYTES).flip());
+        }));
     accept();
   }
 
@@ -75,14 +74,13 @@ final class TcpBalancer implements AutoCloseable {
       from.read(
           pending.clear(),
           both,
-          new Then<>(
-              count -> {
-                if (count < 0) {
-                  closeAll(both);
-                } else {
-                  forward(from, to, pending.flip());
-                }
-              }));
+          new Then<>(count -> {
+            if (count < 0) {
+              closeAll(both);
+            } else {
+              forward(from, to, pending.flip());
+            }
+          }));
     }
   }
 

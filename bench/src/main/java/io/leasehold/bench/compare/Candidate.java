@@ -29,21 +29,19 @@ public record Candidate(String name, Store store, String classPath, List<String>
   /** Rejects a build whose name or class path is unusable. */
   static void check(Map<String, String> builds, CommandLine cli) {
     List<String> known = Store.all().stream().map(Store::name).toList();
-    builds.forEach(
-        (name, classPath) -> {
-          if (!name.matches("\\w[\\w.-]*") || known.contains(name)) {
-            throw new ParameterException(
-                cli,
-                "Invalid build name '" + name + "'; use letters and digits, and none of " + known);
-          }
-          // Without this check, a mistyped path would measure the current build under another name.
-          if (!ClassPaths.hasLeasehold(classPath)) {
-            throw new ParameterException(
-                cli,
-                "No Leasehold classes in '"
-                    + classPath
-                    + "'; list the build's jars or class directories");
-          }
-        });
+    builds.forEach((name, classPath) -> {
+      if (!name.matches("\\w[\\w.-]*") || known.contains(name)) {
+        throw new ParameterException(
+            cli, "Invalid build name '" + name + "'; use letters and digits, and none of " + known);
+      }
+      // Without this check, a mistyped path would measure the current build under another name.
+      if (!ClassPaths.hasLeasehold(classPath)) {
+        throw new ParameterException(
+            cli,
+            "No Leasehold classes in '"
+                + classPath
+                + "'; list the build's jars or class directories");
+      }
+    });
   }
 }

@@ -107,15 +107,14 @@ final class ClosedLoop {
       onAcquire(granted, failure);
       contender
           .release()
-          .whenComplete(
-              (result, releaseFailure) -> {
-                onRelease(releaseFailure);
-                if (healthy) {
-                  cycleAsync();
-                } else {
-                  backoff.execute(this::cycleAsync);
-                }
-              });
+          .whenComplete((result, releaseFailure) -> {
+            onRelease(releaseFailure);
+            if (healthy) {
+              cycleAsync();
+            } else {
+              backoff.execute(this::cycleAsync);
+            }
+          });
     }
 
     void cycleBlocking(boolean contended) {

@@ -180,9 +180,8 @@ public final class Compare implements Callable<Integer> {
               .orElseGet(LeaseholdStore::new);
       List<String> options =
           jvmOptions.stream()
-              .map(
-                  option ->
-                      option.startsWith(name + ":") ? option.substring(name.length() + 1) : option)
+              .map(option ->
+                  option.startsWith(name + ":") ? option.substring(name.length() + 1) : option)
               .filter(option -> option.startsWith("-"))
               .toList();
       candidates.add(new Candidate(name, store, builds.getOrDefault(name, ""), options));

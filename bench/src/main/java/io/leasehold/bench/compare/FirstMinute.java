@@ -114,17 +114,16 @@ final class FirstMinute {
     Map<Integer, Result> base = results.getOrDefault(reference, Map.of());
     List<ToDoubleFunction<Result>> metrics =
         List.of(Result::start, Result::first, Result::p50, Result::p99);
-    results.forEach(
-        (store, rounds) -> {
-          List<String> cells = new ArrayList<>(List.of(store));
-          for (ToDoubleFunction<Result> metric : metrics) {
-            double[] values = rounds.values().stream().mapToDouble(metric).toArray();
-            cells.add(Tables.number(Estimate.of(values).median(), 1));
-            cells.add(store.equals(reference) ? "" : Tables.ratio(ratio(base, rounds, metric)));
-          }
-          cells.add(Long.toString(rounds.values().stream().mapToLong(Result::failures).sum()));
-          text.append(Tables.row(cells.toArray(String[]::new)));
-        });
+    results.forEach((store, rounds) -> {
+      List<String> cells = new ArrayList<>(List.of(store));
+      for (ToDoubleFunction<Result> metric : metrics) {
+        double[] values = rounds.values().stream().mapToDouble(metric).toArray();
+        cells.add(Tables.number(Estimate.of(values).median(), 1));
+        cells.add(store.equals(reference) ? "" : Tables.ratio(ratio(base, rounds, metric)));
+      }
+      cells.add(Long.toString(rounds.values().stream().mapToLong(Result::failures).sum()));
+      text.append(Tables.row(cells.toArray(String[]::new)));
+    });
     return text.toString();
   }
 
@@ -132,13 +131,12 @@ final class FirstMinute {
       Map<Integer, Result> base, Map<Integer, Result> other, ToDoubleFunction<Result> metric) {
     return Estimate.of(
         base.entrySet().stream()
-            .mapToDouble(
-                own -> {
-                  Result paired = other.get(own.getKey());
-                  return paired == null
-                      ? Double.NaN
-                      : metric.applyAsDouble(own.getValue()) / metric.applyAsDouble(paired);
-                })
+            .mapToDouble(own -> {
+              Result paired = other.get(own.getKey());
+              return paired == null
+                  ? Double.NaN
+                  : metric.applyAsDouble(own.getValue()) / metric.applyAsDouble(paired);
+            })
             .toArray());
   }
 }

@@ -130,13 +130,12 @@ final class HttpHolders {
       long sent = System.nanoTime();
       renewals.add(
           post(leader, longLived.get(renewals.size() % count).renewal())
-              .map(
-                  response -> {
-                    if (!cluster.isAlive(response)) {
-                      throw new IllegalStateException("a lease was lost: " + response);
-                    }
-                    return (System.nanoTime() - sent) / 1e6;
-                  }));
+              .map(response -> {
+                if (!cluster.isAlive(response)) {
+                  throw new IllegalStateException("a lease was lost: " + response);
+                }
+                return (System.nanoTime() - sent) / 1e6;
+              }));
     }
     return renewals.stream().mapToDouble(HttpHolders::join).toArray();
   }
@@ -162,16 +161,12 @@ final class HttpHolders {
   private Future<JsonNode> post(int port, Request request) {
     return client
         .request(HttpMethod.POST, port, Site.HOST, request.path())
-        .compose(
-            opened ->
-                opened
-                    .putHeader("Content-Type", "application/json")
-                    .send(request.body())
-                    .compose(
-                        response ->
-                            response
-                                .body()
-                                .map(body -> parse(response.statusCode(), body.toString()))))
+        .compose(opened ->
+            opened
+                .putHeader("Content-Type", "application/json")
+                .send(request.body())
+                .compose(response ->
+                    response.body().map(body -> parse(response.statusCode(), body.toString()))))
         .timeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
   }
 
@@ -211,31 +206,30 @@ final class HttpHolders {
 
     private void renew(Holder holder, long confirmedAt, CompletableFuture<Void> done) {
       long sent = System.nanoTime();
-      var unused =
+      var _ =
           post(holder.port(), holder.renewal())
               .map(cluster::isAlive)
-              .onComplete(
-                  alive -> {
-                    long now = System.nanoTime();
-                    boolean lost =
-                        Boolean.FALSE.equals(alive.result()) || now - confirmedAt > ttl.toNanos();
-                    if (lost) {
-                      results.lost.incrementAndGet();
-                    } else if (alive.failed()) {
-                      results.errors.add(alive.cause().toString());
-                    } else if (start <= now && now < end) {
-                      results.nanos.recordValue(now - sent);
-                    }
-                    if (lost || now >= end) {
-                      done.complete(null);
-                    } else if (alive.failed()) {
-                      vertx.setTimer(RETRY_MILLIS, timer -> renew(holder, confirmedAt, done));
-                    } else if (pause.isZero()) {
-                      renew(holder, sent, done);
-                    } else {
-                      vertx.setTimer(pause.toMillis(), timer -> renew(holder, sent, done));
-                    }
-                  });
+              .onComplete(alive -> {
+                long now = System.nanoTime();
+                boolean lost =
+                    Boolean.FALSE.equals(alive.result()) || now - confirmedAt > ttl.toNanos();
+                if (lost) {
+                  results.lost.incrementAndGet();
+                } else if (alive.failed()) {
+                  results.errors.add(alive.cause().toString());
+                } else if (start <= now && now < end) {
+                  results.nanos.recordValue(now - sent);
+                }
+                if (lost || now >= end) {
+                  done.complete(null);
+                } else if (alive.failed()) {
+                  vertx.setTimer(RETRY_MILLIS, timer -> renew(holder, confirmedAt, done));
+                } else if (pause.isZero()) {
+                  renew(holder, sent, done);
+                } else {
+                  vertx.setTimer(pause.toMillis(), timer -> renew(holder, sent, done));
+                }
+              });
     }
   }
 }

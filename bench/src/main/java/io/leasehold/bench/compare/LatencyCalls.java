@@ -48,14 +48,13 @@ final class LatencyCalls {
             .mapToObj(i -> CompletableFuture.supplyAsync(() -> endpoint.connect(node), threads))
             .toList();
     try {
-      var unused = round(clients, threads);
+      var _ = round(clients, threads);
       var measured = hasManyClients() ? clients : clients.subList(0, 1);
       return IntStream.range(0, plan.rounds()).mapToDouble(i -> round(measured, threads)).toArray();
     } finally {
       clients.stream()
-          .map(
-              client ->
-                  client.thenAcceptAsync(MemberClient::close, threads).exceptionally(e -> null))
+          .map(client ->
+              client.thenAcceptAsync(MemberClient::close, threads).exceptionally(e -> null))
           .toList()
           .forEach(CompletableFuture::join);
       threads.shutdown();

@@ -57,7 +57,7 @@ public final class LeaseholdClient implements MemberClient {
 
   @Override
   public void read(String lease) {
-    var unused = provider.inspector().find(lease).toCompletableFuture().join();
+    var _ = provider.inspector().find(lease).toCompletableFuture().join();
   }
 
   @Override
@@ -115,7 +115,7 @@ public final class LeaseholdClient implements MemberClient {
 
   @Override
   public void backup(Path file) {
-    var unused = admin.get().backup(file).toCompletableFuture().join();
+    var _ = admin.get().backup(file).toCompletableFuture().join();
   }
 
   @Override

@@ -190,7 +190,7 @@ public final class RoundTrips implements Callable<Integer> {
       cluster.start(folder, List.of(Scenario.REMOTE_64));
       var unusedFirst = cluster.runLatency(LatencyRow.READ, 0);
       heat(delays, () -> callWithoutPauses(cluster, supported));
-      var unused = cluster.runLatency(LatencyRow.FOLLOWER_40, (int) warmUp.dividedBy(duration));
+      var _ = cluster.runLatency(LatencyRow.FOLLOWER_40, (int) warmUp.dividedBy(duration));
       for (Setting setting : settings) {
         setting.applyTo(delays);
         for (LatencyRow row : supported) {
@@ -222,13 +222,13 @@ public final class RoundTrips implements Callable<Integer> {
     var unusedSample = cluster.measure(Scenario.REMOTE_64);
     for (LatencyRow row : rows) {
       if (row != LatencyRow.REMOTE_64 && row != LatencyRow.FOLLOWER_40) {
-        var unused = cluster.runLatency(row, 1);
+        var _ = cluster.runLatency(row, 1);
       }
     }
   }
 
   private double[] cycleMillis(Cluster cluster) throws IOException, InterruptedException {
-    var unused = cluster.measure(Scenario.REMOTE_64);
+    var _ = cluster.measure(Scenario.REMOTE_64);
     double[] millis = new double[rounds];
     for (int i = 0; i < rounds; i++) {
       Sample sample = cluster.measure(Scenario.REMOTE_64);
@@ -255,7 +255,7 @@ public final class RoundTrips implements Callable<Integer> {
       SplittableRandom random = new SplittableRandom(1);
       Function<Duration, Double> median =
           length -> Median.of(holders.renewOnLeader(HTTP_RENEWALS_PER_SECOND, length, random));
-      var unused = median.apply(warmUp);
+      var _ = median.apply(warmUp);
       for (Setting setting : settings) {
         setting.applyTo(delays);
         record(
@@ -266,7 +266,7 @@ public final class RoundTrips implements Callable<Integer> {
                 .toArray());
       }
     } finally {
-      var unused = vertx.close();
+      var _ = vertx.close();
     }
   }
 

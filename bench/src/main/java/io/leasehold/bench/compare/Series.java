@@ -40,13 +40,12 @@ final class Series {
   Estimate ratioTo(Series other, ToDoubleFunction<Sample> metric) {
     return Estimate.of(
         samples.entrySet().stream()
-            .mapToDouble(
-                own -> {
-                  Sample paired = other.samples.get(own.getKey());
-                  return paired == null
-                      ? Double.NaN
-                      : metric.applyAsDouble(own.getValue()) / metric.applyAsDouble(paired);
-                })
+            .mapToDouble(own -> {
+              Sample paired = other.samples.get(own.getKey());
+              return paired == null
+                  ? Double.NaN
+                  : metric.applyAsDouble(own.getValue()) / metric.applyAsDouble(paired);
+            })
             .toArray());
   }
 

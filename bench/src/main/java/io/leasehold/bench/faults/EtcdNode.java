@@ -119,27 +119,25 @@ final class EtcdNode implements NodeCommands.Store {
   @Override
   public CompletionStage<BooleanSupplier> hold(String name, Duration ttl) {
     return post("lease/grant", Map.of("TTL", ttl.toSeconds()))
-        .thenApply(
-            grant -> {
-              Map<String, ?> lease = Map.of("ID", grant.required("ID"));
-              Probe renewals = new Probe(System::nanoTime);
-              AtomicBoolean expired = new AtomicBoolean();
-              Runnable renew =
-                  () -> {
-                    var unused =
-                        post("lease/keepalive", lease)
-                            .thenAccept(
-                                response -> {
-                                  // The result for an expired lease has no TTL.
-                                  if (!response.required("result").has("TTL")) {
-                                    expired.set(true);
-                                  }
-                                  renewals.onResponse(true);
-                                });
-                  };
-              long interval = ttl.toNanos() / 3;
-              var unused = timer.scheduleWithFixedDelay(renew, interval, interval, NANOSECONDS);
-              return () -> !expired.get() && renewals.longestPause() < ttl.toNanos();
-            });
+        .thenApply(grant -> {
+          Map<String, ?> lease = Map.of("ID", grant.required("ID"));
+          Probe renewals = new Probe(System::nanoTime);
+          AtomicBoolean expired = new AtomicBoolean();
+          Runnable renew =
+              () -> {
+                var _ =
+                    post("lease/keepalive", lease)
+                        .thenAccept(response -> {
+                          // The result for an expired lease has no TTL.
+                          if (!response.required("result").has("TTL")) {
+                            expired.set(true);
+                          }
+                          renewals.onResponse(true);
+                        });
+              };
+          long interval = ttl.toNanos() / 3;
+          var _ = timer.scheduleWithFixedDelay(renew, interval, interval, NANOSECONDS);
+          return () -> !expired.get() && renewals.longestPause() < ttl.toNanos();
+        });
   }
 }

@@ -101,17 +101,16 @@ abstract class FaultBenchmark implements Callable<Integer> {
   private List<Subject> subjects() {
     Map<String, Subject> known = new LinkedHashMap<>();
     known.put(Subject.CURRENT.name(), Subject.CURRENT);
-    builds.forEach(
-        (name, classPath) -> {
-          // Without this check, a mistyped path would measure the current build under another name.
-          if (!ClassPaths.hasLeasehold(classPath)) {
-            throw usage(
-                "No Leasehold classes in '"
-                    + classPath
-                    + "'; list the build's jars or class directories");
-          }
-          known.put(name, new Subject(name, ClassPaths.beforeOwn(classPath), MemberNode.class));
-        });
+    builds.forEach((name, classPath) -> {
+      // Without this check, a mistyped path would measure the current build under another name.
+      if (!ClassPaths.hasLeasehold(classPath)) {
+        throw usage(
+            "No Leasehold classes in '"
+                + classPath
+                + "'; list the build's jars or class directories");
+      }
+      known.put(name, new Subject(name, ClassPaths.beforeOwn(classPath), MemberNode.class));
+    });
     if (names.isEmpty()) {
       return List.copyOf(known.values());
     }

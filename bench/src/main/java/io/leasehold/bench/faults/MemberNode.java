@@ -95,11 +95,10 @@ final class MemberNode implements NodeCommands.Store {
     Lease lease = lease(name, LONG_TTL);
     return lease
         .acquire()
-        .thenApply(
-            granted -> {
-              var unused = lease.release();
-              return granted;
-            });
+        .thenApply(granted -> {
+          var _ = lease.release();
+          return granted;
+        });
   }
 
   @Override
@@ -133,7 +132,7 @@ final class MemberNode implements NodeCommands.Store {
 
   private void cycleUntil(long endNanos) {
     if (System.nanoTime() - endNanos < 0) {
-      var unused =
+      var _ =
           acquire(common.newName()).whenCompleteAsync((granted, failure) -> cycleUntil(endNanos));
     }
   }

@@ -98,7 +98,7 @@ final class NodeCommands {
     Probe started = new Probe(System::nanoTime);
     Runnable send =
         () -> {
-          var unused = acquire().thenAccept(started::onResponse);
+          var _ = acquire().thenAccept(started::onResponse);
         };
     probe = started;
     probing = timer.scheduleWithFixedDelay(send, 0, interval.toNanos(), NANOSECONDS);

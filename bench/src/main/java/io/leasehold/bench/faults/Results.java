@@ -47,12 +47,11 @@ final class Results {
     StringBuilder text = new StringBuilder("| Subject |");
     columns.forEach(column -> text.append(" " + column + " |"));
     text.append("\n| --- |" + " --: |".repeat(columns.size()));
-    rows.forEach(
-        (row, cells) -> {
-          text.append("\n| " + row + " |");
-          columns.forEach(
-              column -> text.append(" " + cells.getOrDefault(column, () -> "").get() + " |"));
-        });
+    rows.forEach((row, cells) -> {
+      text.append("\n| " + row + " |");
+      columns.forEach(
+          column -> text.append(" " + cells.getOrDefault(column, () -> "").get() + " |"));
+    });
     return text.toString();
   }
 }

@@ -103,7 +103,7 @@ final class Rollout extends FaultBenchmark {
         longest = Math.max(longest, restart(run, id, false));
       }
       results.sample(run.row(), "Longest pause of a rollout, s", longest, 2);
-      double unused = restart(run, cluster.leader(), true);
+      var _ = restart(run, cluster.leader(), true);
     }
     cluster.close();
   }
@@ -115,7 +115,7 @@ final class Rollout extends FaultBenchmark {
     boolean leads = cluster.leader().equals(id);
     others.forEach(other -> cluster.ask(other, PROBE));
     if (kill) {
-      long unused = cluster.kill(id);
+      var _ = cluster.kill(id);
     } else {
       cluster.terminate(id);
     }

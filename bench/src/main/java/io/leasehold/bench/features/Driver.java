@@ -88,11 +88,10 @@ final class Driver {
       int leader = Patience.until("an election", Trial.LIMIT, endpoint::leader);
       int follower = leader == 2 ? 0 : 2;
       Runnable launch = endpoint.kill(follower);
-      return Trial.of(
-          () -> {
-            launch.run();
-            awaitGrant(follower, name);
-          });
+      return Trial.of(() -> {
+        launch.run();
+        awaitGrant(follower, name);
+      });
     }
     IntFunction<MemberClient> connector =
         via == Via.HTTP ? node -> new HttpCaller(httpPort) : endpoint::connect;

@@ -147,12 +147,11 @@ public final class Features implements Callable<Integer> {
     List<Row> rows = new ArrayList<>();
     for (Feature feature : EnumSet.copyOf(features)) {
       for (Via via : feature.interfaces()) {
-        deployments.forEach(
-            (store, deployment) -> {
-              if (interfaces.contains(via) && deployment.offers(feature, via)) {
-                rows.add(new Row(feature, via, store, rounds));
-              }
-            });
+        deployments.forEach((store, deployment) -> {
+          if (interfaces.contains(via) && deployment.offers(feature, via)) {
+            rows.add(new Row(feature, via, store, rounds));
+          }
+        });
       }
     }
     return rows;

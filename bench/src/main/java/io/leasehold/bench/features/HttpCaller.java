@@ -54,11 +54,10 @@ final class HttpCaller implements MemberClient {
         return post(
                 lease + "/acquire",
                 Map.of("owner", "http", "ttl", "2m", "renewal", "caller", "wait", wait))
-            .thenApply(
-                response -> {
-                  holdId = response.path("holdId").asText();
-                  return response.required("acquired").asBoolean();
-                });
+            .thenApply(response -> {
+              holdId = response.path("holdId").asText();
+              return response.required("acquired").asBoolean();
+            });
       }
 
       @Override
@@ -70,7 +69,7 @@ final class HttpCaller implements MemberClient {
 
   @Override
   public void read(String lease) {
-    var unused = Trial.await(json(request("/leases/" + lease)));
+    var _ = Trial.await(json(request("/leases/" + lease)));
   }
 
   @Override
@@ -102,7 +101,7 @@ final class HttpCaller implements MemberClient {
         streams.add(
             Trial.await(send(request("/events?prefix=" + lease), BodyHandlers.ofInputStream())));
     // The reader fails when the stream is closed. An earlier failure shows as missing events.
-    var unused =
+    var _ =
         streams.fork(
             1,
             1,
@@ -115,7 +114,7 @@ final class HttpCaller implements MemberClient {
 
   @Override
   public void backup(Path file) {
-    var unused = Trial.await(send(request("/backup"), BodyHandlers.ofFile(file)));
+    var _ = Trial.await(send(request("/backup"), BodyHandlers.ofFile(file)));
   }
 
   private HttpRequest.Builder request(String path) {
@@ -131,25 +130,23 @@ final class HttpCaller implements MemberClient {
 
   private static CompletionStage<JsonNode> json(HttpRequest.Builder request) {
     return send(request, BodyHandlers.ofString())
-        .thenApply(
-            body -> {
-              try {
-                return JSON.readTree(body);
-              } catch (IOException e) {
-                throw new UncheckedIOException(e);
-              }
-            });
+        .thenApply(body -> {
+          try {
+            return JSON.readTree(body);
+          } catch (IOException e) {
+            throw new UncheckedIOException(e);
+          }
+        });
   }
 
   private static <T> CompletionStage<T> send(HttpRequest.Builder request, BodyHandler<T> body) {
     return HTTP.sendAsync(request.build(), body)
-        .thenApply(
-            response -> {
-              if (response.statusCode() != 200) {
-                throw new IllegalStateException(response + " " + response.body());
-              }
-              return response.body();
-            });
+        .thenApply(response -> {
+          if (response.statusCode() != 200) {
+            throw new IllegalStateException(response + " " + response.body());
+          }
+          return response.body();
+        });
   }
 
   @Override

@@ -134,15 +134,14 @@ final class LeaseholdDeployment implements Deployment {
       server.destroyForcibly();
       server.onExit().join();
     }
-    return Trial.of(
-        () -> {
-          if (via == Via.EMBEDDED) {
-            startDriver(via);
-          } else {
-            launchServer();
-          }
-          driver(Via.REMOTE).ask("serve", via == Via.EMBEDDED ? 0 : RESTARTED, name);
-        });
+    return Trial.of(() -> {
+      if (via == Via.EMBEDDED) {
+        startDriver(via);
+      } else {
+        launchServer();
+      }
+      driver(Via.REMOTE).ask("serve", via == Via.EMBEDDED ? 0 : RESTARTED, name);
+    });
   }
 
   private void launchServer() throws IOException {

@@ -41,19 +41,18 @@ final class Scope implements AutoCloseable {
     int threadCount = Math.max(1, Math.min(count, threadsMax));
     AtomicInteger running = new AtomicInteger(threadCount);
     for (int thread = 0; thread < threadCount; thread++) {
-      threads.execute(
-          () -> {
-            try {
-              for (int i = next.getAndIncrement(); i < count; i = next.getAndIncrement()) {
-                task.run(i);
-              }
-            } catch (Exception e) {
-              result.completeExceptionally(e);
-            }
-            if (running.decrementAndGet() == 0) {
-              result.complete(null);
-            }
-          });
+      threads.execute(() -> {
+        try {
+          for (int i = next.getAndIncrement(); i < count; i = next.getAndIncrement()) {
+            task.run(i);
+          }
+        } catch (Exception e) {
+          result.completeExceptionally(e);
+        }
+        if (running.decrementAndGet() == 0) {
+          result.complete(null);
+        }
+      });
     }
     return result;
   }

@@ -24,22 +24,20 @@ record Tasks(int size, String name, Scope scope) {
   Trial partitions(LeaseholdClient first, LeaseholdClient second) {
     List<Partitions> workers = new ArrayList<>();
     scope.first(() -> workers.forEach(Partitions::close));
-    return Trial.of(
-        () -> {
-          for (LeaseholdClient client : List.of(first, second)) {
-            workers.add(
-                Partitions.builder(client.provider(), client.settings(name), size)
-                    .startAsync(
-                        context -> {
-                          CompletableFuture<Void> ended = new CompletableFuture<>();
-                          context.onCancel(() -> ended.complete(null));
-                          return ended;
-                        }));
-            Trial.await(
-                "even shares",
-                () -> workers.stream().allMatch(it -> it.owned().size() == size / workers.size()));
-          }
-        });
+    return Trial.of(() -> {
+      for (LeaseholdClient client : List.of(first, second)) {
+        workers.add(
+            Partitions.builder(client.provider(), client.settings(name), size)
+                .startAsync(context -> {
+                  CompletableFuture<Void> ended = new CompletableFuture<>();
+                  context.onCancel(() -> ended.complete(null));
+                  return ended;
+                }));
+        Trial.await(
+            "even shares",
+            () -> workers.stream().allMatch(it -> it.owned().size() == size / workers.size()));
+      }
+    });
   }
 
   /** All jobs are due together, first half a period after their start. */
@@ -48,20 +46,19 @@ record Tasks(int size, String name, Scope scope) {
         Stream.generate(connect).limit(1 + (size - 1) / JOBS_PER_CLIENT).toList();
     List<Singleton> jobs = new ArrayList<>();
     scope.first(() -> jobs.stream().map(Singleton::shutdown).toList().forEach(Trial::await));
-    return Trial.of(
-        () -> {
-          long period = PERIOD.toMillis();
-          Duration offset = Duration.ofMillis((System.currentTimeMillis() + period / 2) % period);
-          AtomicInteger finished = new AtomicInteger();
-          for (int i = 0; i < size; i++) {
-            LeaseholdClient client = clients.get(i / JOBS_PER_CLIENT);
-            AtomicInteger runs = new AtomicInteger();
-            jobs.add(
-                Singleton.builder(client.provider(), client.settings(name + i))
-                    .every(PERIOD, offset)
-                    .start(context -> finished.addAndGet(runs.incrementAndGet() == TICKS ? 1 : 0)));
-          }
-          Trial.await("the ticks", () -> finished.get() == size);
-        });
+    return Trial.of(() -> {
+      long period = PERIOD.toMillis();
+      Duration offset = Duration.ofMillis((System.currentTimeMillis() + period / 2) % period);
+      AtomicInteger finished = new AtomicInteger();
+      for (int i = 0; i < size; i++) {
+        LeaseholdClient client = clients.get(i / JOBS_PER_CLIENT);
+        AtomicInteger runs = new AtomicInteger();
+        jobs.add(
+            Singleton.builder(client.provider(), client.settings(name + i))
+                .every(PERIOD, offset)
+                .start(context -> finished.addAndGet(runs.incrementAndGet() == TICKS ? 1 : 0)));
+      }
+      Trial.await("the ticks", () -> finished.get() == size);
+    });
   }
 }

@@ -60,7 +60,7 @@ record Workload(int size, String name, IntFunction<MemberClient> connector, Scop
 
   static void cycle(Contender contender) {
     Trial.require(Trial.await(contender.acquire()), "a free lease was denied");
-    var unused = Trial.await(contender.release());
+    var _ = Trial.await(contender.release());
   }
 
   private static AutoCloseable queue(Contender contender) {
@@ -133,16 +133,15 @@ record Workload(int size, String name, IntFunction<MemberClient> connector, Scop
   private Trial watches() throws Exception {
     Contender contender = connect().contender(name);
     List<AtomicInteger> grants = watch(Collections.nCopies(size, connect()), contender);
-    return Trial.of(
-        () -> {
-          int seen = grants.stream().mapToInt(AtomicInteger::get).sum();
-          for (int i = 0; i < GRANTS; i++) {
-            cycle(contender);
-          }
-          Trial.await(
-              "the events",
-              () -> grants.stream().mapToInt(AtomicInteger::get).sum() >= seen + size * GRANTS);
-        });
+    return Trial.of(() -> {
+      int seen = grants.stream().mapToInt(AtomicInteger::get).sum();
+      for (int i = 0; i < GRANTS; i++) {
+        cycle(contender);
+      }
+      Trial.await(
+          "the events",
+          () -> grants.stream().mapToInt(AtomicInteger::get).sum() >= seen + size * GRANTS);
+    });
   }
 
   private Trial besideWatches() throws Exception {
@@ -150,14 +149,13 @@ record Workload(int size, String name, IntFunction<MemberClient> connector, Scop
     List<MemberClient> watchers = connectAll(WATCHING_CLIENTS);
     scope.forEach(size, i -> watchers.get(i % WATCHING_CLIENTS).watch(name + i, () -> {}));
     // Once a client's last watch works, its earlier ones do too.
-    var unused = watch(watchers, client.contender(name));
+    var _ = watch(watchers, client.contender(name));
     Contender contender = client.contender(name + "unwatched");
-    return Trial.of(
-        () -> {
-          for (int i = 0; i < CYCLES_BESIDE_WATCHES; i++) {
-            cycle(contender);
-          }
-        });
+    return Trial.of(() -> {
+      for (int i = 0; i < CYCLES_BESIDE_WATCHES; i++) {
+        cycle(contender);
+      }
+    });
   }
 
   /** Opens a watch on each client, and returns their counts of grants once they all work. */
@@ -180,13 +178,12 @@ record Workload(int size, String name, IntFunction<MemberClient> connector, Scop
 
   private Trial listing() {
     MemberClient client = connect();
-    return Trial.of(
-        () -> {
-          for (int i = 0; i < LISTINGS; i++) {
-            int listed = client.list(Feature.STOCK);
-            Trial.require(listed == size, "listed " + listed + " of " + size + " leases");
-          }
-        });
+    return Trial.of(() -> {
+      for (int i = 0; i < LISTINGS; i++) {
+        int listed = client.list(Feature.STOCK);
+        Trial.require(listed == size, "listed " + listed + " of " + size + " leases");
+      }
+    });
   }
 
   private Trial backup(Path file) {

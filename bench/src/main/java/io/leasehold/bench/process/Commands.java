@@ -16,7 +16,7 @@ public final class Commands {
 
   /** Halts this JVM within seconds of its parent's exit, even if it is not reading commands. */
   public static void haltWithParent() {
-    var unused =
+    var _ =
         ProcessHandle.current()
             .parent()
             .orElseThrow()

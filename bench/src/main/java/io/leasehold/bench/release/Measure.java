@@ -100,7 +100,7 @@ public final class Measure implements Callable<Integer> {
         failed.add(part.name());
       }
     }
-    return failed;
+    return List.copyOf(failed);
   }
 
   private static void printParts(List<Part> pending, Map<String, Result> saved) {

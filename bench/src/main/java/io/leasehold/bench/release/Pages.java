@@ -20,13 +20,12 @@ final class Pages {
   static String fill(String page, UnaryOperator<String> views) {
     return BLOCK
         .matcher(page)
-        .replaceAll(
-            block -> {
-              String text = views.apply(block.group(2));
-              return Matcher.quoteReplacement(
-                  block.group(1)
-                      + (text.contains("\n") ? "\n\n" + text + "\n" : text)
-                      + "<!-- end -->");
-            });
+        .replaceAll(block -> {
+          String text = views.apply(block.group(2));
+          return Matcher.quoteReplacement(
+              block.group(1)
+                  + (text.contains("\n") ? "\n\n" + text + "\n" : text)
+                  + "<!-- end -->");
+        });
   }
 }

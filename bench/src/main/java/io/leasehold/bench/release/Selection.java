@@ -17,11 +17,10 @@ record Selection(List<String> named, boolean all) {
     }
     return Part.ALL.stream()
         .filter(part -> all || part.isDefault())
-        .filter(
-            part -> {
-              Result result = saved.get(part.name());
-              return result == null || !result.isOf(part, commit, machine);
-            })
+        .filter(part -> {
+          Result result = saved.get(part.name());
+          return result == null || !result.isOf(part, commit, machine);
+        })
         .toList();
   }
 }

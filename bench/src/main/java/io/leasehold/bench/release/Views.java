@@ -138,14 +138,13 @@ record Views(Map<String, Result> results) {
         List<String> row = new ArrayList<>();
         row.add(table.title() + mark(HEADLINE_PART));
         row.add(table.cell("leasehold", "Cycles/s").map(Rounding::of).orElseThrow());
-        PEERS.forEach(
-            peer ->
-                row.add(
-                    table
-                        .cell(peer, "Ratio")
-                        .map(Rounding::of)
-                        .map(it -> intervals ? it : it.replaceFirst(" \\[.*", ""))
-                        .orElse("–")));
+        PEERS.forEach(peer ->
+            row.add(
+                table
+                    .cell(peer, "Ratio")
+                    .map(Rounding::of)
+                    .map(it -> intervals ? it : it.replaceFirst(" \\[.*", ""))
+                    .orElse("–")));
         rows.add(row);
       }
     }

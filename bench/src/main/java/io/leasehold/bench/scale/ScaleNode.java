@@ -147,17 +147,16 @@ final class ScaleNode {
     int timedLeases = hasTimedLeases() ? timedLeasesWanted : 0;
     loading = true;
     load =
-        CompletableFuture.runAsync(
-            () -> {
-              while (loading) {
-                measure(cycled::acquire);
-                measure(cycled::release);
-                cycleTimedLeases(timedLeases);
-                LockSupport.parkNanos(CYCLE_PAUSE_NANOS);
-              }
-              losses.set(kept.stream().filter(lease -> !lease.checkAlive()).count());
-              kept.forEach(lease -> measure(lease::release));
-            });
+        CompletableFuture.runAsync(() -> {
+          while (loading) {
+            measure(cycled::acquire);
+            measure(cycled::release);
+            cycleTimedLeases(timedLeases);
+            LockSupport.parkNanos(CYCLE_PAUSE_NANOS);
+          }
+          losses.set(kept.stream().filter(lease -> !lease.checkAlive()).count());
+          kept.forEach(lease -> measure(lease::release));
+        });
     return acquired;
   }
 

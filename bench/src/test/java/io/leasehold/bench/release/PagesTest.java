@@ -29,11 +29,10 @@ final class PagesTest {
   void defaultRunRenewsEveryGeneratedFigure() throws IOException {
     Map<String, Result> results = new HashMap<>(Views.read(TOP.resolve(Measure.RESULTS)).results());
     List<String> defaults = Part.ALL.stream().filter(Part::isDefault).map(Part::name).toList();
-    results.replaceAll(
-        (part, old) ->
-            defaults.contains(part)
-                ? new Result(old.command(), "new", "m", old.run(), old.output())
-                : old);
+    results.replaceAll((part, old) ->
+        defaults.contains(part)
+            ? new Result(old.command(), "new", "m", old.run(), old.output())
+            : old);
 
     for (String page : Pages.ALL) {
       String conditions = "<!-- results: conditions --><!-- end -->";

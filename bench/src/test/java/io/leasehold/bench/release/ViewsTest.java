@@ -26,7 +26,8 @@ final class ViewsTest {
 
       | Store   | Wait, ms | Ratio |
       | ------- | --: | --: |
-      | a       | 20 | 0.5 |""";
+      | a       | 20 | 0.5 |\
+      """;
 
   @Test
   void savedResultIsCurrentOnlyForItsCommandCommitAndMachine(@TempDir Path directory)
@@ -52,7 +53,8 @@ final class ViewsTest {
         | Feature | Store | Size | Time, ms | Time's growth | CPU's growth | Memory's growth |
         | queue, remote | leasehold | 30 → 300 | 10 → 1,234 | 8.00 (7.00 to 9.00) | 9.00 | 1.10 |
         | queue, remote | etcd | 30 → 300 | 20 → 900 | 45.00 | 9.00 | 1.10 |
-        | queue, command | leasehold | 1 → 10 | 5 → 50 | 10.00 | 12.50 [9.00, 13.00] | 1.10 |""";
+        | queue, command | leasehold | 1 → 10 | 5 → 50 | 10.00 | 12.50 [9.00, 13.00] | 1.10 |\
+        """;
 
     assertThat(new Views(Map.of("features", result("c1", saved))).render("features"))
         .endsWith("| queue | 300 | – | 1,230 | – | 50 | – | 900 | – | 12.5 |\n");
@@ -152,7 +154,8 @@ final class ViewsTest {
         ### 256 callers on the leader
 
         | Store | Cycles/s | Ratio |
-        | leasehold | 900 |  |""";
+        | leasehold | 900 |  |\
+        """;
     Views views = new Views(Map.of("comparison-short", result("c1", output)));
 
     assertThat(Pages.fill("Text\n<!-- results: headline -->old<!-- end -->\nMore", views::render))
@@ -166,7 +169,8 @@ final class ViewsTest {
             | 64 remote callers | 200 | – | – | 0.63 [0.49, 1.79] |
 
             <!-- end -->
-            More""");
+            More\
+            """);
   }
 
   private static Result result(String commit, String output) {

@@ -18,7 +18,7 @@ final class GrpcEventLoopsTest {
       String seed = new HostPort(HostPort.LOOPBACK, silent.getLocalPort()).toString();
       RemoteLeases client = RemoteLeases.connect(RemoteLeasesConfig.of("test", seed));
       try (client) {
-        var unused = client.health();
+        var _ = client.health();
         await().until(() -> GrpcEventLoops.pause() > 0);
       }
     }

@@ -30,10 +30,8 @@ final class PathCaseTest {
     return Stream.ofNullable(directory.listFiles())
         .flatMap(Stream::of)
         .filter(file -> !NOT_SOURCES.contains(file.getName()))
-        .flatMap(
-            file ->
-                Stream.concat(
-                    Stream.of(prefix + file.getName()),
-                    pathsIn(file, prefix + file.getName() + "/")));
+        .flatMap(file ->
+            Stream.concat(
+                Stream.of(prefix + file.getName()), pathsIn(file, prefix + file.getName() + "/")));
   }
 }

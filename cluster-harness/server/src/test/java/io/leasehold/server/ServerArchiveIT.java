@@ -158,10 +158,9 @@ final class ServerArchiveIT {
       String command = restart.replace("8080", String.valueOf(FreePorts.next()));
       logs.put(shell(host, "exec " + command + " > restart.log 2>&1"), log);
     }
-    logs.forEach(
-        (member, log) ->
-            member.awaitReady(
-                () -> Files.readString(log).matches("(?s).*no listed member.*bootstrap=true.*")));
+    logs.forEach((member, log) ->
+        member.awaitReady(
+            () -> Files.readString(log).matches("(?s).*no listed member.*bootstrap=true.*")));
   }
 
   @Test

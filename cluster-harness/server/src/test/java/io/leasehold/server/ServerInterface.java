@@ -76,15 +76,14 @@ public final class ServerInterface {
     command
         .getCommandSpec()
         .optionsMap()
-        .forEach(
-            (flag, option) -> {
-              if (option.arity().min() == 0) {
-                lines.add(name + " " + flag);
-              }
-              if (option.arity().max() > 0) {
-                lines.add(name + " " + flag + "=VALUE");
-              }
-            });
+        .forEach((flag, option) -> {
+          if (option.arity().min() == 0) {
+            lines.add(name + " " + flag);
+          }
+          if (option.arity().max() > 0) {
+            lines.add(name + " " + flag + "=VALUE");
+          }
+        });
     command.getSubcommands().values().forEach(subcommand -> addCommand(subcommand, lines));
   }
 

@@ -354,7 +354,7 @@ final class ChaosNode {
     int lockedRun = run;
     return () -> {
       if (run == lockedRun && shouldRun) {
-        var unused = status(); // Shows whether the process hangs.
+        var _ = status(); // Shows whether the process hangs.
         if (isAlive()) {
           kill();
           start();

@@ -150,7 +150,7 @@ final class ChaosRun implements AutoCloseable {
     }
     cluster.close();
     try {
-      boolean unused = closed.await(ABORT_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
+      var _ = closed.await(ABORT_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

@@ -64,6 +64,6 @@ final class Duplicate implements AutoCloseable {
   @Override
   public void close() {
     worker.kill();
-    boolean unused = worker.endsWithin(END_LIMIT);
+    var _ = worker.endsWithin(END_LIMIT);
   }
 }

@@ -65,102 +65,100 @@ final class HistoryMerge {
   }
 
   private HistoryEvent translated(NodeClock clock, HistoryEvent event) {
-    if (event instanceof Sample sample) {
-      return new Sample(
-          sample.handle(),
-          sample.token(),
-          sample.alive(),
-          early(clock, sample.before()),
-          late(clock, sample.after()),
-          early(clock, sample.lastBefore()),
-          late(clock, sample.lastAfter()),
-          sample.count());
-    } else if (event instanceof Invoke invoke) {
-      return new Invoke(
-          early(clock, invoke.at()),
-          invoke.call(),
-          invoke.op(),
-          invoke.handle(),
-          invoke.ttlNanos(),
-          invoke.waitNanos(),
-          invoke.reclaim(),
-          invoke.token(),
-          invoke.unsafe());
-    } else if (event instanceof Return end) {
-      return new Return(
-          late(clock, end.at()),
-          end.call(),
-          end.outcome(),
-          end.yes(),
-          end.token(),
-          end.handedAt() == 0 ? 0 : late(clock, end.handedAt()),
-          end.acquisition(),
-          end.error());
-    } else if (event instanceof Lost lost) {
-      return new Lost(
-          early(clock, lost.from()),
-          late(clock, lost.at()),
-          lost.handle(),
-          lost.token(),
-          lost.reason());
-    } else if (event instanceof Watched seen) {
-      return new Watched(
-          late(clock, seen.at()),
-          seen.node(),
-          seen.run(),
-          seen.kind(),
-          seen.lease(),
-          seen.owner(),
-          seen.holder(),
-          seen.token());
-    } else if (event instanceof Read read) {
-      return new Read(
-          late(clock, read.at()), early(clock, read.before()), read.handle(), read.token());
-    } else if (event instanceof Guarded write) {
-      return new Guarded(
-          late(clock, write.at()),
-          early(clock, write.before()),
-          write.node(),
-          write.run(),
-          write.resource(),
-          write.token(),
-          write.accepted(),
-          write.value());
-    } else if (event instanceof Life life) {
-      return new Life(early(clock, life.at()), life.node(), life.run(), life.step());
-    } else if (event instanceof Fault fault) {
-      return new Fault(
-          early(clock, fault.at()),
-          fault.id(),
-          fault.begins(),
-          fault.kind(),
-          fault.targets(),
-          fault.parameters(),
-          fault.disturbs(),
-          fault.injected(),
-          fault.means());
-    } else if (event instanceof Mark mark) {
-      return new Mark(late(clock, mark.at()), mark.what());
-    } else if (event instanceof Digest digest) {
-      return new Digest(
-          late(clock, digest.at()),
-          early(clock, digest.before()),
-          digest.node(),
-          digest.run(),
-          digest.index(),
-          digest.leaseTimeNanos(),
-          digest.lastToken(),
-          digest.digest());
-    } else if (event instanceof Task task) {
-      return new Task(
-          early(clock, task.from()),
-          late(clock, task.at()),
-          task.task(),
-          task.handle(),
-          task.token(),
-          task.moment());
-    }
-    throw new IllegalStateException("unknown event type: " + event);
+    return switch (event) {
+      case Sample sample ->
+          new Sample(
+              sample.handle(),
+              sample.token(),
+              sample.alive(),
+              early(clock, sample.before()),
+              late(clock, sample.after()),
+              early(clock, sample.lastBefore()),
+              late(clock, sample.lastAfter()),
+              sample.count());
+      case Invoke invoke ->
+          new Invoke(
+              early(clock, invoke.at()),
+              invoke.call(),
+              invoke.op(),
+              invoke.handle(),
+              invoke.ttlNanos(),
+              invoke.waitNanos(),
+              invoke.reclaim(),
+              invoke.token(),
+              invoke.unsafe());
+      case Return end ->
+          new Return(
+              late(clock, end.at()),
+              end.call(),
+              end.outcome(),
+              end.yes(),
+              end.token(),
+              end.handedAt() == 0 ? 0 : late(clock, end.handedAt()),
+              end.acquisition(),
+              end.error());
+      case Lost lost ->
+          new Lost(
+              early(clock, lost.from()),
+              late(clock, lost.at()),
+              lost.handle(),
+              lost.token(),
+              lost.reason());
+      case Watched seen ->
+          new Watched(
+              late(clock, seen.at()),
+              seen.node(),
+              seen.run(),
+              seen.kind(),
+              seen.lease(),
+              seen.owner(),
+              seen.holder(),
+              seen.token());
+      case Read read ->
+          new Read(
+              late(clock, read.at()), early(clock, read.before()), read.handle(), read.token());
+      case Guarded write ->
+          new Guarded(
+              late(clock, write.at()),
+              early(clock, write.before()),
+              write.node(),
+              write.run(),
+              write.resource(),
+              write.token(),
+              write.accepted(),
+              write.value());
+      case Life life -> new Life(early(clock, life.at()), life.node(), life.run(), life.step());
+      case Fault fault ->
+          new Fault(
+              early(clock, fault.at()),
+              fault.id(),
+              fault.begins(),
+              fault.kind(),
+              fault.targets(),
+              fault.parameters(),
+              fault.disturbs(),
+              fault.injected(),
+              fault.means());
+      case Mark mark -> new Mark(late(clock, mark.at()), mark.what());
+      case Digest digest ->
+          new Digest(
+              late(clock, digest.at()),
+              early(clock, digest.before()),
+              digest.node(),
+              digest.run(),
+              digest.index(),
+              digest.leaseTimeNanos(),
+              digest.lastToken(),
+              digest.digest());
+      case Task task ->
+          new Task(
+              early(clock, task.from()),
+              late(clock, task.at()),
+              task.task(),
+              task.handle(),
+              task.token(),
+              task.moment());
+    };
   }
 
   private long early(NodeClock clock, long stamp) {

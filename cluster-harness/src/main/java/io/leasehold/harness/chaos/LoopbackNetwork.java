@@ -169,15 +169,14 @@ final class LoopbackNetwork implements Network {
 
   private Undo cutLinks(Predicate<Link> affected, String node, String direction, boolean reset) {
     String key = nextKey();
-    relays.forEach(
-        (link, relay) -> {
-          if (affected.test(link)) {
-            relay.impose(
-                key,
-                LinkCondition.parse(
-                    reset ? "refuse" : "stall " + linkDirection(link, node, direction)));
-          }
-        });
+    relays.forEach((link, relay) -> {
+      if (affected.test(link)) {
+        relay.impose(
+            key,
+            LinkCondition.parse(
+                reset ? "refuse" : "stall " + linkDirection(link, node, direction)));
+      }
+    });
     return () -> relays.values().forEach(relay -> relay.lift(key));
   }
 

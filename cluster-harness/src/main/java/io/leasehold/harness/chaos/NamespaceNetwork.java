@@ -222,13 +222,9 @@ final class NamespaceNetwork implements Network {
   public Undo cutLink(String client, String member, String direction, boolean reset)
       throws IOException {
     // Match on the original destination, to include connections that are redirected to a relay.
-    return insert(
-        () ->
-            block(
-                List.of("-m", "conntrack", "--ctorigdst", address(member)),
-                client,
-                direction,
-                reset));
+    return insert(() ->
+        block(
+            List.of("-m", "conntrack", "--ctorigdst", address(member)), client, direction, reset));
   }
 
   private List<List<String>> block(
@@ -297,7 +293,7 @@ final class NamespaceNetwork implements Network {
   @Override
   public Undo delay(String node, String how) throws IOException {
     Worker started = Objects.requireNonNull(relays);
-    String unused = started.await("ready", RELAY_LIMIT);
+    var _ = started.await("ready", RELAY_LIMIT);
     if (!started.isAlive()) {
       throw new IOException("the relay process exited; see relays.log");
     }

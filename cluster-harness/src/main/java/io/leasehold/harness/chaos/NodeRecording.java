@@ -81,11 +81,10 @@ final class NodeRecording {
     if (isUncalibrated()) {
       worker
           .hello()
-          .ifPresent(
-              hello -> {
-                clock = new NodeClock(node.rate(), hello.nodeNanos(), startedAt);
-                clock.observe(startedAt, hello.nodeNanos(), hello.receivedAt());
-              });
+          .ifPresent(hello -> {
+            clock = new NodeClock(node.rate(), hello.nodeNanos(), startedAt);
+            clock.observe(startedAt, hello.nodeNanos(), hello.receivedAt());
+          });
     }
     return new HistoryMerge.Part(file, clock);
   }

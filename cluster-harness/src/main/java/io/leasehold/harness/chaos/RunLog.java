@@ -1,5 +1,6 @@
 package io.leasehold.harness.chaos;
 
+import com.google.errorprone.annotations.FormatMethod;
 import io.leasehold.harness.check.history.HistoryEvent.Fault;
 import io.leasehold.harness.check.history.HistoryEvent.Life;
 import io.leasehold.harness.check.history.HistoryEvent.Mark;
@@ -84,6 +85,7 @@ final class RunLog implements AutoCloseable {
     writer.append(new Mark(now(), what));
   }
 
+  @FormatMethod
   void say(String format, Object... arguments) {
     out.printf(
         Locale.ROOT,

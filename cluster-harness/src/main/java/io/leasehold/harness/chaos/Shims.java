@@ -72,12 +72,11 @@ public final class Shims {
       preload.add(faketime.get().toString());
       environment.put("FAKETIME", "+0 x" + rate);
     }
-    sharedObject.ifPresent(
-        path -> {
-          preload.add(path.toString());
-          environment.put("SHIM_WALL", control.resolve("wall").toString());
-          environment.put("SHIM_SYNC", control.resolve("sync").toString());
-        });
+    sharedObject.ifPresent(path -> {
+      preload.add(path.toString());
+      environment.put("SHIM_WALL", control.resolve("wall").toString());
+      environment.put("SHIM_SYNC", control.resolve("sync").toString());
+    });
     if (!preload.isEmpty()) {
       environment.put("LD_PRELOAD", String.join(":", preload));
     }

@@ -31,7 +31,7 @@ final class ThreadDump {
   /** Returns the lines that arrive within the limit, and marks a partial dump. May be empty. */
   String await(Duration limit) {
     try {
-      boolean unused = ended.await(limit.toMillis(), TimeUnit.MILLISECONDS);
+      var _ = ended.await(limit.toMillis(), TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

@@ -117,7 +117,7 @@ final class Worker {
     CompletableFuture<String> response = new CompletableFuture<>();
     responses.put(word, response);
     send((word + " " + argument).strip());
-    var unused = ended.thenRun(() -> response.completeExceptionally(new IOException("exited")));
+    var _ = ended.thenRun(() -> response.completeExceptionally(new IOException("exited")));
     return get(response, word, limit);
   }
 

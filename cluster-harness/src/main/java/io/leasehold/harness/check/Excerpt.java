@@ -158,12 +158,11 @@ final class Excerpt {
   /** The text of a lease's violation may cite another lease, so it can differ in a part. */
   private static boolean contains(Verdict verdict, Violation wanted) {
     return verdict.violations().stream()
-        .anyMatch(
-            found ->
-                found.rule() == wanted.rule()
-                    && found.at() == wanted.at()
-                    && found.lease().equals(wanted.lease())
-                    && (!wanted.lease().isEmpty() || found.what().equals(wanted.what())));
+        .anyMatch(found ->
+            found.rule() == wanted.rule()
+                && found.at() == wanted.at()
+                && found.lease().equals(wanted.lease())
+                && (!wanted.lease().isEmpty() || found.what().equals(wanted.what())));
   }
 
   private HistoryHeader header(Selection selection, Set<Rule> ignored) {

@@ -76,47 +76,45 @@ final class HistoryIndex {
 
   void add(HistoryEvent event) {
     endedAt = Math.max(endedAt, event.at());
-    if (event instanceof Sample sample) {
-      sampleCount += sample.count();
-      endedAt = Math.max(endedAt, sample.lastAfter());
-      handle(sample.handle()).add(sample);
-    } else if (event instanceof Invoke invoke) {
-      Invoke earlier = invocations.putIfAbsent(invoke.call(), invoke);
-      if (earlier != null) {
-        malformed.add(new Malformed(new Call(invoke, null), "its ID was used before"));
+    switch (event) {
+      case Sample sample -> {
+        sampleCount += sample.count();
+        endedAt = Math.max(endedAt, sample.lastAfter());
+        handle(sample.handle()).add(sample);
       }
-    } else if (event instanceof Return end) {
-      Return earlier = returns.putIfAbsent(end.call(), end);
-      Invoke invoke = invocations.get(end.call());
-      if (earlier != null && invoke != null) {
-        malformed.add(new Malformed(new Call(invoke, end), "it returned twice"));
+      case Invoke invoke -> {
+        Invoke earlier = invocations.putIfAbsent(invoke.call(), invoke);
+        if (earlier != null) {
+          malformed.add(new Malformed(new Call(invoke, null), "its ID was used before"));
+        }
       }
-    } else if (event instanceof Lost lost) {
-      losses.add(lost);
-    } else if (event instanceof Life life) {
-      lives.add(life);
-    } else if (event instanceof Fault fault) {
-      faults.add(fault);
-    } else if (event instanceof Watched seen) {
-      watched.add(seen);
-    } else if (event instanceof Read read) {
-      reads.computeIfAbsent(read.handle().lease(), name -> new ArrayList<>()).add(read);
-    } else if (event instanceof Guarded write) {
-      guarded.add(write);
-    } else if (event instanceof Digest digest) {
-      digests.add(digest);
-    } else if (event instanceof Task task) {
-      tasks.compute(task.task(), (number, run) -> run == null ? TaskRun.of(task) : run.and(task));
-    } else if (event instanceof Mark mark) {
-      if (mark.what() == Mark.What.FAULTS_OVER) {
-        faultsOverAt = mark.at();
-      } else if (mark.what() == Mark.What.DRAIN) {
-        drainedAt = mark.at();
-      } else {
-        hasEnd = true;
+      case Return end -> {
+        Return earlier = returns.putIfAbsent(end.call(), end);
+        Invoke invoke = invocations.get(end.call());
+        if (earlier != null && invoke != null) {
+          malformed.add(new Malformed(new Call(invoke, end), "it returned twice"));
+        }
       }
-    } else {
-      throw new IllegalStateException("unknown event type: " + event);
+      case Lost lost -> losses.add(lost);
+      case Life life -> lives.add(life);
+      case Fault fault -> faults.add(fault);
+      case Watched seen -> watched.add(seen);
+      case Read read ->
+          reads.computeIfAbsent(read.handle().lease(), name -> new ArrayList<>()).add(read);
+      case Guarded write -> guarded.add(write);
+      case Digest digest -> digests.add(digest);
+      case Task task ->
+          tasks.compute(
+              task.task(), (number, run) -> run == null ? TaskRun.of(task) : run.and(task));
+      case Mark mark -> {
+        if (mark.what() == Mark.What.FAULTS_OVER) {
+          faultsOverAt = mark.at();
+        } else if (mark.what() == Mark.What.DRAIN) {
+          drainedAt = mark.at();
+        } else {
+          hasEnd = true;
+        }
+      }
     }
   }
 
@@ -132,18 +130,17 @@ final class HistoryIndex {
     Map<Handle, List<Call>> callsByHandle = new HashMap<>();
     Map<Handle, long[]> unknownAcquires = new HashMap<>();
     Map<NodeRun, NodeHistory> nodes = nodes();
-    byHandle.forEach(
-        (handle, index) -> {
-          NodeHistory node =
-              nodes.getOrDefault(new NodeRun(handle.node(), handle.run()), NodeHistory.UNKNOWN);
-          holdsByLease
-              .computeIfAbsent(handle.lease(), name -> new ArrayList<>())
-              .addAll(index.holds(node.closedAt()));
-          samples.put(handle, index.samples());
-          callsByHandle.put(handle, index.calls());
-          unknownAcquires.put(handle, index.unknownAcquires());
-          callsByLease.computeIfAbsent(handle.lease(), name -> new ArrayList<>());
-        });
+    byHandle.forEach((handle, index) -> {
+      NodeHistory node =
+          nodes.getOrDefault(new NodeRun(handle.node(), handle.run()), NodeHistory.UNKNOWN);
+      holdsByLease
+          .computeIfAbsent(handle.lease(), name -> new ArrayList<>())
+          .addAll(index.holds(node.closedAt()));
+      samples.put(handle, index.samples());
+      callsByHandle.put(handle, index.calls());
+      unknownAcquires.put(handle, index.unknownAcquires());
+      callsByLease.computeIfAbsent(handle.lease(), name -> new ArrayList<>());
+    });
     watched.sort(Comparator.comparingLong(Watched::at));
     Watches watches = new Watches(watched);
     Stream.concat(
@@ -153,14 +150,12 @@ final class HistoryIndex {
     TokenClock clock =
         new TokenClock(holdsByLease.values().stream().flatMap(List::stream).toList(), watches);
     List<LeaseHistory> leases = new ArrayList<>();
-    callsByLease.forEach(
-        (name, calls) -> {
-          List<Hold> holds = holdsByLease.getOrDefault(name, new ArrayList<>());
-          holds.sort(Comparator.comparingLong(Hold::token).thenComparingLong(Hold::provenAt));
-          List<Grant> grants = Grant.of(name, holds, watches, clock);
-          leases.add(
-              new LeaseHistory(name, calls, holds, grants, reads.getOrDefault(name, List.of())));
-        });
+    callsByLease.forEach((name, calls) -> {
+      List<Hold> holds = holdsByLease.getOrDefault(name, new ArrayList<>());
+      holds.sort(Comparator.comparingLong(Hold::token).thenComparingLong(Hold::provenAt));
+      List<Grant> grants = Grant.of(name, holds, watches, clock);
+      leases.add(new LeaseHistory(name, calls, holds, grants, reads.getOrDefault(name, List.of())));
+    });
     List<FaultSpan> spans = spans();
     List<TaskRun> ofSingleton = new ArrayList<>();
     Map<Recipe, List<TaskRun>> grants = new EnumMap<>(Recipe.class);
@@ -239,13 +234,12 @@ final class HistoryIndex {
     return faults.stream()
         .filter(Fault::begins)
         .sorted(Comparator.comparingLong(Fault::at))
-        .map(
-            fault -> {
-              Fault end = ends.get(fault.id());
-              return end == null
-                  ? new FaultSpan(fault, endedAt)
-                  : new FaultSpan(fault.and(end), end.at());
-            })
+        .map(fault -> {
+          Fault end = ends.get(fault.id());
+          return end == null
+              ? new FaultSpan(fault, endedAt)
+              : new FaultSpan(fault.and(end), end.at());
+        })
         .toList();
   }
 

@@ -24,9 +24,8 @@ final class HttpProgress implements Check {
       findings.checked(Rule.L6, 1);
       if (holds(history)
           .filter(hold -> hold.handle().node().equals(node) && !hold.confirms().isEmpty())
-          .noneMatch(
-              hold ->
-                  Recovery.acquiredAndReleased(hold, history.faultsOverAt(), history.endedAt()))) {
+          .noneMatch(hold ->
+              Recovery.acquiredAndReleased(hold, history.faultsOverAt(), history.endedAt()))) {
         String what = node + " did not acquire, renew and release over HTTP after the last fault";
         findings.violated(Rule.L6, "", history.drainedAt(), what, List.of());
       }

@@ -150,10 +150,9 @@ final class LeaseStates {
     return during(rejection.invokedAt(), rejection.returnedAt()).stream()
         .flatMap(position -> tenures.get(position).stream())
         .filter(tenure -> tenure.from() <= rejection.returnedAt())
-        .filter(
-            tenure ->
-                tenure.acquire().id() == rejection.id()
-                    || (tenure.to() >= since && tenure.excludes(rejection)))
+        .filter(tenure ->
+            tenure.acquire().id() == rejection.id()
+                || (tenure.to() >= since && tenure.excludes(rejection)))
         .toList();
   }
 

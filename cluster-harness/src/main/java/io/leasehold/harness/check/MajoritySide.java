@@ -96,11 +96,10 @@ final class MajoritySide {
         .forEach(span -> outages.add(new Disturbance(span.beganAt(), span.endedAt())));
     long settle = history.header().parameters().settleNanos();
     if (isMember(node)) {
-      outages.replaceAll(
-          outage -> {
-            long caughtUp = caughtUpAt(history, node, outage.to());
-            return new Disturbance(outage.from(), Math.max(outage.to(), caughtUp - settle / 2));
-          });
+      outages.replaceAll(outage -> {
+        long caughtUp = caughtUpAt(history, node, outage.to());
+        return new Disturbance(outage.from(), Math.max(outage.to(), caughtUp - settle / 2));
+      });
     }
     List<Disturbance> stalls =
         history.faults().stream()

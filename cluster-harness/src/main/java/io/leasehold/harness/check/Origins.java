@@ -74,11 +74,8 @@ final class Origins {
     return HttpOwners.includes(caller)
         || lease.calls().stream()
             .filter(next -> next.handle().run() > caller.run() && isByHolder(next, grant))
-            .noneMatch(
-                next ->
-                    next.isAcquire()
-                        && next.isOk()
-                        && next.returnedAt() + delay < grant.startsAfter());
+            .noneMatch(next ->
+                next.isAcquire() && next.isOk() && next.returnedAt() + delay < grant.startsAfter());
   }
 
   private boolean mayHaveEndedDuring(Call call, Grant grant) {

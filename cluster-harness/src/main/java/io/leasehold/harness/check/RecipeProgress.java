@@ -75,14 +75,13 @@ final class RecipeProgress implements Check {
       checkGaps("all processes", competing.stream(), 0, history.drainedAt(), 1);
       history
           .nodes()
-          .forEach(
-              (process, life) ->
-                  checkGaps(
-                      process.node(),
-                      history.grantsOf(recipe).stream().filter(grant -> isOf(process, grant)),
-                      Math.max(0, life.startedAt()),
-                      Math.min(life.endedAt(), history.drainedAt()),
-                      history.header().nodes().size()));
+          .forEach((process, life) ->
+              checkGaps(
+                  process.node(),
+                  history.grantsOf(recipe).stream().filter(grant -> isOf(process, grant)),
+                  Math.max(0, life.startedAt()),
+                  Math.min(life.endedAt(), history.drainedAt()),
+                  history.header().nodes().size()));
     }
 
     private static boolean isOf(NodeRun process, TaskRun grant) {

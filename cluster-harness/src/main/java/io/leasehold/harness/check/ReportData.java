@@ -87,10 +87,8 @@ record ReportData(
     List<RuleLine> rules = new ArrayList<>();
     verdict
         .rules()
-        .forEach(
-            (Rule rule, Score score) ->
-                rules.add(
-                    new RuleLine(rule.name(), rule.promise(), score.judged(), score.broken())));
+        .forEach((Rule rule, Score score) ->
+            rules.add(new RuleLine(rule.name(), rule.promise(), score.judged(), score.broken())));
     return new ReportData(
         history.header().seed(),
         history.header().command(),

@@ -27,22 +27,16 @@ final class Subjects {
 
   /** Returns null for a return, which names only its call, and for the events of the whole run. */
   static @Nullable String of(HistoryEvent event) {
-    if (event instanceof Sample sample) {
-      return sample.handle().lease();
-    } else if (event instanceof Task task) {
-      return task.handle().lease();
-    } else if (event instanceof Invoke invoke) {
-      return invoke.handle().lease();
-    } else if (event instanceof Watched watched) {
-      return watched.lease();
-    } else if (event instanceof Read read) {
-      return read.handle().lease();
-    } else if (event instanceof Lost lost) {
-      return lost.handle().lease();
-    } else if (event instanceof Guarded write) {
-      return write.resource();
-    }
-    return event instanceof Digest ? DIGESTS : null;
+    return switch (event) {
+      case Sample sample -> sample.handle().lease();
+      case Task task -> task.handle().lease();
+      case Invoke invoke -> invoke.handle().lease();
+      case Watched watched -> watched.lease();
+      case Read read -> read.handle().lease();
+      case Lost lost -> lost.handle().lease();
+      case Guarded write -> write.resource();
+      default -> event instanceof Digest ? DIGESTS : null;
+    };
   }
 
   /**
@@ -59,17 +53,15 @@ final class Subjects {
       }
       subjects.put(violation, names);
     }
-    events.forEach(
-        event -> {
-          String subject = of(event);
-          subjects.forEach(
-              (violation, names) -> {
-                if (subject != null
-                    && violation.evidence().stream().anyMatch(evidence -> cites(evidence, event))) {
-                  names.add(subject);
-                }
-              });
-        });
+    events.forEach(event -> {
+      String subject = of(event);
+      subjects.forEach((violation, names) -> {
+        if (subject != null
+            && violation.evidence().stream().anyMatch(evidence -> cites(evidence, event))) {
+          names.add(subject);
+        }
+      });
+    });
     return subjects;
   }
 

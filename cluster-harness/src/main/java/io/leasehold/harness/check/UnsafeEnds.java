@@ -70,7 +70,7 @@ final class UnsafeEnds {
     hiddenReclaims.stream()
         .filter(call -> grant.gapFrom() != Call.NEVER && arrivedBy(call) >= grant.gapFrom())
         .forEach(calls::add);
-    return calls;
+    return List.copyOf(calls);
   }
 
   /** A reclaim takes effect on arrival. Without a response, it may still be in transit. */

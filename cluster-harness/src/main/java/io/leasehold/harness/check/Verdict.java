@@ -118,11 +118,10 @@ public record Verdict(Map<Rule, Score> rules, List<Violation> violations, Totals
 
   private static boolean targetsRunningTask(FaultSpan span, History history) {
     return history.tasks().stream()
-        .anyMatch(
-            run ->
-                span.fault().targets().contains(run.handle().node())
-                    && run.begunAt() <= span.beganAt()
-                    && span.beganAt() <= run.endedBy(history));
+        .anyMatch(run ->
+            span.fault().targets().contains(run.handle().node())
+                && run.begunAt() <= span.beganAt()
+                && span.beganAt() <= run.endedBy(history));
   }
 
   private static Map<String, Long> count(Stream<String> words) {

@@ -51,11 +51,10 @@ final class ViolationText {
     Map<Violation, Timeline> timelines = new HashMap<>();
     try {
       subjects = Subjects.of(detailed, events);
-      subjects.forEach(
-          (found, names) -> {
-            int lines = found.equals(first) ? FIRST_LINES : FURTHER_LINES;
-            timelines.put(found, new Timeline(history, found, names, lines));
-          });
+      subjects.forEach((found, names) -> {
+        int lines = found.equals(first) ? FIRST_LINES : FURTHER_LINES;
+        timelines.put(found, new Timeline(history, found, names, lines));
+      });
       events.forEach(event -> timelines.values().forEach(timeline -> timeline.add(event)));
     } catch (UnreadableHistoryException e) {
       printAll(out, Map.of());

@@ -42,13 +42,12 @@ final class WritePauses implements Check {
   static List<String> summary(History history) {
     return pauses(history, new MajoritySide(history)).stream()
         .max(Comparator.comparingLong(pause -> pause.to() - pause.from()))
-        .map(
-            pause ->
-                "longest write pause on the majority's side: %s on %s from %s"
-                    .formatted(
-                        CallText.duration(pause.to() - pause.from()),
-                        pause.probe().node(),
-                        CallText.seconds(pause.from())))
+        .map(pause ->
+            "longest write pause on the majority's side: %s on %s from %s"
+                .formatted(
+                    CallText.duration(pause.to() - pause.from()),
+                    pause.probe().node(),
+                    CallText.seconds(pause.from())))
         .stream()
         .toList();
   }

@@ -36,7 +36,7 @@ final class BackupScene {
     stage.scene("backup", "Backup and restore into a new cluster");
     String node = stage.leaderLast().get(0);
     for (int i = 0; i < LEASES; i++) {
-      long unused = token(NodeClient.await(stage.acquire(node, "held-" + i, TTL, Duration.ZERO)));
+      var _ = token(NodeClient.await(stage.acquire(node, "held-" + i, TTL, Duration.ZERO)));
     }
     long unusedToken =
         token(NodeClient.await(stage.acquire(node, "short", SHORT_TTL, Duration.ZERO)));

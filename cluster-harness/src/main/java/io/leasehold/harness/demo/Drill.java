@@ -59,11 +59,10 @@ public enum Drill {
    */
   public boolean play(Narrator narrator) {
     return new Play(narrator, "drill")
-        .of(
-            (stage, folder) -> {
-              Demo.start(stage);
-              script().play(stage, folder);
-            });
+        .of((stage, folder) -> {
+          Demo.start(stage);
+          script().play(stage, folder);
+        });
   }
 
   /** The name on the command line. */

@@ -125,13 +125,11 @@ public final class DrillCommand implements ExtraCommand {
     }
     Drill drill =
         Drill.of(name)
-            .orElseThrow(
-                () ->
-                    new ParameterException(
-                        command,
-                        "unknown drill '%s'; expected one of %s, %s, %s"
-                            .formatted(
-                                name, Drill.words(), RandomDrill.NAME, NeighboursDrill.NAME)));
+            .orElseThrow(() ->
+                new ParameterException(
+                    command,
+                    "unknown drill '%s'; expected one of %s, %s, %s"
+                        .formatted(name, Drill.words(), RandomDrill.NAME, NeighboursDrill.NAME)));
     rejectIf(
         random != null || neighbours != null || seed != null || !replays.isEmpty(),
         "takes only --json; the other options are for 'drill random' and 'drill neighbours'");

@@ -78,7 +78,7 @@ final class FullDiskScene {
   /** Restarts the node with its data on a small tmpfs. */
   private void moveToSmallDisk(String node, Path store) {
     stage.cluster().process(node).terminate();
-    int unused = stage.cluster().process(node).awaitExit(Stage.START_MAX);
+    var _ = stage.cluster().process(node).awaitExit(Stage.START_MAX);
     Path aside = store.resolveSibling("aside");
     try {
       Files.move(store, aside);

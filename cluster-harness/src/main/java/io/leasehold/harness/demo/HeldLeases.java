@@ -55,10 +55,9 @@ final class HeldLeases {
 
   private boolean holdsAll(String node) {
     return leasesOf(node).stream()
-        .allMatch(
-            lease -> {
-              var handle = NodeClient.await(stage.node(node).find(lease, Stage.owner(node)));
-              return handle.alive() && Objects.equals(tokens.get(lease), handle.fencingToken());
-            });
+        .allMatch(lease -> {
+          var handle = NodeClient.await(stage.node(node).find(lease, Stage.owner(node)));
+          return handle.alive() && Objects.equals(tokens.get(lease), handle.fencingToken());
+        });
   }
 }

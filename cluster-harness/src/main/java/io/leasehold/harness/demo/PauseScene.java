@@ -79,13 +79,12 @@ final class PauseScene {
     CompletableFuture<Void> listening =
         stage
             .node(node)
-            .events(
-                event -> {
-                  began.complete(true);
-                  if (event.event().equals("lost") && LEASE.equals(event.name())) {
-                    losses.add(event);
-                  }
-                });
+            .events(event -> {
+              began.complete(true);
+              if (event.event().equals("lost") && LEASE.equals(event.name())) {
+                losses.add(event);
+              }
+            });
     boolean unusedBegan = began.orTimeout(10, TimeUnit.SECONDS).join();
     return listening;
   }

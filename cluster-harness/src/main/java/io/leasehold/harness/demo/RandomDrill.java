@@ -63,17 +63,11 @@ final class RandomDrill {
     int passed;
     try {
       List<CompletableFuture<Boolean>> runs = new ArrayList<>();
-      sequences.forEach(
-          (name, sequence) ->
-              runs.add(
-                  CompletableFuture.supplyAsync(
-                      () ->
-                          run(
-                              sequence,
-                              folder.path().resolve(name),
-                              narrator,
-                              sequences.size() == 1),
-                      pool)));
+      sequences.forEach((name, sequence) ->
+          runs.add(
+              CompletableFuture.supplyAsync(
+                  () -> run(sequence, folder.path().resolve(name), narrator, sequences.size() == 1),
+                  pool)));
       passed = (int) runs.stream().filter(CompletableFuture::join).count();
     } finally {
       pool.shutdownNow();

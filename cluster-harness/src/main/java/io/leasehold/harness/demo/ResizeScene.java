@@ -108,7 +108,7 @@ final class ResizeScene {
     cluster.process(plan.id()).awaitReady(Stage.START_MAX);
     stage.say("%s is running after %s".formatted(plan.id(), Figures.of(Stage.since(start))));
     long change = System.nanoTime();
-    var unused = NodeClient.await(stage.node(contact).addMember(plan.id(), plan.address()));
+    var _ = NodeClient.await(stage.node(contact).addMember(plan.id(), plan.address()));
     stage.say(
         "members add %s=%s: done after %s"
             .formatted(plan.id(), plan.address(), Figures.of(Stage.since(change))));
@@ -118,7 +118,7 @@ final class ResizeScene {
   private void remove(String id, String contact) {
     boolean leads = stage.cluster().leader().equals(id);
     long start = System.nanoTime();
-    var unused = NodeClient.await(stage.node(contact).removeMember(id));
+    var _ = NodeClient.await(stage.node(contact).removeMember(id));
     stage.cluster().exclude(id);
     stage.say(
         "members remove %s%s: done after %s"

@@ -156,7 +156,7 @@ final class Cluster implements AutoCloseable {
   }
 
   int clientPort(String id) {
-    return clientPorts.computeIfAbsent(id, unused -> ports.next());
+    return clientPorts.computeIfAbsent(id, _ -> ports.next());
   }
 
   void start(Node node) {
@@ -222,11 +222,10 @@ final class Cluster implements AutoCloseable {
   void stopAll(boolean crash) {
     CompletableFuture.allOf(
             nodes().stream()
-                .map(
-                    node ->
-                        CompletableFuture.runAsync(
-                            () -> node.stop(crash),
-                            task -> Threads.daemon(node.id() + "-stop", task).start()))
+                .map(node ->
+                    CompletableFuture.runAsync(
+                        () -> node.stop(crash),
+                        task -> Threads.daemon(node.id() + "-stop", task).start()))
                 .toArray(CompletableFuture<?>[]::new))
         .join();
   }

@@ -55,12 +55,11 @@ final class Injection implements AutoCloseable {
   /** Starts the fault's delay. A procedure calls this once, just before its main action. */
   void trigger() {
     step.fault()
-        .ifPresent(
-            fault ->
-                injected =
-                    CompletableFuture.supplyAsync(
-                        () -> inject(fault),
-                        task -> Threads.daemon(cluster.name() + "-fault", task).start()));
+        .ifPresent(fault ->
+            injected =
+                CompletableFuture.supplyAsync(
+                    () -> inject(fault),
+                    task -> Threads.daemon(cluster.name() + "-fault", task).start()));
   }
 
   private boolean inject(Fault fault) {

@@ -30,12 +30,11 @@ final class LogDamage {
           FileChannel file =
               FileChannel.open(segment, StandardOpenOption.READ, StandardOpenOption.WRITE);
           invertFirstByte(file);
-          repairs.add(
-              () -> {
-                try (file) {
-                  invertFirstByte(file);
-                }
-              });
+          repairs.add(() -> {
+            try (file) {
+              invertFirstByte(file);
+            }
+          });
         } catch (NoSuchFileException ignored) {
           // The segment has just been purged.
         }
@@ -61,13 +60,12 @@ final class LogDamage {
     for (long index = nextIndex; index < nextIndex + BLOCKED_INDEXES; index++) {
       try {
         Path link = Files.createSymbolicLink(segments.resolve("log_inprogress_" + index), target);
-        repairs.add(
-            () -> {
-              // A starting member may have replaced the link with a real segment.
-              if (Files.isSymbolicLink(link)) {
-                Files.deleteIfExists(link);
-              }
-            });
+        repairs.add(() -> {
+          // A starting member may have replaced the link with a real segment.
+          if (Files.isSymbolicLink(link)) {
+            Files.deleteIfExists(link);
+          }
+        });
       } catch (FileAlreadyExistsException ignored) {
         // The segment that Ratis is writing already has this name.
       }

@@ -47,7 +47,7 @@ final class Retry {
   }
 
   void until(String expectation, Runnable attempt) {
-    boolean unused =
+    boolean _ =
         get(
             expectation,
             () -> {

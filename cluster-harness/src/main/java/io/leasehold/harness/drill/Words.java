@@ -16,10 +16,9 @@ final class Words {
     return choices.stream()
         .filter(choice -> of(choice).equals(word))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "unknown %s '%s'; expected one of %s"
-                        .formatted(what, word, choices.stream().map(Words::of).toList())));
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                "unknown %s '%s'; expected one of %s"
+                    .formatted(what, word, choices.stream().map(Words::of).toList())));
   }
 }

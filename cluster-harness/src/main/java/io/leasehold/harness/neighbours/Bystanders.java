@@ -88,11 +88,10 @@ final class Bystanders implements AutoCloseable {
         CONFIRM_MAX.multipliedBy(2),
         () ->
             Optional.of(true)
-                .filter(
-                    done ->
-                        behind.get().isEmpty()
-                            || !members.all().stream().allMatch(node -> node.process().isAlive())
-                            || System.nanoTime() - since > CONFIRM_MAX.toNanos()));
+                .filter(done ->
+                    behind.get().isEmpty()
+                        || !members.all().stream().allMatch(node -> node.process().isAlive())
+                        || System.nanoTime() - since > CONFIRM_MAX.toNanos()));
     behind.get().ifPresent(runner -> findings.fail("bystanders without service", runner.failure));
   }
 
@@ -124,7 +123,7 @@ final class Bystanders implements AutoCloseable {
     public void run() {
       try (bystander) {
         while (!closed) {
-          var unused = hurry.tryAcquire(step(), TimeUnit.NANOSECONDS);
+          var _ = hurry.tryAcquire(step(), TimeUnit.NANOSECONDS);
         }
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();

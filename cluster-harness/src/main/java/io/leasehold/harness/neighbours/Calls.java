@@ -64,11 +64,10 @@ final class Calls {
     return ALL.stream()
         .filter(call -> call.word().equals(word))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "unknown request '%s'; expected one of %s"
-                        .formatted(word, ALL.stream().map(Call::word).toList())));
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                "unknown request '%s'; expected one of %s"
+                    .formatted(word, ALL.stream().map(Call::word).toList())));
   }
 
   private static List<Call> writes() {
@@ -175,10 +174,8 @@ final class Calls {
   private static List<Command> acquires(Turn turn) {
     return IntStream.range(0, ACQUIRES_PER_BATCH)
         .mapToLong(i -> turn.serial() * ACQUIRES_PER_BATCH + i)
-        .<Command>mapToObj(
-            id ->
-                new Command.Acquire(
-                    "neighbour-client-" + id, "neighbour", TTL_NANOS, id, false, false))
+        .<Command>mapToObj(id ->
+            new Command.Acquire("neighbour-client-" + id, "neighbour", TTL_NANOS, id, false, false))
         .toList();
   }
 

@@ -34,16 +34,13 @@ final class Findings {
     Summary summary =
         new Summary(
             failures.entrySet().stream()
-                .map(
-                    kind ->
-                        "%s: %s, first %s"
-                            .formatted(
-                                kind.getKey(), kind.getValue().size(), kind.getValue().get(0)))
+                .map(kind ->
+                    "%s: %s, first %s"
+                        .formatted(kind.getKey(), kind.getValue().size(), kind.getValue().get(0)))
                 .toList(),
             slowestNanos.entrySet().stream()
-                .map(
-                    kind ->
-                        kind.getKey() + " " + Duration.ofNanos(kind.getValue()).toMillis() + " ms")
+                .map(kind ->
+                    kind.getKey() + " " + Duration.ofNanos(kind.getValue()).toMillis() + " ms")
                 .collect(Collectors.joining(", ")));
     failures.clear();
     slowestNanos.clear();

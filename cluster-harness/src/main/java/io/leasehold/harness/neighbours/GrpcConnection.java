@@ -85,13 +85,12 @@ final class GrpcConnection extends Connection {
     } else if (call instanceof Call.Admin admin) {
       Member leader = Member.at(group.order.leader(), group.order.address());
       Channel own = newStream(AdminProtocol.CALL.getFullMethodName(), new AdminResponses());
-      var unused = own.writeAndFlush(frame(admin.request().apply(leader).build(), true));
+      var _ = own.writeAndFlush(frame(admin.request().apply(leader).build(), true));
     }
   }
 
   private void write(Request.Builder request) {
-    var unused =
-        Objects.requireNonNull(stream).writeAndFlush(frame(request.setId(1).build(), false));
+    var _ = Objects.requireNonNull(stream).writeAndFlush(frame(request.setId(1).build(), false));
   }
 
   private static Http2DataFrame frame(MessageLite message, boolean last) {
@@ -132,7 +131,7 @@ final class GrpcConnection extends Connection {
             .path("/" + method)
             .add("content-type", "application/grpc")
             .add("te", "trailers");
-    var unused = opened.write(new DefaultHttp2HeadersFrame(headers));
+    var _ = opened.write(new DefaultHttp2HeadersFrame(headers));
     return opened;
   }
 

@@ -50,7 +50,7 @@ final class HttpConnection extends Connection {
               group.identity.token(),
               fill(call.body(), serial));
     }
-    var unused = channel.writeAndFlush(Unpooled.wrappedBuffer(request));
+    var _ = channel.writeAndFlush(Unpooled.wrappedBuffer(request));
   }
 
   private String fill(String template, long serial) {

@@ -101,7 +101,7 @@ final class LoadConnections {
   /** Closes without the goodbyes of TLS and HTTP/2, which wait for the peer. */
   static void abort(Channel channel) {
     var first = channel.pipeline().firstContext();
-    var unused = first == null ? channel.close() : first.close();
+    var _ = first == null ? channel.close() : first.close();
   }
 
   /** Runs a task after a delay, unless the round has ended by then. */
@@ -112,7 +112,7 @@ final class LoadConnections {
             task.run();
           }
         };
-    var unused = shared.loop().schedule(unlessStopped, millis, TimeUnit.MILLISECONDS);
+    var _ = shared.loop().schedule(unlessStopped, millis, TimeUnit.MILLISECONDS);
   }
 
   void countConnection() {
@@ -158,13 +158,12 @@ final class LoadConnections {
     }
     channel
         .closeFuture()
-        .addListener(
-            closed -> {
-              open.remove(channel);
-              if (load.pattern() != LoadPattern.LEAK) {
-                later(load.pattern() == LoadPattern.LOOP ? 1 : RETRY_MILLIS, () -> connect(caller));
-              }
-            });
+        .addListener(closed -> {
+          open.remove(channel);
+          if (load.pattern() != LoadPattern.LEAK) {
+            later(load.pattern() == LoadPattern.LOOP ? 1 : RETRY_MILLIS, () -> connect(caller));
+          }
+        });
   }
 
   /** Opens a caller's next connection once the last has had a response, or a second for it. */
@@ -179,7 +178,7 @@ final class LoadConnections {
     later(
         LEAK_INTERVAL_MILLIS,
         () -> {
-          var unused = used.thenRun(() -> later(0, next));
+          var _ = used.thenRun(() -> later(0, next));
         });
   }
 
@@ -201,12 +200,11 @@ final class LoadConnections {
     engine.setSSLParameters(parameters);
     Executor whileOpen =
         step ->
-            handshakes.execute(
-                () -> {
-                  if (channel.isOpen()) {
-                    step.run();
-                  }
-                });
+            handshakes.execute(() -> {
+              if (channel.isOpen()) {
+                step.run();
+              }
+            });
     channel.pipeline().addLast(new SslHandler(engine, whileOpen));
   }
 }

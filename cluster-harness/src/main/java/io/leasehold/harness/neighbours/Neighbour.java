@@ -63,7 +63,7 @@ final class Neighbour implements AutoCloseable {
   }
 
   void awaitReady() throws IOException {
-    var unused = readLine();
+    var _ = readLine();
   }
 
   /** Runs a round, and returns the counts of its loads. */

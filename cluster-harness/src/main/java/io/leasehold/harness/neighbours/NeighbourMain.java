@@ -67,13 +67,12 @@ public final class NeighbourMain {
       Order order = Wire.read(line, Order.class);
       List<LoadConnections> swarms =
           Round.parse(order.round()).loads().stream()
-              .map(
-                  load ->
-                      new LoadConnections(
-                          shared,
-                          order,
-                          load,
-                          load.call().traits().contains(Call.Trait.ADMIN) ? script : neighbour))
+              .map(load ->
+                  new LoadConnections(
+                      shared,
+                      order,
+                      load,
+                      load.call().traits().contains(Call.Trait.ADMIN) ? script : neighbour))
               .toList();
       loop.execute(() -> swarms.forEach(LoadConnections::start));
       if (in.readLine() != null) {

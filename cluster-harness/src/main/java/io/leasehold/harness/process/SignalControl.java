@@ -13,7 +13,7 @@ final class SignalControl implements ProcessControl {
   @Override
   public Runnable pause(Process process) {
     PauseGuard guard = PauseGuard.stop(process.pid());
-    var unused = process.onExit().thenRun(guard::forget);
+    var _ = process.onExit().thenRun(guard::forget);
     return guard::goOn;
   }
 

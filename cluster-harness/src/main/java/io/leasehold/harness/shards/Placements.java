@@ -87,13 +87,11 @@ final class Placements {
     return hostings.values().stream()
         .filter(hosting -> !hosting.unresponsive)
         .min(Comparator.comparingInt(Hosting::load).thenComparing(Hosting::node))
-        .map(
-            hosting -> {
-              Placement placement =
-                  new Placement(new Allocation(shard, hosting.region, fencingToken));
-              hosting.shards.add(shard);
-              placements.put(shard, placement);
-              return placement;
-            });
+        .map(hosting -> {
+          Placement placement = new Placement(new Allocation(shard, hosting.region, fencingToken));
+          hosting.shards.add(shard);
+          placements.put(shard, placement);
+          return placement;
+        });
   }
 }

@@ -85,9 +85,8 @@ final class RegionPoller {
       inspector
           .find(settings.regionLease(node).name())
           .thenApply(RegionPoller::incarnation)
-          .whenComplete(
-              (incarnation, failure) ->
-                  strand.execute(() -> onLeaseLookup(node, incarnation, listener)));
+          .whenComplete((incarnation, failure) ->
+              strand.execute(() -> onLeaseLookup(node, incarnation, listener)));
     } else if (report.verdict() == Verdict.STALE) {
       listener.superseded();
     } else {

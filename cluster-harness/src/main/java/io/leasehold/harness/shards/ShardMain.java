@@ -84,6 +84,6 @@ public final class ShardMain implements Callable<Integer> {
 
   private static void logRoles(ShardNode node, ExecutorTimer timer) {
     node.logRoles();
-    var unused = timer.schedule(LOG_INTERVAL, () -> logRoles(node, timer));
+    var _ = timer.schedule(LOG_INTERVAL, () -> logRoles(node, timer));
   }
 }

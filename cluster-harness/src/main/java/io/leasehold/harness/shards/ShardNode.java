@@ -102,10 +102,8 @@ final class ShardNode implements AutoCloseable {
   /** Requests a shard's allocation from the local or remote coordinator. */
   CompletionStage<Allocation> request(String shard) {
     ShardRequest request = ShardRequest.of(shard);
-    strand.execute(
-        () ->
-            remoteCoordinator()
-                .ifPresentOrElse(to -> forward(request, to), () -> receive(request)));
+    strand.execute(() ->
+        remoteCoordinator().ifPresentOrElse(to -> forward(request, to), () -> receive(request)));
     return request.response().minimalCompletionStage();
   }
 
@@ -123,23 +121,21 @@ final class ShardNode implements AutoCloseable {
   private void forward(ShardRequest request, String to) {
     peers
         .request(to, request.shard())
-        .whenComplete(
-            (allocation, failure) -> {
-              if (allocation != null) {
-                request.grant(allocation);
-              } else {
-                request.reject(
-                    to + " rejected the request: " + RequestRejectedException.reason(failure));
-              }
-            });
+        .whenComplete((allocation, failure) -> {
+          if (allocation != null) {
+            request.grant(allocation);
+          } else {
+            request.reject(
+                to + " rejected the request: " + RequestRejectedException.reason(failure));
+          }
+        });
   }
 
   /** Handles a request that another node forwarded. It is never forwarded again. */
   CompletionStage<Allocation> requestHere(String shard) {
     ShardRequest request = ShardRequest.of(shard);
-    strand.execute(
-        () ->
-            remoteCoordinator().ifPresentOrElse(to -> reject(request, to), () -> receive(request)));
+    strand.execute(() ->
+        remoteCoordinator().ifPresentOrElse(to -> reject(request, to), () -> receive(request)));
     return request.response().minimalCompletionStage();
   }
 
@@ -159,13 +155,12 @@ final class ShardNode implements AutoCloseable {
 
   /** Logs the roles whose leases this node considers valid. */
   void logRoles() {
-    strand.execute(
-        () -> {
-          coordinator.logRoles();
-          if (region != null) {
-            region.logRoles();
-          }
-        });
+    strand.execute(() -> {
+      coordinator.logRoles();
+      if (region != null) {
+        region.logRoles();
+      }
+    });
   }
 
   private <T> CompletionStage<T> onStrand(Supplier<T> task) {
@@ -178,30 +173,26 @@ final class ShardNode implements AutoCloseable {
 
   private CompletionStage<?> coordinate(SingletonContext tenure) {
     CompletableFuture<Void> ended = new CompletableFuture<>();
-    strand.execute(
-        () -> {
-          var unused =
-              coordinator
-                  .begin(tenure)
-                  .thenRun(
-                      () -> {
-                        coordinator = newCoordinator();
-                        ended.complete(null);
-                      });
-        });
+    strand.execute(() -> {
+      var _ =
+          coordinator
+              .begin(tenure)
+              .thenRun(() -> {
+                coordinator = newCoordinator();
+                ended.complete(null);
+              });
+    });
     return ended;
   }
 
   private CompletionStage<?> host(SingletonContext incarnation) {
     CompletableFuture<Void> ended = new CompletableFuture<>();
     strand.execute(() -> region = new ShardRegion(id, incarnation, log));
-    incarnation.onCancel(
-        () ->
-            strand.execute(
-                () -> {
-                  region = null;
-                  ended.complete(null);
-                }));
+    incarnation.onCancel(() ->
+        strand.execute(() -> {
+          region = null;
+          ended.complete(null);
+        }));
     return ended;
   }
 

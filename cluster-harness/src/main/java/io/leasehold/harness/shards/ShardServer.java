@@ -53,21 +53,19 @@ final class ShardServer implements AutoCloseable {
 
   private void receive(HttpServerRequest request) {
     Context loop = vertx.getOrCreateContext();
-    var unused =
+    var _ =
         request
             .body()
             .toCompletionStage()
             .thenCompose(body -> serve(request.path(), body.toString()))
-            .whenComplete(
-                (response, failure) ->
-                    loop.runOnContext(
-                        ready -> {
-                          if (failure == null) {
-                            respond(request, 200, Wire.text(response));
-                          } else {
-                            respond(request, 503, RequestRejectedException.reason(failure));
-                          }
-                        }));
+            .whenComplete((response, failure) ->
+                loop.runOnContext(ready -> {
+                  if (failure == null) {
+                    respond(request, 200, Wire.text(response));
+                  } else {
+                    respond(request, 503, RequestRejectedException.reason(failure));
+                  }
+                }));
   }
 
   private CompletionStage<?> serve(String path, String body) {
@@ -82,7 +80,7 @@ final class ShardServer implements AutoCloseable {
   }
 
   private static void respond(HttpServerRequest request, int status, String text) {
-    var unused = request.response().setStatusCode(status).end(text);
+    var _ = request.response().setStatusCode(status).end(text);
   }
 
   @Override

@@ -74,12 +74,11 @@ final class Links implements AutoCloseable {
   /** Partitions a node by stalling its traffic in both directions. Idempotent. */
   void cut(String node) {
     if (partitioned.add(node)) {
-      relays.forEach(
-          (link, relay) -> {
-            if (link.from().equals(node) || link.to().equals(node)) {
-              relay.impose(node, STALLED);
-            }
-          });
+      relays.forEach((link, relay) -> {
+        if (link.from().equals(node) || link.to().equals(node)) {
+          relay.impose(node, STALLED);
+        }
+      });
     }
   }
 

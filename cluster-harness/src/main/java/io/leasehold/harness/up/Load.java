@@ -70,21 +70,19 @@ final class Load {
     }
     NodeClient client = playground.client(id);
     CompletableFuture<AcquireAnswer> answer = client.acquireUntilShutdown(lease, OWNER, TTL, WAIT);
-    var unused =
-        answer.whenComplete(
-            (got, failure) ->
-                loop.execute(
-                    () -> {
-                      if (got != null && got.acquired()) {
-                        after(HELD, () -> release(id, lease, begun));
-                      } else {
-                        after(REST_AFTER_FAILURE, () -> cycle(id, lease, begun));
-                      }
-                    }));
+    var _ =
+        answer.whenComplete((got, failure) ->
+            loop.execute(() -> {
+              if (got != null && got.acquired()) {
+                after(HELD, () -> release(id, lease, begun));
+              } else {
+                after(REST_AFTER_FAILURE, () -> cycle(id, lease, begun));
+              }
+            }));
   }
 
   private void release(String id, String lease, int begun) {
-    var unused =
+    var _ =
         playground
             .client(id)
             .release(lease, OWNER)
@@ -93,6 +91,6 @@ final class Load {
   }
 
   private void after(Duration delay, Runnable task) {
-    var unused = timer.schedule(delay, task);
+    var _ = timer.schedule(delay, task);
   }
 }

@@ -73,7 +73,7 @@ final class NodeMonitor {
     CompletableFuture<Void> opened =
         client.events(event -> loop.execute(() -> onEvent.accept(event)));
     stream = opened;
-    var unused = opened.whenComplete((ended, failure) -> loop.execute(() -> stream = null));
+    var _ = opened.whenComplete((ended, failure) -> loop.execute(() -> stream = null));
   }
 
   /**
@@ -89,12 +89,11 @@ final class NodeMonitor {
     long start = System.nanoTime();
     CompletableFuture<HealthView> health = client.health();
     healthRequest = health;
-    var unused =
-        health.whenComplete(
-            (now, failure) -> {
-              double millis = (System.nanoTime() - start) / 1e6;
-              loop.execute(() -> onHealth(now, failure, millis, onUpdate));
-            });
+    var _ =
+        health.whenComplete((now, failure) -> {
+          double millis = (System.nanoTime() - start) / 1e6;
+          loop.execute(() -> onHealth(now, failure, millis, onUpdate));
+        });
   }
 
   /** Requests only the node's local status, which needs no quorum. */
@@ -109,8 +108,7 @@ final class NodeMonitor {
     }
     CompletableFuture<StatusView> reported = client.status();
     statusRequest = reported;
-    var unused =
-        reported.whenComplete((now, failure) -> loop.execute(() -> onStatus(now, onUpdate)));
+    var _ = reported.whenComplete((now, failure) -> loop.execute(() -> onStatus(now, onUpdate)));
   }
 
   private static boolean isPending(@Nullable CompletableFuture<?> request) {

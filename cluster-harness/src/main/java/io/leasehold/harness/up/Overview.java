@@ -86,7 +86,7 @@ final class Overview {
     } else if (isWatched) {
       nodes.forEach(node -> node.pollStatus(onChange));
     }
-    var unused = timer.schedule(TICK, this::tick);
+    var _ = timer.schedule(TICK, this::tick);
   }
 
   /** Polls all nodes and the leases immediately. */
@@ -134,7 +134,7 @@ final class Overview {
     CompletableFuture<List<LeaseRow>> answer =
         playground.client(node.get()).withTimeout(LEASES_MAX).list();
     leasesRequest = answer;
-    var unused = answer.whenComplete((now, failure) -> loop.execute(() -> onLeases(now, failure)));
+    var _ = answer.whenComplete((now, failure) -> loop.execute(() -> onLeases(now, failure)));
   }
 
   private void onLeases(@Nullable List<LeaseRow> now, @Nullable Throwable failure) {
@@ -146,7 +146,7 @@ final class Overview {
       leasesNote = "Showing the last known holders: " + CallFailures.message(failure);
     }
     onChange.run();
-    var unused = timer.schedule(BETWEEN_LEASES, this::pollLeasesAgain);
+    var _ = timer.schedule(BETWEEN_LEASES, this::pollLeasesAgain);
   }
 
   private void pollLeasesAgain() {

@@ -99,10 +99,9 @@ final class PageActions {
     Once responded = new Once();
     var unusedTimer =
         timer.schedule(RESPONSE_TIMEOUT, () -> reportWaiting(exchange, claim, responded, answer));
-    var unused =
-        answer.whenComplete(
-            (got, failure) ->
-                loop.execute(() -> acquired(exchange, claim, responded, got, failure)));
+    var _ =
+        answer.whenComplete((got, failure) ->
+            loop.execute(() -> acquired(exchange, claim, responded, got, failure)));
   }
 
   private static void reportWaiting(
@@ -249,10 +248,8 @@ final class PageActions {
     return playground.client(
         overview
             .serving()
-            .orElseThrow(
-                () ->
-                    Refusal.unavailable(
-                        "no node is serving; start or heal a majority of the nodes")));
+            .orElseThrow(() ->
+                Refusal.unavailable("no node is serving; start or heal a majority of the nodes")));
   }
 
   /** Rejects requests for a stopped or paused node, which would only keep the page waiting. */

@@ -62,13 +62,12 @@ final class PageStreams {
         .putHeader("Cache-Control", "no-store");
     Page page = new Page(response, filter);
     pages.put(exchange, page);
-    exchange.whenGone(
-        () -> {
-          pages.remove(exchange);
-          overview.setWatched(!pages.isEmpty());
-        });
+    exchange.whenGone(() -> {
+      pages.remove(exchange);
+      overview.setWatched(!pages.isEmpty());
+    });
     overview.setWatched(true);
-    var unused = response.write("retry: 1000\n\n");
+    var _ = response.write("retry: 1000\n\n");
     send(page, overview);
   }
 
@@ -78,7 +77,7 @@ final class PageStreams {
       return;
     }
     isDue = true;
-    var unused =
+    var _ =
         timer.schedule(
             BATCH_DELAY,
             () -> {
@@ -103,7 +102,7 @@ final class PageStreams {
       frame(text, "samples", Wire.text(samples));
     }
     frame(text, "state", Wire.text(overview.view(page.filter)));
-    var unused = page.response.write(text.toString());
+    var _ = page.response.write(text.toString());
   }
 
   private static void frame(StringBuilder text, String event, String json) {
@@ -117,7 +116,7 @@ final class PageStreams {
     if (!response.closed() && !response.ended()) {
       StringBuilder text = new StringBuilder();
       frame(text, "end", Wire.text(reason));
-      var unused = response.end(text.toString());
+      var _ = response.end(text.toString());
     }
   }
 

@@ -38,7 +38,7 @@ public final class PartitionWorker implements NodeExtension {
   @Override
   public void start(String nodeId, LeaseProvider leases) {
     if (Boolean.getBoolean(ENABLED)) {
-      Partitions unused =
+      Partitions _ =
           Partitions.builder(leases, LeaseSettings.of(NAME, nodeId, TTL), COUNT)
               .retryInterval(RETRY_INTERVAL)
               .startAsync(PartitionWorker::idleUntilCancelled);

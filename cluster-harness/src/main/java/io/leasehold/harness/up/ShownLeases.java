@@ -1,6 +1,7 @@
 package io.leasehold.harness.up;
 
 import static java.util.Comparator.comparing;
+import static java.util.Comparator.comparingLong;
 import static java.util.Objects.requireNonNullElse;
 
 import io.leasehold.server.wire.LeaseRow;
@@ -28,7 +29,7 @@ record ShownLeases(List<LeaseRow> rows, int matching, int held, List<ShownPartit
     List<LeaseRow> matching = listable.stream().filter(row -> matches(row, wanted)).toList();
     return new ShownLeases(
         matching.stream()
-            .sorted(comparing(ShownLeases::token).reversed())
+            .sorted(comparingLong(ShownLeases::token).reversed())
             .limit(ROWS_MAX)
             .sorted(comparing(LeaseRow::name))
             .toList(),

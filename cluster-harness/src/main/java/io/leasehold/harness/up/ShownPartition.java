@@ -24,10 +24,9 @@ record ShownPartition(
     return IntStream.range(0, PartitionWorker.COUNT)
         .mapToObj(PartitionWorker::leaseOf)
         .map(name -> byName.getOrDefault(name, LeaseRow.free(name)))
-        .map(
-            row ->
-                new ShownPartition(
-                    row.name(), row.holder(), row.fencingToken(), PartitionWorker.holds(row)))
+        .map(row ->
+            new ShownPartition(
+                row.name(), row.holder(), row.fencingToken(), PartitionWorker.holds(row)))
         .toList();
   }
 }

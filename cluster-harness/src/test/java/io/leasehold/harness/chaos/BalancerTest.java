@@ -84,7 +84,7 @@ final class BalancerTest {
     assertThatThrownBy(
             () -> {
               try (Socket socket = connect(address)) {
-                int unused = socket.getInputStream().read();
+                var _ = socket.getInputStream().read();
               }
             })
         .isInstanceOf(SocketException.class);

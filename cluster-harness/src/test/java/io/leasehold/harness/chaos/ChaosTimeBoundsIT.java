@@ -42,12 +42,11 @@ class ChaosTimeBoundsIT {
     assertThat(judgement.verdict().totals().injectedFaults()).isPositive();
     assertThat(judgement.verdict().rules())
         .as("replica digests, lease time, durability and singleton tasks were checked")
-        .allSatisfy(
-            (rule, score) -> {
-              if (Set.of(Rule.S11, Rule.S12, Rule.S14, Rule.S18).contains(rule)) {
-                assertThat(score.judged()).as("%s", rule).isPositive();
-              }
-            });
+        .allSatisfy((rule, score) -> {
+          if (Set.of(Rule.S11, Rule.S12, Rule.S14, Rule.S18).contains(rule)) {
+            assertThat(score.judged()).as("%s", rule).isPositive();
+          }
+        });
     assertThat(List.of(Rule.S19, Rule.S20, Rule.S21, Rule.S22, Rule.L4, Rule.L5))
         .as("the recipes were checked")
         .allMatch(rule -> judgement.verdict().rules().get(rule).judged() > 0);

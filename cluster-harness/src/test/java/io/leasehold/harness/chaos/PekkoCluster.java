@@ -52,7 +52,7 @@ final class PekkoCluster implements AutoCloseable {
     if (!embedded) {
       Shell.run("ip", "-n", network.name(Namespaces.HUB), "link", "set", "lo", "up");
       store = launch(Namespaces.HUB, PekkoNodeMain.Store.class, List.of());
-      var unused = store.await("ready", RESPONSE_LIMIT.multipliedBy(2));
+      var _ = store.await("ready", RESPONSE_LIMIT.multipliedBy(2));
     }
     for (String node : NODES) {
       start(node);

@@ -61,6 +61,7 @@ final class PekkoNodeMain {
   private static final int CLIENT_PORT = 7_200;
   private static final Duration ASK_TIMEOUT = Duration.ofSeconds(5);
 
+  @SuppressWarnings("InlineFormatString") // Too long to inline.
   private static final String CONFIG =
       """
       pekko.actor.provider = cluster
@@ -102,7 +103,7 @@ final class PekkoNodeMain {
     ActorSystem system =
         ActorSystem.create("shop", BootstrapSetup.create(config).and(LeaseholdSetup.of(leases)));
     system.registerOnTermination(leases::close);
-    var unused = system.getWhenTerminated().thenRun(() -> new Thread(() -> System.exit(0)).start());
+    var _ = system.getWhenTerminated().thenRun(() -> new Thread(() -> System.exit(0)).start());
     PekkoNodeMain node = new PekkoNodeMain(directory, Integer.parseInt(args[2]), system);
     node.startActors();
     Cluster cluster = Cluster.get(system);
@@ -154,7 +155,7 @@ final class PekkoNodeMain {
               .toList();
       for (int i = 0; i < members.size(); i++) {
         String id = members.get(i).id();
-        var unused =
+        var _ =
             RaftLeases.start(
                 MemberConfig.of("shop", id, members, Path.of(args[0], id))
                     .withInsecureNetwork()
@@ -162,7 +163,7 @@ final class PekkoNodeMain {
                     .withClientPort(CLIENT_PORT + i));
       }
       System.out.println("@ready");
-      var unused = System.in.readAllBytes();
+      var _ = System.in.readAllBytes();
       Runtime.getRuntime().halt(1);
     }
   }
@@ -185,7 +186,7 @@ final class PekkoNodeMain {
                   new ByNumber()));
     }
     // Keeps asking, because an entity starts only when it gets a message.
-    var unused =
+    var _ =
         system
             .scheduler()
             .scheduleWithFixedDelay(
@@ -217,10 +218,9 @@ final class PekkoNodeMain {
   private CompletableFuture<Long> askEntities() {
     return count(
         regions.stream()
-            .flatMap(
-                region ->
-                    IntStream.range(0, entities)
-                        .mapToObj(id -> Patterns.ask(region, String.valueOf(id), ASK_TIMEOUT))));
+            .flatMap(region ->
+                IntStream.range(0, entities)
+                    .mapToObj(id -> Patterns.ask(region, String.valueOf(id), ASK_TIMEOUT))));
   }
 
   private static CompletableFuture<Long> count(Stream<CompletionStage<Object>> asks) {

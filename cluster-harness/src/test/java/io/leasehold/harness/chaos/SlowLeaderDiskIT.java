@@ -70,11 +70,10 @@ final class SlowLeaderDiskIT {
 
   private static void writeEntries(NodeClient node, int count) {
     long goal = node.status().join().appliedIndex() + count;
-    eventually(
-        () -> {
-          node.health().join();
-          assertThat(node.status().join().appliedIndex()).isGreaterThanOrEqualTo(goal);
-        });
+    eventually(() -> {
+      node.health().join();
+      assertThat(node.status().join().appliedIndex()).isGreaterThanOrEqualTo(goal);
+    });
   }
 
   private static void eventually(ThrowingRunnable assertion) {

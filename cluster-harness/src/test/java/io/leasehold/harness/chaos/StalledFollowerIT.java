@@ -42,16 +42,14 @@ final class StalledFollowerIT {
       shims.setFsyncFault(directory, "delay 6000");
 
       assertThat(leader.failureTolerance().join().orElseThrow()).isLessThan(1);
-      eventually(
-          () ->
-              assertThatThrownBy(() -> stalled.health().join())
-                  .hasMessageContaining("this member's disk is stalled")
-                  .hasMessageNotContaining("quorum"));
+      eventually(() ->
+          assertThatThrownBy(() -> stalled.health().join())
+              .hasMessageContaining("this member's disk is stalled")
+              .hasMessageNotContaining("quorum"));
       for (String id : others.ids()) {
-        eventually(
-            () ->
-                assertThat(others.client(id).health().join().warning())
-                    .contains("member n3 has a stalled disk"));
+        eventually(() ->
+            assertThat(others.client(id).health().join().warning())
+                .contains("member n3 has a stalled disk"));
         eventually(() -> assertGauges(others.client(id), 0));
       }
 

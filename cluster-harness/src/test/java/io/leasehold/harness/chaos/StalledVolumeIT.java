@@ -56,12 +56,11 @@ final class StalledVolumeIT {
       try (LocalCluster others = LocalCluster.start(plans.subList(0, 2))) {
         NodeClient n1 = others.client("n1");
         NodeClient n3 = NodeClient.of(leader.http());
-        eventually(
-            () -> {
-              read(pipe);
-              assertThat(n3.transfer("n3").join().leader()).isEqualTo("n3");
-              assertThat(n1.failureTolerance().join()).hasValue(1);
-            });
+        eventually(() -> {
+          read(pipe);
+          assertThat(n3.transfer("n3").join().leader()).isEqualTo("n3");
+          assertThat(n1.failureTolerance().join()).hasValue(1);
+        });
 
         Process filler = fill(log);
         eventually(() -> assertThat(pipe.available()).isGreaterThan(4096));

@@ -33,10 +33,9 @@ final class WarmUpTest {
 
   private int secondsUntilSettled(IntUnaryOperator millisAt) {
     return IntStream.rangeClosed(1, 60)
-        .filter(
-            second ->
-                warmUp.hasSettled(
-                    Duration.ofSeconds(second), Duration.ofMillis(millisAt.applyAsInt(second))))
+        .filter(second ->
+            warmUp.hasSettled(
+                Duration.ofSeconds(second), Duration.ofMillis(millisAt.applyAsInt(second))))
         .findFirst()
         .orElseThrow();
   }

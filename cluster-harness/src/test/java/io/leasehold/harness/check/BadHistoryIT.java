@@ -72,9 +72,10 @@ final class BadHistoryIT {
 
   @Test
   void eventsThatWouldExhaustTheHeapAreRejected() throws Exception {
-    String fault = "{\"type\":\"fault\",\"kind\":\"kill\",\"means\":\"%s\"}\n";
+    String fault =
+        "{\"type\":\"fault\",\"kind\":\"kill\",\"means\":\"%s\"}\n".formatted("x".repeat(10_000));
 
-    assertThat(rejection(gzippedGigabyte(fault.formatted("x".repeat(10_000)))))
+    assertThat(rejection(gzippedGigabyte(fault)))
         .contains("the events exceed the limit of", "-Xmx");
   }
 

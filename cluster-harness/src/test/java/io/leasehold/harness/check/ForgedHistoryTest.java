@@ -24,6 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The checker detects one forged event in a valid history and reports the operations involved. */
+@SuppressWarnings("ReferenceEquality") // Equal events can occur twice in a history.
 class ForgedHistoryTest {
 
   private static final int SECONDS = 40;
@@ -67,10 +68,9 @@ class ForgedHistoryTest {
 
     assertThat(rules(judgement)).contains(Rule.S1);
     assertThat(reports(judgement, Rule.S1))
-        .anyMatch(
-            text ->
-                text.contains("token " + older.end().token())
-                    && text.contains("token " + newer.end().token()));
+        .anyMatch(text ->
+            text.contains("token " + older.end().token())
+                && text.contains("token " + newer.end().token()));
   }
 
   @ParameterizedTest
@@ -146,12 +146,11 @@ class ForgedHistoryTest {
         && events.stream()
             .filter(Life.class::isInstance)
             .map(Life.class::cast)
-            .noneMatch(
-                life ->
-                    life.step() == Life.Step.KILL
-                        && life.node().equals(lost.handle().node())
-                        && life.run() == lost.handle().run()
-                        && life.at() < until);
+            .noneMatch(life ->
+                life.step() == Life.Step.KILL
+                    && life.node().equals(lost.handle().node())
+                    && life.run() == lost.handle().run()
+                    && life.at() < until);
   }
 
   private static List<Lost> losses(List<HistoryEvent> events) {

@@ -60,11 +60,10 @@ final class Forgeries {
   }
 
   Stream<Forgery> reusedToken() {
-    return pairs(
-        (older, newer) -> {
-          Return end = requireNonNull(newer.acquire().end());
-          return hiding(newer.hold(), Return.granted(end.at(), end.call(), older.token()));
-        });
+    return pairs((older, newer) -> {
+      Return end = requireNonNull(newer.acquire().end());
+      return hiding(newer.hold(), Return.granted(end.at(), end.call(), older.token()));
+    });
   }
 
   Stream<Forgery> missingLoss() {
@@ -100,32 +99,29 @@ final class Forgeries {
         .filter(grant -> grant.acquire() != null && grant.seen() != null)
         .map(Grant::hold)
         .filter(hold -> !HttpOwners.includes(hold.handle()))
-        .map(
-            hold ->
-                hiding(hold, Return.failed(hold.grantedAt(), hold.acquire().id(), true, "forged")));
+        .map(hold ->
+            hiding(hold, Return.failed(hold.grantedAt(), hold.acquire().id(), true, "forged")));
   }
 
   Stream<Forgery> shortWait() {
     return calls()
         .filter(call -> call.isRefusal() && call.invoke().waitNanos() >= 1_000 * MILLI)
-        .map(
-            call ->
-                Forgery.replacing(
-                    call.end(), Return.answered(call.invokedAt() + 100 * MILLI, call.id(), false)));
+        .map(call ->
+            Forgery.replacing(
+                call.end(), Return.answered(call.invokedAt() + 100 * MILLI, call.id(), false)));
   }
 
   /** The store and its watches report a revocation, but the holder keeps the lease. */
   Stream<Forgery> ignoredRevocation() {
     return holds()
         .filter(hold -> hold.lastAliveAt() > hold.grantedAt() + ttl(hold) * 6 / 5)
-        .map(
-            hold -> {
-              long at = hold.grantedAt();
-              return Forgery.adding(
-                  Invoke.revoke(at, NEW_CALL, stranger(hold), hold.token()),
-                  watched(hold, at + 1, Kind.REVOKED),
-                  Return.answered(at + 2, NEW_CALL, true));
-            });
+        .map(hold -> {
+          long at = hold.grantedAt();
+          return Forgery.adding(
+              Invoke.revoke(at, NEW_CALL, stranger(hold), hold.token()),
+              watched(hold, at + 1, Kind.REVOKED),
+              Return.answered(at + 2, NEW_CALL, true));
+        });
   }
 
   /** A rejection after one grant's end was reported, and before the next one was requested. */
@@ -134,14 +130,13 @@ final class Forgeries {
         .filter(pair -> leases.test(pair.get(0).hold().handle().lease()))
         .filter(pair -> pair.get(0).ending() != null)
         .filter(pair -> pair.get(0).ending().at() + 2 < pair.get(1).acquire().invokedAt())
-        .map(
-            pair -> {
-              Hold hold = pair.get(0).hold();
-              long at = pair.get(0).ending().at() + 1;
-              return Forgery.adding(
-                  Invoke.acquire(at, NEW_CALL, stranger(hold), ttl(hold), 0),
-                  Return.answered(at + 1, NEW_CALL, false));
-            });
+        .map(pair -> {
+          Hold hold = pair.get(0).hold();
+          long at = pair.get(0).ending().at() + 1;
+          return Forgery.adding(
+              Invoke.acquire(at, NEW_CALL, stranger(hold), ttl(hold), 0),
+              Return.answered(at + 1, NEW_CALL, false));
+        });
   }
 
   /** A read returns the last token whose end had been reported before the call. */
@@ -161,36 +156,34 @@ final class Forgeries {
 
   Stream<Forgery> divergedReplica() {
     return history.digests().stream()
-        .map(
-            it ->
-                Forgery.adding(
-                    new Digest(
-                        it.at(),
-                        it.before(),
-                        it.node(),
-                        it.run() + 1,
-                        it.index(),
-                        it.leaseTimeNanos(),
-                        it.lastToken(),
-                        "forged")));
+        .map(it ->
+            Forgery.adding(
+                new Digest(
+                    it.at(),
+                    it.before(),
+                    it.node(),
+                    it.run() + 1,
+                    it.index(),
+                    it.leaseTimeNanos(),
+                    it.lastToken(),
+                    "forged")));
   }
 
   Stream<Forgery> staleWrite() {
     return history.guarded().stream()
         .filter(write -> write.accepted() && write.value() > 1)
-        .map(
-            it ->
-                Forgery.replacing(
-                    it,
-                    new Guarded(
-                        it.at(),
-                        it.before(),
-                        it.node(),
-                        it.run(),
-                        it.resource(),
-                        1,
-                        true,
-                        it.value())));
+        .map(it ->
+            Forgery.replacing(
+                it,
+                new Guarded(
+                    it.at(),
+                    it.before(),
+                    it.node(),
+                    it.run(),
+                    it.resource(),
+                    1,
+                    true,
+                    it.value())));
   }
 
   /** A singleton's task, or a recipe's grant, is valid after the next one of its lease was. */
@@ -202,13 +195,12 @@ final class Forgeries {
         .values()
         .stream()
         .flatMap(Forgeries::neighbours)
-        .map(
-            pair -> {
-              Task older = pair.get(0).first();
-              long at = pair.get(1).aliveAt() + 1;
-              return Forgery.adding(
-                  new Task(at, at, older.task(), older.handle(), older.token(), Task.Moment.ALIVE));
-            });
+        .map(pair -> {
+          Task older = pair.get(0).first();
+          long at = pair.get(1).aliveAt() + 1;
+          return Forgery.adding(
+              new Task(at, at, older.task(), older.handle(), older.token(), Task.Moment.ALIVE));
+        });
   }
 
   private Stream<Call> calls() {

@@ -66,11 +66,10 @@ final class ReleaseDuringCloseTest {
 
     assertThat(HistoryChecker.check(header, events).verdict().violations()).isEmpty();
 
-    events.replaceAll(
-        event ->
-            event instanceof Life life && life.node().equals("n1")
-                ? new Life(life.at() + nanos(1_000), life.node(), life.run(), life.step())
-                : event);
+    events.replaceAll(event ->
+        event instanceof Life life && life.node().equals("n1")
+            ? new Life(life.at() + nanos(1_000), life.node(), life.run(), life.step())
+            : event);
     assertThat(HistoryChecker.check(header, events).verdict().violations())
         .extracting(Violation::rule)
         .containsExactlyInAnyOrder(Rule.S9, Rule.LIN, Rule.L10);

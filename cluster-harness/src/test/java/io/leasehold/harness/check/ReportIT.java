@@ -159,10 +159,9 @@ final class ReportIT {
   private void awaitEndOfScrolling() {
     await()
         .during(Duration.ofMillis(500))
-        .until(
-            () ->
-                Boolean.TRUE.equals(
-                    browser.run("const before = window.seen; return (seen = scrollY) === before")));
+        .until(() ->
+            Boolean.TRUE.equals(
+                browser.run("const before = window.seen; return (seen = scrollY) === before")));
   }
 
   private static List<HistoryEvent> oneCall(long latencyMillis, long runMillis) {

@@ -112,12 +112,11 @@ class SingletonTasksTest {
 
     assertThat(builder.checkAt(800).verdict().violations())
         .singleElement()
-        .satisfies(
-            violation -> {
-              assertThat(violation.rule()).isEqualTo(Rule.S18);
-              assertThat(violation.what())
-                  .isEqualTo("the task with token 6 was alive after the one with token 7");
-            });
+        .satisfies(violation -> {
+          assertThat(violation.rule()).isEqualTo(Rule.S18);
+          assertThat(violation.what())
+              .isEqualTo("the task with token 6 was alive after the one with token 7");
+        });
   }
 
   @Test

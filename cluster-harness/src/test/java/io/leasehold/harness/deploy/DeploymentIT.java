@@ -188,11 +188,10 @@ final class DeploymentIT {
       }
 
       waiting(pods)
-          .untilAsserted(
-              () ->
-                  assertThat(rollOut(pods))
-                      .contains(
-                          "leasehold-0", "leasehold-1", "leasehold-2", "kubectl apply", "exit 0"));
+          .untilAsserted(() ->
+              assertThat(rollOut(pods))
+                  .contains(
+                      "leasehold-0", "leasehold-1", "leasehold-2", "kubectl apply", "exit 0"));
       assertThat(pods.output("leasehold-0")).as("kubectl logs").contains(" INFO ");
 
       pods.delete("leasehold-0");
@@ -283,10 +282,9 @@ final class DeploymentIT {
   static boolean selects(LabelSelector selector, Map<String, String> labels) {
     return labels.entrySet().containsAll(selector.getMatchLabels().entrySet())
         && selector.getMatchExpressions().stream()
-            .allMatch(
-                term ->
-                    term.getOperator().equals("In")
-                        && term.getValues().contains(labels.get(term.getKey())));
+            .allMatch(term ->
+                term.getOperator().equals("In")
+                    && term.getValues().contains(labels.get(term.getKey())));
   }
 
   private static ConditionFactory waiting(LocalPods pods) {
@@ -321,11 +319,9 @@ final class DeploymentIT {
 
     for (String member : members) {
       waiting(pods)
-          .untilAsserted(
-              () ->
-                  assertThat(pods.output(member))
-                      .containsSubsequence(
-                          "no listed member", "bootstrap=true", "restore a backup"));
+          .untilAsserted(() ->
+              assertThat(pods.output(member))
+                  .containsSubsequence("no listed member", "bootstrap=true", "restore a backup"));
       assertThat(pods.output(member)).doesNotContain("the members are", "working with token");
     }
   }

@@ -131,11 +131,10 @@ final class LocalPods implements AutoCloseable {
       pods.put(names.get(i), pod);
       pod.container()
           .getPorts()
-          .forEach(
-              port ->
-                  ports.computeIfAbsent(
-                      port.getContainerPort().toString(),
-                      declared -> FreePorts.find(1).get(0).toString()));
+          .forEach(port ->
+              ports.computeIfAbsent(
+                  port.getContainerPort().toString(),
+                  declared -> FreePorts.find(1).get(0).toString()));
     }
     return names;
   }
@@ -197,7 +196,7 @@ final class LocalPods implements AutoCloseable {
     if (!container.getImage().startsWith("leasehold:")) {
       List<String> command = new ArrayList<>(Program.command(jvm, Application.class));
       command.set(command.indexOf("-cp") + 1, System.getProperty("java.class.path"));
-      return command;
+      return List.copyOf(command);
     }
     // A regular file stands in for an unwritable directory.
     assertThat(container.getSecurityContext().getReadOnlyRootFilesystem()).isTrue();

@@ -63,14 +63,13 @@ final class ManifestsTest {
     member.getArgs().forEach(flag -> settings.add(flag.replaceAll("^--|=.*", "")));
     member
         .getEnv()
-        .forEach(
-            variable ->
-                settings.add(
-                    variable
-                        .getName()
-                        .replace("LEASEHOLD_", "")
-                        .replace('_', '-')
-                        .toLowerCase(Locale.ROOT)));
+        .forEach(variable ->
+            settings.add(
+                variable
+                    .getName()
+                    .replace("LEASEHOLD_", "")
+                    .replace('_', '-')
+                    .toLowerCase(Locale.ROOT)));
 
     assertThat(settings)
         .contains("bootstrap", "auto-replace-after", "client-admins", "client-advertised-address");
@@ -115,12 +114,10 @@ final class ManifestsTest {
         .containsExactlyElementsOf(sets.stream().map(set -> set.getMetadata().getName()).toList());
     assertThat(sets)
         .map(set -> set.getSpec().getTemplate().getMetadata().getLabels())
-        .allSatisfy(
-            labels ->
-                assertThat(labels)
-                    .containsEntry(
-                        inManual(line + " .* label=(.*?)="),
-                        inManual(line + " .* label=.*?=(\\S+)")));
+        .allSatisfy(labels ->
+            assertThat(labels)
+                .containsEntry(
+                    inManual(line + " .* label=(.*?)="), inManual(line + " .* label=.*?=(\\S+)")));
     assertThat(inManual(line + " .* pods=\"(.*)\""))
         .isEqualTo(members.replaceAll("=[^,]*", "").replace(',', ' '));
   }

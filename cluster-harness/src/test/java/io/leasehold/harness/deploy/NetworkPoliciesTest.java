@@ -60,10 +60,9 @@ final class NetworkPoliciesTest {
     return policies.stream()
         .filter(policy -> selects(policy.getPodSelector(), labels.get(target)))
         .flatMap(policy -> policy.getIngress().stream())
-        .filter(
-            rule ->
-                rule.getFrom().isEmpty()
-                    || rule.getFrom().stream().anyMatch(peer -> matches(peer, namespace, source)))
+        .filter(rule ->
+            rule.getFrom().isEmpty()
+                || rule.getFrom().stream().anyMatch(peer -> matches(peer, namespace, source)))
         .flatMap(rule -> rule.getPorts().stream())
         .map(port -> port.getPort().getIntVal())
         .distinct()

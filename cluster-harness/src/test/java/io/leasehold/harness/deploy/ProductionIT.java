@@ -108,11 +108,9 @@ final class ProductionIT {
     for (String id : IDS) {
       awaitReadiness(id, 503);
       waiting()
-          .untilAsserted(
-              () ->
-                  assertThat(get(id, "/health").body())
-                      .containsSubsequence(
-                          "no listed member", "bootstrap=true", "restore a backup"));
+          .untilAsserted(() ->
+              assertThat(get(id, "/health").body())
+                  .containsSubsequence("no listed member", "bootstrap=true", "restore a backup"));
     }
     assertThat(greatestToken()).isZero();
   }

@@ -28,13 +28,12 @@ final class CallsTest {
     List<String> routes =
         paths
             .propertyStream()
-            .flatMap(
-                path ->
-                    path.getValue()
-                        .propertyStream()
-                        .map(method -> method.getKey().toUpperCase(Locale.ROOT))
-                        .filter(method -> !method.equals("PARAMETERS"))
-                        .map(method -> method + " " + path.getKey().replaceAll("\\{\\w+}", "*")))
+            .flatMap(path ->
+                path.getValue()
+                    .propertyStream()
+                    .map(method -> method.getKey().toUpperCase(Locale.ROOT))
+                    .filter(method -> !method.equals("PARAMETERS"))
+                    .map(method -> method + " " + path.getKey().replaceAll("\\{\\w+}", "*")))
             .toList();
 
     assertThat(calls(Call.Http.class).map(CallsTest::route)).hasSameElementsAs(routes);

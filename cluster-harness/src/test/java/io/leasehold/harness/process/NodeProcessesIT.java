@@ -141,12 +141,11 @@ final class NodeProcessesIT {
       cluster.kill(victim);
       cluster.restart(victim);
 
-      held.forEach(
-          (id, token) -> {
-            String lease = victim + "-kills-" + id;
-            assertThat(row(victim, lease).fencingToken()).as(lease).isEqualTo(token);
-            assertThat(isAlive(id, lease, id)).as(lease).isEqualTo(!id.equals(victim));
-          });
+      held.forEach((id, token) -> {
+        String lease = victim + "-kills-" + id;
+        assertThat(row(victim, lease).fencingToken()).as(lease).isEqualTo(token);
+        assertThat(isAlive(id, lease, id)).as(lease).isEqualTo(!id.equals(victim));
+      });
       long next = token(acquire(victim, "after-" + victim, victim, LONG, NO_WAIT));
       assertThat(held.values()).allMatch(token -> token < next);
     }

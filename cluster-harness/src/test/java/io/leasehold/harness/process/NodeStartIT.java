@@ -52,13 +52,11 @@ final class NodeStartIT {
 
     await("the node reports unreachable peers")
         .atMost(LIMIT)
-        .untilAsserted(
-            () ->
-                assertThatThrownBy(() -> NodeClient.await(alone.client().health()))
-                    .isInstanceOfSatisfying(
-                        NodeCallException.class,
-                        refusal -> assertThat(refusal.status()).isEqualTo(503))
-                    .hasMessageContaining("not yet reachable: n2"));
+        .untilAsserted(() ->
+            assertThatThrownBy(() -> NodeClient.await(alone.client().health()))
+                .isInstanceOfSatisfying(
+                    NodeCallException.class, refusal -> assertThat(refusal.status()).isEqualTo(503))
+                .hasMessageContaining("not yet reachable: n2"));
     alone.terminate();
 
     assertThat(alone.awaitExit(LIMIT)).isZero();

@@ -22,11 +22,10 @@ public final class PeriodicInstance {
     RaftLeases leases = RaftLeases.builder(config).closeOnJvmShutdown().start();
     Singleton.builder(leases, LeaseSettings.of("java", id, ofSeconds(6)))
         .every(ofHours(1))
-        .start(
-            context ->
-                Files.writeString(
-                    Path.of(arguments[0]),
-                    context.tickTime() + " " + id + "\n",
-                    StandardOpenOption.APPEND));
+        .start(context ->
+            Files.writeString(
+                Path.of(arguments[0]),
+                context.tickTime() + " " + id + "\n",
+                StandardOpenOption.APPEND));
   }
 }

@@ -105,13 +105,12 @@ final class ProxiedWorkersIT {
       await()
           .atMost(LIMIT)
           .ignoreException(IOException.class)
-          .untilAsserted(
-              () -> {
-                try (InputStream lease = get("/leases/billing%2F" + proxy.name())) {
-                  assertThat(Wire.tree(lease.readAllBytes()).required("waiters").asInt())
-                      .isEqualTo(count);
-                }
-              });
+          .untilAsserted(() -> {
+            try (InputStream lease = get("/leases/billing%2F" + proxy.name())) {
+              assertThat(Wire.tree(lease.readAllBytes()).required("waiters").asInt())
+                  .isEqualTo(count);
+            }
+          });
     }
 
     private InputStream get(String path) throws IOException {

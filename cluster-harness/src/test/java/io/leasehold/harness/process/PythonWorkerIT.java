@@ -64,11 +64,10 @@ final class PythonWorkerIT {
       Lease java = client.lease(LeaseSettings.of(LEASE, "java", TTL));
       var javaWork =
           java.acquire(Duration.ofMinutes(5))
-              .thenCompose(
-                  granted -> {
-                    workers.write("java", java.fencingToken().orElseThrow());
-                    return java.release();
-                  });
+              .thenCompose(granted -> {
+                workers.write("java", java.fencingToken().orElseThrow());
+                return java.release();
+              });
 
       for (String id : cluster.ids()) {
         cluster.process(id).terminate();

@@ -18,6 +18,7 @@ import java.util.stream.Stream;
 record ReverseProxy(String name, Process process, int port) implements AutoCloseable {
 
   /** The final slash of proxy_pass makes nginx decode paths. */
+  @SuppressWarnings("InlineFormatString") // Too long to inline.
   private static final String NGINX =
       """
       daemon off;
@@ -36,6 +37,7 @@ record ReverseProxy(String name, Process process, int port) implements AutoClose
       """;
 
   /** The timeouts are those of Debian's haproxy.cfg. */
+  @SuppressWarnings("InlineFormatString") // Too long to inline.
   private static final String HAPROXY =
       """
       defaults

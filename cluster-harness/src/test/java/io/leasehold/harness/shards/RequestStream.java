@@ -76,7 +76,7 @@ final class RequestStream implements AutoCloseable {
           ask(
               nodes.get(random.nextInt(nodes.size())),
               "s" + random.nextInt(1 + count / REQUESTS_PER_SHARD));
-      var unused = timer.schedule(PAUSE, this::next);
+      var _ = timer.schedule(PAUSE, this::next);
     }
   }
 
@@ -116,7 +116,7 @@ final class RequestStream implements AutoCloseable {
   List<SentRequest> end() {
     open = false;
     CompletableFuture<Void> lastSent = new CompletableFuture<>();
-    var unused = timer.schedule(Duration.ZERO, () -> lastSent.complete(null));
+    var _ = timer.schedule(Duration.ZERO, () -> lastSent.complete(null));
     lastSent.join();
     sent.forEach(request -> request.end().join());
     return List.copyOf(sent);

@@ -66,16 +66,15 @@ final class ShardNodeTest {
     Map<String, Allocation> after = ask("n2");
 
     assertThat(coordinator("n3")).isNotEqualTo("n1");
-    before.forEach(
-        (shard, allocation) -> {
-          Allocation now = requireNonNull(after.get(shard));
-          if (allocation.region().node().equals("n1")) {
-            assertThat(now.region().node()).isIn("n2", "n3");
-            assertThat(now.fencingToken()).isGreaterThan(allocation.fencingToken());
-          } else {
-            assertThat(now).isEqualTo(allocation);
-          }
-        });
+    before.forEach((shard, allocation) -> {
+      Allocation now = requireNonNull(after.get(shard));
+      if (allocation.region().node().equals("n1")) {
+        assertThat(now.region().node()).isIn("n2", "n3");
+        assertThat(now.fencingToken()).isGreaterThan(allocation.fencingToken());
+      } else {
+        assertThat(now).isEqualTo(allocation);
+      }
+    });
   }
 
   @Test

@@ -29,7 +29,7 @@ final class ShardRegionTest {
   }
 
   /** A coordinator's message to the region. */
-  private interface Call extends Function<ShardRegion, Verdict> {}
+  interface Call extends Function<ShardRegion, Verdict> {}
 
   private static Call takeOver(long token) {
     return region -> region.takeOver(token).verdict();

@@ -125,11 +125,10 @@ final class ShardsIT {
 
   private static boolean wasDown(SentRequest request) {
     return downtimes.stream()
-        .anyMatch(
-            down ->
-                down.node().equals(request.node())
-                    && request.at() < down.to()
-                    && request.end().join().at() > down.from());
+        .anyMatch(down ->
+            down.node().equals(request.node())
+                && request.at() < down.to()
+                && request.end().join().at() > down.from());
   }
 
   private static Set<Allocation> allocations(Kind kind) {

@@ -79,14 +79,12 @@ final class ShardsUnderFaultsTest {
       sent.put(shard, SimulatedShards.NODES.stream().map(n -> shards.ask(n, shard)).toList());
     }
     shards.time().advance(Duration.ofSeconds(1));
-    sent.forEach(
-        (shard, responses) -> {
-          Set<Object> regions =
-              responses.stream().map(ShardsUnderFaultsTest::region).collect(toSet());
-          if (regions.size() != 1 || regions.contains(Optional.empty())) {
-            wrong.add("after recovery, the responses for " + shard + " are " + regions);
-          }
-        });
+    sent.forEach((shard, responses) -> {
+      Set<Object> regions = responses.stream().map(ShardsUnderFaultsTest::region).collect(toSet());
+      if (regions.size() != 1 || regions.contains(Optional.empty())) {
+        wrong.add("after recovery, the responses for " + shard + " are " + regions);
+      }
+    });
     return wrong;
   }
 

@@ -71,7 +71,7 @@ final class SimulatedShards implements AutoCloseable {
     processes.values().stream()
         .filter(process -> !process.isDead())
         .forEach(process -> process.node().logRoles());
-    var unused = time.schedule(LOG_INTERVAL, this::logRoles);
+    var _ = time.schedule(LOG_INTERVAL, this::logRoles);
   }
 
   /** Sends up to five requests for random shards to random nodes. */
@@ -181,10 +181,9 @@ final class SimulatedShards implements AutoCloseable {
         .find(lease)
         .toCompletableFuture()
         .join()
-        .ifPresent(
-            held -> {
-              var unused = inspector.revoke(lease, held.fencingToken(), "a test");
-            });
+        .ifPresent(held -> {
+          var _ = inspector.revoke(lease, held.fencingToken(), "a test");
+        });
   }
 
   private String anyNode() {
@@ -240,18 +239,17 @@ final class SimulatedShards implements AutoCloseable {
               there ->
                   request
                       .apply(there.node())
-                      .whenComplete(
-                          (value, failure) ->
-                              deliver(
-                                  to,
-                                  node,
-                                  here -> {
-                                    if (failure == null) {
-                                      response.complete(value);
-                                    } else {
-                                      response.completeExceptionally(failure);
-                                    }
-                                  })));
+                      .whenComplete((value, failure) ->
+                          deliver(
+                              to,
+                              node,
+                              here -> {
+                                if (failure == null) {
+                                  response.complete(value);
+                                } else {
+                                  response.completeExceptionally(failure);
+                                }
+                              })));
           return response;
         }
       };
@@ -260,7 +258,7 @@ final class SimulatedShards implements AutoCloseable {
     private void deliver(String from, String to, Consumer<SimulatedProcess> task) {
       boolean delayed = !noLongDelays && random.nextInt(8) == 0;
       Duration delay = Duration.ofMillis(random.nextInt(delayed ? 6_000 : 20));
-      var unused =
+      var _ =
           time.schedule(
               delay,
               () -> {

@@ -68,20 +68,18 @@ abstract class PageTestBase {
         .atMost(PATIENCE)
         .pollDelay(Duration.ZERO)
         .pollInterval(Duration.ofMillis(500))
-        .until(
-            () -> {
-              click("^(Start|Resume|Heal)");
-              return browser.text("#summary").contains("3 of 3 nodes serving");
-            });
+        .until(() -> {
+          click("^(Start|Resume|Heal)");
+          return browser.text("#summary").contains("3 of 3 nodes serving");
+        });
     await("the previous test's leases, which load after the summary, are released")
         .atMost(PATIENCE)
         .pollDelay(Duration.ZERO)
         .pollInterval(Duration.ofMillis(500))
-        .until(
-            () -> {
-              click("^Release");
-              return browser.text("#no-leases").contains("No other leases");
-            });
+        .until(() -> {
+          click("^Release");
+          return browser.text("#no-leases").contains("No other leases");
+        });
     List<String> unusedMessages = browser.consoleMessages();
   }
 
@@ -108,18 +106,17 @@ abstract class PageTestBase {
     await()
         .atMost(PATIENCE)
         .pollInterval(Duration.ofMillis(100))
-        .untilAsserted(
-            () -> {
-              List<List<?>> tiles =
-                  ((List<?>) requireNonNull(browser.run(script)))
-                      .stream().<List<?>>map(tile -> (List<?>) tile).toList();
-              Map<String, Long> shares =
-                  tiles.stream().collect(groupingBy(tile -> tile.get(0).toString(), counting()));
-              assertThat(shares).isEqualTo(expected);
-              assertThat(tiles.stream().distinct().map(tile -> tile.get(1).toString()))
-                  .hasSize(expected.size())
-                  .doesNotHaveDuplicates();
-            });
+        .untilAsserted(() -> {
+          List<List<?>> tiles =
+              ((List<?>) requireNonNull(browser.run(script)))
+                  .stream().<List<?>>map(tile -> (List<?>) tile).toList();
+          Map<String, Long> shares =
+              tiles.stream().collect(groupingBy(tile -> tile.get(0).toString(), counting()));
+          assertThat(shares).isEqualTo(expected);
+          assertThat(tiles.stream().distinct().map(tile -> tile.get(1).toString()))
+              .hasSize(expected.size())
+              .doesNotHaveDuplicates();
+        });
   }
 
   void acquire(String lease, String owner, String node, String ttl, String wait) {

@@ -118,7 +118,8 @@ final class UpIT {
 
   private static String acquire(String node) {
     return """
-        {"node":"%s","name":"printer","owner":"a","ttl":"2s","wait":"0s"}"""
+    {"node":"%s","name":"printer","owner":"a","ttl":"2s","wait":"0s"}\
+    """
         .formatted(node);
   }
 

@@ -77,10 +77,9 @@ final class UpPageAccuracyIT extends PageTestBase {
 
     await("both workers register again, and the killed one expires")
         .atMost(PATIENCE)
-        .untilAsserted(
-            () ->
-                assertThat(eventsSince("n3 was paused"))
-                    .contains("n1 joined", "n3 joined", "n2 left the workers"));
+        .untilAsserted(() ->
+            assertThat(eventsSince("n3 was paused"))
+                .contains("n1 joined", "n3 joined", "n2 left the workers"));
     browser.screenshot("quorum-restored-light");
     assertThat(eventsSince("n3 was paused")).doesNotContain("n1 left", "n3 left");
   }

@@ -45,10 +45,9 @@ final class ClientsIT {
       }
       await()
           .atMost(TIMEOUT)
-          .untilAsserted(
-              () ->
-                  assertThat(Responses.await(member.health()).reason())
-                      .contains("identity client uses 4 of its quota"));
+          .untilAsserted(() ->
+              assertThat(Responses.await(member.health()).reason())
+                  .contains("identity client uses 4 of its quota"));
 
       Run clients = Run.in(variables, "clients", "--json");
       assertThat(clients.out())
@@ -62,10 +61,9 @@ final class ClientsIT {
       await().atMost(TIMEOUT).until(() -> Responses.await(member.health()).serves());
       await()
           .atMost(TIMEOUT)
-          .untilAsserted(
-              () ->
-                  assertThat(Run.in(variables, "clients").out())
-                      .containsPattern("client +0 +\\d +2 +0"));
+          .untilAsserted(() ->
+              assertThat(Run.in(variables, "clients").out())
+                  .containsPattern("client +0 +\\d +2 +0"));
     }
   }
 }

@@ -29,13 +29,11 @@ final class CommandLineIT {
 
     commands.parallelStream()
         .map(command -> run((command + "--help").split(" ")))
-        .forEach(
-            run -> {
-              assertThat(run.code()).as(run.command()).isZero();
-              assertThat(run.err()).as(run.command()).isEmpty();
-              assertThat(run.out())
-                  .contains("Usage: leasehold " + run.command().replace("--help", ""));
-            });
+        .forEach(run -> {
+          assertThat(run.code()).as(run.command()).isZero();
+          assertThat(run.err()).as(run.command()).isEmpty();
+          assertThat(run.out()).contains("Usage: leasehold " + run.command().replace("--help", ""));
+        });
     assertThat(commands).contains("", "up ", "members add ").hasSizeGreaterThanOrEqualTo(19);
   }
 
@@ -45,15 +43,14 @@ final class CommandLineIT {
 
     commands.parallelStream()
         .map(command -> run((command + "--no-such-option").split(" ")))
-        .forEach(
-            run -> {
-              assertThat(run.code()).as(run.command()).isEqualTo(2);
-              assertThat(run.out()).as(run.command()).isEmpty();
-              assertThat(run.err())
-                  .as(run.command())
-                  .hasLineCount(1)
-                  .contains("unknown option --no-such-option");
-            });
+        .forEach(run -> {
+          assertThat(run.code()).as(run.command()).isEqualTo(2);
+          assertThat(run.out()).as(run.command()).isEmpty();
+          assertThat(run.err())
+              .as(run.command())
+              .hasLineCount(1)
+              .contains("unknown option --no-such-option");
+        });
   }
 
   @Test
@@ -78,14 +75,13 @@ final class CommandLineIT {
           .parallel()
           .map(
               args -> run(Stream.concat(args.stream(), Stream.of("--json")).toArray(String[]::new)))
-          .forEach(
-              run -> {
-                assertThat(run.code()).as(run.command() + run.err()).isZero();
-                assertThat(run.err()).as(run.command()).isEmpty();
-                assertThat(run.out().lines().toList())
-                    .isNotEmpty()
-                    .allMatch(line -> Wire.read(line, JsonNode.class).isObject());
-              });
+          .forEach(run -> {
+            assertThat(run.code()).as(run.command() + run.err()).isZero();
+            assertThat(run.err()).as(run.command()).isEmpty();
+            assertThat(run.out().lines().toList())
+                .isNotEmpty()
+                .allMatch(line -> Wire.read(line, JsonNode.class).isObject());
+          });
       assertThat(run("leases", http, "--json").out()).contains("größe");
     }
   }

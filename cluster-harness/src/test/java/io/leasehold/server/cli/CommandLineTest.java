@@ -172,14 +172,13 @@ final class CommandLineTest {
   void nonHttpServerIsReportedAsAPossiblyWrongAddress() throws IOException {
     try (ServerSocket other = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
       CompletableFuture<Void> speaksAnotherProtocol =
-          CompletableFuture.runAsync(
-              () -> {
-                try (Socket caller = other.accept()) {
-                  caller.getOutputStream().write("220 ready\r\n".getBytes(US_ASCII));
-                } catch (IOException e) {
-                  throw new UncheckedIOException(e);
-                }
-              });
+          CompletableFuture.runAsync(() -> {
+            try (Socket caller = other.accept()) {
+              caller.getOutputStream().write("220 ready\r\n".getBytes(US_ASCII));
+            } catch (IOException e) {
+              throw new UncheckedIOException(e);
+            }
+          });
 
       Run run = Run.of("leases", "--http=" + other.getLocalPort());
 

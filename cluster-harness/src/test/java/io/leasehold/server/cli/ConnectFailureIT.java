@@ -56,12 +56,11 @@ final class ConnectFailureIT {
       cluster.stop("n2");
       await()
           .atMost(Duration.ofSeconds(30))
-          .untilAsserted(
-              () -> {
-                Run down = Run.in(ops, "status");
-                assertThat(down.code()).isEqualTo(1);
-                assertThat(down.out()).contains("is not serving", "NOT_SERVING", "UNREACHABLE");
-              });
+          .untilAsserted(() -> {
+            Run down = Run.in(ops, "status");
+            assertThat(down.code()).isEqualTo(1);
+            assertThat(down.out()).contains("is not serving", "NOT_SERVING", "UNREACHABLE");
+          });
     }
   }
 }

@@ -97,11 +97,10 @@ final class ConnectIT {
   void threeVotersTolerateOneFailure() {
     await()
         .atMost(Duration.ofSeconds(30))
-        .untilAsserted(
-            () ->
-                assertThat(succeed("status", "--require-tolerance=1", "--json").lines())
-                    .hasSize(3)
-                    .allMatch(line -> line.endsWith(",\"failureTolerance\":1}")));
+        .untilAsserted(() ->
+            assertThat(succeed("status", "--require-tolerance=1", "--json").lines())
+                .hasSize(3)
+                .allMatch(line -> line.endsWith(",\"failureTolerance\":1}")));
     assertThat(as("ops", "status", "--require-tolerance=2").code()).isOne();
   }
 
@@ -142,12 +141,11 @@ final class ConnectIT {
     try (Partitions worker =
         Partitions.builder(cluster.node("n2"), settings, 1_010)
             .maxPerWorker(1_005)
-            .startAsync(
-                context -> {
-                  CompletableFuture<Void> ended = new CompletableFuture<>();
-                  context.onCancel(() -> ended.complete(null));
-                  return ended;
-                })) {
+            .startAsync(context -> {
+              CompletableFuture<Void> ended = new CompletableFuture<>();
+              context.onCancel(() -> ended.complete(null));
+              return ended;
+            })) {
       await().atMost(Duration.ofSeconds(30)).until(() -> worker.owned().size() == 1_005);
 
       assertThat(as("app", "partitions", "mail/").out())

@@ -38,11 +38,10 @@ final class ProcessTreeIT {
       tree.deliver(new Signal("HUP", 1), false);
 
       await()
-          .until(
-              () -> {
-                tree.poll();
-                return tree.hasExited();
-              });
+          .until(() -> {
+            tree.poll();
+            return tree.hasExited();
+          });
       assertThat(tree.isShuttingDown()).isTrue();
     }
   }
@@ -57,11 +56,10 @@ final class ProcessTreeIT {
     ProcessBuilder shell = new ProcessBuilder("sh", "-c", script);
     try (ProcessTree tree = ProcessTree.start(shell, List.of(), () -> WAIT_LIMIT, err::write)) {
       await()
-          .until(
-              () -> {
-                tree.poll();
-                return tree.hasExited();
-              });
+          .until(() -> {
+            tree.poll();
+            return tree.hasExited();
+          });
       assertThat(tree.isGone()).isFalse();
       long processes = ProcessHandle.allProcesses().count();
       long before = readsOfThisThread();
@@ -92,11 +90,10 @@ final class ProcessTreeIT {
       timeLeft.set(Duration.ZERO);
 
       await()
-          .until(
-              () -> {
-                tree.poll();
-                return tree.hasExited();
-              });
+          .until(() -> {
+            tree.poll();
+            return tree.hasExited();
+          });
       assertThat(tree.wasKilledByWatchdog()).isTrue();
       assertThat(tree.exitCode()).isEqualTo(137);
     }

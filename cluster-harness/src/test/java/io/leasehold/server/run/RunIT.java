@@ -171,10 +171,9 @@ final class RunIT extends RunTestBase {
   private void awaitOutput(List<String> expected, String... lines) {
     expected.addAll(List.of(lines));
     await()
-        .untilAsserted(
-            () ->
-                assertThat(Files.readAllLines(directory.resolve("out")))
-                    .containsExactlyInAnyOrderElementsOf(expected));
+        .untilAsserted(() ->
+            assertThat(Files.readAllLines(directory.resolve("out")))
+                .containsExactlyInAnyOrderElementsOf(expected));
   }
 
   /** Returns the newest installed JDK, because later versions print more warnings. */

@@ -69,18 +69,14 @@ final class RunMember implements AutoCloseable {
       String lease, List<ProcessHandle> tree) {
     var granted = leases.lease(LeaseSettings.of(lease, "next", WAIT_LIMIT)).acquire(WAIT_LIMIT);
     await()
-        .until(
-            () ->
-                status(lease)
-                    .filter(s -> s.waiters() == 1 || s.owner().equals("next"))
-                    .isPresent());
+        .until(() ->
+            status(lease).filter(s -> s.waiters() == 1 || s.owner().equals("next")).isPresent());
     return granted
         .toCompletableFuture()
-        .thenApply(
-            acquired -> {
-              assertThat(acquired).isTrue();
-              return tree.stream().filter(ProcFs::isRunning).toList();
-            });
+        .thenApply(acquired -> {
+          assertThat(acquired).isTrue();
+          return tree.stream().filter(ProcFs::isRunning).toList();
+        });
   }
 
   @Override

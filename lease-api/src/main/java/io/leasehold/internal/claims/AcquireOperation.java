@@ -79,6 +79,7 @@ final class AcquireOperation implements Operation {
   }
 
   /** Removes a caller that completed its own stage. Stops waiting if it was the last. */
+  @SuppressWarnings("ReferenceEquality") // Identity is intended.
   void forget(CompletableFuture<Boolean> result) {
     boolean left = callers.removeIf(caller -> caller.result == result);
     if (left && callers.isEmpty()) {
@@ -177,11 +178,10 @@ final class AcquireOperation implements Operation {
     claimed = claim;
     long sentNanos = client.nanos();
     long number =
-        startRequest(
-            () -> {
-              giveBack(claim);
-              fail(indeterminate("timed out waiting for the store", null));
-            });
+        startRequest(() -> {
+          giveBack(claim);
+          fail(indeterminate("timed out waiting for the store", null));
+        });
     client.ask(
         claim::ask,
         token -> {
@@ -320,13 +320,12 @@ final class AcquireOperation implements Operation {
   private void succeed(Grant granted) {
     granted.recipients().expect(callers.size());
     for (Caller caller : callers) {
-      client.later(
-          () -> {
-            granted.recipients().told(caller.result.complete(true));
-            if (granted.recipients().haveLeft()) {
-              client.run(state::releaseIfAbandoned);
-            }
-          });
+      client.later(() -> {
+        granted.recipients().told(caller.result.complete(true));
+        if (granted.recipients().haveLeft()) {
+          client.run(state::releaseIfAbandoned);
+        }
+      });
     }
     callers.clear();
     end();

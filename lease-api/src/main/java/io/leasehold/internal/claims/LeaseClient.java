@@ -128,11 +128,10 @@ final class LeaseClient {
   /** As {@link #call}, without a result. Thread-safe. */
   void run(Runnable action) {
     boolean unusedResult =
-        call(
-            () -> {
-              action.run();
-              return true;
-            });
+        call(() -> {
+          action.run();
+          return true;
+        });
   }
 
   /** Queues a call of the store, which goes to the sender after unlocking. */
@@ -151,21 +150,18 @@ final class LeaseClient {
   /** Sends a request to the store and handles the response under the lock. */
   <R> void ask(
       Supplier<CompletionStage<R>> request, Consumer<R> onResponse, Consumer<Throwable> failed) {
-    send(
-        () -> {
-          CompletionStage<?> unusedDependent =
-              started(request)
-                  .whenComplete(
-                      (result, failure) ->
-                          run(
-                              () -> {
-                                if (failure == null) {
-                                  onResponse.accept(result);
-                                } else {
-                                  failed.accept(Futures.unwrap(failure));
-                                }
-                              }));
-        });
+    send(() -> {
+      CompletionStage<?> unusedDependent =
+          started(request)
+              .whenComplete((result, failure) ->
+                  run(() -> {
+                    if (failure == null) {
+                      onResponse.accept(result);
+                    } else {
+                      failed.accept(Futures.unwrap(failure));
+                    }
+                  }));
+    });
   }
 
   private static <R> CompletionStage<R> started(Supplier<CompletionStage<R>> request) {

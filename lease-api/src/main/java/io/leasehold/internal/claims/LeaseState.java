@@ -91,11 +91,10 @@ final class LeaseState extends Lockable implements SharedHold {
   public Subscription onLost(Consumer<LeaseLost> handler) {
     Registration registration =
         new Registration(handler, client::later, closed -> client.run(() -> forget(closed)));
-    client.run(
-        () -> {
-          handlers.add(registration);
-          updateUse();
-        });
+    client.run(() -> {
+      handlers.add(registration);
+      updateUse();
+    });
     return registration;
   }
 
@@ -187,6 +186,7 @@ final class LeaseState extends Lockable implements SharedHold {
     undone.forEach(acquisition -> acquisition.undo(started));
   }
 
+  @SuppressWarnings("ReferenceEquality") // Identity is intended.
   private void add(Operation operation) {
     operations.add(operation);
     updateUse();
@@ -196,6 +196,7 @@ final class LeaseState extends Lockable implements SharedHold {
   }
 
   /** Removes the finished operation and starts the next. */
+  @SuppressWarnings("ReferenceEquality") // Identity is intended.
   void ended(Operation operation) {
     if (operations.peek() != operation) {
       throw new IllegalStateException("an operation ended that was not in progress");

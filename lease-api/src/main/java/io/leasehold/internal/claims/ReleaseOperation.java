@@ -72,15 +72,14 @@ final class ReleaseOperation implements Operation {
     }
     Optional<String> unknown = Optional.ofNullable(fault);
     for (CompletableFuture<Void> released : waiting) {
-      client.later(
-          () -> {
-            if (unknown.isPresent()) {
-              released.completeExceptionally(
-                  new LeaseIndeterminateException("lease " + name + ": " + unknown.get()));
-            } else {
-              released.complete(null);
-            }
-          });
+      client.later(() -> {
+        if (unknown.isPresent()) {
+          released.completeExceptionally(
+              new LeaseIndeterminateException("lease " + name + ": " + unknown.get()));
+        } else {
+          released.complete(null);
+        }
+      });
     }
     state.ended(this);
   }

@@ -17,15 +17,14 @@ public final class EventQueue {
   /** Runs a handler after all earlier ones. */
   public void execute(Runnable task) {
     boolean nested = current == Thread.currentThread();
-    strand.execute(
-        () -> {
-          current = Thread.currentThread();
-          try {
-            task.run();
-          } finally {
-            current = null;
-          }
-        });
+    strand.execute(() -> {
+      current = Thread.currentThread();
+      try {
+        task.run();
+      } finally {
+        current = null;
+      }
+    });
     if (!nested) {
       for (Runnable next = afterwards.poll(); next != null; next = afterwards.poll()) {
         next.run();

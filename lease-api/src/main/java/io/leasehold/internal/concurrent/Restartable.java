@@ -48,18 +48,15 @@ public final class Restartable {
     if (previous == null || previous.ended.isDone()) {
       next.begin();
     } else {
-      var unused =
+      var _ =
           previous
               .ended
               .thenRun(next::begin)
-              .exceptionally(
-                  failure -> {
-                    LOGGER.log(
-                        System.Logger.Level.WARNING,
-                        "Cannot restart " + name,
-                        Futures.unwrap(failure));
-                    return null;
-                  });
+              .exceptionally(failure -> {
+                LOGGER.log(
+                    System.Logger.Level.WARNING, "Cannot restart " + name, Futures.unwrap(failure));
+                return null;
+              });
     }
   }
 
@@ -118,7 +115,7 @@ public final class Restartable {
     void stopIfRequested() {
       Run begun = run;
       if (stopRequested && begun != null) {
-        var unused = begun.shutdown().thenRun(() -> ended.complete(null));
+        var _ = begun.shutdown().thenRun(() -> ended.complete(null));
       }
     }
   }

@@ -33,13 +33,13 @@ public final class StackRoom {
    * @throws StackOverflowError if there is none
    */
   public static void requireForExecutor() {
-    long unused = descend(EXECUTOR_BYTES);
+    var _ = descend(EXECUTOR_BYTES);
   }
 
   /** Returns whether there is room for the tasks of a lease client. */
   static boolean sufficesForTasks() {
     try {
-      long unused = descend(TASK_BYTES);
+      var _ = descend(TASK_BYTES);
       return true;
     } catch (StackOverflowError full) {
       return false;

@@ -119,9 +119,8 @@ public record GroupStatus(
       Map<Integer, LeaseStatus> held,
       Optional<Integer> count) {
     Map<String, List<Integer>> shares = new HashMap<>();
-    held.forEach(
-        (number, lease) ->
-            shares.computeIfAbsent(lease.owner(), id -> new ArrayList<>()).add(number));
+    held.forEach((number, lease) ->
+        shares.computeIfAbsent(lease.owner(), id -> new ArrayList<>()).add(number));
     Map<String, Participant> byId = new LinkedHashMap<>();
     for (LeaseStatus lease : registered) {
       Optional<Registration> settings = Registration.parse(lease.value());

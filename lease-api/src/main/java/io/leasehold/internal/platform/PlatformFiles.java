@@ -77,7 +77,7 @@ public final class PlatformFiles {
 
   /** Renames a file or a directory atomically. It replaces a file that has the new name. */
   public void rename(Path from, Path to) throws IOException {
-    var unused = retry(() -> Files.move(from, to, ATOMIC_MOVE, REPLACE_EXISTING));
+    var _ = retry(() -> Files.move(from, to, ATOMIC_MOVE, REPLACE_EXISTING));
   }
 
   /** Reads a file that another thread or process may be replacing. */
@@ -92,17 +92,16 @@ public final class PlatformFiles {
 
   /** Deletes a file, which must exist. */
   public void delete(Path file) throws IOException {
-    var unused =
-        retry(
-            () -> {
-              Files.delete(file);
-              return file;
-            });
+    var _ =
+        retry(() -> {
+          Files.delete(file);
+          return file;
+        });
   }
 
   /** Deletes a file or an empty directory if it exists. */
   public void deleteIfExists(Path path) throws IOException {
-    var unused = retry(() -> Files.deleteIfExists(path));
+    var _ = retry(() -> Files.deleteIfExists(path));
   }
 
   /**

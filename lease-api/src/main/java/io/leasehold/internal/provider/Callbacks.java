@@ -71,7 +71,7 @@ public final class Callbacks {
   private void scheduleRetry(Timer timer) {
     if (retrying.compareAndSet(false, true)) {
       try {
-        var unused =
+        var _ =
             timer.schedule(
                 RETRY_DELAY,
                 () -> {
@@ -88,7 +88,7 @@ public final class Callbacks {
   /** Closes the timer of {@link #start(Timer)} once no callback needs it for a retry. */
   public void closeTimer(Timer timer, Runnable close) {
     if (undispatched.get() > 0) {
-      var unused =
+      var _ =
           timer.schedule(
               RETRY_DELAY,
               () -> {

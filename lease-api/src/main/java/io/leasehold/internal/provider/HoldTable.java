@@ -37,23 +37,21 @@ public final class HoldTable<H extends SharedHold> {
    */
   public Lease newHandle(
       LeaseSettings settings, Optional<LeaseUnavailableException> refusal, Supplier<H> creator) {
-    refusal.ifPresent(
-        no -> {
-          throw new IllegalStateException(no.getMessage());
-        });
+    refusal.ifPresent(no -> {
+      throw new IllegalStateException(no.getMessage());
+    });
     return new HoldHandle(settings, findOrAdd(settings.name(), settings.owner(), creator));
   }
 
   private H findOrAdd(String name, String owner, Supplier<H> creator) {
     forgetCollected();
     return find(name, owner)
-        .orElseGet(
-            () -> {
-              H hold = creator.get();
-              Key key = new Key(name, owner);
-              entries.put(key, new Entry<>(key, hold, collected));
-              return hold;
-            });
+        .orElseGet(() -> {
+          H hold = creator.get();
+          Key key = new Key(name, owner);
+          entries.put(key, new Entry<>(key, hold, collected));
+          return hold;
+        });
   }
 
   /** Returns the state for a name and owner, if any. */

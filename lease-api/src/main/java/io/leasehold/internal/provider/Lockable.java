@@ -72,7 +72,7 @@ public abstract class Lockable {
     Throwable failure = null;
     LOOKUP.set(states);
     try {
-      var unused = lease.fencingToken();
+      var _ = lease.fencingToken();
     } catch (RuntimeException | AssertionError e) {
       failure = e; // A fake or a decorator may reject this call before an acquire.
     } finally {
@@ -81,7 +81,7 @@ public abstract class Lockable {
     if (warns && states.size() != 1 && WARNED.add(lease.getClass())) {
       warn(lease, states.size(), failure);
     }
-    return states;
+    return List.copyOf(states);
   }
 
   /**

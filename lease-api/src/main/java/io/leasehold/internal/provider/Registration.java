@@ -29,12 +29,11 @@ public final class Registration implements Subscription {
 
   /** Queues a call of the handler. */
   public void tell(LeaseLost lost) {
-    strand.add(
-        () -> {
-          if (open) {
-            handler.accept(lost);
-          }
-        });
+    strand.add(() -> {
+      if (open) {
+        handler.accept(lost);
+      }
+    });
     later.accept(strand::runOne);
   }
 

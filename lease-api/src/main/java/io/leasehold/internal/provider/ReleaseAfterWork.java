@@ -49,11 +49,10 @@ public final class ReleaseAfterWork {
 
   /** Like {@link #await}, but does not block. */
   public CompletableFuture<Void> ended() {
-    return response.exceptionally(
-        failure -> {
-          logOrThrow(failure);
-          return null;
-        });
+    return response.exceptionally(failure -> {
+      logOrThrow(failure);
+      return null;
+    });
   }
 
   private void logOrThrow(Throwable failure) {

@@ -20,14 +20,13 @@ public final class Periodic implements Timer.Cancellable {
   public Periodic(Timer timer, Duration period, Runnable task) {
     this.task = task;
     this.scheduleNext =
-        FullHeap.retrying(
-            () -> {
-              long round =
-                  // Number the attempts, so that only the latest one runs the task: a timer may
-                  // throw after it has queued the task, and the retry then queues it again.
-                  rounds.incrementAndGet();
-              next = timer.schedule(period, () -> run(round));
-            });
+        FullHeap.retrying(() -> {
+          long round =
+              // Number the attempts, so that only the latest one runs the task: a timer may
+              // throw after it has queued the task, and the retry then queues it again.
+              rounds.incrementAndGet();
+          next = timer.schedule(period, () -> run(round));
+        });
   }
 
   /** Schedules the first run, one period from now. Call it once. */

@@ -130,18 +130,17 @@ public final class FakeCluster implements ContractCluster {
       return CompletableFuture.completedFuture(
           store
               .find(name)
-              .map(
-                  entry ->
-                      new LeaseStatus(
-                          name,
-                          entry.owner(),
-                          entry.node(),
-                          entry.token(),
-                          Duration.ofSeconds(10),
-                          Duration.ofSeconds(10),
-                          store.waiters(name),
-                          false,
-                          "")));
+              .map(entry ->
+                  new LeaseStatus(
+                      name,
+                      entry.owner(),
+                      entry.node(),
+                      entry.token(),
+                      Duration.ofSeconds(10),
+                      Duration.ofSeconds(10),
+                      store.waiters(name),
+                      false,
+                      "")));
     }
 
     @Override

@@ -143,18 +143,16 @@ final class FakeNode implements ClaimStore {
   public Subscription watch(String lease, Runnable freed) {
     Runnable hint = () -> deliver(freed);
     CompletionStage<Boolean> unusedResult =
-        request(
-            () -> {
-              store.watch(lease, hint);
-              return true;
-            });
+        request(() -> {
+          store.watch(lease, hint);
+          return true;
+        });
     return () -> {
       CompletionStage<Boolean> unusedEnd =
-          request(
-              () -> {
-                store.unwatch(lease, hint);
-                return true;
-              });
+          request(() -> {
+            store.unwatch(lease, hint);
+            return true;
+          });
     };
   }
 

@@ -36,6 +36,7 @@ final class FakeStore {
     return OptionalLong.of(lastToken);
   }
 
+  @SuppressWarnings("ReferenceEquality") // Identity is intended.
   synchronized Optional<LeaseLost.Reason> renew(String name, Object claim, Duration ttl) {
     Entry expired = entries.get(name);
     Entry entry = find(name).orElse(null);
@@ -50,6 +51,7 @@ final class FakeStore {
     return Optional.of(expired == null ? LeaseLost.Reason.REVOKED : LeaseLost.Reason.EXPIRED);
   }
 
+  @SuppressWarnings("ReferenceEquality") // Identity is intended.
   void giveBack(String name, Object claim) {
     free(name, find(name).filter(entry -> entry.claim() == claim).orElse(null));
   }

@@ -51,10 +51,9 @@ final class BeforeCloseTest {
   @Test
   void failingStopActionDoesNotAffectOthers() {
     Subscription unusedThrowing =
-        beforeClose.add(
-            () -> {
-              throw new IllegalStateException("injected exception");
-            });
+        beforeClose.add(() -> {
+          throw new IllegalStateException("injected exception");
+        });
     Subscription unusedFailing =
         beforeClose.add(
             () -> CompletableFuture.failedFuture(new IllegalStateException("injected failure")));
@@ -68,10 +67,9 @@ final class BeforeCloseTest {
   @Test
   void errorInAStopActionDoesNotAffectOthers() {
     Subscription unusedThrowing =
-        beforeClose.add(
-            () -> {
-              throw new NoClassDefFoundError("injected");
-            });
+        beforeClose.add(() -> {
+          throw new NoClassDefFoundError("injected");
+        });
     Subscription unusedHealthy = beforeClose.add(work("healthy"));
 
     beforeClose.run();
@@ -121,12 +119,11 @@ final class BeforeCloseTest {
     beforeClose.allow(Duration.ofMinutes(1));
     CompletableFuture<Void> ended = new CompletableFuture<>();
     Subscription unusedWork =
-        beforeClose.add(
-            () -> {
-              Thread ending = new Thread(() -> ended.complete(null));
-              ending.start();
-              return ended;
-            });
+        beforeClose.add(() -> {
+          Thread ending = new Thread(() -> ended.complete(null));
+          ending.start();
+          return ended;
+        });
 
     Thread.currentThread().interrupt();
     beforeClose.run();

@@ -61,12 +61,11 @@ final class BoundedStrandTest {
               throw new OutOfMemoryError("simulated: no native thread");
             });
 
-    strand.execute(
-        () -> {
-          strand.execute(() -> ran.add(5));
-          overflow.remove().run();
-          ran.add(4);
-        });
+    strand.execute(() -> {
+      strand.execute(() -> ran.add(5));
+      overflow.remove().run();
+      ran.add(4);
+    });
 
     assertThat(ran).containsExactly(1, 2, 3, 4, 5);
   }
@@ -81,11 +80,10 @@ final class BoundedStrandTest {
   /** Runs a task that queues the others, so that all belong to one drain. */
   private Strand runWithLimitOfTwo(int tasks, Executor executor) {
     Strand strand = new Strand(ran::add, 2, executor);
-    strand.execute(
-        () -> {
-          ran.add(1);
-          IntStream.rangeClosed(2, tasks).forEach(i -> strand.execute(() -> ran.add(i)));
-        });
+    strand.execute(() -> {
+      ran.add(1);
+      IntStream.rangeClosed(2, tasks).forEach(i -> strand.execute(() -> ran.add(i)));
+    });
     return strand;
   }
 }

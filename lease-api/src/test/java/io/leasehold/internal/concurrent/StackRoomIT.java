@@ -47,7 +47,7 @@ final class StackRoomIT {
     public static void main(String[] args) throws Exception {
       for (int i = 0; i < 20_000; i++) {
         StackRoom.requireForExecutor();
-        boolean unused = StackRoom.sufficesForTasks();
+        var _ = StackRoom.sufficesForTasks();
       }
       FutureTask<String> probes =
           new FutureTask<>(
@@ -58,7 +58,7 @@ final class StackRoomIT {
 
     private static boolean fits(int bytes) {
       try {
-        long unused = StackRoom.descend(bytes);
+        var _ = StackRoom.descend(bytes);
         return true;
       } catch (StackOverflowError full) {
         return false;

@@ -15,25 +15,22 @@ final class StrandTest {
 
   @Test
   void nestedTaskRunsAfterTheTaskThatSubmittedIt() {
-    strand.execute(
-        () -> {
-          strand.execute(() -> ran.add("inner"));
-          ran.add("outer");
-        });
+    strand.execute(() -> {
+      strand.execute(() -> ran.add("inner"));
+      ran.add("outer");
+    });
 
     assertThat(ran).containsExactly("outer", "inner");
   }
 
   @Test
   void exceptionOrErrorInATaskDoesNotStopLaterTasks() {
-    strand.execute(
-        () -> {
-          throw new IllegalStateException("injected");
-        });
-    strand.execute(
-        () -> {
-          throw new OutOfMemoryError("injected");
-        });
+    strand.execute(() -> {
+      throw new IllegalStateException("injected");
+    });
+    strand.execute(() -> {
+      throw new OutOfMemoryError("injected");
+    });
     strand.execute(() -> ran.add("next"));
 
     assertThat(ran).containsExactly("next");
@@ -43,15 +40,13 @@ final class StrandTest {
   void laterTasksRunIfTheFailureHandlerRethrowsAnError() {
     Error shared = new OutOfMemoryError("the JVM reuses one instance when the heap is full");
     Strand failing =
-        new Strand(
-            failure -> {
-              throw shared;
-            });
-
-    failing.execute(
-        () -> {
+        new Strand(failure -> {
           throw shared;
         });
+
+    failing.execute(() -> {
+      throw shared;
+    });
     failing.execute(() -> ran.add("next"));
 
     assertThat(ran).containsExactly("next");
@@ -103,17 +98,15 @@ final class StrandTest {
   void taskFailureIsPassedToTheHandler() {
     List<Throwable> failures = new ArrayList<>();
     Strand reporting =
-        new Strand(
-            failure -> {
-              failures.add(failure);
-              throw new IllegalStateException("injected handler failure");
-            });
+        new Strand(failure -> {
+          failures.add(failure);
+          throw new IllegalStateException("injected handler failure");
+        });
     IllegalStateException thrown = new IllegalStateException("injected");
 
-    reporting.execute(
-        () -> {
-          throw thrown;
-        });
+    reporting.execute(() -> {
+      throw thrown;
+    });
     reporting.execute(() -> ran.add("next"));
 
     assertThat(failures).containsExactly(thrown);

@@ -21,12 +21,11 @@ final class ThreadContextTest {
   @Test
   void valueThatTheBuilderSetsLaterIsNotCaptured() throws Exception {
     CallerContext seen =
-        application.call(
-            () -> {
-              ThreadContext context = ThreadContext.capture();
-              request.enter();
-              return contextOfNewThread(context);
-            });
+        application.call(() -> {
+          ThreadContext context = ThreadContext.capture();
+          request.enter();
+          return contextOfNewThread(context);
+        });
 
     assertThat(seen).isEqualTo(application);
   }
@@ -56,7 +55,7 @@ final class ThreadContextTest {
 
     Thread.currentThread().interrupt();
     for (int i = 0; i < 100; i++) {
-      var unused = context.daemon("discarded", () -> {});
+      var _ = context.daemon("discarded", () -> {});
     }
 
     assertThat(Thread.interrupted()).isTrue();
@@ -68,7 +67,7 @@ final class ThreadContextTest {
     CompletableFuture<Void> resumed = new CompletableFuture<>();
     ThreadLocal<Thread> stalling = onLaterCopies(resumed::join);
     ThreadContext context = captureWith(stalling);
-    var unused = context.daemon("discarded", () -> {});
+    var _ = context.daemon("discarded", () -> {});
 
     assertThat(request.call(() -> contextOfNewThread(context)))
         .isEqualTo(new CallerContext(null, application.loader()));
@@ -81,10 +80,9 @@ final class ThreadContextTest {
   @Test
   void taskRunsEvenIfTheSparesCannotBeReplenished() throws Exception {
     ThreadLocal<Thread> failing =
-        onLaterCopies(
-            () -> {
-              throw new OutOfMemoryError("injected");
-            });
+        onLaterCopies(() -> {
+          throw new OutOfMemoryError("injected");
+        });
 
     assertThat(contextOfNewThread(captureWith(failing))).isEqualTo(application);
     failing.remove(); // also keeps the thread-local reachable
@@ -98,11 +96,10 @@ final class ThreadContextTest {
 
     await()
         .atMost(1, MINUTES)
-        .until(
-            () -> {
-              System.gc();
-              return loader.refersTo(null);
-            });
+        .until(() -> {
+          System.gc();
+          return loader.refersTo(null);
+        });
   }
 
   /** Returns a thread-local that runs an action when a thread other than its value copies it. */
@@ -119,11 +116,10 @@ final class ThreadContextTest {
   }
 
   private ThreadContext captureWith(ThreadLocal<Thread> local) throws Exception {
-    return application.call(
-        () -> {
-          local.set(Thread.currentThread());
-          return ThreadContext.capture();
-        });
+    return application.call(() -> {
+      local.set(Thread.currentThread());
+      return ThreadContext.capture();
+    });
   }
 
   private static CallerContext contextOfNewThread(ThreadContext context) throws Exception {

@@ -56,7 +56,7 @@ final class UserCodeContextTest {
 
   @Test
   void observerHasTheProvidersContext() throws Exception {
-    var unused = request.call(() -> leases.inspector().watch("context", event -> record()));
+    var _ = request.call(() -> leases.inspector().watch("context", event -> record()));
 
     assertNextRunsHave(1, application);
   }
@@ -65,14 +65,11 @@ final class UserCodeContextTest {
   void lossHandlerHasTheProvidersContext() throws Exception {
     Lease lease = leases.lease(SETTINGS);
     var unusedHandler = lease.onLost(lost -> record());
-    var unused =
-        request.call(
-            () -> {
-              lease.acquire().toCompletableFuture().join();
-              return leases
-                  .inspector()
-                  .revoke("context", lease.fencingToken().orElseThrow(), "test");
-            });
+    var _ =
+        request.call(() -> {
+          lease.acquire().toCompletableFuture().join();
+          return leases.inspector().revoke("context", lease.fencingToken().orElseThrow(), "test");
+        });
 
     assertNextRunsHave(1, application);
   }
@@ -80,11 +77,10 @@ final class UserCodeContextTest {
   @Test
   void ticksHaveTheBuildersContextAlthoughEarlierOnesChangedTheirs() throws Exception {
     try (Singleton job =
-        recipe.call(
-            () ->
-                Singleton.builder(leases, SETTINGS)
-                    .every(Duration.ofSeconds(1))
-                    .build(context -> recordAndChange()))) {
+        recipe.call(() ->
+            Singleton.builder(leases, SETTINGS)
+                .every(Duration.ofSeconds(1))
+                .build(context -> recordAndChange()))) {
       request.run(job::start);
 
       assertNextRunsHave(2, recipe);
@@ -94,15 +90,13 @@ final class UserCodeContextTest {
   @Test
   void asynchronousTicksDoNotHaveTheStartersContext() throws Exception {
     try (Singleton job =
-        application.call(
-            () ->
-                Singleton.builder(leases, SETTINGS)
-                    .every(Duration.ofSeconds(1))
-                    .buildAsync(
-                        context -> {
-                          record();
-                          return CompletableFuture.completedFuture(null);
-                        }))) {
+        application.call(() ->
+            Singleton.builder(leases, SETTINGS)
+                .every(Duration.ofSeconds(1))
+                .buildAsync(context -> {
+                  record();
+                  return CompletableFuture.completedFuture(null);
+                }))) {
       // Keeps the first tick from running within start().
       Lease other = leases.lease(SETTINGS.withOwner("b"));
       var unusedGrant = request.call(() -> other.acquire().toCompletableFuture().join());
@@ -129,11 +123,10 @@ final class UserCodeContextTest {
     CallerContext own = CallerContext.of("factory");
     ThreadFactory factory =
         task ->
-            new Thread(
-                () -> {
-                  own.enter();
-                  task.run();
-                });
+            new Thread(() -> {
+              own.enter();
+              task.run();
+            });
     try (Singleton job =
             Singleton.builder(leases, SETTINGS.withName("job"))
                 .threadFactory(factory)
@@ -157,20 +150,16 @@ final class UserCodeContextTest {
     // Repeats if the timeout expired before the callback was attached.
     await()
         .atMost(1, MINUTES)
-        .until(
-            () ->
-                request.call(
-                    () -> {
-                      Thread caller = Thread.currentThread();
-                      return semaphore
-                          .acquireAsync(Duration.ofMillis(100))
-                          .handle(
-                              (permit, timeout) ->
-                                  Thread.currentThread() != caller
-                                      && seen.add(CallerContext.current()))
-                          .toCompletableFuture()
-                          .join();
-                    }));
+        .until(() ->
+            request.call(() -> {
+              Thread caller = Thread.currentThread();
+              return semaphore
+                  .acquireAsync(Duration.ofMillis(100))
+                  .handle((permit, timeout) ->
+                      Thread.currentThread() != caller && seen.add(CallerContext.current()))
+                  .toCompletableFuture()
+                  .join();
+            }));
 
     assertNextRunsHave(1, request);
   }
@@ -178,32 +167,30 @@ final class UserCodeContextTest {
   @Test
   void cachedLocksDoNotRetainARequestsContext() throws Exception {
     // The JDK's one scheduler thread keeps the context of its first user.
-    var unused = new CompletableFuture<Boolean>().completeOnTimeout(true, 0, MINUTES);
+    var _ = new CompletableFuture<Boolean>().completeOnTimeout(true, 0, MINUTES);
     List<Object> cache = new ArrayList<>();
     WeakReference<ClassLoader> loader =
         CallerContext.of("user")
-            .call(
-                () -> {
-                  LeaseSemaphore semaphore = LeaseSemaphore.of(leases, SETTINGS, 1);
-                  semaphore.acquire(Duration.ofMinutes(1)).close();
-                  cache.add(semaphore);
-                  cache.add(ReadWriteLease.of(leases, SETTINGS));
-                  return new WeakReference<>(Thread.currentThread().getContextClassLoader());
-                });
+            .call(() -> {
+              LeaseSemaphore semaphore = LeaseSemaphore.of(leases, SETTINGS, 1);
+              semaphore.acquire(Duration.ofMinutes(1)).close();
+              cache.add(semaphore);
+              cache.add(ReadWriteLease.of(leases, SETTINGS));
+              return new WeakReference<>(Thread.currentThread().getContextClassLoader());
+            });
 
     await()
-        .until(
-            () -> {
-              System.gc();
-              return loader.refersTo(null);
-            });
+        .until(() -> {
+          System.gc();
+          return loader.refersTo(null);
+        });
     assertThat(cache).hasSize(2);
   }
 
   @Test
   void timerHasItsCreatorsContext() throws Exception {
     try (ExecutorTimer timer = application.call(() -> new ExecutorTimer("context"))) {
-      var unused = request.call(() -> timer.schedule(Duration.ZERO, this::record));
+      var _ = request.call(() -> timer.schedule(Duration.ZERO, this::record));
 
       assertNextRunsHave(1, application);
     }

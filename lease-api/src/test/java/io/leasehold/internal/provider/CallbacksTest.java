@@ -17,13 +17,12 @@ final class CallbacksTest {
   @Test
   void timerStaysOpenUntilTheLastCallbackHasAThread() {
     Callbacks callbacks =
-        new Callbacks(
-            callback -> {
-              if (noThreads) {
-                throw new OutOfMemoryError("injected");
-              }
-              callback.run();
-            });
+        new Callbacks(callback -> {
+          if (noThreads) {
+            throw new OutOfMemoryError("injected");
+          }
+          callback.run();
+        });
     callbacks.add(() -> order.add("first"));
     callbacks.add(() -> order.add("second"));
     callbacks.start(time);

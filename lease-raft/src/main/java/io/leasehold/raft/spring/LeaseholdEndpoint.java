@@ -59,10 +59,9 @@ final class LeaseholdEndpoint {
         admin
             .map(ClusterAdmin::status)
             .filter(CompletableFuture.class::isInstance)
-            .orElseGet(
-                () ->
-                    CompletableFuture.failedFuture(
-                        new IllegalStateException("The provider has no cluster")))
+            .orElseGet(() ->
+                CompletableFuture.failedFuture(
+                    new IllegalStateException("The provider has no cluster")))
             .toCompletableFuture();
     HealthReport own = health.call();
     Map<String, Object> fields = new LinkedHashMap<>();
@@ -108,12 +107,11 @@ final class LeaseholdEndpoint {
     member
         .health()
         .map(NodeHealth::status)
-        .ifPresent(
-            status -> {
-              fields.put("role", status.role().name());
-              fields.put("term", status.term());
-              fields.put("appliedIndex", status.appliedIndex());
-            });
+        .ifPresent(status -> {
+          fields.put("role", status.role().name());
+          fields.put("term", status.term());
+          fields.put("appliedIndex", status.appliedIndex());
+        });
     return fields;
   }
 }

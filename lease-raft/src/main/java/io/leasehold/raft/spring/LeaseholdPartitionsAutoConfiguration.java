@@ -32,13 +32,12 @@ public final class LeaseholdPartitionsAutoConfiguration
   @Override
   public void afterSingletonsInstantiated() {
     RegistryBean.of(registries)
-        .ifPresent(
-            registry ->
-                registered =
-                    new WorkerBeans(beans)
-                        .existing().stream()
-                            .map(worker -> PartitionMeters.register(worker, registry))
-                            .toList());
+        .ifPresent(registry ->
+            registered =
+                new WorkerBeans(beans)
+                    .existing().stream()
+                        .map(worker -> PartitionMeters.register(worker, registry))
+                        .toList());
   }
 
   @Override

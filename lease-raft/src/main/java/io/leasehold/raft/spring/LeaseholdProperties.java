@@ -62,12 +62,11 @@ final class LeaseholdProperties {
   }
 
   MemberConfig member() {
-    return checked(
-        () -> {
-          MemberConfig config = reader.readMemberWithoutTls();
-          SpringTls tls = tls(files -> TlsCheck.ofMember(config.store(), files, Instant::now));
-          return tls.files(Role.MEMBER).map(config::withTls).orElse(config);
-        });
+    return checked(() -> {
+      MemberConfig config = reader.readMemberWithoutTls();
+      SpringTls tls = tls(files -> TlsCheck.ofMember(config.store(), files, Instant::now));
+      return tls.files(Role.MEMBER).map(config::withTls).orElse(config);
+    });
   }
 
   /** Fails if a protective property is given, but the application's own bean leaves it out. */
@@ -94,11 +93,10 @@ final class LeaseholdProperties {
   }
 
   RemoteLeasesConfig client() {
-    return checked(
-        () -> {
-          RemoteLeasesConfig config = reader.readClientWithoutTls();
-          return tls(TlsCheck::ofClient).files(Role.CLIENT).map(config::withTls).orElse(config);
-        });
+    return checked(() -> {
+      RemoteLeasesConfig config = reader.readClientWithoutTls();
+      return tls(TlsCheck::ofClient).files(Role.CLIENT).map(config::withTls).orElse(config);
+    });
   }
 
   private SpringTls tls(Function<TlsFiles, Optional<String>> check) {
@@ -107,12 +105,11 @@ final class LeaseholdProperties {
 
   /** Logs the role, and starts the provider. */
   <T> T start(Supplier<T> provider) {
-    return checked(
-        () -> {
-          values.checkSyntax(ROLE::equals);
-          source.choice().ifPresent(choice -> new RoleLog(choice).log(values.get(DIR, Path::of)));
-          return values.explaining(provider);
-        });
+    return checked(() -> {
+      values.checkSyntax(ROLE::equals);
+      source.choice().ifPresent(choice -> new RoleLog(choice).log(values.get(DIR, Path::of)));
+      return values.explaining(provider);
+    });
   }
 
   boolean metersByLease() {

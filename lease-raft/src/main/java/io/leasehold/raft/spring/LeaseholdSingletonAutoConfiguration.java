@@ -32,13 +32,12 @@ public final class LeaseholdSingletonAutoConfiguration
   @Override
   public void afterSingletonsInstantiated() {
     RegistryBean.of(registries)
-        .ifPresent(
-            registry ->
-                registered =
-                    new SingletonBeans(beans)
-                        .existing().stream()
-                            .map(singleton -> SingletonMeters.register(singleton, registry))
-                            .toList());
+        .ifPresent(registry ->
+            registered =
+                new SingletonBeans(beans)
+                    .existing().stream()
+                        .map(singleton -> SingletonMeters.register(singleton, registry))
+                        .toList());
   }
 
   @Override

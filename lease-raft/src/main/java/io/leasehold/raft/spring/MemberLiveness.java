@@ -48,7 +48,7 @@ final class MemberLiveness implements AutoCloseable {
   }
 
   private void scheduleCheck() {
-    var unused = timer.schedule(PERIOD, this::check);
+    var _ = timer.schedule(PERIOD, this::check);
   }
 
   private void check() {

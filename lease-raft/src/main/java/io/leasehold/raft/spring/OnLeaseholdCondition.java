@@ -25,11 +25,10 @@ final class OnLeaseholdCondition extends SpringBootCondition {
     return Binder.get(environment)
         .bind("leasehold.enabled", Boolean.class)
         .map(enabled -> new ConditionOutcome(enabled, "leasehold.enabled is " + enabled))
-        .orElseGet(
-            () ->
-                hasNodeProperty(environment)
-                    ? ConditionOutcome.match("a leasehold node property is set")
-                    : ConditionOutcome.noMatch("no leasehold node property is set"));
+        .orElseGet(() ->
+            hasNodeProperty(environment)
+                ? ConditionOutcome.match("a leasehold node property is set")
+                : ConditionOutcome.noMatch("no leasehold node property is set"));
   }
 
   private static boolean hasNodeProperty(Environment environment) {

@@ -121,14 +121,13 @@ final class SpringSource implements SettingSource {
       // A blank prefix is an error, not a request for the default lease names.
       return text(setting, property)
           .filter(text -> !text.isBlank() || setting == LOCKS_PREFIX)
-          .map(
-              text ->
-                  new Value(
-                      setting,
-                      property,
-                      text,
-                      origin(property),
-                      raw -> normalize(setting, property, raw)));
+          .map(text ->
+              new Value(
+                  setting,
+                  property,
+                  text,
+                  origin(property),
+                  raw -> normalize(setting, property, raw)));
     } catch (BindException e) {
       if (setting.isSecret()) {
         throw new LeaseholdPropertyException(

@@ -78,7 +78,7 @@ final class WorkStarter implements SmartLifecycle, BeanPostProcessor {
           .ifPresent(grace -> ShutdownBudget.of(environment).warnIfTooShort(work.name(), grace));
       work.start().run();
     } else {
-      var unused = work.stop().get();
+      var _ = work.stop().get();
     }
   }
 

@@ -96,9 +96,8 @@ final class WorkStopper
   public void postProcessBeforeDestruction(Object bean, String name) {
     if (isRunning()
         && StackWalker.getInstance()
-            .walk(
-                calls ->
-                    calls.anyMatch(call -> call.getMethodName().equals("destroySingletons")))) {
+            .walk(calls ->
+                calls.anyMatch(call -> call.getMethodName().equals("destroySingletons")))) {
       stop();
     }
   }

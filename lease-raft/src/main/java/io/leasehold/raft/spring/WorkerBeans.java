@@ -29,10 +29,9 @@ final class WorkerBeans {
   /** Returns one message per lasting problem. */
   List<String> warnings() {
     return existing().stream()
-        .flatMap(
-            worker ->
-                Problems.of(worker).messages().stream()
-                    .map(message -> "group " + Quoted.text(worker.name()) + ": " + message))
+        .flatMap(worker ->
+            Problems.of(worker).messages().stream()
+                .map(message -> "group " + Quoted.text(worker.name()) + ": " + message))
         .distinct()
         .toList();
   }

@@ -106,11 +106,10 @@ final class BlockedLogIT {
       CompletableFuture<Void> running = new CompletableFuture<>();
       Singleton singleton =
           Singleton.builder(client, LeaseSettings.of("poller", "client", TTL))
-              .start(
-                  context -> {
-                    running.complete(null);
-                    new CountDownLatch(1).await();
-                  });
+              .start(context -> {
+                running.complete(null);
+                new CountDownLatch(1).await();
+              });
       join(running);
 
       singleton.close();
@@ -121,10 +120,9 @@ final class BlockedLogIT {
       recipeLines.unblock();
 
       Nodes.await("the writer ends")
-          .untilAsserted(
-              () ->
-                  assertThat(Thread.getAllStackTraces().keySet())
-                      .noneMatch(thread -> thread.getName().startsWith("leasehold-log")));
+          .untilAsserted(() ->
+              assertThat(Thread.getAllStackTraces().keySet())
+                  .noneMatch(thread -> thread.getName().startsWith("leasehold-log")));
       assertThat(lossLines.linesWith("Lost lease"))
           .satisfiesExactly(
               first -> assertThat(first).contains("'remote'"),

@@ -85,13 +85,12 @@ final class BlockedStoreIT {
     // A blocked close continues in the background, and still uses the data directory.
     Nodes.await("the data directory is unlocked")
         .ignoreExceptions()
-        .until(
-            () -> {
-              try (FileChannel file =
-                  FileChannel.open(root.resolve("n1/node.lock"), StandardOpenOption.WRITE)) {
-                return file.tryLock() != null;
-              }
-            });
+        .until(() -> {
+          try (FileChannel file =
+              FileChannel.open(root.resolve("n1/node.lock"), StandardOpenOption.WRITE)) {
+            return file.tryLock() != null;
+          }
+        });
   }
 
   @ParameterizedTest
@@ -147,13 +146,11 @@ final class BlockedStoreIT {
       assertThat(grants.stream().filter(grant -> result(() -> grant)).count()).isEqualTo(40);
       // Retries that happen to be sent alone would also get through, but only slowly.
       Nodes.await("a first attempt reaches the new leader")
-          .until(
-              () ->
-                  result(
-                      () ->
-                          store(member)
-                              .propose(Placeholders.PROBE, 0)
-                              .handle((reply, failure) -> failure == null)));
+          .until(() ->
+              result(() ->
+                  store(member)
+                      .propose(Placeholders.PROBE, 0)
+                      .handle((reply, failure) -> failure == null)));
     }
   }
 
@@ -180,21 +177,19 @@ final class BlockedStoreIT {
         Subscription snapshots = StoreLock.SNAPSHOT_FILES.hold(store(member));
         Subscription table = StoreLock.TABLE.hold(store(member))) {
       var unusedDigest =
-          returns(
-              () ->
-                  RaftLeases.internalsOf(member)
-                      .administer(replica -> replica.digestAt(0))); // has no timeout
+          returns(() ->
+              RaftLeases.internalsOf(member)
+                  .administer(replica -> replica.digestAt(0))); // has no timeout
       var unusedWatch = returns(() -> member.inspector().watch("kept", events::add));
       assertAllEnd(
-          returns(
-              () ->
-                  Map.of(
-                      "snapshot",
-                      RaftLeases.internalsOf(member).administer(LeaseStore::snapshot),
-                      "find",
-                      member.inspector().find("kept"),
-                      "status",
-                      member.admin().status())));
+          returns(() ->
+              Map.of(
+                  "snapshot",
+                  RaftLeases.internalsOf(member).administer(LeaseStore::snapshot),
+                  "find",
+                  member.inspector().find("kept"),
+                  "status",
+                  member.admin().status())));
       scrape();
       assertRenews(lease);
     }
@@ -225,10 +220,9 @@ final class BlockedStoreIT {
     assertAllEnd(
         Map.of(
             "digest",
-            returns(
-                () ->
-                    RaftLeases.internalsOf(member)
-                        .administer(replica -> replica.digestAt(Long.MAX_VALUE)))));
+            returns(() ->
+                RaftLeases.internalsOf(member)
+                    .administer(replica -> replica.digestAt(Long.MAX_VALUE)))));
   }
 
   @Test
@@ -238,11 +232,10 @@ final class BlockedStoreIT {
     try (Subscription held = StoreLock.LOG_SYNC.hold(store(member))) {
       Nodes.await("the log worker's queue is full")
           .atMost(LONG_TTL)
-          .until(
-              () -> {
-                commitEntries(500);
-                return StoreLock.waitsForLogQueue(store(member));
-              });
+          .until(() -> {
+            commitEntries(500);
+            return StoreLock.waitsForLogQueue(store(member));
+          });
 
       assertThat(returns(() -> member.inspector().find("kept")))
           .failsWithin(LIMIT)
@@ -269,20 +262,18 @@ final class BlockedStoreIT {
     try (BlockedConsole console = new BlockedConsole(store(member))) {
       AtomicLong names = new AtomicLong();
       Nodes.await("the log rolls a segment")
-          .until(
-              () ->
-                  returns(
-                      () -> {
-                        for (int i = 0; i < 50; i++) {
-                          var unused =
-                              member
-                                  .lease(
-                                      settings("filler-" + names.incrementAndGet(), LONG_TTL)
-                                          .withValue("x".repeat(1_000)))
-                                  .acquire();
-                        }
-                        return console.reached;
-                      }));
+          .until(() ->
+              returns(() -> {
+                for (int i = 0; i < 50; i++) {
+                  var _ =
+                      member
+                          .lease(
+                              settings("filler-" + names.incrementAndGet(), LONG_TTL)
+                                  .withValue("x".repeat(1_000)))
+                          .acquire();
+                }
+                return console.reached;
+              }));
 
       assertRenews(lease);
       awaitHealth("is blocked");
@@ -331,18 +322,16 @@ final class BlockedStoreIT {
   }
 
   private static void assertAllEnd(Map<String, CompletionStage<?>> calls) {
-    calls.forEach(
-        (name, call) ->
-            assertThat(
-                    call.handle(
-                        (value, failure) -> {
-                          if (failure != null) {
-                            assertThat(Futures.unwrap(failure)).isInstanceOf(LeaseException.class);
-                          }
-                          return name;
-                        }))
-                .as(name)
-                .succeedsWithin(LIMIT));
+    calls.forEach((name, call) ->
+        assertThat(
+                call.handle((value, failure) -> {
+                  if (failure != null) {
+                    assertThat(Futures.unwrap(failure)).isInstanceOf(LeaseException.class);
+                  }
+                  return name;
+                }))
+            .as(name)
+            .succeedsWithin(LIMIT));
   }
 
   /** Every batch of a session renews its leases. */
@@ -357,12 +346,8 @@ final class BlockedStoreIT {
 
   private void awaitHealth(String reason) {
     Nodes.await("the status has a warning")
-        .until(
-            () ->
-                returns(member::status)
-                    .warning()
-                    .filter(text -> text.contains(reason))
-                    .isPresent());
+        .until(() ->
+            returns(member::status).warning().filter(text -> text.contains(reason)).isPresent());
     assertThat(result(member::health).reason()).contains(reason);
   }
 
@@ -435,15 +420,14 @@ final class BlockedStoreIT {
 
     Holder() {
       lease.onLost(losses::add);
-      var unused =
+      var _ =
           Singleton.builder(member, settings("singleton", TTL))
               .shutdownGrace(Duration.ZERO) // Only an interrupt ends this task.
-              .start(
-                  context -> {
-                    context.onCancel(() -> cancelled.set(true));
-                    running.complete(context);
-                    new CountDownLatch(1).await();
-                  });
+              .start(context -> {
+                context.onCancel(() -> cancelled.set(true));
+                running.complete(context);
+                new CountDownLatch(1).await();
+              });
       assertThat(running).succeedsWithin(LIMIT);
     }
 
@@ -458,27 +442,24 @@ final class BlockedStoreIT {
       return other
           .lease(LeaseSettings.of(name, "successor", TTL))
           .acquire(TTL.plus(TIMEOUT))
-          .thenAccept(
-              granted -> {
-                if (granted) {
-                  onGrant.run();
-                }
-              })
-          .exceptionallyCompose(
-              failure ->
-                  Futures.unwrap(failure) instanceof LeaseException
-                      ? contend(other, name, onGrant)
-                      : CompletableFuture.failedFuture(failure))
+          .thenAccept(granted -> {
+            if (granted) {
+              onGrant.run();
+            }
+          })
+          .exceptionallyCompose(failure ->
+              Futures.unwrap(failure) instanceof LeaseException
+                  ? contend(other, name, onGrant)
+                  : CompletableFuture.failedFuture(failure))
           .toCompletableFuture();
     }
 
     void assertKeptOrNotifiedOnce() {
       Nodes.await("the holder is notified of exactly its losses")
-          .untilAsserted(
-              () -> {
-                assertThat(losses).hasSize(lease.checkAlive() ? 0 : 1);
-                assertThat(cancelled.get()).isNotEqualTo(running.join().checkAlive());
-              });
+          .untilAsserted(() -> {
+            assertThat(losses).hasSize(lease.checkAlive() ? 0 : 1);
+            assertThat(cancelled.get()).isNotEqualTo(running.join().checkAlive());
+          });
     }
   }
 

@@ -69,11 +69,10 @@ final class FailedStartIT {
 
       // The JDK keeps a process reaper thread for a minute after RocksDB has run ldd.
       Nodes.await("all new threads have ended")
-          .untilAsserted(
-              () ->
-                  assertThat(Thread.getAllStackTraces().keySet())
-                      .filteredOn(thread -> !thread.getName().startsWith("process reaper"))
-                      .isSubsetOf(before));
+          .untilAsserted(() ->
+              assertThat(Thread.getAllStackTraces().keySet())
+                  .filteredOn(thread -> !thread.getName().startsWith("process reaper"))
+                  .isSubsetOf(before));
     }
   }
 }

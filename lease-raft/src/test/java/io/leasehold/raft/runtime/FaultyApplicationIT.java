@@ -46,7 +46,7 @@ final class FaultyApplicationIT {
   }
 
   /** A single member with a client port. */
-  private abstract static class WithMember implements Scenario {
+  abstract static class WithMember implements Scenario {
     @Override
     public void run(Path root) throws Exception {
       int port = FreePorts.next();
@@ -57,11 +57,10 @@ final class FaultyApplicationIT {
         run(member, RemoteLeasesConfig.of("test", "127.0.0.1:" + port));
       }
       Nodes.await("the deadline thread ends")
-          .untilAsserted(
-              () ->
-                  assertThat(Thread.getAllStackTraces().keySet())
-                      .extracting(Thread::getName)
-                      .doesNotContain("lease-deadlines"));
+          .untilAsserted(() ->
+              assertThat(Thread.getAllStackTraces().keySet())
+                  .extracting(Thread::getName)
+                  .doesNotContain("lease-deadlines"));
     }
 
     abstract void run(RaftLeases member, RemoteLeasesConfig client) throws Exception;
@@ -98,7 +97,7 @@ final class FaultyApplicationIT {
     /** Calls with ever less room, before any overflow. */
     @SuppressWarnings("InfiniteRecursion") // the fault under test
     private static void descend(Lease lease) {
-      var unused = lease.release();
+      var _ = lease.release();
       descend(lease);
     }
 
@@ -107,7 +106,7 @@ final class FaultyApplicationIT {
       try {
         recurse(lease);
       } finally {
-        var unused = lease.release();
+        var _ = lease.release();
       }
     }
   }
@@ -118,12 +117,11 @@ final class FaultyApplicationIT {
       MeterRegistry registry = new SimpleMeterRegistry();
       registry
           .config()
-          .onMeterAdded(
-              meter -> {
-                if ("rejected".equals(meter.getId().getTag("lease"))) {
-                  throw new IllegalStateException("injected");
-                }
-              });
+          .onMeterAdded(meter -> {
+            if ("rejected".equals(meter.getId().getTag("lease"))) {
+              throw new IllegalStateException("injected");
+            }
+          });
       try (RemoteLeases client =
           RemoteLeases.builder(config).meters(registry).metersByLease().connect()) {
         CompletableFuture<LeaseLost> first = hold(client, "rejected", TTL);
@@ -153,7 +151,7 @@ final class FaultyApplicationIT {
         CompletableFuture<LeaseLost> own = hold(faulty, "own", TTL.multipliedBy(3));
         CompletableFuture<LeaseLost> lasting = hold(faulty, "lasting", HOUR);
         member.close();
-        var unused =
+        var _ =
             faulty
                 .lease(LeaseSettings.of("unreachable", "me", TTL))
                 .acquire()

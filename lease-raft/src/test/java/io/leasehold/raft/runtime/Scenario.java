@@ -35,11 +35,10 @@ interface Scenario {
           .run(Path.of(args[1]));
       Nodes.await("no thread keeps the JVM alive")
           .atMost(Duration.ofSeconds(15))
-          .untilAsserted(
-              () ->
-                  assertThat(Thread.getAllStackTraces().keySet())
-                      .filteredOn(thread -> !thread.isDaemon())
-                      .containsExactly(Thread.currentThread()));
+          .untilAsserted(() ->
+              assertThat(Thread.getAllStackTraces().keySet())
+                  .filteredOn(thread -> !thread.isDaemon())
+                  .containsExactly(Thread.currentThread()));
     }
   }
 }

@@ -53,11 +53,10 @@ final class ThreadDeathIT {
 
       cancelRatisTimers();
       Nodes.await("the leader of the three needs a restart")
-          .until(
-              () ->
-                  three.stream()
-                      .flatMap(node -> node.status().failure().stream())
-                      .anyMatch(why -> why.contains("Timer")));
+          .until(() ->
+              three.stream()
+                  .flatMap(node -> node.status().failure().stream())
+                  .anyMatch(why -> why.contains("Timer")));
 
       Nodes.awaitServing(bystander);
       endEventLoop();
@@ -98,7 +97,7 @@ final class ThreadDeathIT {
               .getDeclaredField("DEFAULT_WORKER_EVENT_LOOP_GROUP");
       workers.setAccessible(true);
       Object group = SharedResourceHolder.get((SharedResourceHolder.Resource<?>) workers.get(null));
-      var unused = ((EventLoopGroup) group).next().shutdownGracefully(0, 0, TimeUnit.SECONDS);
+      var _ = ((EventLoopGroup) group).next().shutdownGracefully(0, 0, TimeUnit.SECONDS);
     }
   }
 }

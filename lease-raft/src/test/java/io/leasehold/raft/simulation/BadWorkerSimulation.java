@@ -143,7 +143,7 @@ final class BadWorkerSimulation implements SimulatedNode.NodeWatcher {
     world.advance(TTL.dividedBy(2));
     for (SimulatedNode node : nodes) {
       if (node != victim) { // step down, so that the victim can get the singleton
-        var unused = singletons.get(node).stepDown(RETRY_INTERVAL);
+        var _ = singletons.get(node).stepDown(RETRY_INTERVAL);
       }
     }
     world.advance(TTL.multipliedBy(DETECTION_TTLS));
@@ -192,11 +192,10 @@ final class BadWorkerSimulation implements SimulatedNode.NodeWatcher {
 
   private List<Long> loads() {
     return nodes.stream()
-        .map(
-            node ->
-                runs.stream()
-                    .filter(run -> run.node == node && run.work != SINGLETON && run.isWorking())
-                    .count())
+        .map(node ->
+            runs.stream()
+                .filter(run -> run.node == node && run.work != SINGLETON && run.isWorking())
+                .count())
         .toList();
   }
 
@@ -218,7 +217,7 @@ final class BadWorkerSimulation implements SimulatedNode.NodeWatcher {
         LeaseSettings.of("orders", deployment.plan().sharedOwners() ? "any" : node.name(), TTL);
     boolean idle = has(node, Fault.TAKES_NO_SHARE);
     Timer stalled = (delay, task) -> () -> {};
-    var unused =
+    var _ =
         Partitions.builder(leases, settings, count)
             .retryInterval(RETRY_INTERVAL)
             .timer(idle ? stalled : process)
@@ -258,7 +257,7 @@ final class BadWorkerSimulation implements SimulatedNode.NodeWatcher {
 
   private void failIfFaulty(Run run) {
     if (has(run.node, Fault.THROWS_AT_ONCE) || has(run.node, Fault.THROWS_LATER)) {
-      var unused =
+      var _ =
           run.process.schedule(
               Duration.ofNanos(lifetimeNanos),
               () -> run.ended.completeExceptionally(new IllegalStateException("injected failure")));

@@ -132,18 +132,16 @@ final class FaultyBuild extends ClassLoader {
 
   /** Runs a seed of the simulation. */
   Run run(long seed) {
-    return simulate(
-        () ->
-            loadClass(Simulation.class.getName()).getMethod("run", long.class).invoke(null, seed));
+    return simulate(() ->
+        loadClass(Simulation.class.getName()).getMethod("run", long.class).invoke(null, seed));
   }
 
   /** Runs a seed of a recipe's simulation. */
   Run run(RecipeSimulation.Recipe recipe, long seed) {
-    return simulate(
-        () ->
-            loadClass(RecipeSimulation.class.getName())
-                .getMethod("run", String.class, long.class)
-                .invoke(null, recipe.name(), seed));
+    return simulate(() ->
+        loadClass(RecipeSimulation.class.getName())
+            .getMethod("run", String.class, long.class)
+            .invoke(null, recipe.name(), seed));
   }
 
   /** Runs a contract rule for recipes, and returns its failure if it has one. */

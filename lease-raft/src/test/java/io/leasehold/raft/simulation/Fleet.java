@@ -130,26 +130,24 @@ final class Fleet {
     for (int i = 0; i < leasesEach; i++) {
       Lease lease = client.lease(LeaseSettings.of(name + "/" + i, name, scenario.ttl()));
       leases.add(lease);
-      var unused =
-          lease.onLost(
-              loss -> {
-                lost.add(lease);
-                acquireLater(lease);
-              });
+      var _ =
+          lease.onLost(loss -> {
+            lost.add(lease);
+            acquireLater(lease);
+          });
       acquire(lease);
     }
   }
 
   private void acquire(Lease lease) {
-    var unused =
+    var _ =
         lease
             .acquire()
-            .whenComplete(
-                (won, failure) -> {
-                  if (failure != null || !won) {
-                    acquireLater(lease);
-                  }
-                });
+            .whenComplete((won, failure) -> {
+              if (failure != null || !won) {
+                acquireLater(lease);
+              }
+            });
   }
 
   private void acquireLater(Lease lease) {

@@ -165,20 +165,19 @@ final class HolderInvariants {
   void checkSettled() {
     Set<Long> valid = new HashSet<>();
     nodes.forEach(node -> node.holder().validGrants().forEach(hold -> valid.add(hold.token())));
-    states.forEach(
-        (key, state) -> {
-          boolean isValid = valid.contains(key.token());
-          if (state.needsLossReport() && !isValid) {
-            throw new Violation(
-                Rule.LOSS_ONCE,
-                "the loss of token %d on %s was never reported".formatted(key.token(), key.node()));
-          }
-          if (isValid && state.losses > 0) {
-            throw new Violation(
-                Rule.LOSS_ONCE,
-                "the loss of token %d on %s was reported, but the grant is still valid"
-                    .formatted(key.token(), key.node()));
-          }
-        });
+    states.forEach((key, state) -> {
+      boolean isValid = valid.contains(key.token());
+      if (state.needsLossReport() && !isValid) {
+        throw new Violation(
+            Rule.LOSS_ONCE,
+            "the loss of token %d on %s was never reported".formatted(key.token(), key.node()));
+      }
+      if (isValid && state.losses > 0) {
+        throw new Violation(
+            Rule.LOSS_ONCE,
+            "the loss of token %d on %s was reported, but the grant is still valid"
+                .formatted(key.token(), key.node()));
+      }
+    });
   }
 }

@@ -25,7 +25,7 @@ record LaggingWatches(LeaseProvider leases, Timer timer, Duration lag)
     Queue<LeaseEvent> pending = new ArrayDeque<>();
     return event -> {
       pending.add(event);
-      var unused = timer.schedule(lag, () -> observer.accept(pending.remove()));
+      var _ = timer.schedule(lag, () -> observer.accept(pending.remove()));
     };
   }
 

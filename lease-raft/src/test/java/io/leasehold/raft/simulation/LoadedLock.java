@@ -100,13 +100,12 @@ enum LoadedLock {
     Lease lease = leases.lease(SETTINGS.withOwner("caller" + random.nextLong()));
     CompletionStage<Boolean> response = lease.acquire(MAX_WAIT);
     if (this == CANCELLED_LEASE) {
-      var unused = timer.schedule(MAX_WAIT, () -> response.toCompletableFuture().cancel(false));
+      var _ = timer.schedule(MAX_WAIT, () -> response.toCompletableFuture().cancel(false));
     }
-    return response.thenCompose(
-        granted ->
-            granted
-                ? completedFuture(new Grant(NAME, false, lease::checkAlive, lease::release))
-                : failedFuture(new TimeoutException()));
+    return response.thenCompose(granted ->
+        granted
+            ? completedFuture(new Grant(NAME, false, lease::checkAlive, lease::release))
+            : failedFuture(new TimeoutException()));
   }
 
   private CompletionStage<Grant> acquireScope(

@@ -65,20 +65,19 @@ final class LockTraffic {
     Sample own = sample;
     long arrival = world.nanos();
     own.calls++;
-    var unused =
+    var _ =
         caller
             .lock
             .acquire(write)
-            .whenComplete(
-                (grant, failure) -> {
-                  if (grant == null) {
-                    recordFailure(own, Futures.unwrap(failure));
-                  } else {
-                    own.granted++;
-                    own.longestWaitNanos = Math.max(own.longestWaitNanos, world.nanos() - arrival);
-                    keep(new Hold(caller.process, grant), hold);
-                  }
-                });
+            .whenComplete((grant, failure) -> {
+              if (grant == null) {
+                recordFailure(own, Futures.unwrap(failure));
+              } else {
+                own.granted++;
+                own.longestWaitNanos = Math.max(own.longestWaitNanos, world.nanos() - arrival);
+                keep(new Hold(caller.process, grant), hold);
+              }
+            });
   }
 
   private void recordFailure(Sample own, Throwable cause) {
@@ -99,7 +98,7 @@ final class LockTraffic {
       }
     }
     holds.add(hold);
-    var unused =
+    var _ =
         hold.process.schedule(
             time,
             () -> {
@@ -114,12 +113,11 @@ final class LockTraffic {
     sample = own;
     steps.run();
     sample = new Sample();
-    world.eventually(
-        () -> {
-          if (own.granted + own.failed < own.calls) {
-            throw new Violation(Rule.LIVENESS, "a call outlasts its wait: " + own);
-          }
-        });
+    world.eventually(() -> {
+      if (own.granted + own.failed < own.calls) {
+        throw new Violation(Rule.LIVENESS, "a call outlasts its wait: " + own);
+      }
+    });
     return own;
   }
 }

@@ -49,7 +49,7 @@ final class LockWorkload<R> implements Workload {
       world.log(() -> this + " waits for up to " + maxWait);
       calls.add(this);
       this.response = lock.acquire(node, request, maxWait).toCompletableFuture();
-      var unused = response.whenComplete(this::responded);
+      var _ = response.whenComplete(this::responded);
     }
 
     private void responded(@Nullable HeldLease lease, @Nullable Throwable failure) {
@@ -64,34 +64,30 @@ final class LockWorkload<R> implements Workload {
       if (!lease.checkAlive()) {
         world.fail(new Violation(Rule.HONEST_GRANT, hold + " was lost before it was returned"));
       }
-      var unused = lease.onLost(loss -> world.count(Occurrence.RECIPE_LOCK_LOST));
+      var _ = lease.onLost(loss -> world.count(Occurrence.RECIPE_LOCK_LOST));
     }
 
     private void failed(Throwable cause) {
-      if (cause instanceof TimeoutException) {
-        world.count(Occurrence.RECIPE_LOCK_TIMED_OUT);
-      } else if (cause instanceof CancellationException) {
-        world.count(Occurrence.RECIPE_LOCK_CANCELLED);
-      } else if (cause instanceof LeaseException) {
-        world.count(Occurrence.RECIPE_LOCK_FAILED);
-      } else {
-        world.fail(new Violation(Rule.NO_ERROR, this + " failed with " + cause, cause));
+      switch (cause) {
+        case TimeoutException _ -> world.count(Occurrence.RECIPE_LOCK_TIMED_OUT);
+        case CancellationException _ -> world.count(Occurrence.RECIPE_LOCK_CANCELLED);
+        case LeaseException _ -> world.count(Occurrence.RECIPE_LOCK_FAILED);
+        default -> world.fail(new Violation(Rule.NO_ERROR, this + " failed with " + cause, cause));
       }
     }
 
     /** Holds the result for a random time. Completes after the release or the failure. */
     CompletableFuture<Void> useWithin(long millis) {
       CompletableFuture<Void> done = new CompletableFuture<>();
-      var unused =
-          response.whenComplete(
-              (lease, failure) ->
-                  within(
-                      process,
-                      lease == null ? 0 : millis,
-                      () -> {
-                        release();
-                        done.complete(null);
-                      }));
+      var _ =
+          response.whenComplete((lease, failure) ->
+              within(
+                  process,
+                  lease == null ? 0 : millis,
+                  () -> {
+                    release();
+                    done.complete(null);
+                  }));
       return done;
     }
 
@@ -99,7 +95,7 @@ final class LockWorkload<R> implements Workload {
       calls.remove(this);
       if (hold != null) {
         world.log(() -> this + " releases");
-        var unused = hold.lease().release();
+        var _ = hold.lease().release();
       }
     }
 
@@ -138,8 +134,7 @@ final class LockWorkload<R> implements Workload {
     if (world.chance(0.2)) {
       within(call.process, 300, () -> call.response.cancel(false));
     }
-    var unused =
-        call.useWithin(world.chance(0.1) ? 2_000 : 200).thenRun(() -> scheduleNextAction(node));
+    var _ = call.useWithin(world.chance(0.1) ? 2_000 : 200).thenRun(() -> scheduleNextAction(node));
   }
 
   @Override
@@ -169,7 +164,7 @@ final class LockWorkload<R> implements Workload {
             .map(node -> new Call(node, lock.anyRequest(), ENDLESS))
             .toList();
     for (Call call : round) {
-      var unused = call.useWithin(200);
+      var _ = call.useWithin(200);
     }
     awaitIdle();
     round.forEach(call -> expect(call, true));

@@ -148,9 +148,8 @@ final class LogInvariants implements SimulatedGroup.Observer {
     boolean alive =
         table
             .session(granted.holder().session())
-            .filter(
-                session ->
-                    table.state().leaseTimeNanos() - session.renewedNanos() < granted.ttlNanos())
+            .filter(session ->
+                table.state().leaseTimeNanos() - session.renewedNanos() < granted.ttlNanos())
             .isPresent();
     boolean ended = table.lease(granted.name()).filter(l -> l.token() == granted.token()).isEmpty();
     if (!alive && !ended) {

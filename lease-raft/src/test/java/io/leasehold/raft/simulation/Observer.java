@@ -16,7 +16,7 @@ final class Observer {
   Observer(World world, SimulatedNode node) {
     this.world = world;
     this.node = node;
-    var unused = node.holder().inspector().watchAll(this::onEvent);
+    var _ = node.holder().inspector().watchAll(this::onEvent);
   }
 
   private void onEvent(LeaseEvent event) {

@@ -152,14 +152,13 @@ final class PartitionWorkload implements Workload {
   }
 
   private void awaitConvergence() {
-    world.eventually(
-        () -> {
-          for (SimulatedWorker worker : workers) {
-            if (worker.isLeaving()) {
-              throw new Violation(Rule.LIVENESS, worker + " does not finish its shutdown");
-            }
-          }
-          invariants.checkSettled(members());
-        });
+    world.eventually(() -> {
+      for (SimulatedWorker worker : workers) {
+        if (worker.isLeaving()) {
+          throw new Violation(Rule.LIVENESS, worker + " does not finish its shutdown");
+        }
+      }
+      invariants.checkSettled(members());
+    });
   }
 }

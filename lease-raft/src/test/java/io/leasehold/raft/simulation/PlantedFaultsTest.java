@@ -61,15 +61,13 @@ final class PlantedFaultsTest {
     LoggedErrors.listen().close(); // initializes logging before the parallel runs
     Arrays.stream(PlantedFault.values())
         .parallel()
-        .forEach(
-            fault ->
-                search(fault)
-                    .ifPresent(
-                        detection -> {
-                          synchronized (DETECTIONS) {
-                            DETECTIONS.put(fault, detection);
-                          }
-                        }));
+        .forEach(fault ->
+            search(fault)
+                .ifPresent(detection -> {
+                  synchronized (DETECTIONS) {
+                    DETECTIONS.put(fault, detection);
+                  }
+                }));
   }
 
   private static Optional<Detection> search(PlantedFault fault) {
@@ -105,16 +103,15 @@ final class PlantedFaultsTest {
         new StringBuilder(
             "%-40s %-14s %5s %10s  %s%n"
                 .formatted("planted fault", "rule", "seed", "steps", "what was seen"));
-    DETECTIONS.forEach(
-        (fault, detection) ->
-            table.append(
-                "%-40s %-14s %5d %10d  %s%n"
-                    .formatted(
-                        fault,
-                        detection.finding().rule(),
-                        detection.seed(),
-                        detection.steps(),
-                        detection.finding().message().lines().findFirst().orElse(""))));
+    DETECTIONS.forEach((fault, detection) ->
+        table.append(
+            "%-40s %-14s %5d %10d  %s%n"
+                .formatted(
+                    fault,
+                    detection.finding().rule(),
+                    detection.seed(),
+                    detection.steps(),
+                    detection.finding().message().lines().findFirst().orElse(""))));
     Files.writeString(TABLE, table);
     System.out.print(table);
   }

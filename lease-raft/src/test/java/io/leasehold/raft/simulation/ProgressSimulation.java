@@ -109,11 +109,10 @@ final class ProgressSimulation implements AutoCloseable {
   /** Checks that the calls of an event, and all that arrive in the time after it, are granted. */
   Sample checkAllGranted(String when, Duration time, Runnable event) {
     Sample sample =
-        traffic.sample(
-            () -> {
-              event.run();
-              world.advance(time);
-            });
+        traffic.sample(() -> {
+          event.run();
+          world.advance(time);
+        });
     if (sample.failed > 0) {
       throw new Violation(Rule.LIVENESS, when + ", only " + sample);
     }
@@ -158,12 +157,11 @@ final class ProgressSimulation implements AutoCloseable {
       }
       case LONG_HOLD -> {
         Duration time = upToSeconds(4);
-        traffic.sample(
-            () -> {
-              for (int i = 0; i < lock.permits; i++) {
-                traffic.call(true, time);
-              }
-            });
+        traffic.sample(() -> {
+          for (int i = 0; i < lock.permits; i++) {
+            traffic.call(true, time);
+          }
+        });
         world.advance(time);
       }
       case ELECTION -> {

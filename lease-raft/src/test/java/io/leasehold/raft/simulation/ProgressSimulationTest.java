@@ -32,11 +32,10 @@ final class ProgressSimulationTest {
   void lockRecoversFromEveryDisturbance(LoadedLock lock) {
     assertAll(
         LongStream.range(SEED, SEED + SEEDS)
-            .mapToObj(
-                seed ->
-                    () ->
-                        assertDoesNotThrow(
-                            () -> ProgressSimulation.run(lock, seed), lock + ", seed " + seed)));
+            .mapToObj(seed ->
+                () ->
+                    assertDoesNotThrow(
+                        () -> ProgressSimulation.run(lock, seed), lock + ", seed " + seed)));
   }
 
   @Test

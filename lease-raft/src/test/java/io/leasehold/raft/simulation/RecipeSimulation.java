@@ -101,7 +101,7 @@ public final class RecipeSimulation implements SimulatedNode.NodeWatcher {
     if (!held.isEmpty() && node.process().isRunning()) {
       String lease = world.anyOf(held);
       long token = history.current(lease).orElseThrow().token;
-      var unused = node.holder().inspector().revoke(lease, token, "simulated");
+      var _ = node.holder().inspector().revoke(lease, token, "simulated");
     }
   }
 

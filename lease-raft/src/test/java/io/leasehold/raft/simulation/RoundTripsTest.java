@@ -92,7 +92,7 @@ final class RoundTripsTest {
 
   private static CompletionStage<?> firstEvent(Run run) {
     CompletableFuture<Object> first = new CompletableFuture<>();
-    var unused = run.client.inspector().watch("job", first::complete);
+    var _ = run.client.inspector().watch("job", first::complete);
     return first;
   }
 
@@ -130,7 +130,7 @@ final class RoundTripsTest {
     Hold second =
         run.await(holds.acquire(JOB.withName("other"), Duration.ZERO, Optional.empty()))
             .orElseThrow();
-    var unused = holds.renew("job", first.id());
+    var _ = holds.renew("job", first.id());
     run.world.advance(UNIT.dividedBy(4));
 
     assertThat(run.time(() -> holds.renew("other", second.id()))).isLessThan(UNIT.plusMillis(5));
@@ -139,7 +139,7 @@ final class RoundTripsTest {
   @Test
   void callDoesNotWaitWhileItsClientsRenewalIsDelayed() {
     Run run = new Run(Duration.ofMillis(2), Duration.ofMillis(2)).remote();
-    var unused = run.held("a");
+    var _ = run.held("a");
     long entries = run.group.log().size();
     long renewal = run.client.renewedNanos() + run.client.renewalIntervalNanos();
     run.world.advance(Duration.ofNanos(renewal - run.process.nanos()).plusMillis(10));
@@ -235,7 +235,7 @@ final class RoundTripsTest {
       network.setConditions(new SimulatedNetwork.Conditions(0, 0, 0, 0, 0, 0));
       network.setDelay("c1", "n1", roundTrip.dividedBy(2));
       group.setBehaviour(new SimulatedGroup.Behaviour(commit.toNanos(), commit.toNanos(), 0, 0, 0));
-      var unused = group.start(member);
+      var _ = group.start(member);
       world.advance(UNIT.multipliedBy(5));
     }
 

@@ -158,11 +158,10 @@ final class SimulatedDialer implements Network {
               () -> first.forEach(this::send),
               () -> responses.send(() -> listener.onClosed(StreamFailure.BUSY)));
       cancelHandshake = () -> cpu.cancel(handshake);
-      requests.send(
-          () -> {
-            routes.opened++;
-            cpu.begin(handshake);
-          });
+      requests.send(() -> {
+        routes.opened++;
+        cpu.begin(handshake);
+      });
     }
 
     private void deliver(Runnable message) {
@@ -186,23 +185,21 @@ final class SimulatedDialer implements Network {
     }
 
     private void respond(Response response) {
-      responses.send(
-          () -> {
-            count(response);
-            listener.onResponse(
-                routes.model == PortCpu.Model.SHARED_LOOP ? withoutStandbys(response) : response);
-          });
+      responses.send(() -> {
+        count(response);
+        listener.onResponse(
+            routes.model == PortCpu.Model.SHARED_LOOP ? withoutStandbys(response) : response);
+      });
     }
 
     @Override
     public void close() {
       if (!closedByClient) {
         closedByClient = true;
-        deliver(
-            () -> {
-              cancelHandshake.run();
-              stream().onCancel();
-            });
+        deliver(() -> {
+          cancelHandshake.run();
+          stream().onCancel();
+        });
       }
     }
 

@@ -147,7 +147,7 @@ public final class SimulatedGroup {
   SimulatedPort port(String node) {
     return ports.computeIfAbsent(
         node,
-        unused ->
+        _ ->
             new SimulatedPort(
                 new SimulatedStore(this, replica(node)), replica(node), this::commitTime));
   }
@@ -240,14 +240,11 @@ public final class SimulatedGroup {
   private void forward(String from, Batch expiry) {
     world.count(Occurrence.EXPIRY_LATE);
     log.leader()
-        .ifPresent(
-            to ->
-                network.send(
-                    from,
-                    to,
-                    () ->
-                        inProcess(
-                            to, leader -> leader.receive(List.of(expiry), (reply, e) -> {}))));
+        .ifPresent(to ->
+            network.send(
+                from,
+                to,
+                () -> inProcess(to, leader -> leader.receive(List.of(expiry), (reply, e) -> {}))));
   }
 
   /** Proposes the expiry of every lease, waiter and session, regardless of renewals. */

@@ -166,12 +166,11 @@ final class SimulatedNode {
     world.log(() -> name + " closes");
     closing = true;
     SimulatedProcess closed = process;
-    closed.run(
-        () -> {
-          watchers.forEach(watcher -> watcher.closing(this));
-          CompletableFuture<Void> unused =
-              leases.shutDown(closed).thenAccept(confirmed -> closed.execute(() -> end(closed)));
-        });
+    closed.run(() -> {
+      watchers.forEach(watcher -> watcher.closing(this));
+      CompletableFuture<Void> _ =
+          leases.shutDown(closed).thenAccept(confirmed -> closed.execute(() -> end(closed)));
+    });
   }
 
   private void end(SimulatedProcess closed) {

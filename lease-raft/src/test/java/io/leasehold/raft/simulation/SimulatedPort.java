@@ -67,7 +67,7 @@ final class SimulatedPort implements Backend {
             this::execute,
             replica.process(),
             new Overload(commitTime, replica.process()));
-    var unused = store.watch(new Abandoner());
+    var _ = store.watch(new Abandoner());
   }
 
   /** Like the real proposer, fails the attempts that went to the previous leader. */
@@ -126,13 +126,12 @@ final class SimulatedPort implements Backend {
 
   private void write(int connection, Runnable send) {
     if (output.isEmpty()) {
-      execute(
-          () -> {
-            output.values().forEach(sends -> sends.forEach(Runnable::run));
-            output.clear();
-          });
+      execute(() -> {
+        output.values().forEach(sends -> sends.forEach(Runnable::run));
+        output.clear();
+      });
     }
-    output.computeIfAbsent(connection, unused -> new ArrayList<>()).add(send);
+    output.computeIfAbsent(connection, _ -> new ArrayList<>()).add(send);
   }
 
   @Override
@@ -152,7 +151,7 @@ final class SimulatedPort implements Backend {
     if (replyDelay.isZero()) {
       result.complete(reply);
     } else {
-      var unused = process().schedule(replyDelay, () -> result.complete(reply));
+      var _ = process().schedule(replyDelay, () -> result.complete(reply));
     }
     return result;
   }

@@ -45,7 +45,7 @@ final class SimulatedStore implements MinimalStore, Combiner.Log {
             group::commitTime,
             replica.process(),
             replica.process());
-    var unused = replica.watch(combiner);
+    var _ = replica.watch(combiner);
   }
 
   @Override
@@ -120,14 +120,13 @@ final class SimulatedStore implements MinimalStore, Combiner.Log {
     replica.process().reached(SimulatedProcess.Moment.ANSWERED);
     replica
         .process()
-        .run(
-            () -> {
-              if (failure != null) {
-                result.completeExceptionally(failure);
-              } else {
-                result.complete(reply);
-              }
-            });
+        .run(() -> {
+          if (failure != null) {
+            result.completeExceptionally(failure);
+          } else {
+            result.complete(reply);
+          }
+        });
   }
 
   @Override
@@ -145,11 +144,9 @@ final class SimulatedStore implements MinimalStore, Combiner.Log {
             () ->
                 replica
                     .process()
-                    .run(
-                        () ->
-                            result.completeExceptionally(
-                                new ProposeException(
-                                    "this replica is too far behind", true, null))));
+                    .run(() ->
+                        result.completeExceptionally(
+                            new ProposeException("this replica is too far behind", true, null))));
     replica.readAt(index, table -> result.complete(new TableReading()));
     return result;
   }

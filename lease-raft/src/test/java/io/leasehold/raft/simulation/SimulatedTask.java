@@ -82,7 +82,7 @@ final class SimulatedTask {
   }
 
   private void endWithin(long millis, boolean succeeds) {
-    var unused =
+    var _ =
         process.schedule(Duration.ofNanos(world.between(0, millis * MILLI)), () -> end(succeeds));
   }
 
@@ -107,7 +107,7 @@ final class SimulatedTask {
     if (lost) {
       losses.close();
     } else if (checksLeft > 0) {
-      var unused = process.schedule(LOSS_CHECK_INTERVAL, () -> awaitLoss(checksLeft - 1));
+      var _ = process.schedule(LOSS_CHECK_INTERVAL, () -> awaitLoss(checksLeft - 1));
     } else {
       world.fail(new Violation(Rule.TASK_BEFORE_RELEASE, this + " ran after its release"));
     }

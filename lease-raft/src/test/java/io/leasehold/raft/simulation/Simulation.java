@@ -181,11 +181,10 @@ public final class Simulation implements SimulatedNode.NodeWatcher {
           .leaderTable()
           .lease(name)
           .filter(lease -> !lease.queue().isEmpty())
-          .ifPresent(
-              lease -> {
-                throw new Violation(
-                    Rule.NO_ORPHAN, "no user is waiting, but the queue is not empty: " + lease);
-              });
+          .ifPresent(lease -> {
+            throw new Violation(
+                Rule.NO_ORPHAN, "no user is waiting, but the queue is not empty: " + lease);
+          });
     }
     observers.values().forEach(observer -> observer.checkSettled(history));
     checkReplicas();
@@ -222,13 +221,12 @@ public final class Simulation implements SimulatedNode.NodeWatcher {
     for (User user : users) {
       rounds.add(
           user.call(LAST_ROUND)
-              .thenCompose(
-                  granted -> {
-                    if (!granted) {
-                      throw new IllegalStateException("refused");
-                    }
-                    return user.release();
-                  }));
+              .thenCompose(granted -> {
+                if (!granted) {
+                  throw new IllegalStateException("refused");
+                }
+                return user.release();
+              }));
     }
     long endNanos = world.nanos() + LAST_ROUND.dividedBy(2).toNanos();
     while (world.nanos() < endNanos && !rounds.stream().allMatch(CompletableFuture::isDone)) {

@@ -35,21 +35,20 @@ public final class SimulationMain {
     Map<Occurrence, Long> occurrences = new ConcurrentSkipListMap<>();
     LongStream.range(first, first + count)
         .parallel()
-        .forEach(
-            seed -> {
-              try {
-                Simulation.Result result =
-                    plain ? Simulation.run(seed) : RecipeSimulation.run(arguments[2], seed);
-                steps.addAndGet(result.steps());
-                grants.addAndGet(result.grants());
-                result.occurrences().forEach((each, n) -> occurrences.merge(each, n, Long::sum));
-              } catch (Violation violation) {
-                broken.incrementAndGet();
-                System.out.println(violation.getMessage());
-              } catch (RuntimeException | Error e) {
-                throw new IllegalStateException("seed " + seed, e);
-              }
-            });
+        .forEach(seed -> {
+          try {
+            Simulation.Result result =
+                plain ? Simulation.run(seed) : RecipeSimulation.run(arguments[2], seed);
+            steps.addAndGet(result.steps());
+            grants.addAndGet(result.grants());
+            result.occurrences().forEach((each, n) -> occurrences.merge(each, n, Long::sum));
+          } catch (Violation violation) {
+            broken.incrementAndGet();
+            System.out.println(violation.getMessage());
+          } catch (RuntimeException | Error e) {
+            throw new IllegalStateException("seed " + seed, e);
+          }
+        });
     occurrences.forEach((each, n) -> System.out.printf("%-24s %d%n", each, n));
     System.out.printf(
         "%d seeds, %d steps, %d grants, %d broken%n",

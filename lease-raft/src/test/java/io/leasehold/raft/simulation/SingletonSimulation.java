@@ -71,13 +71,12 @@ final class SingletonSimulation implements SimulatedNode.NodeWatcher {
     List<SimulatedTask> acting = new ArrayList<>();
     for (SingletonUser user : users) {
       user.running()
-          .ifPresent(
-              run -> {
-                if (run.mayAct()) {
-                  acting.add(run);
-                }
-                run.compareWith(history);
-              });
+          .ifPresent(run -> {
+            if (run.mayAct()) {
+              acting.add(run);
+            }
+            run.compareWith(history);
+          });
     }
     if (acting.size() > 1) {
       throw new Violation(

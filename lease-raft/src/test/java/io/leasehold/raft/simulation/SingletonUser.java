@@ -86,7 +86,7 @@ final class SingletonUser {
     switch (world.random().nextInt(4)) {
       case 0 -> {
         world.count(Occurrence.STEPPED_DOWN);
-        var unused = singleton.stepDown(Duration.ofNanos(world.between(0, 2_000 * MILLI)));
+        var _ = singleton.stepDown(Duration.ofNanos(world.between(0, 2_000 * MILLI)));
       }
       case 1 -> revoke();
       default -> {}
@@ -95,19 +95,15 @@ final class SingletonUser {
   }
 
   private void revoke() {
-    var unused =
+    var _ =
         node.holder()
             .inspector()
             .find(LEASE)
-            .thenAccept(
-                found ->
-                    found.ifPresent(
-                        status -> {
-                          var unusedRevocation =
-                              node.holder()
-                                  .inspector()
-                                  .revoke(LEASE, status.fencingToken(), "to see");
-                        }));
+            .thenAccept(found ->
+                found.ifPresent(status -> {
+                  var unusedRevocation =
+                      node.holder().inspector().revoke(LEASE, status.fencingToken(), "to see");
+                }));
   }
 
   SimulatedNode node() {

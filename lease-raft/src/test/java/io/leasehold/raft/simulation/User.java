@@ -66,7 +66,7 @@ final class User {
     if (releasesOnClose) {
       lease.releaseOnClose();
     }
-    var unused = lease.onLost(this::lost);
+    var _ = lease.onLost(this::lost);
     calls.clear();
     scheduleNextAction();
   }
@@ -100,7 +100,7 @@ final class User {
 
   private void acquire(Duration wait) {
     if (calls.size() < CALLS_MAX) {
-      var unused = call(wait);
+      var _ = call(wait);
     }
   }
 
@@ -110,19 +110,18 @@ final class User {
     world.log(() -> "%s calls acquire, waits %s".formatted(this, wait));
     CompletableFuture<Boolean> call = lease.acquire(wait).toCompletableFuture();
     calls.add(call);
-    CompletionStage<Boolean> unused =
-        call.whenComplete(
-            (granted, failure) -> {
-              calls.removeIf(each -> each == call);
-              world.log(() -> "%s receives %s %s".formatted(this, granted, failure));
-              if (granted == null) {
-                count(failure);
-              } else if (granted) {
-                granted();
-              } else {
-                refused(calledNanos);
-              }
-            });
+    CompletionStage<Boolean> _ =
+        call.whenComplete((granted, failure) -> {
+          calls.removeIf(each -> each == call);
+          world.log(() -> "%s receives %s %s".formatted(this, granted, failure));
+          if (granted == null) {
+            count(failure);
+          } else if (granted) {
+            granted();
+          } else {
+            refused(calledNanos);
+          }
+        });
     return call;
   }
 
@@ -164,12 +163,11 @@ final class User {
     world.log(() -> "%s calls release of %s".formatted(this, token));
     CompletionStage<Void> released = lease.release();
     token.ifPresent(given -> invariants.released(node, given));
-    return released.whenComplete(
-        (done, failure) -> {
-          if (failure instanceof LeaseIndeterminateException) {
-            world.count(Occurrence.RELEASE_UNKNOWN);
-          }
-        });
+    return released.whenComplete((done, failure) -> {
+      if (failure instanceof LeaseIndeterminateException) {
+        world.count(Occurrence.RELEASE_UNKNOWN);
+      }
+    });
   }
 
   private void cancel() {
@@ -181,7 +179,7 @@ final class User {
 
   private void find() {
     long calledNanos = world.nanos();
-    var unused =
+    var _ =
         node.holder()
             .inspector()
             .find(settings.name())
@@ -201,20 +199,18 @@ final class User {
   }
 
   private void revoke() {
-    var unused =
+    var _ =
         node.holder()
             .inspector()
             .find(settings.name())
-            .thenAccept(
-                found ->
-                    found.ifPresent(
-                        status -> {
-                          world.log(() -> "%s revokes %s".formatted(this, status));
-                          var unusedRevocation =
-                              node.holder()
-                                  .inspector()
-                                  .revoke(settings.name(), status.fencingToken(), "to see");
-                        }));
+            .thenAccept(found ->
+                found.ifPresent(status -> {
+                  world.log(() -> "%s revokes %s".formatted(this, status));
+                  var unusedRevocation =
+                      node.holder()
+                          .inspector()
+                          .revoke(settings.name(), status.fencingToken(), "to see");
+                }));
   }
 
   private void lost(LeaseLost lost) {
@@ -235,7 +231,7 @@ final class User {
       switch (world.random().nextInt(4)) {
         case 0 -> acquire(Duration.ZERO);
         case 1 -> {
-          var unused = release();
+          var _ = release();
         }
         default -> {}
       }

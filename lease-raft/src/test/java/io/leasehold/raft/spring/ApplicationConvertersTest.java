@@ -98,10 +98,9 @@ final class ApplicationConvertersTest {
   void converterWithoutTheQualifierDoesNotApply() {
     withSize
         .withBean(Sizes.class, Sizes::new)
-        .run(
-            context ->
-                assertThatThrownBy(() -> context.getBean(MemberConfig.class))
-                    .hasStackTraceContaining("leasehold.snapshot-log-bytes"));
+        .run(context ->
+            assertThatThrownBy(() -> context.getBean(MemberConfig.class))
+                .hasStackTraceContaining("leasehold.snapshot-log-bytes"));
   }
 
   private static void assertReadsTheSize(ApplicationContextRunner application) {

@@ -130,11 +130,10 @@ final class AutoRoleIT {
               Leasehold.builder(properties)
                   .meters(meters)
                   .metersByLease()
-                  .callbackExecutor(
-                      task -> {
-                        callbacks.incrementAndGet();
-                        ForkJoinPool.commonPool().execute(task);
-                      })
+                  .callbackExecutor(task -> {
+                    callbacks.incrementAndGet();
+                    ForkJoinPool.commonPool().execute(task);
+                  })
                   .start());
 
       assertThat(leases.lease(LeaseSettings.of(id, id, LIMIT)).acquire())
@@ -156,15 +155,13 @@ final class AutoRoleIT {
             new SpringApplicationBuilder(Application.class)
                 .properties(new HashMap<String, Object>(properties(atBuild)))
                 .properties("spring.main.banner-mode=off")
-                .initializers(
-                    it ->
-                        it.addBeanFactoryPostProcessor(
-                            beans ->
-                                TestPropertyValues.of(
-                                        "leasehold.id=" + atRun,
-                                        "leasehold.members=" + members.get(0).text(),
-                                        "leasehold.request-timeout=1s")
-                                    .applyTo(it)))
+                .initializers(it ->
+                    it.addBeanFactoryPostProcessor(beans ->
+                        TestPropertyValues.of(
+                                "leasehold.id=" + atRun,
+                                "leasehold.members=" + members.get(0).text(),
+                                "leasehold.request-timeout=1s")
+                            .applyTo(it)))
                 .run());
     LeaseProvider leases = context.getBean(LeaseProvider.class);
 
@@ -183,11 +180,10 @@ final class AutoRoleIT {
         .withClassLoader(new FilteredClassLoader("org.springframework.boot.actuate"))
         .withPropertyValues(
             "leasehold.role=client", "leasehold.cluster=shop", "leasehold.connect=" + seed)
-        .run(
-            context ->
-                assertThat(context)
-                    .hasSingleBean(ClusterAdmin.class)
-                    .doesNotHaveBean("leaseholdEndpoint"));
+        .run(context ->
+            assertThat(context)
+                .hasSingleBean(ClusterAdmin.class)
+                .doesNotHaveBean("leaseholdEndpoint"));
   }
 
   /** On one host, each member needs its own client port. */
@@ -227,12 +223,11 @@ final class AutoRoleIT {
 
   private Singleton singleton(LeaseProvider leases, String owner) {
     return Singleton.builder(leases, LeaseSettings.of("orders", owner, Duration.ofSeconds(10)))
-        .startAsync(
-            context -> {
-              CompletableFuture<Void> ended = new CompletableFuture<>();
-              context.onCancel(() -> ended.complete(null));
-              return ended;
-            });
+        .startAsync(context -> {
+          CompletableFuture<Void> ended = new CompletableFuture<>();
+          context.onCancel(() -> ended.complete(null));
+          return ended;
+        });
   }
 
   private static long token(Singleton singleton) {

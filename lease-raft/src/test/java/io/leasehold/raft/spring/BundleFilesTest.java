@@ -60,10 +60,9 @@ final class BundleFilesTest {
       assertThat(warningsAfter(Duration.ZERO, member, client)).allMatch(Optional::isEmpty);
 
       assertThat(warningsAfter(Duration.ofSeconds(30), member, client))
-          .allSatisfy(
-              warning ->
-                  assertThat(warning.orElse(""))
-                      .contains("cannot be reloaded", "bundle \"leases\"", "before its issuer"));
+          .allSatisfy(warning ->
+              assertThat(warning.orElse(""))
+                  .contains("cannot be reloaded", "bundle \"leases\"", "before its issuer"));
 
       bundles.updateBundle("leases", bundle("lower", "upper"));
       assertThat(warningsAfter(Duration.ZERO, member, client)).allMatch(Optional::isEmpty);
@@ -76,11 +75,10 @@ final class BundleFilesTest {
     ClientTls client = new ClientTls("billing", "test", files, wallClock);
     try (MemberTls member = member(files)) {
       assertThat(warningsAfter(Duration.ofDays(29), member, client))
-          .allSatisfy(
-              warning ->
-                  assertThat(warning.orElse(""))
-                      .contains("bundle \"leases\" is valid until")
-                      .doesNotContain(".p12"));
+          .allSatisfy(warning ->
+              assertThat(warning.orElse(""))
+                  .contains("bundle \"leases\" is valid until")
+                  .doesNotContain(".p12"));
     }
   }
 
@@ -96,7 +94,7 @@ final class BundleFilesTest {
   private List<Optional<String>> warningsAfter(Duration wait, MemberTls member, ClientTls client) {
     now = now.plus(wait);
     member.tick();
-    var unused = client.refresh();
+    var _ = client.refresh();
     return List.of(member.warning(), client.warning());
   }
 

@@ -41,20 +41,19 @@ final class InterruptAtShutdownTest {
   }
 
   private void assertCloseWaitsForTheStep(ApplicationContextRunner application, boolean interrupt) {
-    application.run(
-        context -> {
-          SingletonContext task = step.awaitStart();
-          CompletableFuture<Void> closed = CompletableFuture.runAsync(context::close);
-          await().atMost(ofMinutes(1)).until(() -> step.cancellations() == 1);
-          assertThat(task.checkAlive()).isFalse();
-          assertThat(task.isHeld()).isTrue();
-          assertThat(closed).isNotDone();
+    application.run(context -> {
+      SingletonContext task = step.awaitStart();
+      CompletableFuture<Void> closed = CompletableFuture.runAsync(context::close);
+      await().atMost(ofMinutes(1)).until(() -> step.cancellations() == 1);
+      assertThat(task.checkAlive()).isFalse();
+      assertThat(task.isHeld()).isTrue();
+      assertThat(closed).isNotDone();
 
-          step.finish();
-          assertThat(closed).succeedsWithin(ofMinutes(1));
-          assertThat(task.isHeld()).isFalse();
-          assertThat(step.wasInterrupted()).isEqualTo(interrupt);
-        });
+      step.finish();
+      assertThat(closed).succeedsWithin(ofMinutes(1));
+      assertThat(task.isHeld()).isFalse();
+      assertThat(step.wasInterrupted()).isEqualTo(interrupt);
+    });
   }
 
   @Test
@@ -72,14 +71,13 @@ final class InterruptAtShutdownTest {
       (ofPartitions
               ? brief.withBean(Partitions.class, () -> worker.build(step::run))
               : brief.withBean(Singleton.class, () -> singleton(true).build(step)))
-          .run(
-              context -> {
-                step.awaitStart();
-                var closed = CompletableFuture.runAsync(context::close);
-                await().atMost(ofSeconds(15)).until(step::wasInterrupted);
-                step.finish();
-                assertThat(closed).succeedsWithin(ofMinutes(1));
-              });
+          .run(context -> {
+            step.awaitStart();
+            var closed = CompletableFuture.runAsync(context::close);
+            await().atMost(ofSeconds(15)).until(step::wasInterrupted);
+            step.finish();
+            assertThat(closed).succeedsWithin(ofMinutes(1));
+          });
       assertThat(log.warningsWith("shutdownGrace of 20 s")).isEmpty();
     }
   }

@@ -42,12 +42,11 @@ final class JobShutdownTest {
         .apply(Singleton.builder(leases, LeaseSettings.of("report", "a", ofHours(1))))
         .every(ofHours(1))
         .clock(() -> Instant.EPOCH)
-        .buildAsync(
-            context -> {
-              context.onCancel(() -> ended.complete("cancelled"));
-              started.complete(context);
-              return ended;
-            });
+        .buildAsync(context -> {
+          context.onCancel(() -> ended.complete("cancelled"));
+          started.complete(context);
+          return ended;
+        });
   }
 
   private ApplicationContextRunner runner(String timeout) {
@@ -72,15 +71,14 @@ final class JobShutdownTest {
       options = UnaryOperator.identity();
     }
     runner("605s")
-        .run(
-            context -> {
-              assertThat(started).succeedsWithin(LIMIT);
-              Thread closing = new Thread(context::close);
-              closing.start();
-              await().atMost(LIMIT).until(() -> closing.getState() == Thread.State.TIMED_WAITING);
-              ended.complete("finished");
-              closing.join();
-            });
+        .run(context -> {
+          assertThat(started).succeedsWithin(LIMIT);
+          Thread closing = new Thread(context::close);
+          closing.start();
+          await().atMost(LIMIT).until(() -> closing.getState() == Thread.State.TIMED_WAITING);
+          ended.complete("finished");
+          closing.join();
+        });
 
     assertThat(seenByOtherBeans).isCompletedWithValue("finished");
     assertThat(log.warningsWith("605 s")).isEmpty();
@@ -89,14 +87,13 @@ final class JobShutdownTest {
   @Test
   void shortPhaseWarnsAtTheStartAndCancelsBeforeOtherBeansStop() {
     runner("2s")
-        .run(
-            context -> {
-              assertThat(started).succeedsWithin(LIMIT);
-              assertThat(log.warningsWith("gets only 1 s of its shutdownGrace of 10 min"))
-                  .singleElement()
-                  .asString()
-                  .endsWith("to 605s");
-            });
+        .run(context -> {
+          assertThat(started).succeedsWithin(LIMIT);
+          assertThat(log.warningsWith("gets only 1 s of its shutdownGrace of 10 min"))
+              .singleElement()
+              .asString()
+              .endsWith("to 605s");
+        });
 
     assertThat(seenByOtherBeans).isCompletedWithValue("cancelled");
   }

@@ -122,10 +122,9 @@ final class LeaseholdAutoConfigurationTest {
     String connect = "leasehold.connect=invalid";
     application
         .withPropertyValues(connect)
-        .run(
-            context ->
-                assertThat(analysisOf(context.getStartupFailure()).getDescription())
-                    .contains("Invalid leasehold.connect"));
+        .run(context ->
+            assertThat(analysisOf(context.getStartupFailure()).getDescription())
+                .contains("Invalid leasehold.connect"));
     application
         .withPropertyValues(connect, "leasehold.enabled=false")
         .run(context -> assertThat(context).doesNotHaveBean(LeaseProvider.class));
@@ -144,13 +143,12 @@ final class LeaseholdAutoConfigurationTest {
             "leasehold.role=auto",
             "leasehold.bootstrap=false",
             "leasehold.tls.client-key=k")
-        .run(
-            context ->
-                assertThat(context)
-                    .hasNotFailed()
-                    .doesNotHaveBean(LeaseProvider.class)
-                    .doesNotHaveBean(LockRegistry.class)
-                    .doesNotHaveBean(HealthIndicator.class));
+        .run(context ->
+            assertThat(context)
+                .hasNotFailed()
+                .doesNotHaveBean(LeaseProvider.class)
+                .doesNotHaveBean(LockRegistry.class)
+                .doesNotHaveBean(HealthIndicator.class));
   }
 
   @ParameterizedTest
@@ -166,13 +164,12 @@ final class LeaseholdAutoConfigurationTest {
   void incompletePropertiesFailTheStart(String property) {
     application
         .withPropertyValues("leasehold." + property)
-        .run(
-            context -> {
-              assertThat(context).hasFailed();
-              FailureAnalysis analysis = analysisOf(requireNonNull(context.getStartupFailure()));
-              assertThat(analysis.getDescription()).contains("missing required settings");
-              assertThat(analysis.getAction()).contains("leasehold.enabled=false");
-            });
+        .run(context -> {
+          assertThat(context).hasFailed();
+          FailureAnalysis analysis = analysisOf(requireNonNull(context.getStartupFailure()));
+          assertThat(analysis.getDescription()).contains("missing required settings");
+          assertThat(analysis.getAction()).contains("leasehold.enabled=false");
+        });
   }
 
   @ParameterizedTest
@@ -188,10 +185,9 @@ final class LeaseholdAutoConfigurationTest {
     application
         .withPropertyValues(NODE)
         .withPropertyValues(more)
-        .run(
-            context ->
-                assertThat(analysisOf(requireNonNull(context.getStartupFailure())).getDescription())
-                    .contains(message));
+        .run(context ->
+            assertThat(analysisOf(requireNonNull(context.getStartupFailure())).getDescription())
+                .contains(message));
     withLeases
         .withPropertyValues(NODE)
         .withPropertyValues(more)
@@ -237,20 +233,19 @@ final class LeaseholdAutoConfigurationTest {
     Duration atMost = Duration.ofMinutes(30);
     withLeases
         .withPropertyValues("leasehold.shedlock.ttl=" + ttl)
-        .run(
-            context -> {
-              SimpleLock lock =
-                  context
-                      .getBean(LockProvider.class)
-                      .lock(new LockConfiguration(Instant.now(), "job", atMost, Duration.ZERO))
-                      .orElseThrow();
-              LeaseInspector inspector = context.getBean(LeaseProvider.class).inspector();
-              Duration leaseTtl =
-                  inspector.find("job").toCompletableFuture().join().orElseThrow().ttl();
-              lock.unlock();
+        .run(context -> {
+          SimpleLock lock =
+              context
+                  .getBean(LockProvider.class)
+                  .lock(new LockConfiguration(Instant.now(), "job", atMost, Duration.ZERO))
+                  .orElseThrow();
+          LeaseInspector inspector = context.getBean(LeaseProvider.class).inspector();
+          Duration leaseTtl =
+              inspector.find("job").toCompletableFuture().join().orElseThrow().ttl();
+          lock.unlock();
 
-              assertThat(leaseTtl.compareTo(Duration.ofSeconds(5)) <= 0).isEqualTo(isShort);
-            });
+          assertThat(leaseTtl.compareTo(Duration.ofSeconds(5)) <= 0).isEqualTo(isShort);
+        });
   }
 
   @Test
@@ -291,16 +286,15 @@ final class LeaseholdAutoConfigurationTest {
           .withBean(
               Singleton.class,
               () -> Singleton.builder(leases, orders.withName("poller")).start(task -> {}))
-          .run(
-              context ->
-                  assertThat(
-                          List.<Class<?>>of(
-                              LockProvider.class,
-                              LockRegistry.class,
-                              LeaseholdSingletonAutoConfiguration.class,
-                              LeaseholdPartitionsAutoConfiguration.class))
-                      .allSatisfy(
-                          type -> assertThat(context.getBeansOfType(type)).hasSize(on ? 1 : 0)));
+          .run(context ->
+              assertThat(
+                      List.<Class<?>>of(
+                          LockProvider.class,
+                          LockRegistry.class,
+                          LeaseholdSingletonAutoConfiguration.class,
+                          LeaseholdPartitionsAutoConfiguration.class))
+                  .allSatisfy(
+                      type -> assertThat(context.getBeansOfType(type)).hasSize(on ? 1 : 0)));
     }
   }
 
@@ -345,10 +339,9 @@ final class LeaseholdAutoConfigurationTest {
   void missingPropertiesAreListedInOneMessage() {
     application
         .withPropertyValues("leasehold.members[0]=n1=127.0.0.1:7101", "leasehold.cluster=shop")
-        .run(
-            context ->
-                assertThat(analysisOf(requireNonNull(context.getStartupFailure())).getDescription())
-                    .isEqualTo("missing required settings: leasehold.id, leasehold.dir"));
+        .run(context ->
+            assertThat(analysisOf(requireNonNull(context.getStartupFailure())).getDescription())
+                .isEqualTo("missing required settings: leasehold.id, leasehold.dir"));
   }
 
   @Test
@@ -359,30 +352,26 @@ final class LeaseholdAutoConfigurationTest {
     application
         .withPropertyValues(NODE)
         .withPropertyValues("leasehold.dir=" + file)
-        .withInitializer(
-            context ->
-                context.addBeanFactoryPostProcessor(
-                    new LazyInitializationBeanFactoryPostProcessor()))
-        .run(
-            context -> {
-              FailureAnalysis analysis = analysisOf(requireNonNull(context.getStartupFailure()));
-              assertThat(analysis.getCause()).isInstanceOf(StoreStartException.class);
-              assertThat(analysis.getDescription()).contains(file.toString());
-            });
+        .withInitializer(context ->
+            context.addBeanFactoryPostProcessor(new LazyInitializationBeanFactoryPostProcessor()))
+        .run(context -> {
+          FailureAnalysis analysis = analysisOf(requireNonNull(context.getStartupFailure()));
+          assertThat(analysis.getCause()).isInstanceOf(StoreStartException.class);
+          assertThat(analysis.getDescription()).contains(file.toString());
+        });
   }
 
   @Test
   void applicationsOwnProviderIsUsed() {
     withLeases
         .withPropertyValues(NODE)
-        .run(
-            context -> {
-              assertThat(context).doesNotHaveBean(RaftLeases.class);
-              FencedLock lock = context.getBean(LeaseLockRegistry.class).obtain("printer");
-              assertThat(lock).hasToString("FencedLock[locks/printer, n1]");
-              assertThat(lock.tryLock()).isTrue();
-              lock.unlock();
-            });
+        .run(context -> {
+          assertThat(context).doesNotHaveBean(RaftLeases.class);
+          FencedLock lock = context.getBean(LeaseLockRegistry.class).obtain("printer");
+          assertThat(lock).hasToString("FencedLock[locks/printer, n1]");
+          assertThat(lock.tryLock()).isTrue();
+          lock.unlock();
+        });
   }
 
   @Test
@@ -397,10 +386,9 @@ final class LeaseholdAutoConfigurationTest {
     withLeases
         .withPropertyValues(
             "leasehold.locks.prefix=app:", "leasehold.locks.owner=pod-7", "leasehold.locks.ttl=3s")
-        .run(
-            context ->
-                assertThat(context.getBean(LeaseLockRegistry.class).obtain("printer"))
-                    .hasToString("FencedLock[app:printer, pod-7]"));
+        .run(context ->
+            assertThat(context.getBean(LeaseLockRegistry.class).obtain("printer"))
+                .hasToString("FencedLock[app:printer, pod-7]"));
   }
 
   @Test
@@ -412,13 +400,12 @@ final class LeaseholdAutoConfigurationTest {
                 HealthIndicator.class.getPackageName(),
                 "org.springframework.boot.actuate",
                 LockProvider.class.getPackageName()))
-        .run(
-            context -> {
-              assertThat(context).hasNotFailed().hasSingleBean(LeaseProvider.class);
-              assertThat(context)
-                  .doesNotHaveBean("leaseLockRegistry")
-                  .doesNotHaveBean("leaseholdLockProvider");
-              assertThat(context).doesNotHaveBean("leaseholdHealthIndicator");
-            });
+        .run(context -> {
+          assertThat(context).hasNotFailed().hasSingleBean(LeaseProvider.class);
+          assertThat(context)
+              .doesNotHaveBean("leaseLockRegistry")
+              .doesNotHaveBean("leaseholdLockProvider");
+          assertThat(context).doesNotHaveBean("leaseholdHealthIndicator");
+        });
   }
 }

@@ -94,10 +94,8 @@ final class LeaseholdHealthIndicatorTest {
   @Test
   void nodeWhoseHealthCheckFailsIsDown() {
     Health health =
-        new LeaseholdHealthIndicator(
-                () ->
-                    HealthReport.of(
-                        CompletableFuture.failedFuture(new IllegalStateException("gone"))))
+        new LeaseholdHealthIndicator(() ->
+            HealthReport.of(CompletableFuture.failedFuture(new IllegalStateException("gone"))))
             .health();
 
     assertThat(health.getStatus()).isEqualTo(Status.DOWN);

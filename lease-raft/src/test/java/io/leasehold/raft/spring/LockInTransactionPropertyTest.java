@@ -29,11 +29,10 @@ final class LockInTransactionPropertyTest {
   @ValueSource(classes = {LeaseLockRegistry.class, BasicLeaseLockRegistry.class})
   void lockInATransactionFailsUntilTheRemedyIsApplied(Class<? extends LockRegistry<?>> type) {
     application(type)
-        .run(
-            context ->
-                assertThatIllegalStateException()
-                    .isThrownBy(() -> locksInTransaction(context, type))
-                    .withMessageContaining(PROPERTY + "=true"));
+        .run(context ->
+            assertThatIllegalStateException()
+                .isThrownBy(() -> locksInTransaction(context, type))
+                .withMessageContaining(PROPERTY + "=true"));
 
     application(type)
         .withPropertyValues(PROPERTY + "=true")
@@ -64,11 +63,10 @@ final class LockInTransactionPropertyTest {
       ApplicationContext context, Class<? extends LockRegistry<?>> type) {
     Lock lock = context.getBean(type).obtain("printer");
     return new TransactionTemplate(new PseudoTransactionManager())
-        .execute(
-            status -> {
-              boolean locked = lock.tryLock();
-              lock.unlock();
-              return locked;
-            });
+        .execute(status -> {
+          boolean locked = lock.tryLock();
+          lock.unlock();
+          return locked;
+        });
   }
 }

@@ -70,11 +70,10 @@ final class MembersPropertyTest {
   /** Replacing the list would make n1 bootstrap a cluster of its own. */
   @Test
   void mapEntryOverAListIsRejected() {
-    assertThatThrownBy(
-            () ->
-                read(
-                    Map.of("leasehold.members", "n1=a:1,n2=b:2"),
-                    Map.of("LEASEHOLD_MEMBERS_N1", "c:3")))
+    assertThatThrownBy(() ->
+            read(
+                Map.of("leasehold.members", "n1=a:1,n2=b:2"),
+                Map.of("LEASEHOLD_MEMBERS_N1", "c:3")))
         .isInstanceOf(LeaseholdPropertyException.class)
         .hasMessageContaining("use one form");
   }

@@ -27,12 +27,11 @@ final class OtherProviderHealthTest {
       empty.withBean(LeaseProvider.class, InMemoryLeases::create);
 
   private static void assertStatus(ApplicationContextRunner application, Status expected) {
-    application.run(
-        context ->
-            assertThat(context.getBean(HealthContributorRegistry.class).getContributor("leasehold"))
-                .isInstanceOfSatisfying(
-                    HealthIndicator.class,
-                    it -> assertThat(it.health().getStatus()).isEqualTo(expected)));
+    application.run(context ->
+        assertThat(context.getBean(HealthContributorRegistry.class).getContributor("leasehold"))
+            .isInstanceOfSatisfying(
+                HealthIndicator.class,
+                it -> assertThat(it.health().getStatus()).isEqualTo(expected)));
   }
 
   @ParameterizedTest

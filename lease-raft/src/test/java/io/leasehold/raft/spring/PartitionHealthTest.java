@@ -47,7 +47,7 @@ final class PartitionHealthTest {
 
   private Partitions observe(Partitions worker) {
     beans.registerSingleton("mail", worker);
-    var unused = PartitionMeters.register(worker, registry);
+    var _ = PartitionMeters.register(worker, registry);
     return worker;
   }
 
@@ -92,7 +92,7 @@ final class PartitionHealthTest {
     assertNoProblemFor(TTL.multipliedBy(2));
     var unusedOther = other.shutdown();
     assertNoProblemFor(TTL.multipliedBy(2));
-    var unused = worker.stop();
+    var _ = worker.stop();
     assertNoProblemFor(TTL.multipliedBy(2));
     worker.start();
     assertNoProblemFor(TTL.multipliedBy(2));
@@ -115,7 +115,7 @@ final class PartitionHealthTest {
         .containsEntry("unowned", worker.unassigned())
         .containsEntry("owned", worker.owned());
 
-    var unused = worker.shutdown();
+    var _ = worker.shutdown();
     assertNoProblemFor(TTL);
     assertThat(List.of(gauge("unassigned"), gauge("workers"))).containsOnly(0.0);
   }
@@ -124,11 +124,10 @@ final class PartitionHealthTest {
   void failingPartitionIsNamedUntilItRecovers() {
     observe(
         builder("a")
-            .startAsync(
-                context ->
-                    context.partition() == 2 && !blocked.isDone()
-                        ? CompletableFuture.failedFuture(new IOException("planned"))
-                        : untilCancelled(context)));
+            .startAsync(context ->
+                context.partition() == 2 && !blocked.isDone()
+                    ? CompletableFuture.failedFuture(new IOException("planned"))
+                    : untilCancelled(context)));
     time.advance(Duration.ofSeconds(40));
 
     assertThat(warning()).contains("failing partitions: 2 (");
@@ -145,15 +144,14 @@ final class PartitionHealthTest {
     join("b");
     observe(
         builder("a")
-            .startAsync(
-                context -> {
-                  CompletableFuture<Void> ended = untilCancelled(context);
-                  var unused =
-                      time.schedule(
-                          Duration.ofSeconds(3),
-                          () -> ended.completeExceptionally(new IOException("planned")));
-                  return ended;
-                }));
+            .startAsync(context -> {
+              CompletableFuture<Void> ended = untilCancelled(context);
+              var _ =
+                  time.schedule(
+                      Duration.ofSeconds(3),
+                      () -> ended.completeExceptionally(new IOException("planned")));
+              return ended;
+            }));
     time.advance(Duration.ofSeconds(40));
 
     assertThat(warning()).contains("lowered its share");
@@ -171,7 +169,7 @@ final class PartitionHealthTest {
                 .startAsync(
                     context -> context.partition() == 3 ? blocked : untilCancelled(context)));
     time.advance(TTL);
-    var unused = worker.shutdown();
+    var _ = worker.shutdown();
     assertNoProblemFor(TTL);
     time.advance(Duration.ofSeconds(1));
 

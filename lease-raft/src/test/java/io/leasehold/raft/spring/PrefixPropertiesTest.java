@@ -110,10 +110,9 @@ final class PrefixPropertiesTest {
   void configurationBeanThatIgnoresThePropertyFails() {
     LeaseholdProperties properties = bind(source("client-prefixes[0]=a=x/"));
 
-    assertThatThrownBy(
-            () ->
-                new LeaseholdAutoConfiguration()
-                    .raftLeases(MemberConfig.fromProperties(MEMBER), properties, null))
+    assertThatThrownBy(() ->
+            new LeaseholdAutoConfiguration()
+                .raftLeases(MemberConfig.fromProperties(MEMBER), properties, null))
         .hasMessageContaining("withClientPrefixes");
   }
 

@@ -50,27 +50,25 @@ final class ProviderBeanTypeIT {
   void lazyClientIsReportedOnceItExists() {
     application
         .withBean("leases", LeaseProvider.class, this::client, bean -> bean.setLazyInit(true))
-        .run(
-            context -> {
-              assertSilent(context);
-              assertThat(context.getBeanFactory().containsSingleton("leases")).isFalse();
+        .run(context -> {
+          assertSilent(context);
+          assertThat(context.getBeanFactory().containsSingleton("leases")).isFalse();
 
-              assertThat(context.getBean("leases")).isInstanceOf(RemoteLeases.class);
+          assertThat(context.getBean("leases")).isInstanceOf(RemoteLeases.class);
 
-              assertReported(context, "RemoteLeases");
-            });
+          assertReported(context, "RemoteLeases");
+        });
   }
 
   @Test
   void declaredMemberIsChecked() {
     application
         .withBean("leases", RaftLeases.class, () -> (RaftLeases) member())
-        .run(
-            context -> {
-              assertSilent(context);
-              assertThat(context).hasSingleBean(ClusterAdmin.class);
-              assertThat(health(context).getDetails()).containsKey("node");
-            });
+        .run(context -> {
+          assertSilent(context);
+          assertThat(context).hasSingleBean(ClusterAdmin.class);
+          assertThat(health(context).getDetails()).containsKey("node");
+        });
   }
 
   @Test

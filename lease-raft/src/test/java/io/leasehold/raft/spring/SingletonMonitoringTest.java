@@ -64,14 +64,13 @@ final class SingletonMonitoringTest {
         .withBean(MeterRegistry.class, () -> registry)
         .withBean("poller", Singleton.class, () -> start("poller", THROWS))
         .withBean("lazy", Singleton.class, () -> start("lazy", THROWS), it -> it.setLazyInit(true))
-        .run(
-            context -> {
-              time.advance(TTL.multipliedBy(2));
-              assertThat(registry.getMeters())
-                  .map(meter -> meter.getId().getTag("singleton"))
-                  .containsOnly("poller");
-              assertThat(registry.get("leasehold.singleton.failing").gauge().value()).isOne();
-            });
+        .run(context -> {
+          time.advance(TTL.multipliedBy(2));
+          assertThat(registry.getMeters())
+              .map(meter -> meter.getId().getTag("singleton"))
+              .containsOnly("poller");
+          assertThat(registry.get("leasehold.singleton.failing").gauge().value()).isOne();
+        });
     assertThat(registry.getMeters()).isEmpty();
   }
 
@@ -87,49 +86,44 @@ final class SingletonMonitoringTest {
     runner
         .withBean(MeterRegistry.class, () -> registry)
         .withBean("report", Singleton.class, () -> job)
-        .run(
-            context -> {
-              time.advance(Duration.ofSeconds(7));
-              assertThat(registry.get("leasehold.singleton.last.success").gauge().value()).isZero();
-              first.complete(null);
-              time.advance(Duration.ofMinutes(1));
+        .run(context -> {
+          time.advance(Duration.ofSeconds(7));
+          assertThat(registry.get("leasehold.singleton.last.success").gauge().value()).isZero();
+          first.complete(null);
+          time.advance(Duration.ofMinutes(1));
 
-              assertThat(List.of("last.success", "running.tick", "next.tick"))
-                  .map(name -> registry.get("leasehold.singleton." + name).gauge().value())
-                  .containsExactly(7.0, 60.0, 120.0);
-              assertThat(
-                      registry
-                          .get("leasehold.singleton.runs")
-                          .functionTimer()
-                          .mean(TimeUnit.SECONDS))
-                  .isEqualTo(7.0);
-              assertThat(new SingletonBeans(context.getBeanFactory()).describe().get(0))
-                  .containsEntry("lastSuccess", "1970-01-01T00:00:07Z")
-                  .containsEntry("runningTick", "1970-01-01T00:01:00Z")
-                  .containsEntry("nextTick", "1970-01-01T00:02:00Z");
-              second.complete(null);
-            });
+          assertThat(List.of("last.success", "running.tick", "next.tick"))
+              .map(name -> registry.get("leasehold.singleton." + name).gauge().value())
+              .containsExactly(7.0, 60.0, 120.0);
+          assertThat(
+                  registry.get("leasehold.singleton.runs").functionTimer().mean(TimeUnit.SECONDS))
+              .isEqualTo(7.0);
+          assertThat(new SingletonBeans(context.getBeanFactory()).describe().get(0))
+              .containsEntry("lastSuccess", "1970-01-01T00:00:07Z")
+              .containsEntry("runningTick", "1970-01-01T00:01:00Z")
+              .containsEntry("nextTick", "1970-01-01T00:02:00Z");
+          second.complete(null);
+        });
   }
 
   @Test
   void failingTaskIsAWarningEvenWithoutARegistry() {
     runner
         .withBean(Singleton.class, () -> start("poller", THROWS))
-        .run(
-            context -> {
-              assertThat(health(context).details()).isEmpty();
-              time.advance(TTL.multipliedBy(2));
+        .run(context -> {
+          assertThat(health(context).details()).isEmpty();
+          time.advance(TTL.multipliedBy(2));
 
-              assertThat(health(context).status()).isEqualTo("UP");
-              assertThat(health(context).details().get("warning"))
-                  .asString()
-                  .startsWith("singleton \"poller\": failing task (");
-              assertThat(new SingletonBeans(context.getBeanFactory()).describe().get(0))
-                  .containsEntry("name", "poller")
-                  .containsEntry("started", true)
-                  .containsEntry("failing", true)
-                  .containsEntry("stuck", false);
-            });
+          assertThat(health(context).status()).isEqualTo("UP");
+          assertThat(health(context).details().get("warning"))
+              .asString()
+              .startsWith("singleton \"poller\": failing task (");
+          assertThat(new SingletonBeans(context.getBeanFactory()).describe().get(0))
+              .containsEntry("name", "poller")
+              .containsEntry("started", true)
+              .containsEntry("failing", true)
+              .containsEntry("stuck", false);
+        });
   }
 
   @Test
@@ -137,20 +131,19 @@ final class SingletonMonitoringTest {
     CompletableFuture<Void> blocked = new CompletableFuture<>();
     runner
         .withBean(Singleton.class, () -> start("poller", context -> blocked))
-        .run(
-            context -> {
-              time.advance(TTL);
-              var unused = context.getBean(Singleton.class).stop();
-              time.advance(TTL.plusSeconds(1));
+        .run(context -> {
+          time.advance(TTL);
+          var _ = context.getBean(Singleton.class).stop();
+          time.advance(TTL.plusSeconds(1));
 
-              assertThat(health(context).details().get("warning"))
-                  .asString()
-                  .startsWith("singleton \"poller\": stuck task (");
-              assertThat(new SingletonBeans(context.getBeanFactory()).describe().get(0))
-                  .containsEntry("state", "STOPPING")
-                  .containsEntry("stuck", true);
-              blocked.complete(null);
-              assertThat(health(context).details()).isEmpty();
-            });
+          assertThat(health(context).details().get("warning"))
+              .asString()
+              .startsWith("singleton \"poller\": stuck task (");
+          assertThat(new SingletonBeans(context.getBeanFactory()).describe().get(0))
+              .containsEntry("state", "STOPPING")
+              .containsEntry("stuck", true);
+          blocked.complete(null);
+          assertThat(health(context).details()).isEmpty();
+        });
   }
 }

@@ -204,12 +204,11 @@ final class SpringNodeIT {
       try (Subscription held = StoreLock.LOG_WRITE.hold(member.store().store())) {
         await("the indicator names the cause")
             .atMost(Duration.ofSeconds(40))
-            .untilAsserted(
-                () ->
-                    assertThat(CompletableFuture.supplyAsync(health::health))
-                        .succeedsWithin(Duration.ofSeconds(20))
-                        .asString()
-                        .contains("DOWN", "is blocked"));
+            .untilAsserted(() ->
+                assertThat(CompletableFuture.supplyAsync(health::health))
+                    .succeedsWithin(Duration.ofSeconds(20))
+                    .asString()
+                    .contains("DOWN", "is blocked"));
         assertThat(application.getBean(ApplicationAvailability.class).getLivenessState())
             .isEqualTo(LivenessState.CORRECT);
       }

@@ -96,53 +96,50 @@ final class SpringTlsTest {
   })
   void memberServesWithTls(String id, String properties) {
     with(member(id), properties)
-        .run(
-            context -> {
-              assertThat(context.getBean(MemberConfig.class).tls()).isPresent();
-              LeaseProvider leases = context.getBean(LeaseProvider.class);
-              assertThat(leases.lease(LeaseSettings.of("printer", id, LIMIT)).acquire(LIMIT))
-                  .succeedsWithin(LIMIT)
-                  .isEqualTo(true);
-            });
+        .run(context -> {
+          assertThat(context.getBean(MemberConfig.class).tls()).isPresent();
+          LeaseProvider leases = context.getBean(LeaseProvider.class);
+          assertThat(leases.lease(LeaseSettings.of("printer", id, LIMIT)).acquire(LIMIT))
+              .succeedsWithin(LIMIT)
+              .isEqualTo(true);
+        });
   }
 
   @Test
   void updateOfTheBundleReplacesTheKey() {
     with(client, "tls.bundle=n1")
-        .run(
-            context -> {
-              assertThat(subject(context)).isEqualTo("CN=n1");
+        .run(context -> {
+          assertThat(subject(context)).isEqualTo("CN=n1");
 
-              context
-                  .getBean(SslBundleRegistry.class)
-                  .updateBundle("n1", context.getBean(SslBundles.class).getBundle("n2"));
+          context
+              .getBean(SslBundleRegistry.class)
+              .updateBundle("n1", context.getBean(SslBundles.class).getBundle("n2"));
 
-              assertThat(subject(context)).isEqualTo("CN=n2");
-            });
+          assertThat(subject(context)).isEqualTo("CN=n2");
+        });
   }
 
   @Test
   @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs POSIX permissions and symbolic links")
   void updateOfTheBundleRestoresADeletedDirectoryButFollowsNoLink(@TempDir Path other) {
     with(client, "tls.bundle=n1")
-        .run(
-            context -> {
-              Path copies =
-                  context.getBean(RemoteLeasesConfig.class).tls().orElseThrow().key().getParent();
-              var permissions = Files.getPosixFilePermissions(copies);
-              var registry = context.getBean(SslBundleRegistry.class);
-              var next = context.getBean(SslBundles.class).getBundle("n2");
-              FileSystemUtils.deleteRecursively(copies);
-              Files.createSymbolicLink(copies, other);
-              registry.updateBundle("n1", next);
-              assertThat(other).isEmptyDirectory();
+        .run(context -> {
+          Path copies =
+              context.getBean(RemoteLeasesConfig.class).tls().orElseThrow().key().getParent();
+          var permissions = Files.getPosixFilePermissions(copies);
+          var registry = context.getBean(SslBundleRegistry.class);
+          var next = context.getBean(SslBundles.class).getBundle("n2");
+          FileSystemUtils.deleteRecursively(copies);
+          Files.createSymbolicLink(copies, other);
+          registry.updateBundle("n1", next);
+          assertThat(other).isEmptyDirectory();
 
-              Files.delete(copies);
-              registry.updateBundle("n1", next);
+          Files.delete(copies);
+          registry.updateBundle("n1", next);
 
-              assertThat(subject(context)).isEqualTo("CN=n2");
-              assertThat(Files.getPosixFilePermissions(copies)).isEqualTo(permissions);
-            });
+          assertThat(subject(context)).isEqualTo("CN=n2");
+          assertThat(Files.getPosixFilePermissions(copies)).isEqualTo(permissions);
+        });
   }
 
   @Test
@@ -162,19 +159,17 @@ final class SpringTlsTest {
       })
   void unusableValueFailsTheStartOfAClient(String property) {
     with(client, "strict=false " + property)
-        .run(
-            context ->
-                assertThat(context)
-                    .getFailure()
-                    .hasMessageContaining(property.substring(0, property.indexOf('='))));
+        .run(context ->
+            assertThat(context)
+                .getFailure()
+                .hasMessageContaining(property.substring(0, property.indexOf('='))));
   }
 
   @Test
   void bundleOfAnotherMemberFailsTheStart() {
     with(member("n1"), "tls.bundle=n2")
-        .run(
-            context ->
-                assertThat(context).getFailure().hasMessageContaining("leasehold.tls.bundle"));
+        .run(context ->
+            assertThat(context).getFailure().hasMessageContaining("leasehold.tls.bundle"));
   }
 
   @Test
@@ -182,11 +177,10 @@ final class SpringTlsTest {
     with(
             client,
             "tls.bundle=n1 tls.key=classpath:tls/ec-combined.pem tls.trusted=classpath:tls/ca.crt")
-        .run(
-            context ->
-                assertThat(context.getBean(RemoteLeasesConfig.class).tls().orElseThrow().key())
-                    .hasBinaryContent(
-                        new ClassPathResource("tls/ec-combined.pem").getContentAsByteArray()));
+        .run(context ->
+            assertThat(context.getBean(RemoteLeasesConfig.class).tls().orElseThrow().key())
+                .hasBinaryContent(
+                    new ClassPathResource("tls/ec-combined.pem").getContentAsByteArray()));
   }
 
   @Test
@@ -203,11 +197,8 @@ final class SpringTlsTest {
             member("n1"),
             "tls.key=classpath:tls/rsa-pkcs1.key tls.certificates=classpath:tls/rsa.crt tls.trusted=classpath:tls/ca.crt")
         .withInitializer(context -> context.getEnvironment().getPropertySources().addFirst(shell))
-        .run(
-            context ->
-                assertThat(context)
-                    .getFailure()
-                    .hasMessageContaining("LEASEHOLD_TLS_CERTIFICATES"));
+        .run(context ->
+            assertThat(context).getFailure().hasMessageContaining("LEASEHOLD_TLS_CERTIFICATES"));
   }
 
   @Test
@@ -218,11 +209,10 @@ final class SpringTlsTest {
             "leasehold.calls-max=7\nleasehold.insecure=true".getBytes(StandardCharsets.UTF_8)));
     client
         .withBean(PropertySourcesPlaceholderConfigurer.class, () -> configurer)
-        .run(
-            context ->
-                assertThat(context.getBean(RemoteLeasesConfig.class))
-                    .returns(7, RemoteLeasesConfig::callsMax)
-                    .returns(true, RemoteLeasesConfig::insecureNetwork));
+        .run(context ->
+            assertThat(context.getBean(RemoteLeasesConfig.class))
+                .returns(7, RemoteLeasesConfig::callsMax)
+                .returns(true, RemoteLeasesConfig::insecureNetwork));
   }
 
   @Test
@@ -246,19 +236,15 @@ final class SpringTlsTest {
             client,
             "tls.key=classpath:tls/ec-combined.pem tls.trusted=classpath:tls/ca.crt"
                 + " tls.certificate=classpath:tls/rsa.crt")
-        .run(
-            context ->
-                assertThat(context)
-                    .getFailure()
-                    .hasMessageContaining("leasehold.tls.certificate "));
+        .run(context ->
+            assertThat(context).getFailure().hasMessageContaining("leasehold.tls.certificate "));
   }
 
   @Test
   void insecureIsAnAliasOfInsecureNetwork() {
     with(client, "insecure=true")
-        .run(
-            context ->
-                assertThat(context.getBean(RemoteLeasesConfig.class).insecureNetwork()).isTrue());
+        .run(context ->
+            assertThat(context.getBean(RemoteLeasesConfig.class).insecureNetwork()).isTrue());
   }
 
   @Test
@@ -266,15 +252,13 @@ final class SpringTlsTest {
     String files = "tls.key=file:/no/such.key tls.trusted=classpath:tls/ca.crt";
     for (ApplicationContextRunner runner : new ApplicationContextRunner[] {client, member("n1")}) {
       with(runner, files)
-          .run(
-              context ->
-                  assertThat(
-                          new LeaseholdFailureAnalyzer()
-                              .analyze(requireNonNull(context.getStartupFailure())))
-                      .extracting("description")
-                      .asString()
-                      .contains(
-                          "there is no file", "leasehold.tls.key (\"file:/no/such.key\" from"));
+          .run(context ->
+              assertThat(
+                      new LeaseholdFailureAnalyzer()
+                          .analyze(requireNonNull(context.getStartupFailure())))
+                  .extracting("description")
+                  .asString()
+                  .contains("there is no file", "leasehold.tls.key (\"file:/no/such.key\" from"));
     }
   }
 

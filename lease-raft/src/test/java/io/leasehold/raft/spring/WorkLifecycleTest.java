@@ -246,11 +246,10 @@ final class WorkLifecycleTest {
         "jobs",
         DrainingExecutor.class,
         () ->
-            new DrainingExecutor(
-                () -> {
-                  locks.lock(job).orElseThrow().unlock();
-                  events.add("job");
-                }));
+            new DrainingExecutor(() -> {
+              locks.lock(job).orElseThrow().unlock();
+              events.add("job");
+            }));
     context.registerBean(
         "callbacks",
         DrainingExecutor.class,
@@ -258,8 +257,7 @@ final class WorkLifecycleTest {
     context.registerBean(
         "leases", LeaseProvider.class, () -> leases, it -> it.setDependsOn("callbacks"));
     context.registerBean(LeaseLockProvider.class, () -> locks, it -> it.setDependsOn("leases"));
-    var unused =
-        leases.beforeClose(() -> CompletableFuture.completedFuture(events.add("provider")));
+    var _ = leases.beforeClose(() -> CompletableFuture.completedFuture(events.add("provider")));
     refresh();
 
     assertThat(during(context::close)).containsExactly("job", "provider", "callbacks");

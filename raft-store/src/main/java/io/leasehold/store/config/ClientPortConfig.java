@@ -188,17 +188,16 @@ public record ClientPortConfig(
 
   private static Map<String, Set<String>> checkedCopy(Map<String, Set<String>> byIdentity) {
     Map<String, Set<String>> copy = new TreeMap<>();
-    byIdentity.forEach(
-        (identity, prefixes) -> {
-          checkIdentity("the user of a prefix", identity);
-          for (String prefix : prefixes) {
-            Optional<String> fault = LeaseLimits.faultInPrefix(prefix);
-            if (fault.isPresent()) {
-              throw new IllegalArgumentException("a prefix of " + identity + " " + fault.get());
-            }
-          }
-          copy.put(identity, Collections.unmodifiableSet(new TreeSet<>(prefixes)));
-        });
+    byIdentity.forEach((identity, prefixes) -> {
+      checkIdentity("the user of a prefix", identity);
+      for (String prefix : prefixes) {
+        Optional<String> fault = LeaseLimits.faultInPrefix(prefix);
+        if (fault.isPresent()) {
+          throw new IllegalArgumentException("a prefix of " + identity + " " + fault.get());
+        }
+      }
+      copy.put(identity, Collections.unmodifiableSet(new TreeSet<>(prefixes)));
+    });
     return Collections.unmodifiableMap(copy);
   }
 

@@ -150,11 +150,10 @@ public record StoreConfig(
   }
 
   public StoreConfig withElectionTimeout(Duration min, Duration max) {
-    return with(
-        copy -> {
-          copy.electionTimeoutMin = min;
-          copy.electionTimeoutMax = max;
-        });
+    return with(copy -> {
+      copy.electionTimeoutMin = min;
+      copy.electionTimeoutMax = max;
+    });
   }
 
   public StoreConfig withTls(TlsFiles files) {

@@ -63,11 +63,10 @@ final class Grants {
     List<Waiter> queue = new ArrayList<>(lease.queue());
     lease
         .placeOf(requester.holder())
-        .ifPresent(
-            place -> {
-              queue.remove(place);
-              withdraw(place, lease.name());
-            });
+        .ifPresent(place -> {
+          queue.remove(place);
+          withdraw(place, lease.name());
+        });
     grant(lease.name(), requester, queue, true);
   }
 

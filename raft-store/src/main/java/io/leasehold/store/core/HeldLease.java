@@ -93,9 +93,8 @@ public record HeldLease(
   /** Returns a copy without one of its queue entries. */
   HeldLease without(Waiter place) {
     List<Waiter> rest = new ArrayList<>(queue);
-    rest.removeIf(
-        waiter ->
-            waiter.holder().session().equals(place.holder().session()) && waiter.equals(place));
+    rest.removeIf(waiter ->
+        waiter.holder().session().equals(place.holder().session()) && waiter.equals(place));
     return withQueue(rest);
   }
 

@@ -238,11 +238,10 @@ final class LeaseRules {
     lease
         .placeOf(command.session(), command.acquisitionId())
         .filter(place -> !grants.isLiving(place))
-        .ifPresent(
-            place -> {
-              transaction.put(lease.without(place));
-              grants.skip(place, lease.name());
-            });
+        .ifPresent(place -> {
+          transaction.put(lease.without(place));
+          grants.skip(place, lease.name());
+        });
   }
 
   void expireSession(SessionId id) {
@@ -295,9 +294,8 @@ final class LeaseRules {
         .map(fault -> "name " + fault)
         .or(() -> LeaseLimits.faultInOwner(command.owner()).map(fault -> "owner " + fault))
         .or(() -> LeaseLimits.faultInValue(command.value()).map(fault -> "value " + fault))
-        .or(
-            () ->
-                LeaseLimits.faultInTtl(Duration.ofNanos(command.ttlNanos()))
-                    .map(fault -> "ttl " + fault));
+        .or(() ->
+            LeaseLimits.faultInTtl(Duration.ofNanos(command.ttlNanos()))
+                .map(fault -> "ttl " + fault));
   }
 }

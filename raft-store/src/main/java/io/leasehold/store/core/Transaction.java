@@ -207,22 +207,20 @@ final class Transaction {
     for (ClaimRow row : claims) {
       changes.add(row.present ? new Change.PutClaim(row.claim) : new Change.RemoveClaim(row.claim));
     }
-    revoked.forEach(
-        (claim, expiry) ->
-            changes.add(
-                expiry.isPresent()
-                    ? new Change.PutRevoked(claim, expiry.getAsLong())
-                    : new Change.RemoveRevoked(claim)));
+    revoked.forEach((claim, expiry) ->
+        changes.add(
+            expiry.isPresent()
+                ? new Change.PutRevoked(claim, expiry.getAsLong())
+                : new Change.RemoveRevoked(claim)));
     news.forEach((id, pending) -> changes.add(new Change.PutNews(id, pending)));
-    sessions.forEach(
-        (id, row) -> {
-          if (row.changed) {
-            changes.add(
-                row.value
-                    .<Change>map(Change.PutSession::new)
-                    .orElseGet(() -> new Change.RemoveSession(id)));
-          }
-        });
+    sessions.forEach((id, row) -> {
+      if (row.changed) {
+        changes.add(
+            row.value
+                .<Change>map(Change.PutSession::new)
+                .orElseGet(() -> new Change.RemoveSession(id)));
+      }
+    });
     changes.addAll(lastReplies);
     return new EntryOutcome(replies, changes, events);
   }

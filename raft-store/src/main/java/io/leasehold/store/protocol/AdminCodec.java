@@ -39,10 +39,9 @@ public final class AdminCodec {
     status.members().forEach(member -> report.addMembers(toProto(member)));
     status
         .memberWarnings()
-        .forEach(
-            (member, text) ->
-                report.addMemberWarnings(
-                    MemberReport.Warning.newBuilder().setMember(member).setText(text)));
+        .forEach((member, text) ->
+            report.addMemberWarnings(
+                MemberReport.Warning.newBuilder().setMember(member).setText(text)));
     status.leader().ifPresent(report::setLeader);
     status.waitsFor().ifPresent(report::setWaitsFor);
     status.warning().ifPresent(report::setWarning);

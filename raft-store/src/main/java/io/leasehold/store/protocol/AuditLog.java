@@ -121,15 +121,14 @@ public final class AuditLog {
       failed(what, e);
       throw e;
     }
-    return result.whenComplete(
-        (value, failure) -> {
-          if (failure != null) {
-            failed(what, failure);
-          } else {
-            String outcome = Boolean.FALSE.equals(value) ? "did not succeed" : "succeeded";
-            LOG.info("node {}: {} for {} {}", node, what, caller, outcome);
-          }
-        });
+    return result.whenComplete((value, failure) -> {
+      if (failure != null) {
+        failed(what, failure);
+      } else {
+        String outcome = Boolean.FALSE.equals(value) ? "did not succeed" : "succeeded";
+        LOG.info("node {}: {} for {} {}", node, what, caller, outcome);
+      }
+    });
   }
 
   private void requested(String what) {

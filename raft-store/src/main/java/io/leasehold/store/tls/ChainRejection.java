@@ -66,11 +66,10 @@ record ChainRejection(String cause, String remedy) {
           "append the intermediate certificate, or have one of those CAs sign it" + otherCaRemedy);
     }
     return ofNameConstraints(pem.chain(), failure)
-        .orElseGet(
-            () ->
-                new ChainRejection(
-                    String.valueOf(Throwables.getRootCause(failure).getMessage()),
-                    "have one of those CAs sign it for %s authentication".formatted(usages)));
+        .orElseGet(() ->
+            new ChainRejection(
+                String.valueOf(Throwables.getRootCause(failure).getMessage()),
+                "have one of those CAs sign it for %s authentication".formatted(usages)));
   }
 
   /**
@@ -87,12 +86,11 @@ record ChainRejection(String cause, String remedy) {
     return chain.stream()
         .filter(each -> each.getExtensionValue(NAME_CONSTRAINTS_OID) != null)
         .findFirst()
-        .map(
-            issuer ->
-                new ChainRejection(
-                    "the name constraints of %s do not permit a name of %s"
-                        .formatted(NodeNames.subject(issuer), NodeNames.describe(chain.get(0))),
-                    "issue it with only permitted DNS or SPIFFE names, and set an identity mapping (tls.identity, client-identity)"));
+        .map(issuer ->
+            new ChainRejection(
+                "the name constraints of %s do not permit a name of %s"
+                    .formatted(NodeNames.subject(issuer), NodeNames.describe(chain.get(0))),
+                "issue it with only permitted DNS or SPIFFE names, and set an identity mapping (tls.identity, client-identity)"));
   }
 
   /** Returns the name of the first issuer that is neither in the chain nor trusted. */

@@ -64,7 +64,7 @@ public final class ClientTls {
    * failover, so the files are read again only after a change.
    */
   public SslContext context() {
-    var unused = refresh();
+    var _ = refresh();
     return loaded.context();
   }
 
@@ -81,12 +81,11 @@ public final class ClientTls {
     Optional<String> failure = loadFailure.or(() -> CopiedFiles.failure(files));
     reloadFailure
         .record(failure, wallClock.instant())
-        .ifPresent(
-            text ->
-                LOG.warn(
-                    "Client {} cannot reload its TLS files and keeps the previous ones: {}",
-                    name,
-                    text));
+        .ifPresent(text ->
+            LOG.warn(
+                "Client {} cannot reload its TLS files and keeps the previous ones: {}",
+                name,
+                text));
     Optional<String> warning = expiryWarning();
     expiryLog.due(warning, wallClock.instant()).ifPresent(this::warn);
     return warning.isPresent() || failure.isPresent()

@@ -59,13 +59,12 @@ final class ExpiringClients {
         .validity()
         .upcoming(now)
         .filter(warning -> isDue(client.identity(), now))
-        .ifPresent(
-            warning ->
-                LOG.warn(
-                    "node {}: client {} is connected, and {}, unless that was done after it connected",
-                    node,
-                    client.identity(),
-                    warning));
+        .ifPresent(warning ->
+            LOG.warn(
+                "node {}: client {} is connected, and {}, unless that was done after it connected",
+                node,
+                client.identity(),
+                warning));
   }
 
   private synchronized boolean isDue(String identity, Instant now) {

@@ -155,12 +155,11 @@ public final class MemberTls implements AutoCloseable {
     Optional<String> failure = loadFailure.or(() -> CopiedFiles.failure(files));
     reloadFailure
         .record(failure, wallClock.instant())
-        .ifPresent(
-            text ->
-                LOG.warn(
-                    "node {} cannot reload its TLS files and keeps the previous ones: {}",
-                    config.nodeId(),
-                    text));
+        .ifPresent(text ->
+            LOG.warn(
+                "node {} cannot reload its TLS files and keeps the previous ones: {}",
+                config.nodeId(),
+                text));
   }
 
   /** Returns a warning about reloading, or an expiring certificate or CA. Does no I/O. */
@@ -241,7 +240,7 @@ public final class MemberTls implements AutoCloseable {
       public void checkClientTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
           throws CertificateException {
         requireTrustedClient(chain, authType);
-        String unused = NodeNames.requireClient(chain[0], config);
+        var _ = NodeNames.requireClient(chain[0], config);
       }
     };
   }

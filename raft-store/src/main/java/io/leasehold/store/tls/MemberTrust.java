@@ -40,7 +40,7 @@ final class MemberTrust extends EngineTrust {
   public void checkClientTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
       throws CertificateException {
     requireTrustedClient(chain, authType);
-    Set<String> unused = requireNodes(chain[0]);
+    var _ = requireNodes(chain[0]);
   }
 
   @Override

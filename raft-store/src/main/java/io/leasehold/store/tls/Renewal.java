@@ -95,10 +95,9 @@ record Renewal(PemFiles previous, PemFiles next, TlsFiles files, Instant now) {
   /** Whether any of the CAs has the key of a trusted one, or was issued by one. */
   private static boolean anyIsCovered(List<X509Certificate> cas, List<X509Certificate> trusted) {
     return cas.stream()
-        .anyMatch(
-            ca ->
-                trusted.stream().anyMatch(each -> each.getPublicKey().equals(ca.getPublicKey()))
-                    || Validity.issuer(ca, trusted).isPresent());
+        .anyMatch(ca ->
+            trusted.stream().anyMatch(each -> each.getPublicKey().equals(ca.getPublicKey()))
+                || Validity.issuer(ca, trusted).isPresent());
   }
 
   /**

@@ -29,7 +29,7 @@ public final class TlsCheck {
   /** Returns why a remote client would reject the files. */
   public static Optional<String> ofClient(TlsFiles files) {
     try {
-      PemFiles unused = PemFiles.read(files);
+      var _ = PemFiles.read(files);
       return Optional.empty();
     } catch (IOException e) {
       return Optional.of(String.valueOf(e.getMessage()));

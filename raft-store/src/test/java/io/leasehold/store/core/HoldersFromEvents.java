@@ -48,9 +48,8 @@ final class HoldersFromEvents {
     Map<String, Hold> inTable = new HashMap<>();
     contents
         .leases()
-        .forEach(
-            (name, lease) ->
-                inTable.put(name, new Hold(lease.holder(), lease.token(), lease.isRevoked())));
+        .forEach((name, lease) ->
+            inTable.put(name, new Hold(lease.holder(), lease.token(), lease.isRevoked())));
     require(inTable.equals(holds), "the table differs from the events: " + holds, inTable);
   }
 }

@@ -183,36 +183,28 @@ public final class MapLeaseTable implements LeaseView, ExpiryView {
   }
 
   private void make(Change change) {
-    if (change instanceof Change.PutState put) {
-      state = put.state();
-    } else if (change instanceof Change.PutLease put) {
-      leases.put(put.lease().name(), put.lease());
-    } else if (change instanceof Change.RemoveLease remove) {
-      leases.remove(remove.name());
-    } else if (change instanceof Change.PutClaim put) {
-      claims.add(put.claim());
-    } else if (change instanceof Change.RemoveClaim remove) {
-      claims.remove(remove.claim());
-    } else if (change instanceof Change.PutRevoked put) {
-      revoked.put(put.claim(), put.expiryNanos());
-    } else if (change instanceof Change.RemoveRevoked remove) {
-      revoked.remove(remove.claim());
-    } else if (change instanceof Change.PutNews put) {
-      if (put.news().isEmpty()) {
-        news.remove(put.id());
-      } else {
-        news.put(put.id(), put.news());
+    switch (change) {
+      case Change.PutState put -> state = put.state();
+      case Change.PutLease put -> leases.put(put.lease().name(), put.lease());
+      case Change.RemoveLease remove -> leases.remove(remove.name());
+      case Change.PutClaim put -> claims.add(put.claim());
+      case Change.RemoveClaim remove -> claims.remove(remove.claim());
+      case Change.PutRevoked put -> revoked.put(put.claim(), put.expiryNanos());
+      case Change.RemoveRevoked remove -> revoked.remove(remove.claim());
+      case Change.PutNews put -> {
+        if (put.news().isEmpty()) {
+          news.remove(put.id());
+        } else {
+          news.put(put.id(), put.news());
+        }
       }
-    } else if (change instanceof Change.PutSession put) {
-      sessions.put(put.session().id(), put.session());
-    } else if (change instanceof Change.RemoveSession remove) {
-      sessions.remove(remove.id());
-      news.remove(remove.id());
-      lastReplies.remove(remove.id());
-    } else if (change instanceof Change.PutLastReply put) {
-      lastReplies.put(put.id(), put.reply());
-    } else {
-      throw new IllegalStateException("unknown change: " + change);
+      case Change.PutSession put -> sessions.put(put.session().id(), put.session());
+      case Change.RemoveSession remove -> {
+        sessions.remove(remove.id());
+        news.remove(remove.id());
+        lastReplies.remove(remove.id());
+      }
+      case Change.PutLastReply put -> lastReplies.put(put.id(), put.reply());
     }
   }
 }

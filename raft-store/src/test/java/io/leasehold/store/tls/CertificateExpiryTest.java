@@ -258,7 +258,7 @@ final class CertificateExpiryTest {
 
   private Optional<String> warningAfter(Duration wait, ClientTls client) {
     now = now.plus(wait);
-    var unused = client.refresh();
+    var _ = client.refresh();
     return client.warning();
   }
 

@@ -64,12 +64,11 @@ final class FileWatchTest {
 
   @Test
   void pollingContinuesAfterACallbackFails() throws Exception {
-    watch.start(
-        () -> {
-          if (changes.incrementAndGet() == 1) {
-            throw new IllegalStateException("cannot be used");
-          }
-        });
+    watch.start(() -> {
+      if (changes.incrementAndGet() == 1) {
+        throw new IllegalStateException("cannot be used");
+      }
+    });
     Files.writeString(file, "12");
     await("the change is seen").atMost(LIMIT).until(() -> changes.get() == 1);
 
@@ -81,11 +80,10 @@ final class FileWatchTest {
   @Test
   void pollLongerThanTenSecondsIsReportedAsStalledUntilItEnds() throws Exception {
     CountDownLatch ends = new CountDownLatch(1);
-    watch.start(
-        () -> {
-          changes.incrementAndGet();
-          awaitEnd(ends);
-        });
+    watch.start(() -> {
+      changes.incrementAndGet();
+      awaitEnd(ends);
+    });
     Files.writeString(file, "12");
     await("the callback is running").atMost(LIMIT).until(() -> changes.get() == 1);
 
@@ -121,11 +119,10 @@ final class FileWatchTest {
     Path watched = directory.resolve("watched");
     Semaphore changes = new Semaphore(0);
     try (FileWatch interrupted = new FileWatch("interrupted", List.of(watched), () -> 0)) {
-      interrupted.start(
-          () -> {
-            Thread.currentThread().interrupt();
-            changes.release();
-          });
+      interrupted.start(() -> {
+        Thread.currentThread().interrupt();
+        changes.release();
+      });
       Files.createFile(watched);
       assertThat(changes.tryAcquire(30, TimeUnit.SECONDS)).isTrue();
 

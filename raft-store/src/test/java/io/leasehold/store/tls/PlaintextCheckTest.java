@@ -34,21 +34,19 @@ final class PlaintextCheckTest {
   @ValueSource(strings = {"n1=10.0.0.1:7101", "n1=[2001:db8::1]:7101", "n1=0.0.0.0:7101"})
   void plaintextOnANonLoopbackAddressIsRejected(String members) {
     assertThat(PlaintextCheck.of(config(members)))
-        .hasValueSatisfying(
-            why ->
-                assertThat(why)
-                    .startsWith("node n1 would listen without TLS on ")
-                    .contains("leasehold.tls.key", "leasehold.insecure-network"));
+        .hasValueSatisfying(why ->
+            assertThat(why)
+                .startsWith("node n1 would listen without TLS on ")
+                .contains("leasehold.tls.key", "leasehold.insecure-network"));
   }
 
   @Test
   void plaintextToARemoteMemberIsRejected() {
     assertThat(PlaintextCheck.of(config("n1=127.0.0.1:7101,n2=10.0.0.2:7101")))
-        .hasValueSatisfying(
-            why ->
-                assertThat(why)
-                    .startsWith(
-                        "node n1 would connect without TLS to n2 at 10.0.0.2:7101, which is not a loopback address: "));
+        .hasValueSatisfying(why ->
+            assertThat(why)
+                .startsWith(
+                    "node n1 would connect without TLS to n2 at 10.0.0.2:7101, which is not a loopback address: "));
   }
 
   @Test

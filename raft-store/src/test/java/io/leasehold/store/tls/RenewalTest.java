@@ -306,7 +306,7 @@ final class RenewalTest {
   private boolean loads(ClientTls client, TlsFiles own, String... trusted) throws IOException {
     int before = reloads();
     install(own, trusted);
-    var unused = client.refresh();
+    var _ = client.refresh();
     return reloads() > before;
   }
 

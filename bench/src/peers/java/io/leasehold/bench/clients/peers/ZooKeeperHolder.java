@@ -69,13 +69,9 @@ final class ZooKeeperHolder implements FleetStore.Client {
         created
             ? List.of(Op.setData(prefix + 0, new byte[0], -1))
             : IntStream.range(0, FleetStore.LEASES_EACH)
-                .mapToObj(
-                    i ->
-                        Op.create(
-                            prefix + i,
-                            new byte[0],
-                            ZooDefs.Ids.OPEN_ACL_UNSAFE,
-                            CreateMode.EPHEMERAL))
+                .mapToObj(i ->
+                    Op.create(
+                        prefix + i, new byte[0], ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL))
                 .toList();
     long sent = System.nanoTime();
     session.multi(

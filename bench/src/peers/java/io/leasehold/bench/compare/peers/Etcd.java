@@ -110,7 +110,7 @@ public final class Etcd implements Peer {
 
     @Override
     public void read(String name) {
-      var unused = await(client.getKVClient().get(key(name)));
+      var _ = await(client.getKVClient().get(key(name)));
     }
 
     @Override
@@ -126,7 +126,7 @@ public final class Etcd implements Peer {
 
     @Override
     public void watch(String name, Runnable onGrant) {
-      var unused =
+      var _ =
           client
               .getWatchClient()
               .watch(
@@ -214,10 +214,9 @@ public final class Etcd implements Peer {
         try {
           builder
               .authority("localhost")
-              .sslContext(
-                  tls ->
-                      tls.trustManager(files.ca().toFile())
-                          .keyManager(files.certificate(node).toFile(), files.key(node).toFile()));
+              .sslContext(tls ->
+                  tls.trustManager(files.ca().toFile())
+                      .keyManager(files.certificate(node).toFile(), files.key(node).toFile()));
         } catch (SSLException e) {
           throw new UncheckedIOException(e);
         }

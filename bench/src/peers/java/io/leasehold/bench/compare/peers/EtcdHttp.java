@@ -31,7 +31,7 @@ final class EtcdHttp implements HttpCluster {
     JsonNode id =
         http.apply(Request.of("/v3/lease/grant", Map.of("TTL", ttl.toSeconds()))).required("ID");
     String key = Base64.getEncoder().encodeToString(name.getBytes(StandardCharsets.UTF_8));
-    var unused = http.apply(Request.of("/v3/kv/put", Map.of("key", key, "lease", id)));
+    var _ = http.apply(Request.of("/v3/kv/put", Map.of("key", key, "lease", id)));
     return Request.of("/v3/lease/keepalive", Map.of("ID", id));
   }
 

@@ -120,7 +120,7 @@ public final class ZooKeeper implements Peer {
     /** The server responds from its own copy, so this is not linearizable. */
     @Override
     public void read(String lease) throws Exception {
-      var unused = client.checkExists().forPath("/" + lease);
+      var _ = client.checkExists().forPath("/" + lease);
     }
 
     /** Reads only the names. */

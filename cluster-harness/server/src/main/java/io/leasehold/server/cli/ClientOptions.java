@@ -51,12 +51,11 @@ final class ClientOptions {
   void addOptions(CommandSpec spec) {
     flags.addTo(
         spec,
-        Setting.where(
-            it ->
-                it == CONNECT
-                    || it == CLUSTER
-                    || it == INSECURE_NETWORK
-                    || (it.scope() == Scope.TLS && !it.isSecret())),
+        Setting.where(it ->
+            it == CONNECT
+                || it == CLUSTER
+                || it == INSECURE_NETWORK
+                || (it.scope() == Scope.TLS && !it.isSecret())),
         it ->
             " Default: "
                 + it.variable()
@@ -100,10 +99,8 @@ final class ClientOptions {
   boolean hasAddress() {
     return options().find(CONNECT).isPresent()
         || environment.entrySet().stream()
-            .anyMatch(
-                it ->
-                    settingOf(it.getKey()).equals(Optional.of(CONNECT))
-                        && !it.getValue().isBlank());
+            .anyMatch(it ->
+                settingOf(it.getKey()).equals(Optional.of(CONNECT)) && !it.getValue().isBlank());
   }
 
   RemoteLeasesConfig config(CommandSpec command) {
@@ -149,10 +146,9 @@ final class ClientOptions {
 
   private TextSource options() {
     TextSource options =
-        flags.given(
-            (setting, text) ->
-                TextSource.unquoted(
-                    setting.syntax().isPath() ? LocaleInput.checkedPath(text).toString() : text));
+        flags.given((setting, text) ->
+            TextSource.unquoted(
+                setting.syntax().isPath() ? LocaleInput.checkedPath(text).toString() : text));
     if (noDiscovery) {
       options.put(
           new Value(DISCOVERY, "--no-discovery", "false", SettingFlags.ORIGIN, text -> text));

@@ -206,12 +206,11 @@ final class ClientPortConnection implements Connection {
     private long appliedIndex(MemberStatus member) {
       return member
           .health()
-          .orElseThrow(
-              () ->
-                  new CommandFailedException(
-                      "member %s cannot be compared: %s"
-                          .formatted(
-                              member.member().id(), Quoted.line(member.unreachable().orElse("")))))
+          .orElseThrow(() ->
+              new CommandFailedException(
+                  "member %s cannot be compared: %s"
+                      .formatted(
+                          member.member().id(), Quoted.line(member.unreachable().orElse("")))))
           .status()
           .appliedIndex();
     }

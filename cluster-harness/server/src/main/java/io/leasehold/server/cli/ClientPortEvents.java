@@ -62,7 +62,7 @@ final class ClientPortEvents implements EventSource {
         name == null ? inspector.listPrefix(prefix, "", 1) : inspector.find(name);
     Responses.await(read);
     onHealth(Responses.await(leases.health()));
-    Subscription unused =
+    Subscription _ =
         name == null
             ? inspector.watchPrefix(prefix, this::onEvent)
             : inspector.watch(name, this::onEvent);

@@ -40,11 +40,10 @@ final class CompareCommand implements Callable<Integer> {
   public Integer call() {
     try (Connection connection = target.openForComparison(spec)) {
       List<DigestView> digests =
-          Progress.during(spec, "Computing digests", unused -> connection.digests())
-              .orElseThrow(
-                  () ->
-                      new CommandFailedException(
-                          "the log is advancing too fast to compare the nodes at one index; retry"));
+          Progress.during(spec, "Computing digests", _ -> connection.digests())
+              .orElseThrow(() ->
+                  new CommandFailedException(
+                      "the log is advancing too fast to compare the nodes at one index; retry"));
       boolean same = Digests.areSame(digests);
       json.print(spec, digests, colors -> text(digests, same, colors));
       return same ? 0 : 1;

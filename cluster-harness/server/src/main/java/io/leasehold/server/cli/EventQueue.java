@@ -29,7 +29,7 @@ final class EventQueue {
 
   /** Makes a waiting {@link #poll} return without an event. */
   void wake() {
-    var unused = queue.offer(Optional.empty());
+    var _ = queue.offer(Optional.empty());
   }
 
   /** Returns the next event; empty after {@link #wake} or the timeout. */

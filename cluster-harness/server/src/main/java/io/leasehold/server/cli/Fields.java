@@ -21,13 +21,12 @@ final class Fields {
   String text() {
     int width = values.keySet().stream().mapToInt(String::length).max().orElse(0) + 2;
     StringBuilder text = new StringBuilder();
-    values.forEach(
-        (name, value) ->
-            text.append("  ")
-                .append(colors.paint(Style.bold, name))
-                .append(" ".repeat(width - name.length()))
-                .append(value)
-                .append('\n'));
+    values.forEach((name, value) ->
+        text.append("  ")
+            .append(colors.paint(Style.bold, name))
+            .append(" ".repeat(width - name.length()))
+            .append(value)
+            .append('\n'));
     return text.toString();
   }
 }

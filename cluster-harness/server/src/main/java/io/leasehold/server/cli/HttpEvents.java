@@ -61,7 +61,7 @@ final class HttpEvents implements EventSource {
               sawHeartbeat.set(true);
               reportGap.run();
             });
-    var unused = ended.whenComplete((done, failure) -> events.wake());
+    var _ = ended.whenComplete((done, failure) -> events.wake());
     return new Attempt(events, sawHeartbeat, ended);
   }
 

@@ -93,11 +93,10 @@ public final class LeaseholdCommand implements Callable<Integer> {
         .ifPresent(node -> node.registerConverter(Path.class, Path::of));
     commandLine
         .getCommandSpec()
-        .preprocessor(
-            (arguments, spec, option, info) -> {
-              LocaleInput.checkArguments(commandLine, arguments);
-              return false;
-            });
+        .preprocessor((arguments, spec, option, info) -> {
+          LocaleInput.checkArguments(commandLine, arguments);
+          return false;
+        });
     commandLine.setExpandAtFiles(false);
     run(commandLine).ifPresent(run -> run.setStopAtPositional(true));
     commandLine.setCaseInsensitiveEnumValuesAllowed(true);

@@ -44,9 +44,7 @@ final class MembersAddCommand implements Callable<Integer> {
     try (Connection connection = target.open(spec)) {
       Membership members =
           Progress.during(
-              spec,
-              "Waiting for " + member.id() + " to join",
-              unused -> connection.addMember(member));
+              spec, "Waiting for " + member.id() + " to join", _ -> connection.addMember(member));
       json.print(
           spec,
           List.of(members.json()),

@@ -37,7 +37,7 @@ final class MembersRemoveCommand implements Callable<Integer> {
     String id = Quoted.line(removed);
     try (Connection connection = target.open(spec)) {
       Membership members =
-          Progress.during(spec, "Removing " + id, unused -> connection.removeMember(removed));
+          Progress.during(spec, "Removing " + id, _ -> connection.removeMember(removed));
       json.print(
           spec,
           List.of(members.json()),

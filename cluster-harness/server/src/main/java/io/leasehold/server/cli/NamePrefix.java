@@ -17,10 +17,9 @@ final class NamePrefix {
   /** Returns the validated prefix; empty if the option is absent. */
   String checked(CommandSpec command) {
     LeaseLimits.faultInPrefix(text)
-        .ifPresent(
-            fault -> {
-              throw new ParameterException(command.commandLine(), "--prefix " + fault);
-            });
+        .ifPresent(fault -> {
+          throw new ParameterException(command.commandLine(), "--prefix " + fault);
+        });
     return text;
   }
 }

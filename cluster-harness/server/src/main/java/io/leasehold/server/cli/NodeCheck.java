@@ -60,18 +60,16 @@ record NodeCheck(
     boolean clientKey = reader.usesClientKey(role);
     reader
         .readTls(role)
-        .ifPresent(
-            files ->
-                derived.put(
-                    clientKey ? TLS_CLIENT_CERTIFICATES : TLS_CERTIFICATES, files.certificates()));
+        .ifPresent(files ->
+            derived.put(
+                clientKey ? TLS_CLIENT_CERTIFICATES : TLS_CERTIFICATES, files.certificates()));
     Set<Setting> replaced =
         clientKey ? Set.of(TLS_KEY, TLS_CERTIFICATES, TLS_PASSWORD, TLS_PASSWORD_FILE) : Set.of();
     for (Setting setting :
-        Setting.where(
-            it ->
-                (it.appliesTo(role) || it == DIR)
-                    && it.scope() != Scope.SPRING
-                    && !replaced.contains(it))) {
+        Setting.where(it ->
+            (it.appliesTo(role) || it == DIR)
+                && it.scope() != Scope.SPRING
+                && !replaced.contains(it))) {
       Optional<Value> value = reader.values().source().find(setting);
       String text =
           value
@@ -103,14 +101,13 @@ record NodeCheck(
             DurationFormat.compact(store.electionTimeoutMax())));
     store
         .clientPort()
-        .ifPresent(
-            port ->
-                derived.putAll(
-                    Map.of(
-                        CLIENT_BIND_HOST,
-                        store.bindHost(),
-                        CLIENT_ADVERTISED_ADDRESS,
-                        RoleChoice.seeds(List.of(store.self()), port.port()))));
+        .ifPresent(port ->
+            derived.putAll(
+                Map.of(
+                    CLIENT_BIND_HOST,
+                    store.bindHost(),
+                    CLIENT_ADVERTISED_ADDRESS,
+                    RoleChoice.seeds(List.of(store.self()), port.port()))));
     ConfigWarnings.of(store).forEach(warnings);
     store.tls().flatMap(TlsCheck::chainWarning).ifPresent(warnings);
     // A running member warns by its actual voters instead, which this check cannot know.
@@ -156,11 +153,10 @@ record NodeCheck(
             .ifPresent(warnings);
       }
       return config.seeds().stream()
-          .filter(
-              seed ->
-                  config.tls().isEmpty()
-                      && !config.insecureNetwork()
-                      && !PlaintextCheck.isLoopback(HostPort.parse(seed).host()))
+          .filter(seed ->
+              config.tls().isEmpty()
+                  && !config.insecureNetwork()
+                  && !PlaintextCheck.isLoopback(HostPort.parse(seed).host()))
           .findFirst()
           .map(seed -> seed + " is not a loopback address; set the TLS files, or insecure-network");
     } catch (IOException e) {

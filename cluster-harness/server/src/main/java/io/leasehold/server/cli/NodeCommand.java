@@ -147,7 +147,7 @@ final class NodeCommand implements Callable<Integer> {
       new RoleLog(choice).warning(Optional.empty()).ifPresent(this::warn);
       protection.certificate().flatMap(HttpsCertificate::warning).ifPresent(this::warn);
       if (http != null) {
-        var unused = settings.apply(http, token).protectedBy(protection).access();
+        var _ = settings.apply(http, token).protectedBy(protection).access();
       }
       out.printf(
           "The settings are valid for the %s %s.%s%n",

@@ -106,17 +106,15 @@ final class NodeSources {
       addElectionTimeout(electionTimeout, given, all);
     }
     all.find(DIR)
-        .ifPresent(
-            dir ->
-                all.put(
-                    new Value(
-                        DIR,
-                        dir.name(),
-                        dir.text(),
-                        dir.origin(),
-                        text ->
-                            StoreLocation.storeIn(Path.of(dir.normalizer().apply(text)))
-                                .toString())));
+        .ifPresent(dir ->
+            all.put(
+                new Value(
+                    DIR,
+                    dir.name(),
+                    dir.text(),
+                    dir.origin(),
+                    text ->
+                        StoreLocation.storeIn(Path.of(dir.normalizer().apply(text))).toString())));
 
     SettingValues values = new SettingValues(all, warnings);
     ignored.forEach(values::reportIgnored);

@@ -37,10 +37,9 @@ final class PartitionsCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     LeaseLimits.faultInName(name)
-        .ifPresent(
-            fault -> {
-              throw new ParameterException(spec.commandLine(), "NAME " + fault);
-            });
+        .ifPresent(fault -> {
+          throw new ParameterException(spec.commandLine(), "NAME " + fault);
+        });
     try (ClientPortConnection connection = new ClientPortConnection(client.config(spec))) {
       GroupStatus group = find(name, connection::list);
       json.print(spec, List.of(group), colors -> GroupText.of(group, colors));
@@ -54,10 +53,9 @@ final class PartitionsCommand implements Callable<Integer> {
     if (group.isEmpty() && name.endsWith("/")) {
       group = GroupStatus.read(name.substring(0, name.length() - 1), list);
     }
-    return group.orElseThrow(
-        () ->
-            new CommandFailedException(
-                "there is no group %s, or all its workers are gone; check the name with `leasehold leases`, or start a worker"
-                    .formatted(Quoted.text(name))));
+    return group.orElseThrow(() ->
+        new CommandFailedException(
+            "there is no group %s, or all its workers are gone; check the name with `leasehold leases`, or start a worker"
+                .formatted(Quoted.text(name))));
   }
 }

@@ -61,7 +61,7 @@ final class Progress implements AutoCloseable {
 
   private void scheduleReport() {
     Duration period = terminal ? TERMINAL_PERIOD : LOG_PERIOD;
-    var unused = timer.schedule(period, () -> report(period));
+    var _ = timer.schedule(period, () -> report(period));
   }
 
   private synchronized void report(Duration period) {

@@ -61,23 +61,18 @@ final class SettingFlags {
   /** Returns the options that are on the command line. */
   TextSource given(BiFunction<Setting, String, String> normalizer) {
     TextSource source = new TextSource(Setting::flag);
-    options.forEach(
-        (setting, option) -> {
-          Object value = option.getValue();
-          if (value != null) {
-            String text =
-                value instanceof List<?>
-                    ? String.join(",", option.originalStringValues())
-                    : value.toString();
-            source.put(
-                new Value(
-                    setting,
-                    option.names()[0],
-                    text,
-                    ORIGIN,
-                    raw -> normalizer.apply(setting, raw)));
-          }
-        });
+    options.forEach((setting, option) -> {
+      Object value = option.getValue();
+      if (value != null) {
+        String text =
+            value instanceof List<?>
+                ? String.join(",", option.originalStringValues())
+                : value.toString();
+        source.put(
+            new Value(
+                setting, option.names()[0], text, ORIGIN, raw -> normalizer.apply(setting, raw)));
+      }
+    });
     return source;
   }
 
@@ -96,7 +91,7 @@ final class SettingFlags {
     variables.keySet().removeIf(name -> !names.test(name));
     TextSource source = TextSource.ofVariables(variables);
     for (Value value : source.all()) {
-      var unused = LocaleInput.checkedVariable(value.name(), value.text());
+      var _ = LocaleInput.checkedVariable(value.name(), value.text());
     }
     return source;
   }

@@ -45,7 +45,7 @@ final class SnapshotCommand implements Callable<Integer> {
   public Integer call() {
     try (Connection connection = target.open(spec)) {
       SnapshotAnswer taken =
-          Progress.during(spec, "Taking a snapshot", unused -> connection.snapshot(member));
+          Progress.during(spec, "Taking a snapshot", _ -> connection.snapshot(member));
       json.print(
           spec,
           List.of(taken),

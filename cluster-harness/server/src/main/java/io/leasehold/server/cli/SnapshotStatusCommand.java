@@ -52,7 +52,7 @@ final class SnapshotStatusCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    Summary summary = Progress.during(spec, "Verifying the backup", unused -> verify());
+    Summary summary = Progress.during(spec, "Verifying the backup", _ -> verify());
     json.print(spec, List.of(summary), colors -> text(summary, colors));
     return 0;
   }

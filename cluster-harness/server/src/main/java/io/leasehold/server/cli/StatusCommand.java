@@ -71,10 +71,9 @@ final class StatusCommand implements Callable<Integer> {
 
   private static void require(int required, OptionalInt reported) {
     int tolerance =
-        reported.orElseThrow(
-            () ->
-                new CommandFailedException(
-                    "the node did not report the failure tolerance; retry, ask another node, or use --connect"));
+        reported.orElseThrow(() ->
+            new CommandFailedException(
+                "the node did not report the failure tolerance; retry, ask another node, or use --connect"));
     if (tolerance < 0) {
       throw new CommandFailedException(
           "there is no quorum; check that a majority of the voters is running and reachable");

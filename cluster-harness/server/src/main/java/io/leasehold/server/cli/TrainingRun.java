@@ -87,7 +87,7 @@ final class TrainingRun {
             "--client-monitors=*",
             "--members=n2=" + address(ports.get(3)) + ",n3=" + address(ports.get(6)));
     List<String> plaintext = startNode("n2", ports.subList(3, 6), pair);
-    var unused = startNode("n3", ports.subList(6, 9), pair);
+    var _ = startNode("n3", ports.subList(6, 9), pair);
 
     for (List<String> connect : List.of(secure, plaintext)) {
       // Execute `run` first: its --wait also covers the time until the node serves.

@@ -51,7 +51,7 @@ final class BackupDownload implements BodyHandler<String> {
 
     private void deleteIf(boolean incomplete) {
       if (incomplete) {
-        var unused = file.toFile().delete();
+        var _ = file.toFile().delete();
       }
     }
 

@@ -35,25 +35,23 @@ record EventRequest(NodeTransport node, String prefix) {
                 : BodySubscribers.ofString(StandardCharsets.UTF_8);
     CompletableFuture<HttpResponse<String>> sent = node.http().sendAsync(request, body);
     var unusedResponse =
-        sent.whenComplete(
-            (response, failure) -> {
-              if (failure != null) {
-                ended.completeExceptionally(NodeResponses.failure(node.at(), failure));
-              } else if (NodeResponses.isOk(
-                  response.statusCode(), response.headers(), NodeResponses.EVENTS)) {
-                ended.complete(null);
-              } else {
-                ended.completeExceptionally(NodeResponses.rejection(node.at(), response));
-              }
-            });
+        sent.whenComplete((response, failure) -> {
+          if (failure != null) {
+            ended.completeExceptionally(NodeResponses.failure(node.at(), failure));
+          } else if (NodeResponses.isOk(
+              response.statusCode(), response.headers(), NodeResponses.EVENTS)) {
+            ended.complete(null);
+          } else {
+            ended.completeExceptionally(NodeResponses.rejection(node.at(), response));
+          }
+        });
     var unusedCancel =
-        ended.whenComplete(
-            (done, failure) -> {
-              if (ended.isCancelled()) {
-                lines.cancel();
-                sent.cancel(true);
-              }
-            });
+        ended.whenComplete((done, failure) -> {
+          if (ended.isCancelled()) {
+            lines.cancel();
+            sent.cancel(true);
+          }
+        });
     return ended;
   }
 }

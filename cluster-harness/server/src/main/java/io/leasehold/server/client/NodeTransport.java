@@ -78,28 +78,25 @@ record NodeTransport(
         http.sendAsync(request, info -> new SilenceLimit<>(body.apply(info), at, silenceMax));
     CompletableFuture<T> result = new CompletableFuture<>();
     var unusedResponse =
-        sent.whenComplete(
-            (response, failure) -> {
-              if (failure != null) {
-                result.completeExceptionally(NodeResponses.failure(at, failure));
-              } else if (NodeResponses.isOk(
-                  response.statusCode(), response.headers(), contentType)) {
-                try {
-                  result.complete(requireNonNull(reader.apply(response.body())));
-                } catch (RuntimeException e) {
-                  result.completeExceptionally(NodeResponses.foreign(at, response.statusCode()));
-                }
-              } else {
-                result.completeExceptionally(NodeResponses.rejection(at, response));
-              }
-            });
+        sent.whenComplete((response, failure) -> {
+          if (failure != null) {
+            result.completeExceptionally(NodeResponses.failure(at, failure));
+          } else if (NodeResponses.isOk(response.statusCode(), response.headers(), contentType)) {
+            try {
+              result.complete(requireNonNull(reader.apply(response.body())));
+            } catch (RuntimeException e) {
+              result.completeExceptionally(NodeResponses.foreign(at, response.statusCode()));
+            }
+          } else {
+            result.completeExceptionally(NodeResponses.rejection(at, response));
+          }
+        });
     var unusedCancel =
-        result.whenComplete(
-            (done, failure) -> {
-              if (result.isCancelled()) {
-                sent.cancel(true);
-              }
-            });
+        result.whenComplete((done, failure) -> {
+          if (result.isCancelled()) {
+            sent.cancel(true);
+          }
+        });
     return result;
   }
 

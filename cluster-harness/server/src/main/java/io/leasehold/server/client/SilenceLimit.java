@@ -86,14 +86,13 @@ final class SilenceLimit<T> implements BodySubscriber<T> {
     silence =
         new CompletableFuture<Boolean>()
             .completeOnTimeout(true, TimeUnit.NANOSECONDS.convert(limit), TimeUnit.NANOSECONDS);
-    var unused =
-        silence.thenAccept(
-            silent -> {
-              if (silent) {
-                // Leave the JVM's shared timer thread, because the target may wait for the disk.
-                var unusedTask = CompletableFuture.runAsync(this::expire);
-              }
-            });
+    var _ =
+        silence.thenAccept(silent -> {
+          if (silent) {
+            // Leave the JVM's shared timer thread, because the target may wait for the disk.
+            var unusedTask = CompletableFuture.runAsync(this::expire);
+          }
+        });
   }
 
   private void expire() {

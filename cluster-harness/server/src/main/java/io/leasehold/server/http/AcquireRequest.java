@@ -49,12 +49,11 @@ final class AcquireRequest {
       throw e;
     }
     exchange.watchForDisconnect();
-    exchange.whenGone(
-        () -> {
-          if (handle.reportedToken == 0) {
-            attempt.cancel(true);
-          }
-        });
+    exchange.whenGone(() -> {
+      if (handle.reportedToken == 0) {
+        attempt.cancel(true);
+      }
+    });
     exchange.then(attempt, (granted, failure) -> completed(handle, settings, granted, failure));
   }
 

@@ -49,7 +49,7 @@ final class BackupResponse implements BackupSender.Receiver {
     if (part.hasBackup()) {
       putHeaders(AdminCodec.backup(part.getBackup()), part.getBackup().getBytes());
     }
-    var unused =
+    var _ =
         exchange.response().write(heldBack).onComplete(result -> written.add(result.succeeded()));
     heldBack = Buffer.buffer(part.getChunk().toByteArray());
   }
@@ -75,7 +75,7 @@ final class BackupResponse implements BackupSender.Receiver {
       return;
     }
     if (last != null && !last.hasFailure()) {
-      var unused = exchange.response().end(heldBack);
+      var _ = exchange.response().end(heldBack);
       return;
     }
     Refusal error =

@@ -155,7 +155,7 @@ final class Connections<C> {
       return;
     }
     hasWarned = true;
-    var unused = timer.schedule(WARNING_INTERVAL, () -> hasWarned = false);
+    var _ = timer.schedule(WARNING_INTERVAL, () -> hasWarned = false);
     LOG.warn(
         "HTTP connection limit of {} reached. Each new connection closes the longest"
             + " idle one, or is closed if none is idle. Find the client with `ss -tnp`."

@@ -31,7 +31,7 @@ final class CountedWarning {
     count.incrementAndGet();
     if (!isSuppressed) {
       isSuppressed = true;
-      var unused = timer.schedule(WARNING_INTERVAL, () -> isSuppressed = false);
+      var _ = timer.schedule(WARNING_INTERVAL, () -> isSuppressed = false);
       LOG.warn(format, details);
     }
   }

@@ -70,7 +70,7 @@ final class EventFeed {
   /** Opens a stream, which ends when the client disconnects or the feed closes. */
   void open(Exchange exchange) {
     String prefix = LeaseRoutes.checkedPrefix(exchange.query("prefix"));
-    var unused = exchange.caller().requireWithin(prefix);
+    var _ = exchange.caller().requireWithin(prefix);
     admission.run(
         exchange, Work.listing(FIRST_ROWS, admission.leases()), () -> open(exchange, prefix));
   }
@@ -130,16 +130,14 @@ final class EventFeed {
   /** Runs one stream's write per iteration of the event loop. Thread-safe. */
   private void inTurn(Runnable write) {
     CompletableFuture<Void> written = new CompletableFuture<>();
-    var unused =
+    var _ =
         lastWrite
             .getAndSet(written)
-            .thenRun(
-                () ->
-                    loop.execute(
-                        () -> {
-                          written.complete(null);
-                          write.run();
-                        }));
+            .thenRun(() ->
+                loop.execute(() -> {
+                  written.complete(null);
+                  write.run();
+                }));
   }
 
   /** Publishes the loss of a lease held through this node. */
@@ -160,7 +158,7 @@ final class EventFeed {
   }
 
   private void schedulePoll(MemberControl local) {
-    var unused = timer.schedule(LEADER_POLL_INTERVAL, () -> pollLeader(local));
+    var _ = timer.schedule(LEADER_POLL_INTERVAL, () -> pollLeader(local));
   }
 
   /** Polls for leader changes while there are subscribers. */
@@ -198,7 +196,7 @@ final class EventFeed {
     for (Exchange exchange : all) {
       forget(exchange);
       if (!exchange.response().ended()) {
-        var unused = exchange.response().end();
+        var _ = exchange.response().end();
       }
     }
   }

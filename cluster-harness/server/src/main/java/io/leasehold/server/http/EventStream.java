@@ -92,7 +92,7 @@ final class EventStream {
       // Leave isDraining set, so that no further drain is scheduled.
       return;
     }
-    var unused = response.write(batch.toString());
+    var _ = response.write(batch.toString());
     if (response.writeQueueFull()) {
       response.drainHandler(room -> drain());
     } else {

@@ -184,7 +184,7 @@ public final class Exchange {
   public <T> void then(
       CompletionStage<T> stage, BiConsumer<@Nullable T, @Nullable Throwable> next) {
     steps++;
-    var unused =
+    var _ =
         stage.whenComplete(
             (value, failure) -> port.execute(() -> step(() -> next.accept(value, failure))));
   }
@@ -240,7 +240,7 @@ public final class Exchange {
     }
     Buffer content = method().equals(HttpMethod.HEAD) ? Buffer.buffer() : bytes;
     Subscription unsent = port.unsent().add(connection(), content.length());
-    var unused =
+    var _ =
         response()
             .setStatusCode(status)
             .putHeader("Content-Type", contentType)
@@ -260,7 +260,7 @@ public final class Exchange {
       sent.run();
       return;
     }
-    var unused =
+    var _ =
         response()
             .putHeader("Content-Type", contentType)
             .putHeader("Cache-Control", "no-store")

@@ -81,7 +81,7 @@ final class HoldRequests {
           } else if (hold.isPresent()) {
             granted(exchange, settings, hold.get());
             if (exchange.isDisconnected()) {
-              var unused = holds.release(settings.name(), hold.get().id());
+              var _ = holds.release(settings.name(), hold.get().id());
             }
           } else {
             meters.acquireEnded("refused");

@@ -159,7 +159,7 @@ public final class HttpAccess {
     if (isCrossSite(request.getHeader("Sec-Fetch-Site"), request.getHeader("Sec-Fetch-Mode"))) {
       throw Refusal.invalid(403, "Sec-Fetch-Site", CROSS_ORIGIN);
     }
-    var unused = authenticate(request);
+    var _ = authenticate(request);
   }
 
   /**

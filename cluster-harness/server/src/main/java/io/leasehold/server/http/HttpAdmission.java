@@ -110,7 +110,7 @@ final class HttpAdmission {
         () -> {
           if (!exchange.isDisconnected()) { // Otherwise it may already be done.
             Subscription reservation = usage.reserveHold(exchange, false);
-            var unused = seenByStore(exchange, wait).thenRun(reservation::close);
+            var _ = seenByStore(exchange, wait).thenRun(reservation::close);
           }
         },
         port);
@@ -153,13 +153,12 @@ final class HttpAdmission {
             place -> {
               port.connections().setQueued(connection, false);
               exchange.whenDone(place::close);
-              exchange.run(
-                  () -> {
-                    if (exchange.caller().hasRemovedIdentity()) {
-                      throw HttpAccess.unauthorized(exchange.response());
-                    }
-                    start.accept(place);
-                  });
+              exchange.run(() -> {
+                if (exchange.caller().hasRemovedIdentity()) {
+                  throw HttpAccess.unauthorized(exchange.response());
+                }
+                start.accept(place);
+              });
             },
             message -> exchange.refuse(exchange.overLimit(message)));
     exchange.whenGone(waiting::close);

@@ -152,20 +152,18 @@ public final class HttpPort implements Executor, AutoCloseable {
     try {
       SocketAddress address =
           SocketAddress.inetSocketAddress(at.port(), address(at).getHostAddress());
-      execute(
-          () -> {
-            server.requestHandler(request -> receive(request, service));
-            server.invalidRequestHandler(
-                request -> {
-                  malformed.record(String.valueOf(request.remoteAddress()));
-                  rejectMalformed(request);
-                });
-            var unused =
-                server
-                    .listen(address)
-                    .onSuccess(listening::complete)
-                    .onFailure(listening::completeExceptionally);
-          });
+      execute(() -> {
+        server.requestHandler(request -> receive(request, service));
+        server.invalidRequestHandler(request -> {
+          malformed.record(String.valueOf(request.remoteAddress()));
+          rejectMalformed(request);
+        });
+        var _ =
+            server
+                .listen(address)
+                .onSuccess(listening::complete)
+                .onFailure(listening::completeExceptionally);
+      });
       listening.join();
     } catch (CompletionException e) {
       close();
@@ -237,7 +235,7 @@ public final class HttpPort implements Executor, AutoCloseable {
 
   /** Runs a long computation on the port's only other thread. */
   void compute(Runnable task) {
-    var unused = context.executeBlocking(Executors.callable(task), false);
+    var _ = context.executeBlocking(Executors.callable(task), false);
   }
 
   /** Runs a task on the event loop, or drops it if this port is closed. */
@@ -259,13 +257,12 @@ public final class HttpPort implements Executor, AutoCloseable {
   /** Runs a task once the event loop has read its sockets again, unless this port is closed. */
   void afterNextRead(Runnable task) {
     // Netty takes due tasks once per iteration, but runs further plain ones for up to a second.
-    execute(
-        () -> {
-          var unused =
-              ((ContextInternal) context)
-                  .nettyEventLoop()
-                  .schedule(() -> execute(task), 0, TimeUnit.NANOSECONDS);
-        });
+    execute(() -> {
+      var _ =
+          ((ContextInternal) context)
+              .nettyEventLoop()
+              .schedule(() -> execute(task), 0, TimeUnit.NANOSECONDS);
+    });
   }
 
   /** Runs a task on the event loop periodically, until this port is closed. */
@@ -292,34 +289,32 @@ public final class HttpPort implements Executor, AutoCloseable {
    */
   static void abort(Channel connection) {
     ChannelHandlerContext first = connection.pipeline().firstContext();
-    var unused = first == null ? connection.close() : first.close();
+    var _ = first == null ? connection.close() : first.close();
   }
 
   private void receive(HttpServerRequest request, Service service) {
     Channel connection = channelOf(request.connection());
     connections.headersReceived(connection);
     Exchange.Body body = new Exchange.Body(BODY_BYTES_MAX);
-    request.handler(
-        part -> {
-          body.add(part);
-          if (body.length() > DISCARDED_BYTES_MAX) {
-            var unused = request.connection().close();
-          }
-        });
-    request.endHandler(
-        end -> {
-          // From here on, a request is served even if its caller leaves: it may be a release.
-          if (!request.response().ended() && !request.response().closed()) {
-            long arrival = Math.max(lastArrival + 1, nanos());
-            lastArrival = arrival;
-            Optional<RuntimeException> denial = denialOf(request, service);
-            scheduler.run(
-                () -> service.groupOf(request),
-                () -> denial.isEmpty() ? orderingKeyOf(request, body, service) : Optional.empty(),
-                connection.attr(DEMAND).get(),
-                () -> serve(request, arrival, denial, body, service));
-          }
-        });
+    request.handler(part -> {
+      body.add(part);
+      if (body.length() > DISCARDED_BYTES_MAX) {
+        var _ = request.connection().close();
+      }
+    });
+    request.endHandler(end -> {
+      // From here on, a request is served even if its caller leaves: it may be a release.
+      if (!request.response().ended() && !request.response().closed()) {
+        long arrival = Math.max(lastArrival + 1, nanos());
+        lastArrival = arrival;
+        Optional<RuntimeException> denial = denialOf(request, service);
+        scheduler.run(
+            () -> service.groupOf(request),
+            () -> denial.isEmpty() ? orderingKeyOf(request, body, service) : Optional.empty(),
+            connection.attr(DEMAND).get(),
+            () -> serve(request, arrival, denial, body, service));
+      }
+    });
     request.exceptionHandler(failure -> rejectMalformed(request));
   }
 
@@ -381,7 +376,7 @@ public final class HttpPort implements Executor, AutoCloseable {
                 "request",
                 "the request is malformed, its first line exceeds %s KiB, or its headers exceed %s KiB"
                     .formatted(REQUEST_LINE_BYTES_MAX >> 10, HEADER_BYTES_MAX >> 10)));
-    var unused =
+    var _ =
         request
             .response()
             .setStatusCode(400)

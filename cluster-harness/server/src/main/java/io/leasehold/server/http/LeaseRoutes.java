@@ -169,12 +169,11 @@ final class LeaseRoutes {
   }
 
   private HoldRequests holds(String field) {
-    return holds.orElseThrow(
-        () ->
-            Refusal.invalid(
-                409,
-                field,
-                "caller renewal needs a replica, and this node has none; send the request to a member"));
+    return holds.orElseThrow(() ->
+        Refusal.invalid(
+            409,
+            field,
+            "caller renewal needs a replica, and this node has none; send the request to a member"));
   }
 
   void renew(Exchange exchange) {
@@ -346,9 +345,8 @@ final class LeaseRoutes {
   }
 
   static void reject(String field, Optional<String> fault) {
-    fault.ifPresent(
-        message -> {
-          throw Refusal.invalid(field, field + " " + message);
-        });
+    fault.ifPresent(message -> {
+      throw Refusal.invalid(field, field + " " + message);
+    });
   }
 }

@@ -71,13 +71,12 @@ final class Listings {
     CompletionStage<Void> read = CompletableFuture.completedFuture(null);
     for (String prefix : prefixes) {
       read =
-          read.thenCompose(
-              done ->
-                  rows.size() == limit
-                      ? CompletableFuture.completedFuture(null)
-                      : inspector
-                          .listPrefix(prefix, after, limit - rows.size())
-                          .thenAccept(rows::addAll));
+          read.thenCompose(done ->
+              rows.size() == limit
+                  ? CompletableFuture.completedFuture(null)
+                  : inspector
+                      .listPrefix(prefix, after, limit - rows.size())
+                      .thenAccept(rows::addAll));
     }
     return read.thenApply(done -> rows);
   }

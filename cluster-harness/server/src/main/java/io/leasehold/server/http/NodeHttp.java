@@ -171,7 +171,7 @@ public final class NodeHttp implements AutoCloseable {
     public void serve(Exchange exchange) {
       exchange.identify(this::caller);
       // Even a connection beyond the identity's quota may renew and release.
-      var unused = usage.connect(exchange);
+      var _ = usage.connect(exchange);
       routes.serve(exchange);
     }
 

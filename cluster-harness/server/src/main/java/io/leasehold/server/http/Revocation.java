@@ -34,13 +34,12 @@ record Revocation(Optional<Long> token, String reason, boolean unsafe) {
             body.asText("fencingToken").map(text -> checkedToken("fencingToken", text)))
         .flatMap(Optional::stream)
         .distinct()
-        .reduce(
-            (first, second) -> {
-              throw Refusal.invalid(
-                  "token",
-                  "the request has two different fencing tokens, %s and %s; send only the one to revoke"
-                      .formatted(first, second));
-            });
+        .reduce((first, second) -> {
+          throw Refusal.invalid(
+              "token",
+              "the request has two different fencing tokens, %s and %s; send only the one to revoke"
+                  .formatted(first, second));
+        });
   }
 
   private static long checkedToken(String field, String text) {

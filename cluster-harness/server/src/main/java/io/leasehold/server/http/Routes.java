@@ -75,11 +75,8 @@ final class Routes {
   /** Returns each route's method and path. */
   Set<String> names() {
     Set<String> names = new TreeSet<>();
-    table.forEach(
-        (path, endpoints) ->
-            endpoints
-                .keySet()
-                .forEach(method -> names.add(method + " /" + String.join("/", path))));
+    table.forEach((path, endpoints) ->
+        endpoints.keySet().forEach(method -> names.add(method + " /" + String.join("/", path))));
     return names;
   }
 

@@ -88,7 +88,7 @@ final class TlsLayer {
 
   private static void closeIfOpen(Channel connection) {
     if (connection.isActive()) {
-      var unused = connection.close();
+      var _ = connection.close();
     }
   }
 
@@ -105,16 +105,15 @@ final class TlsLayer {
     if (late.getAsBoolean() && handshakes.waiting() >= LATE_WAITING_MIN) {
       Duration pause =
           LATE_ROUND.dividedBy(Math.max(LATE_ROUND_HOSTS_MIN, handshakes.waitingHosts()));
-      nextIteration.execute(
-          () -> {
-            var unused = timer.schedule(pause, caughtUp::countDown);
-          });
+      nextIteration.execute(() -> {
+        var _ = timer.schedule(pause, caughtUp::countDown);
+      });
       awaited = caughtUp;
     } else {
       nextIteration.execute(caughtUp::countDown);
     }
     try {
-      var unused = awaited.await(LOOP_WAIT_MAX.toNanos(), TimeUnit.NANOSECONDS);
+      var _ = awaited.await(LOOP_WAIT_MAX.toNanos(), TimeUnit.NANOSECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
@@ -133,12 +132,11 @@ final class TlsLayer {
     @Override
     public void execute(Runnable step) {
       if (offered) {
-        handshakes.proceed(
-            () -> {
-              if (connection.isActive()) {
-                step.run();
-              }
-            });
+        handshakes.proceed(() -> {
+          if (connection.isActive()) {
+            step.run();
+          }
+        });
         return;
       }
       offered = true;
@@ -175,7 +173,7 @@ final class TlsLayer {
       if (actualReadableBytes() > HandshakeAdmission.BYTES_MAX) {
         malformed.record(
             context.channel().remoteAddress() + " (too much input during its TLS handshake)");
-        var unused = context.close();
+        var _ = context.close();
       }
     }
 
@@ -188,7 +186,7 @@ final class TlsLayer {
             context.channel().remoteAddress()
                 + " (TLS failed: it must use https:// and trust this node's certificate)");
       }
-      var unused = context.close();
+      var _ = context.close();
     }
   }
 }

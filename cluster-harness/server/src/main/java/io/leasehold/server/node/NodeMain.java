@@ -46,9 +46,8 @@ public final class NodeMain {
       err.flush();
       return 1;
     }
-    Thread.setDefaultUncaughtExceptionHandler(
-        (thread, failure) ->
-            LOG.error("uncaught exception in thread {}", thread.getName(), failure));
+    Thread.setDefaultUncaughtExceptionHandler((thread, failure) ->
+        LOG.error("uncaught exception in thread {}", thread.getName(), failure));
 
     CompletableFuture<ServerNode> started = new CompletableFuture<>();
     Runtime.getRuntime().addShutdownHook(new Thread(() -> shutDown(started), "node-shutdown"));
@@ -122,7 +121,7 @@ public final class NodeMain {
       if (exitOnFailure) {
         exitIfFailed(node);
       }
-      boolean unused = never.await(POLL_MILLIS, TimeUnit.MILLISECONDS);
+      var _ = never.await(POLL_MILLIS, TimeUnit.MILLISECONDS);
     }
   }
 

@@ -186,17 +186,16 @@ public final class GuardedCommand {
       exitCode =
           acquired
               .join()
-              .map(
-                  grant ->
-                      tick.isPresent()
-                          ? runTick(claim, grant, tick.get(), wrapper)
-                          : runHolding(claim, grant, "", hold::enforce, wrapper))
+              .map(grant ->
+                  tick.isPresent()
+                      ? runTick(claim, grant, tick.get(), wrapper)
+                      : runHolding(claim, grant, "", hold::enforce, wrapper))
               .orElseGet(() -> reportConflict(claim, signals));
     }
     await(hold.end(), signals);
     // The close waits for this release. After an exception, the job may still be running, so the
     // close leaves the lease to expire.
-    var unused = acquired.thenAccept(grant -> grant.ifPresent(held -> hold.giveUp(held.lease())));
+    var _ = acquired.thenAccept(grant -> grant.ifPresent(held -> hold.giveUp(held.lease())));
     return exitCode;
   }
 
@@ -271,7 +270,7 @@ public final class GuardedCommand {
   /** Waits until the future completes or a signal cancels the run. */
   private static void await(CompletableFuture<?> future, Signals signals) {
     Thread waiter = Thread.currentThread();
-    var unused = future.whenComplete((result, failure) -> LockSupport.unpark(waiter));
+    var _ = future.whenComplete((result, failure) -> LockSupport.unpark(waiter));
     while (!future.isDone() && !signals.isCancelled()) {
       Wrapper.reapOrphans();
       LockSupport.parkNanos(WAIT_POLL_NANOS);
@@ -302,11 +301,10 @@ public final class GuardedCommand {
     } else {
       signals
           .exitSignal()
-          .ifPresent(
-              signal -> {
-                String event = "SIG" + signal.name() + " arrived during the command of ";
-                messages.accept(event + claim.subject() + lostTick);
-              });
+          .ifPresent(signal -> {
+            String event = "SIG" + signal.name() + " arrived during the command of ";
+            messages.accept(event + claim.subject() + lostTick);
+          });
     }
     return exitCode;
   }
@@ -320,7 +318,7 @@ public final class GuardedCommand {
       Wrapper wrapper) {
     Lease lease = grant.lease();
     CompletableFuture<LeaseLost> loss = new CompletableFuture<>();
-    Subscription unused = lease.onLost(loss::complete);
+    Subscription _ = lease.onLost(loss::complete);
     OptionalLong token = lease.fencingToken();
     if (token.isEmpty()) {
       return reportLossBeforeStart(claim);
@@ -362,7 +360,7 @@ public final class GuardedCommand {
   private Supervisor.State supervise(
       Lease lease, ProcessTree tree, Signals.Relay relay, CompletableFuture<LeaseLost> loss) {
     Supervisor supervisor = new Supervisor(lease, tree, System::nanoTime, killAfter);
-    CompletableFuture<Void> unused = loss.thenAccept(lost -> supervisor.lost(lost.reason()));
+    CompletableFuture<Void> _ = loss.thenAccept(lost -> supervisor.lost(lost.reason()));
     for (long polls = 1; ; polls++) {
       tree.poll();
       Supervisor.State state = supervisor.poll(relay.relayTo(tree));

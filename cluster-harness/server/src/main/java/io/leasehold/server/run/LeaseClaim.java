@@ -39,10 +39,9 @@ final class LeaseClaim implements Claim {
   public CompletionStage<String> describeConflict() {
     return inspector
         .find(lease.settings().name())
-        .thenApply(
-            found ->
-                found
-                    .map(held -> "is held by another owner, " + Claim.holderOf(held))
-                    .orElse("was held by another owner until just now"));
+        .thenApply(found ->
+            found
+                .map(held -> "is held by another owner, " + Claim.holderOf(held))
+                .orElse("was held by another owner until just now"));
   }
 }

@@ -37,13 +37,12 @@ final class MinimumHold {
     long leftNanos = duration.toNanos() - (System.nanoTime() - grantedNanos);
     if (leftNanos > 0) {
       end = new CompletableFuture<Void>().completeOnTimeout(null, leftNanos, TimeUnit.NANOSECONDS);
-      var unused =
-          loss.thenAccept(
-              lost -> {
-                if (lost.reason() == LeaseLost.Reason.REVOKED) {
-                  end.complete(null);
-                }
-              });
+      var _ =
+          loss.thenAccept(lost -> {
+            if (lost.reason() == LeaseLost.Reason.REVOKED) {
+              end.complete(null);
+            }
+          });
     }
   }
 
@@ -55,7 +54,7 @@ final class MinimumHold {
   /** Releases the lease if the hold has ended, and otherwise leaves it to expire. */
   void giveUp(Lease lease) {
     if (end.isDone()) {
-      var unused = lease.release();
+      var _ = lease.release();
     }
   }
 }

@@ -49,24 +49,20 @@ final class PermitClaim implements Claim {
   public CompletionStage<Optional<Grant>> acquire(Duration maxWait) {
     long startNanos = System.nanoTime();
     return attempt(Duration.ZERO)
-        .thenCompose(
-            grant -> {
-              Duration left = maxWait.minusNanos(System.nanoTime() - startNanos);
-              return grant.isPresent() || left.isNegative()
-                  ? completedFuture(grant)
-                  : attempt(left);
-            });
+        .thenCompose(grant -> {
+          Duration left = maxWait.minusNanos(System.nanoTime() - startNanos);
+          return grant.isPresent() || left.isNegative() ? completedFuture(grant) : attempt(left);
+        });
   }
 
   private CompletionStage<Optional<Grant>> attempt(Duration maxWait) {
     return semaphore
         .acquireAsync(maxWait)
         .thenApply(permit -> Optional.of(grantOf(permit)))
-        .exceptionallyCompose(
-            failure ->
-                Futures.unwrap(failure) instanceof TimeoutException
-                    ? completedFuture(Optional.empty())
-                    : failedFuture(failure));
+        .exceptionallyCompose(failure ->
+            Futures.unwrap(failure) instanceof TimeoutException
+                ? completedFuture(Optional.empty())
+                : failedFuture(failure));
   }
 
   private static Grant grantOf(Permit permit) {

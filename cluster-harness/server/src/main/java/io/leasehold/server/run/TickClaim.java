@@ -92,30 +92,26 @@ final class TickClaim {
     }
     return lease
         .acquire(ticks.claimDuration(tick, now))
-        .<CompletionStage<Boolean>>handle(
-            (granted, failure) -> {
-              if (failure == null && granted) {
-                return isTooLate(clock.instant())
-                    ? tooLate()
-                    : CompletableFuture.completedStage(true);
-              }
-              // After an unknown outcome, the holder may be that request, which is being released.
-              Throwable cause = failure == null ? earlier : Futures.unwrap(failure);
-              if (cause == null) {
-                return CompletableFuture.completedStage(false);
-              }
-              if (number == ATTEMPTS_MAX
-                  || cause instanceof LeaseDeniedException
-                  || !holdsJob.getAsBoolean()) {
-                return CompletableFuture.failedStage(cause);
-              }
-              // Only a refusal uses up the extra attempt that an unknown outcome gets.
-              Throwable latestUnknown =
-                  cause instanceof LeaseIndeterminateException ? cause : earlier;
-              Throwable unknown = failure == null ? null : latestUnknown;
-              return CompletableFuture.completedStage(number + 1)
-                  .thenComposeAsync(next -> attempt(next, unknown, holdsJob), retries);
-            })
+        .<CompletionStage<Boolean>>handle((granted, failure) -> {
+          if (failure == null && granted) {
+            return isTooLate(clock.instant()) ? tooLate() : CompletableFuture.completedStage(true);
+          }
+          // After an unknown outcome, the holder may be that request, which is being released.
+          Throwable cause = failure == null ? earlier : Futures.unwrap(failure);
+          if (cause == null) {
+            return CompletableFuture.completedStage(false);
+          }
+          if (number == ATTEMPTS_MAX
+              || cause instanceof LeaseDeniedException
+              || !holdsJob.getAsBoolean()) {
+            return CompletableFuture.failedStage(cause);
+          }
+          // Only a refusal uses up the extra attempt that an unknown outcome gets.
+          Throwable latestUnknown = cause instanceof LeaseIndeterminateException ? cause : earlier;
+          Throwable unknown = failure == null ? null : latestUnknown;
+          return CompletableFuture.completedStage(number + 1)
+              .thenComposeAsync(next -> attempt(next, unknown, holdsJob), retries);
+        })
         .thenCompose(result -> result);
   }
 

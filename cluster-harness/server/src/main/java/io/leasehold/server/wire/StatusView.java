@@ -44,13 +44,12 @@ public record StatusView(
         status.appliedIndex(),
         status.leaseTimeNanos(),
         status.members().stream()
-            .map(
-                member ->
-                    new MemberView(
-                        member.id(),
-                        member.address(),
-                        status.listeners().contains(member.id()),
-                        status.memberWarnings().get(member.id())))
+            .map(member ->
+                new MemberView(
+                    member.id(),
+                    member.address(),
+                    status.listeners().contains(member.id()),
+                    status.memberWarnings().get(member.id())))
             .toList(),
         status.waitsFor().orElse(null),
         status.warning().orElse(null),

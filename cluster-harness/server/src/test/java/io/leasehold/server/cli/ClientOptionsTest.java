@@ -130,9 +130,8 @@ final class ClientOptionsTest {
     try (HttpNodes nodes = new HttpNodes()) {
       String[] words =
           Stream.of(command.split(" ", -1))
-              .map(
-                  word ->
-                      word.replace("=NODE", "=" + nodes.address("n1")).replace("=DIR", "=" + dir))
+              .map(word ->
+                  word.replace("=NODE", "=" + nodes.address("n1")).replace("=DIR", "=" + dir))
               .toArray(String[]::new);
 
       assertThat(usageError(Map.of(), words)).contains(option + " must follow");

@@ -160,13 +160,12 @@ final class CommandProcessIT {
   @Test
   void sigtermDuringASaveOverHttpLeavesNoFile() throws Exception {
     try (FakeServer stalled =
-        new FakeServer(
-            exchange -> {
-              exchange.getResponseHeaders().add("Content-Type", "application/zip");
-              exchange.sendResponseHeaders(200, 2_000);
-              exchange.getResponseBody().write(new byte[1_000]);
-              exchange.getResponseBody().flush();
-            })) {
+        new FakeServer(exchange -> {
+          exchange.getResponseHeaders().add("Content-Type", "application/zip");
+          exchange.sendResponseHeaders(200, 2_000);
+          exchange.getResponseBody().write(new byte[1_000]);
+          exchange.getResponseBody().flush();
+        })) {
       assertTerminatedSaveLeavesNothing("--http=" + stalled.address());
     }
   }
@@ -195,7 +194,7 @@ final class CommandProcessIT {
     Path other = directory.resolve("other.lock");
     try (FileChannel channel =
         FileChannel.open(other, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
-      var unused = channel.lock();
+      var _ = channel.lock();
       Files.move(other, lock, StandardCopyOption.ATOMIC_MOVE);
 
       Run run = finish(node);
@@ -209,12 +208,11 @@ final class CommandProcessIT {
     Process save = start("C", "snapshot save backups/leases.zip " + connection);
     await()
         .atMost(Duration.ofMinutes(1))
-        .until(
-            () -> {
-              try (Stream<Path> files = Files.walk(backups)) {
-                return files.anyMatch(Files::isRegularFile);
-              }
-            });
+        .until(() -> {
+          try (Stream<Path> files = Files.walk(backups)) {
+            return files.anyMatch(Files::isRegularFile);
+          }
+        });
 
     save.destroy();
 

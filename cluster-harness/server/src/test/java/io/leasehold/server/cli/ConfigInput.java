@@ -78,10 +78,9 @@ enum ConfigInput {
           .addFirst(new MapPropertySource("test", Map.copyOf(properties)));
       ConfigurationPropertySources.attach(context.getEnvironment());
       context.register(LeaseholdRemoteAutoConfiguration.class, LeaseholdAutoConfiguration.class);
-      context.addBeanFactoryPostProcessor(
-          beans ->
-              Stream.of(beans.getBeanDefinitionNames())
-                  .forEach(name -> beans.getBeanDefinition(name).setLazyInit(true)));
+      context.addBeanFactoryPostProcessor(beans ->
+          Stream.of(beans.getBeanDefinitionNames())
+              .forEach(name -> beans.getBeanDefinition(name).setLazyInit(true)));
       context.refresh();
       return context.getBean(type);
     }
@@ -126,15 +125,16 @@ enum ConfigInput {
   }
 
   private static void add(String name, Object value, Map<String, String> values) {
-    if (value instanceof Optional<?> optional) {
-      optional.ifPresent(present -> add(name, present, values));
-    } else if (value instanceof TlsFiles files) {
-      values.putAll(describe(files));
-    } else if (value instanceof TlsPassword password) {
-      values.put(
-          name, password.file().map(file -> "in " + file).orElse(new String(password.literal())));
-    } else {
-      values.put(name, String.valueOf(value instanceof Set<?> set ? new TreeSet<>(set) : value));
+    switch (value) {
+      case Optional<?> optional -> optional.ifPresent(present -> add(name, present, values));
+      case TlsFiles files -> values.putAll(describe(files));
+      case TlsPassword password ->
+          values.put(
+              name,
+              password.file().map(file -> "in " + file).orElse(new String(password.literal())));
+      default ->
+          values.put(
+              name, String.valueOf(value instanceof Set<?> set ? new TreeSet<>(set) : value));
     }
   }
 }

@@ -3,6 +3,7 @@ package io.leasehold.server.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -161,7 +162,7 @@ final class NodeCheckTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
-  void byteOrderMarkAndLineEndsDoNotMatter(String charset) throws IOException {
+  void byteOrderMarkAndLineEndsDoNotMatter(Charset charset) throws IOException {
     save(CLEAN);
     Run clean = check(Map.of());
     Files.write(file(), ("\uFEFF" + CLEAN.replace("\n", " \t\r\n")).getBytes(charset));

@@ -96,7 +96,8 @@ final class PartitionsCommandTest {
             {"group":"mail","count":2,"workers":[{"id":"a#1","node":"n1","state":"REGISTERED",\
             "count":2,"cap":1,"priority":-3,"value":"a:80 x","partitions":[1]}],\
             "partitions":[{"partition":1,"worker":"a#1","fencingToken":2,"remainingMillis":10000,\
-            "waiters":0,"revoked":false}],"unowned":[0]}""");
+            "waiters":0,"revoked":false}],"unowned":[0]}\
+            """);
   }
 
   @Test
@@ -127,18 +128,17 @@ final class PartitionsCommandTest {
         Partitions.builder(cluster.node(owner), LeaseSettings.of("mail", owner, TTL), 12)
             .timer(time)
             .random(new SplittableRandom(owner.hashCode()))
-            .startAsync(
-                context -> {
-                  CompletableFuture<Void> ended = new CompletableFuture<>();
-                  context.onCancel(() -> ended.complete(null));
-                  if (owner.equals("broken")) {
-                    var unused =
-                        time.schedule(
-                            Duration.ofSeconds(3),
-                            () -> ended.completeExceptionally(new IOException("planned")));
-                  }
-                  return ended;
-                });
+            .startAsync(context -> {
+              CompletableFuture<Void> ended = new CompletableFuture<>();
+              context.onCancel(() -> ended.complete(null));
+              if (owner.equals("broken")) {
+                var _ =
+                    time.schedule(
+                        Duration.ofSeconds(3),
+                        () -> ended.completeExceptionally(new IOException("planned")));
+              }
+              return ended;
+            });
       }
       time.advance(Duration.ofSeconds(40));
       cluster
@@ -168,9 +168,8 @@ final class PartitionsCommandTest {
   @Test
   void revokedLeasesAreMarked() {
     Map.of("mail/workers/a", "1 1 1 0 ", "mail/partitions/0", "1 1")
-        .forEach(
-            (name, value) ->
-                leases.put(name, new LeaseStatus(name, "a", "n1", 1, TTL, TTL, 0, true, value)));
+        .forEach((name, value) ->
+            leases.put(name, new LeaseStatus(name, "a", "n1", 1, TTL, TTL, 0, true, value)));
 
     assertThat(text("mail")).contains("LEAVING", "revoked, still held");
   }

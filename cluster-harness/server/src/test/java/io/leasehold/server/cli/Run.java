@@ -44,11 +44,10 @@ record Run(int code, String out, String err) {
     commandLine.setOut(new PrintWriter(out, true));
     commandLine.setErr(new PrintWriter(err, true));
     CommandLine.IExecutionStrategy strategy = commandLine.getExecutionStrategy();
-    commandLine.setExecutionStrategy(
-        parsed -> {
-          parsed.asCommandLineList().forEach(each -> inject(environment, each.getCommandSpec()));
-          return strategy.execute(parsed);
-        });
+    commandLine.setExecutionStrategy(parsed -> {
+      parsed.asCommandLineList().forEach(each -> inject(environment, each.getCommandSpec()));
+      return strategy.execute(parsed);
+    });
     return commandLine.execute(args);
   }
 

@@ -118,11 +118,10 @@ final class SettingsTableTest {
       assertThat(Pattern.compile("\\d+[a-z]+").matcher(error).results().map(MatchResult::group))
           .as(error)
           .isNotEmpty()
-          .allSatisfy(
-              example -> {
-                settings.put(key(setting), example);
-                assertThat(SOURCES).noneMatch(source -> read(source, settings, true).isEmpty());
-              });
+          .allSatisfy(example -> {
+            settings.put(key(setting), example);
+            assertThat(SOURCES).noneMatch(source -> read(source, settings, true).isEmpty());
+          });
     }
   }
 
@@ -152,7 +151,7 @@ final class SettingsTableTest {
       result.replace("dir", "data" + File.separator + "store", "data");
       return result;
     } catch (RuntimeException rejected) {
-      return Map.of();
+      return new TreeMap<>();
     }
   }
 }

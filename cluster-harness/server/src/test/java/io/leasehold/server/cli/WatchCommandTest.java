@@ -144,7 +144,7 @@ final class WatchCommandTest {
   void printsTheHolderOfANameAmongMoreLeasesThanAStreamBuffers() {
     LeaseProvider leases = nodes.cluster.node("other");
     for (int i = 0; i < 5_000; i++) {
-      var unused = leases.lease(LeaseSettings.of("a".repeat(500) + i, "b", TTL)).acquire();
+      var _ = leases.lease(LeaseSettings.of("a".repeat(500) + i, "b", TTL)).acquire();
     }
     NodeClient.await(nodes.client("n1").acquire("printer", "a", TTL, Duration.ZERO));
     NodeClient.await(nodes.client("n1").acquire("printer-2", "a", TTL, Duration.ZERO));

@@ -69,8 +69,9 @@ final class StalledResponseTest {
     while (request.indexOf("\r\n\r\n") < 0) {
       request.append((char) node.getInputStream().readNBytes(1)[0]);
     }
-    String part = "HTTP/1.1 200 OK\r\nContent-Type: %s\r\nContent-Length: 100\r\n\r\n[";
-    node.getOutputStream().write(part.formatted(type).getBytes(US_ASCII));
+    String part =
+        "HTTP/1.1 200 OK\r\nContent-Type: %s\r\nContent-Length: 100\r\n\r\n[".formatted(type);
+    node.getOutputStream().write(part.getBytes(US_ASCII));
     return node;
   }
 }

@@ -111,9 +111,8 @@ final class ConnectionLimitTest {
     assertThat(n1.isHealthy()).isTrue();
     NodeClient.await(nodes.client("n2").release("printer", "b"));
     await("the first waiter is granted the lease")
-        .until(
-            () ->
-                waits.stream().anyMatch(each -> each.isDone() && !each.isCompletedExceptionally()));
+        .until(() ->
+            waits.stream().anyMatch(each -> each.isDone() && !each.isCompletedExceptionally()));
   }
 
   private static long openFiles() {

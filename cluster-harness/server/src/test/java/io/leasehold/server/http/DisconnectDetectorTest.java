@@ -96,7 +96,7 @@ final class DisconnectDetectorTest {
               exchange.answer(Map.of());
             }
           });
-      var unused = NodeClient.of(new HostPort(HostPort.LOOPBACK, port.port())).health();
+      var _ = NodeClient.of(new HostPort(HostPort.LOOPBACK, port.port())).health();
 
       assertThat(options)
           .succeedsWithin(Duration.ofSeconds(30))

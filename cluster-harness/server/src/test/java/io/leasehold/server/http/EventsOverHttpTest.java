@@ -79,7 +79,7 @@ final class EventsOverHttpTest {
   @Test
   void leaderChangesArePublished() {
     List<EventView> all = new CopyOnWriteArrayList<>();
-    CompletableFuture<Void> unused = n1.events(all::add);
+    CompletableFuture<Void> _ = n1.events(all::add);
     await("the first leader").until(() -> !all.isEmpty());
 
     nodes.setStatus("n1", Optional.empty(), Optional.empty());
@@ -143,7 +143,7 @@ final class EventsOverHttpTest {
 
   private void read(NodeClient node, List<EventView> seen) {
     List<EventView> leaders = new CopyOnWriteArrayList<>();
-    CompletableFuture<Void> unused =
+    CompletableFuture<Void> _ =
         node.events(event -> (event.event().equals("leader") ? leaders : seen).add(event));
     await("the stream").until(() -> !leaders.isEmpty());
   }

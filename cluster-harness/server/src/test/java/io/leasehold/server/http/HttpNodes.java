@@ -301,9 +301,8 @@ public final class HttpNodes implements AutoCloseable {
     @Override
     public BackupSender backupSender() {
       Path spool = Path.of(System.getProperty("java.io.tmpdir"));
-      return backupSender.orElseGet(
-          () ->
-              new BackupSender(node, () -> spool.resolve("leasehold-backup-" + UUID.randomUUID())));
+      return backupSender.orElseGet(() ->
+          new BackupSender(node, () -> spool.resolve("leasehold-backup-" + UUID.randomUUID())));
     }
 
     @Override

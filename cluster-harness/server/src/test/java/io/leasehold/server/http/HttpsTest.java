@@ -159,7 +159,7 @@ final class HttpsTest {
       NodeClient established = NodeClient.ofHttps(new HostPort(at.host(), port.port()), trust);
       established.release("a", "me").join();
       try {
-        var unused = NodeClient.ofHttps(established.at(), trust).health();
+        var _ = NodeClient.ofHttps(established.at(), trust).health();
         assertThat(keys.entered).succeedsWithin(TIMEOUT);
 
         assertThat(established.release("a", "me")).succeedsWithin(TIMEOUT);

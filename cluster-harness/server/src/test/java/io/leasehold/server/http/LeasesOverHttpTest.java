@@ -93,10 +93,11 @@ final class LeasesOverHttpTest {
 
   @Test
   void computedDurationsAndNullsAreAccepted() {
-    String acquire =
-        "{'owner':'a','ttl':'2.999999429s','wait':%s,'reclaim':null,'requestId':null,'renewal':'node'}";
     for (String wait : List.of("null", "'4.999999429s'")) {
-      assertThat(post("/leases/printer/acquire", acquire.formatted(wait).replace('\'', '"')))
+      String acquire =
+          "{'owner':'a','ttl':'2.999999429s','wait':%s,'reclaim':null,'requestId':null,'renewal':'node'}"
+              .formatted(wait);
+      assertThat(post("/leases/printer/acquire", acquire.replace('\'', '"')))
           .isEqualTo("200 {\"acquired\":true,\"fencingToken\":1,\"ttlMillis\":3000}");
     }
   }

@@ -201,15 +201,14 @@ final class NodeOverHttpTest {
         LeaseProvider leases = InMemoryLeases.create()) {
       HostPort at = new HostPort(HostPort.LOOPBACK, taken.getLocalPort());
 
-      assertThatThrownBy(
-              () ->
-                  NodeHttp.start(
-                      at,
-                      HttpAccess.of(at, Optional.empty()),
-                      "n1",
-                      leases,
-                      nodes.control("n1"),
-                      new PrometheusMeterRegistry(PrometheusConfig.DEFAULT)))
+      assertThatThrownBy(() ->
+              NodeHttp.start(
+                  at,
+                  HttpAccess.of(at, Optional.empty()),
+                  "n1",
+                  leases,
+                  nodes.control("n1"),
+                  new PrometheusMeterRegistry(PrometheusConfig.DEFAULT)))
           .isInstanceOf(HttpStartException.class)
           .hasMessageContaining(at.toString())
           .hasMessageContaining("--http")

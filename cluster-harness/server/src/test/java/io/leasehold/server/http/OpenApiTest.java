@@ -83,10 +83,9 @@ final class OpenApiTest {
 
     assertThat(fields)
         .isNotEmpty()
-        .allSatisfy(
-            (schema, names) ->
-                assertThat(api.keys("/components/schemas/" + schema + "/properties"))
-                    .containsExactlyInAnyOrderElementsOf(names));
+        .allSatisfy((schema, names) ->
+            assertThat(api.keys("/components/schemas/" + schema + "/properties"))
+                .containsExactlyInAnyOrderElementsOf(names));
   }
 
   @Test

@@ -60,11 +60,10 @@ final class OrderingKeysTest {
         connections.get(i).call("GET /permitted", "");
       }
       CompletableFuture<Void> blocked = new CompletableFuture<>();
-      port.execute(
-          () -> {
-            blocked.complete(null);
-            sent.join();
-          });
+      port.execute(() -> {
+        blocked.complete(null);
+        sent.join();
+      });
       assertThat(blocked).succeedsWithin(Duration.ofSeconds(30));
       service.keyed.clear();
 

@@ -29,7 +29,7 @@ final class ReadBudgetsTest {
   })
   void readsWithoutATokenDoNotUseUpTheBudgetOfAChange(
       int copies, String read, String method, String change, String body) throws IOException {
-    var unused = node.occupy(copies, "", read, method);
+    var _ = node.occupy(copies, "", read, method);
 
     assertThat(node.connect(TOKEN).call(change, body)).startsWith("HTTP/1.1 200");
   }
@@ -43,21 +43,21 @@ final class ReadBudgetsTest {
   })
   void readsWithoutATokenDoNotUseUpTheBudgetOfReadsWithOne(int copies, String read, String method)
       throws IOException {
-    var unused = node.occupy(copies, "", read, method);
+    var _ = node.occupy(copies, "", read, method);
 
     assertThat(node.connect(TOKEN).call(read, "")).startsWith("HTTP/1.1 200");
   }
 
   @Test
   void readWithAWrongTokenCountsAsOneWithoutAToken() throws IOException {
-    var unused = node.occupy(1, "a-wrong-token", "GET /digest", "digestAt");
+    var _ = node.occupy(1, "a-wrong-token", "GET /digest", "digestAt");
 
     assertThat(node.connect(TOKEN).call("GET /digest", "")).startsWith("HTTP/1.1 200");
   }
 
   @Test
   void listingsOfAllLeasesShareOneBudget() throws IOException {
-    var unused = node.occupy(2, "", "GET /leases", "list");
+    var _ = node.occupy(2, "", "GET /leases", "list");
 
     assertThat(node.connect(TOKEN).call("GET /leases", "")).startsWith("HTTP/1.1 503");
   }

@@ -122,11 +122,10 @@ final class RevocationTest {
                 revoke("?token=1", "{\"fencingToken\":2}"),
                 revoke("", "{\"token\":1,\"fencingToken\":2}"),
                 revoke("", "token=1&fencingToken=2")))
-        .allSatisfy(
-            response ->
-                assertThat(response)
-                    .startsWith("400 ")
-                    .contains("two different fencing tokens, 1 and 2"));
+        .allSatisfy(response ->
+            assertThat(response)
+                .startsWith("400 ")
+                .contains("two different fencing tokens, 1 and 2"));
     assertThat(NodeClient.await(n1.find("printer", "a")).alive()).isTrue();
   }
 
@@ -168,7 +167,7 @@ final class RevocationTest {
   void reasonInTheBodyReachesTheHolder(String body) {
     Lease lease = nodes.cluster.node("n3").lease(LeaseSettings.of("printer", "a", TTL));
     CompletableFuture<LeaseLost> lost = new CompletableFuture<>();
-    var unused = lease.onLost(lost::complete);
+    var _ = lease.onLost(lost::complete);
     assertThat(lease.acquire()).succeedsWithin(Duration.ofSeconds(10)).isEqualTo(true);
 
     assertThat(revoke("?reason=other", body)).startsWith("400 ").contains("different reasons");

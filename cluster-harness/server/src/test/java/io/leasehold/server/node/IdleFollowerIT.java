@@ -100,11 +100,10 @@ final class IdleFollowerIT {
       await()
           .atMost(Duration.ofMinutes(2))
           .ignoreExceptions()
-          .until(
-              () ->
-                  server.backend().leaderIfServing().isPresent()
-                      && follower.status().leader().isPresent()
-                      && get(first.admin().transferLeadership("leader")));
+          .until(() ->
+              server.backend().leaderIfServing().isPresent()
+                  && follower.status().leader().isPresent()
+                  && get(first.admin().transferLeadership("leader")));
     }
     get(follower.admin().removeMember("first"));
   }
@@ -150,7 +149,7 @@ final class IdleFollowerIT {
     Lease holder = holdOnTheLeader();
     Lease waiter = leases.lease(settings("me"));
     CompletableFuture<LeaseLost> lost = new CompletableFuture<>();
-    var unused = waiter.onLost(lost::complete);
+    var _ = waiter.onLost(lost::complete);
 
     CompletionStage<Boolean> granted = waiter.acquire(LONG);
     awaitWaiter();
@@ -255,15 +254,11 @@ final class IdleFollowerIT {
     provider(caller);
     ClusterAdmin admin = caller == Caller.REMOTE ? remote.admin() : follower.admin();
 
-    eventually(
-        () ->
-            caller == Caller.REMOTE
-                ? get(remote.health()).serves()
-                : get(follower.health()).serves());
-    eventually(
-        () ->
-            get(admin.status()).members().stream()
-                .allMatch(member -> member.health().filter(its -> its.serves()).isPresent()));
+    eventually(() ->
+        caller == Caller.REMOTE ? get(remote.health()).serves() : get(follower.health()).serves());
+    eventually(() ->
+        get(admin.status()).members().stream()
+            .allMatch(member -> member.health().filter(its -> its.serves()).isPresent()));
     eventually(
         () -> get(admin.backup(root.resolve("backup-" + UUID.randomUUID()))).majorityConfirmed());
   }
@@ -394,11 +389,10 @@ final class IdleFollowerIT {
             .POST(BodyPublishers.ofString(body.replace('\'', '"')))
             .build();
     return HTTP.sendAsync(request, BodyHandlers.ofString())
-        .thenApply(
-            response -> {
-              assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
-              return Wire.read(response.body(), JsonNode.class);
-            });
+        .thenApply(response -> {
+          assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
+          return Wire.read(response.body(), JsonNode.class);
+        });
   }
 
   private static void eventually(Callable<Boolean> condition) {

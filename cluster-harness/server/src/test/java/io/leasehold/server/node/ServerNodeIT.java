@@ -127,18 +127,17 @@ final class ServerNodeIT {
       Awaitility.await()
           .atMost(Duration.ofMinutes(1))
           .until(NodeClient.of(member.http())::isHealthy);
-      try (var unused = raftLog(member).writeLock()) {
+      try (var _ = raftLog(member).writeLock()) {
         Awaitility.await()
             .atMost(Duration.ofSeconds(40))
-            .untilAsserted(
-                () -> {
-                  HttpResponse<String> health = get(member, "/health");
-                  assertThat(health.statusCode()).isEqualTo(503);
-                  assertThat(health.body()).contains("is blocked");
-                  assertThat(get(member, "/live").statusCode()).isEqualTo(200);
-                  assertThat(get(member, "/status").body()).contains("is blocked");
-                  assertThat(get(member, "/metrics").body()).contains("leasehold_", "ratis_");
-                });
+            .untilAsserted(() -> {
+              HttpResponse<String> health = get(member, "/health");
+              assertThat(health.statusCode()).isEqualTo(503);
+              assertThat(health.body()).contains("is blocked");
+              assertThat(get(member, "/live").statusCode()).isEqualTo(200);
+              assertThat(get(member, "/status").body()).contains("is blocked");
+              assertThat(get(member, "/metrics").body()).contains("leasehold_", "ratis_");
+            });
       }
     }
   }
@@ -249,7 +248,7 @@ final class ServerNodeIT {
       BackupSender sender = ((LocalMember) member.backend()).backupSender();
       // One is in progress, and these leave one of the eight places in the queue.
       for (int i = 0; i < 8; i++) {
-        var unused = sender.sendFile(file -> writing, (part, timeout) -> false);
+        var _ = sender.sendFile(file -> writing, (part, timeout) -> false);
       }
       List<CompletableFuture<?>> requests =
           List.of(

@@ -72,7 +72,7 @@ final class LateStartIT {
   /** Pauses while the command's environment is built, after the fencing token has been read. */
   private int runAfterAPauseOf(Duration pause) {
     Lease lease = cluster.node("n1").lease(LeaseSettings.of("job", "a", TTL));
-    var unused = lease.acquire();
+    var _ = lease.acquire();
     time.advance(Duration.ofMillis(100));
     Map<String, String> pausing =
         new AbstractMap<>() {

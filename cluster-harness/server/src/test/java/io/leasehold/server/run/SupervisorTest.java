@@ -27,7 +27,7 @@ final class SupervisorTest {
 
   @BeforeEach
   void acquire() {
-    var unused = lease.acquire();
+    var _ = lease.acquire();
     time.advance(Duration.ofMillis(100));
     assertThat(supervisor.poll(false)).isEqualTo(State.RUNNING);
     assertThat(job.signals).isEmpty();
@@ -47,7 +47,7 @@ final class SupervisorTest {
   void leaseLossDuringAShutdownKillsTheJobSooner() {
     job.shuttingDown = true;
     supervisor.poll(true);
-    var unused = lease.release();
+    var _ = lease.release();
 
     assertKilledAfter(TTL.dividedBy(10), true);
   }
@@ -69,7 +69,7 @@ final class SupervisorTest {
 
   @Test
   void leaseLossIsReportedEvenIfTheJobHasSinceExited() {
-    var unused = lease.release();
+    var _ = lease.release();
     job.exited = true;
     job.gone = true;
 
@@ -88,7 +88,7 @@ final class SupervisorTest {
 
   @Test
   void takeoverKillsWithoutAGracePeriod() {
-    var unused = lease.release();
+    var _ = lease.release();
     supervisor.lost(LeaseLost.Reason.TAKEN_OVER);
 
     supervisor.poll(false);

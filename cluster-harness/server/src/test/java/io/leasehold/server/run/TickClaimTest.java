@@ -46,7 +46,7 @@ final class TickClaimTest {
         new TickClaim.Period(period, now()),
         this::now,
         retry -> {
-          var unused = time.schedule(ofSeconds(1), retry);
+          var _ = time.schedule(ofSeconds(1), retry);
         });
   }
 

@@ -284,7 +284,7 @@ public final class Relay implements AutoCloseable {
           long now = System.nanoTime();
           long due = Math.max(next.arrivalNanos() + condition.delayNanos() - now, freeNanos - now);
           if (due > 0) {
-            long unused = changed.awaitNanos(due);
+            var _ = changed.awaitNanos(due);
             continue;
           }
           inFlight.remove();

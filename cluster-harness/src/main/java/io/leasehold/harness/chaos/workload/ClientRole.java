@@ -18,7 +18,7 @@ final class ClientRole implements Role {
   }
 
   private void updateMember() {
-    var unused = leases.health().thenAccept(health -> member = health.member().orElse("-"));
+    var _ = leases.health().thenAccept(health -> member = health.member().orElse("-"));
   }
 
   @Override

@@ -133,14 +133,13 @@ final class HttpHolder {
             acquire.duplicate(Duration.ZERO, token);
           }
         };
-    acquire.start(
-        (sent, grant) -> {
-          if (grant == null) {
-            later(RETRY_PAUSE, this::start);
-          } else {
-            new Hold(handle, sent, grant, afterRelease).tick();
-          }
-        });
+    acquire.start((sent, grant) -> {
+      if (grant == null) {
+        later(RETRY_PAUSE, this::start);
+      } else {
+        new Hold(handle, sent, grant, afterRelease).tick();
+      }
+    });
   }
 
   private static String millis(Duration duration) {
@@ -158,21 +157,20 @@ final class HttpHolder {
       Duration wait,
       Consumer<JsonNode> onResponse,
       Consumer<Throwable> onFailure) {
-    var unused =
+    var _ =
         context
             .endpoint()
             .post(lease, action, body, wait.plus(RESPONSE_LIMIT))
-            .whenComplete(
-                (response, failure) ->
-                    later(
-                        Duration.ZERO,
-                        failure == null
-                            ? () -> onResponse.accept(response)
-                            : () -> onFailure.accept(failure)));
+            .whenComplete((response, failure) ->
+                later(
+                    Duration.ZERO,
+                    failure == null
+                        ? () -> onResponse.accept(response)
+                        : () -> onFailure.accept(failure)));
   }
 
   private void later(Duration delay, Runnable action) {
-    var unused = context.timer().schedule(delay, action);
+    var _ = context.timer().schedule(delay, action);
   }
 
   private static long deadlineOf(long sent, JsonNode response) {

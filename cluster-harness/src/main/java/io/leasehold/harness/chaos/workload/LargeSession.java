@@ -55,7 +55,7 @@ final class LargeSession {
 
   /** Queues for the contended leases, acquires all others, and returns how many it holds. */
   long grow() {
-    var unused = acquire(0, CONTENDED, WAIT);
+    var _ = acquire(0, CONTENDED, WAIT);
     for (int done = 0; done < HELD; done += ACQUIRES_IN_FLIGHT) {
       acquire(CONTENDED + done, ACQUIRES_IN_FLIGHT, Duration.ZERO).forEach(CompletableFuture::join);
     }

@@ -72,7 +72,7 @@ final class LockClient {
   private void acquire() {
     if (!stopped) {
       waitsLong = !waitsLong;
-      var unused =
+      var _ =
           recipe
               .apply(waitsLong ? LONG_WAIT : mix.wait(ttl))
               .whenComplete((acquired, failure) -> later(Duration.ZERO, () -> hold(acquired)));
@@ -94,12 +94,12 @@ final class LockClient {
         () -> {
           grant.end();
           // Do not await the release, because a full heap can drop its callback.
-          var unused = held.release();
+          var _ = held.release();
           start();
         });
   }
 
   private void later(Duration delay, Runnable action) {
-    var unused = holder.timer().schedule(delay, action);
+    var _ = holder.timer().schedule(delay, action);
   }
 }

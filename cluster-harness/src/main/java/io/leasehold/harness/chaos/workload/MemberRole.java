@@ -54,13 +54,12 @@ final class MemberRole implements Role {
   public boolean execute(String command) {
     switch (command) {
       case "transfer" -> {
-        var unused =
+        var _ =
             leases
                 .admin()
                 .transferLeadership(id)
-                .whenComplete(
-                    (done, failure) ->
-                        responses.println("@transfer " + (failure == null ? done : failure)));
+                .whenComplete((done, failure) ->
+                    responses.println("@transfer " + (failure == null ? done : failure)));
       }
       case "committed" -> responses.println("@committed " + isAdditionCommitted());
       case "lock-log" -> responses.println("@lock-log " + lockLog());
@@ -70,7 +69,7 @@ final class MemberRole implements Role {
       case "held" -> responses.println("@held " + large.held());
       default -> {
         if (command.startsWith(ADD)) {
-          var unused = leases.admin().addMember(Member.parse(command.substring(ADD.length())));
+          var _ = leases.admin().addMember(Member.parse(command.substring(ADD.length())));
         } else {
           return false;
         }
@@ -110,14 +109,13 @@ final class MemberRole implements Role {
   private void endIfFailed(StoreStatus status) {
     status
         .failure()
-        .ifPresent(
-            why -> {
-              if (status.dismissed()) {
-                responses.println("@dismissed");
-              }
-              responses.println("@failed " + why.replace('\n', ' '));
-              LogQueue.SHARED.flush();
-              Runtime.getRuntime().halt(WorkloadCommand.STORE_FAILED);
-            });
+        .ifPresent(why -> {
+          if (status.dismissed()) {
+            responses.println("@dismissed");
+          }
+          responses.println("@failed " + why.replace('\n', ' '));
+          LogQueue.SHARED.flush();
+          Runtime.getRuntime().halt(WorkloadCommand.STORE_FAILED);
+        });
   }
 }

@@ -51,7 +51,7 @@ final class Operator {
   }
 
   void start() {
-    var unused = inspector.watchAll(this::observe); // Stays subscribed until the process exits.
+    var _ = inspector.watchAll(this::observe); // Stays subscribed until the process exits.
     planRevocation();
     readLater();
   }
@@ -84,7 +84,7 @@ final class Operator {
   }
 
   private void readLater() {
-    var unused = timer.schedule(READ_PAUSE, this::read);
+    var _ = timer.schedule(READ_PAUSE, this::read);
   }
 
   private void read() {
@@ -93,17 +93,15 @@ final class Operator {
     }
     Handle operator = new Handle(node, run, "operator", leases.get(mix.oneOf(leases.size())));
     long before = recorder.now();
-    var unused =
+    var _ =
         inspector
             .find(operator.lease())
-            .thenAccept(
-                found -> {
-                  long at = recorder.now();
-                  long token = found.map(LeaseStatus::fencingToken).orElse(0L);
-                  recorder.write(new Read(at, before, operator, token));
-                  var unusedTask =
-                      timer.schedule(Duration.ZERO, () -> revokeIfDue(operator, token));
-                })
+            .thenAccept(found -> {
+              long at = recorder.now();
+              long token = found.map(LeaseStatus::fencingToken).orElse(0L);
+              recorder.write(new Read(at, before, operator, token));
+              var unusedTask = timer.schedule(Duration.ZERO, () -> revokeIfDue(operator, token));
+            })
             .whenComplete((done, failure) -> readLater());
   }
 
@@ -118,7 +116,7 @@ final class Operator {
     planRevocation();
     long call = recorder.nextCall();
     recorder.write(Invoke.revoke(recorder.now(), call, operator, token));
-    var unused =
+    var _ =
         inspector
             .revoke(operator.lease(), token, "revoked by the chaos workload")
             .whenComplete((done, failure) -> recorder.write(returnEvent(call, done, failure)));

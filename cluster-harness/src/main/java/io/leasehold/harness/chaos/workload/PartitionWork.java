@@ -69,6 +69,6 @@ final class PartitionWork implements AsyncPartitionTask {
   }
 
   private void later(Duration delay, Runnable action) {
-    var unused = holder.timer().schedule(delay, action);
+    var _ = holder.timer().schedule(delay, action);
   }
 }

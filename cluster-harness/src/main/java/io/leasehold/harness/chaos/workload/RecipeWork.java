@@ -77,7 +77,7 @@ final class RecipeWork {
             new LockClient(holder, ttl, mix, throttle, this::write),
             new LockClient(holder, ttl, mix, throttle, this::scope));
     List<LockClient> started = clients;
-    var unused = timer.schedule(Duration.ZERO, () -> started.forEach(LockClient::start));
+    var _ = timer.schedule(Duration.ZERO, () -> started.forEach(LockClient::start));
   }
 
   /** Leaves the group and withdraws all acquires. Grants are released at their usual time. */
@@ -88,7 +88,7 @@ final class RecipeWork {
     partitions = null;
     cancelAcquires();
     if (worker != null) {
-      var unused = worker.shutdown();
+      var _ = worker.shutdown();
     }
   }
 
@@ -108,11 +108,10 @@ final class RecipeWork {
     if (partitions == null) {
       future.cancel(false);
     }
-    return future.whenComplete(
-        (held, failure) -> {
-          HeapExhaustion.awaitEnd();
-          pending.remove(future);
-        });
+    return future.whenComplete((held, failure) -> {
+      HeapExhaustion.awaitEnd();
+      pending.remove(future);
+    });
   }
 
   void forgetGrants() {
@@ -156,9 +155,7 @@ final class RecipeWork {
             .distinct()
             .toList();
     return tracked(LeaseScope.acquireAllAsync(leases, names, ttl, maxWait))
-        .thenApply(
-            held ->
-                new Acquired(
-                    held, names.stream().collect(toMap(name -> name, held::fencingToken))));
+        .thenApply(held ->
+            new Acquired(held, names.stream().collect(toMap(name -> name, held::fencingToken))));
   }
 }

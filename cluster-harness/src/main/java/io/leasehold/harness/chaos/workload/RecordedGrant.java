@@ -39,11 +39,10 @@ final class RecordedGrant {
    */
   static RecordedGrant start(Holder holder, Map<String, Long> tokens, BooleanSupplier valid) {
     RecordedGrant grant = new RecordedGrant(holder, valid);
-    tokens.forEach(
-        (lease, token) -> {
-          Handle handle = new Handle(holder.node(), holder.run(), holder.node(), lease);
-          grant.parts.add(new Part(holder.recorder().nextCall(), handle, token));
-        });
+    tokens.forEach((lease, token) -> {
+      Handle handle = new Handle(holder.node(), holder.run(), holder.node(), lease);
+      grant.parts.add(new Part(holder.recorder().nextCall(), handle, token));
+    });
     grant.keepSampling();
     return grant;
   }
@@ -57,7 +56,7 @@ final class RecordedGrant {
   private void keepSampling() {
     if (!ended) {
       sample();
-      var unused = holder.timer().schedule(SAMPLE_PAUSE, this::keepSampling);
+      var _ = holder.timer().schedule(SAMPLE_PAUSE, this::keepSampling);
     }
   }
 

@@ -73,11 +73,10 @@ final class RecordedLease implements Lease {
       throw e;
     }
     long handedAt = recorder.now();
-    return stage.whenComplete(
-        (granted, failure) -> {
-          boolean withdrawn = !maxWait.isZero() && releases.get() != releasesBefore;
-          recorder.write(returnEvent(call, granted, failure, withdrawn).handedAt(handedAt));
-        });
+    return stage.whenComplete((granted, failure) -> {
+      boolean withdrawn = !maxWait.isZero() && releases.get() != releasesBefore;
+      recorder.write(returnEvent(call, granted, failure, withdrawn).handedAt(handedAt));
+    });
   }
 
   private Return returnEvent(
@@ -100,14 +99,13 @@ final class RecordedLease implements Lease {
     recorder.write(Invoke.release(recorder.now(), call, handle));
     CompletionStage<Void> stage = lease.release();
     long handedAt = recorder.now();
-    return stage.whenComplete(
-        (done, failure) -> {
-          Return end =
-              failure == null
-                  ? Return.answered(recorder.now(), call, true)
-                  : recorder.failed(call, failure);
-          recorder.write(end.handedAt(handedAt));
-        });
+    return stage.whenComplete((done, failure) -> {
+      Return end =
+          failure == null
+              ? Return.answered(recorder.now(), call, true)
+              : recorder.failed(call, failure);
+      recorder.write(end.handedAt(handedAt));
+    });
   }
 
   @Override
@@ -127,10 +125,9 @@ final class RecordedLease implements Lease {
 
   @Override
   public Subscription onLost(Consumer<LeaseLost> handler) {
-    return lease.onLost(
-        loss -> {
-          recorder.write(Lost.of(handle, recorder.now(), loss.fencingToken(), loss.reason()));
-          handler.accept(loss);
-        });
+    return lease.onLost(loss -> {
+      recorder.write(Lost.of(handle, recorder.now(), loss.fencingToken(), loss.reason()));
+      handler.accept(loss);
+    });
   }
 }

@@ -46,21 +46,20 @@ final class ReplicaWatch {
     if (before - nextPoll < 0) {
       return;
     }
-    var unused =
+    var _ =
         RaftLeases.internalsOf(leases)
             .administer(store -> store.digestAt(0))
-            .thenAccept(
-                digest ->
-                    recorder.write(
-                        new Digest(
-                            recorder.now(),
-                            before,
-                            node,
-                            run,
-                            digest.index(),
-                            digest.leaseTimeNanos(),
-                            digest.lastToken(),
-                            digest.sha256())))
+            .thenAccept(digest ->
+                recorder.write(
+                    new Digest(
+                        recorder.now(),
+                        before,
+                        node,
+                        run,
+                        digest.index(),
+                        digest.leaseTimeNanos(),
+                        digest.lastToken(),
+                        digest.sha256())))
             .handle((done, unreadable) -> true)
             .toCompletableFuture()
             .join();

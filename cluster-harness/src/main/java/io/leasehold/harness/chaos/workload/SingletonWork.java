@@ -64,17 +64,17 @@ final class SingletonWork {
     stopped = true;
     Singleton started = singleton;
     if (started != null) {
-      var unused = started.shutdown();
+      var _ = started.shutdown();
     }
   }
 
   private void stepDownLater(Singleton started) {
-    var unused = timer.schedule(mix.untilStepDown(), () -> stepDown(started));
+    var _ = timer.schedule(mix.untilStepDown(), () -> stepDown(started));
   }
 
   private void stepDown(Singleton started) {
     if (!stopped) {
-      var unused = started.stepDown(mix.cooldown());
+      var _ = started.stepDown(mix.cooldown());
       stepDownLater(started);
     }
   }

@@ -68,17 +68,17 @@ final class SteadyWork {
   }
 
   private void onResult(CompletionStage<Boolean> acquire, Runnable onGrant, Runnable otherwise) {
-    var unused =
+    var _ =
         acquire.whenComplete(
             (granted, failure) -> later(failure == null && granted ? onGrant : otherwise));
   }
 
   private void after(CompletionStage<?> call, Runnable action) {
-    var unused = call.whenComplete((result, failure) -> later(action));
+    var _ = call.whenComplete((result, failure) -> later(action));
   }
 
   private void later(Runnable action) {
-    var unused =
+    var _ =
         timer.schedule(
             PAUSE,
             () -> {

@@ -54,11 +54,10 @@ final class Throttle {
   <T> CompletionStage<T> measure(Supplier<CompletionStage<T>> call) {
     long start = clock.nanos();
     return call.get()
-        .thenApply(
-            result -> {
-              add(clock.nanos() - start);
-              return result;
-            });
+        .thenApply(result -> {
+          add(clock.nanos() - start);
+          return result;
+        });
   }
 
   private synchronized void add(long nanos) {
@@ -82,7 +81,7 @@ final class Throttle {
    * Runs a call on the timer, after the caller's own delay and the pause that the latency needs.
    */
   void schedule(Timer timer, Duration delay, Runnable call) {
-    var unused = timer.schedule(delay, () -> runWhenDue(timer, clock.nanos(), spread(), call));
+    var _ = timer.schedule(delay, () -> runWhenDue(timer, clock.nanos(), spread(), call));
   }
 
   /** A factor with a mean of 1, which keeps the callers from resuming together. */
@@ -95,7 +94,7 @@ final class Throttle {
     if (left <= 0) {
       call.run();
     } else {
-      var unused =
+      var _ =
           timer.schedule(
               Duration.ofNanos(Math.min(left, REVIEW_NANOS)),
               () -> runWhenDue(timer, since, spread, call));

@@ -53,7 +53,7 @@ final class WorkClient {
   }
 
   void start() {
-    var unused = lease.onLost(loss -> lost()); // Stays subscribed until the process exits.
+    var _ = lease.onLost(loss -> lost()); // Stays subscribed until the process exits.
     think();
   }
 
@@ -85,10 +85,9 @@ final class WorkClient {
     } catch (RuntimeException e) {
       return; // The provider is closed.
     }
-    var unused =
-        stage.whenComplete(
-            (granted, failure) ->
-                later(Duration.ZERO, () -> then.accept(failure == null && granted)));
+    var _ =
+        stage.whenComplete((granted, failure) ->
+            later(Duration.ZERO, () -> then.accept(failure == null && granted)));
   }
 
   private void acquired(boolean granted) {
@@ -138,7 +137,7 @@ final class WorkClient {
     sample();
     CompletionStage<Void> stage = lease.release();
     sample();
-    var unused = stage.whenComplete((done, failure) -> later(Duration.ZERO, this::think));
+    var _ = stage.whenComplete((done, failure) -> later(Duration.ZERO, this::think));
   }
 
   private void think() {
@@ -175,6 +174,6 @@ final class WorkClient {
   }
 
   private void later(Duration delay, Runnable action) {
-    var unused = timer.schedule(delay, action);
+    var _ = timer.schedule(delay, action);
   }
 }

@@ -21,7 +21,7 @@ final class WorkTimer implements Timer {
 
   /** Runs a task repeatedly with a fixed delay between runs. */
   void repeat(Duration pause, Runnable task) {
-    var unused =
+    var _ =
         schedule(
             pause,
             () -> {

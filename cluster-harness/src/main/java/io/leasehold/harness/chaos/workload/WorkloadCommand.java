@@ -230,7 +230,7 @@ public final class WorkloadCommand implements Callable<Integer> {
     new WorkTimer("sampler").repeat(SAMPLE_PAUSE, sampler::round);
     RecipeWork recipes = new RecipeWork(id, run, leases, ttl, recorder, mix(-seed * 31), throttle);
     Work work = new Work(clients, httpHolders, singleton, recipes, steady, operator, throttle);
-    var unused = timer.schedule(Duration.ZERO, () -> work.start(timer));
+    var _ = timer.schedule(Duration.ZERO, () -> work.start(timer));
     return work;
   }
 
@@ -274,7 +274,7 @@ public final class WorkloadCommand implements Callable<Integer> {
         }
         case "recipes" -> responses.println("@recipes " + work.recoveredLoad(faultFreeSince));
         case "drain" -> {
-          var unused = timer.schedule(Duration.ZERO, work::stop);
+          var _ = timer.schedule(Duration.ZERO, work::stop);
         }
         case "close" -> {
           role.leases().close();

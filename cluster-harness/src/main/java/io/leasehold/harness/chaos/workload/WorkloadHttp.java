@@ -31,7 +31,7 @@ final class WorkloadHttp {
           access.withHttps(
               new HttpsCertificate(tls.get(), System::nanoTime, InstantSource.system()));
     }
-    var unused =
+    var _ =
         NodeHttp.startClient(
             address,
             access,

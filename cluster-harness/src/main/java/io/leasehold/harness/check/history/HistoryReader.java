@@ -104,7 +104,7 @@ public final class HistoryReader {
 
   private static boolean isHeader(String line) {
     try {
-      HistoryHeader unused = HistoryJson.header(line);
+      var _ = HistoryJson.header(line);
       return true;
     } catch (JsonProcessingException e) {
       return false;

@@ -83,7 +83,7 @@ final class HttpHolderTest {
       Server server = new Server(defect);
       Mix mix = new Mix(1, Duration.ZERO);
       Throttle throttle = new Throttle(TTL, time, new SplittableRandom(1));
-      var unused = throttle.measure(() -> CompletableFuture.completedFuture(true));
+      var _ = throttle.measure(() -> CompletableFuture.completedFuture(true));
       for (String client : CLIENTS) {
         new HttpHolder(
                 "printer",
@@ -145,23 +145,22 @@ final class HttpHolderTest {
 
     private CompletionStage<Map<String, Object>> acquire(long sent, Duration wait, String id) {
       return delay()
-          .thenCompose(
-              arrived -> {
-                boolean repeated =
-                    !id.isEmpty()
-                        && id.equals(grantedTo)
-                        && (isHeld() || defect == Defect.REVIVES_FOR_A_DUPLICATE);
-                if (repeated || !isHeld()) {
-                  token += repeated ? 0 : 1;
-                  grantedTo = id;
-                  return CompletableFuture.completedFuture(
-                      extend("acquired", sent, Defect.OVERSTATES_GRANT));
-                }
-                return time.nanos() - sent < wait.toNanos()
-                    ? acquire(sent, wait, id)
-                    : CompletableFuture.completedFuture(
-                        Map.of("acquired", false, "queued", wait.toMillis() > 0));
-              });
+          .thenCompose(arrived -> {
+            boolean repeated =
+                !id.isEmpty()
+                    && id.equals(grantedTo)
+                    && (isHeld() || defect == Defect.REVIVES_FOR_A_DUPLICATE);
+            if (repeated || !isHeld()) {
+              token += repeated ? 0 : 1;
+              grantedTo = id;
+              return CompletableFuture.completedFuture(
+                  extend("acquired", sent, Defect.OVERSTATES_GRANT));
+            }
+            return time.nanos() - sent < wait.toNanos()
+                ? acquire(sent, wait, id)
+                : CompletableFuture.completedFuture(
+                    Map.of("acquired", false, "queued", wait.toMillis() > 0));
+          });
     }
 
     private Map<String, Object> renew(long sent, String id) {
@@ -191,7 +190,7 @@ final class HttpHolderTest {
 
     private CompletionStage<Boolean> delay() {
       CompletableFuture<Boolean> elapsed = new CompletableFuture<>();
-      var unused = time.schedule(LATENCY, () -> elapsed.complete(true));
+      var _ = time.schedule(LATENCY, () -> elapsed.complete(true));
       return elapsed;
     }
   }

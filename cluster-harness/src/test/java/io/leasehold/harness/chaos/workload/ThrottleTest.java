@@ -71,7 +71,7 @@ final class ThrottleTest {
     measure(20, FAST);
     for (int i = 0; i < 20; i++) {
       CompletableFuture<Boolean> response = new CompletableFuture<>();
-      var unused = throttle.measure(() -> response);
+      var _ = throttle.measure(() -> response);
       time.advance(ofSeconds(3));
       response.completeExceptionally(new IOException("no quorum"));
     }
@@ -111,8 +111,7 @@ final class ThrottleTest {
   }
 
   private void probe() {
-    var unused =
-        throttle.measure(this::serve).thenRun(() -> time.schedule(ofMillis(100), this::probe));
+    var _ = throttle.measure(this::serve).thenRun(() -> time.schedule(ofMillis(100), this::probe));
   }
 
   private void keepCalling() {
@@ -121,7 +120,7 @@ final class ThrottleTest {
         Duration.ZERO,
         () -> {
           calls++;
-          var unused = serve().thenRun(this::keepCalling);
+          var _ = serve().thenRun(this::keepCalling);
         });
   }
 
@@ -129,7 +128,7 @@ final class ThrottleTest {
   private CompletableFuture<Boolean> serve() {
     busyUntil = Math.max(busyUntil, time.nanos()) + ofMillis(10).toNanos();
     CompletableFuture<Boolean> response = new CompletableFuture<>();
-    var unused =
+    var _ =
         time.schedule(Duration.ofNanos(busyUntil - time.nanos()), () -> response.complete(true));
     return response;
   }
@@ -143,7 +142,7 @@ final class ThrottleTest {
   private void measure(int count, Duration latency) {
     for (int i = 0; i < count; i++) {
       CompletableFuture<Boolean> response = new CompletableFuture<>();
-      var unused = throttle.measure(() -> response);
+      var _ = throttle.measure(() -> response);
       time.advance(latency);
       response.complete(true);
     }

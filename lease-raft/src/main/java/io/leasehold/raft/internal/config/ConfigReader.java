@@ -196,7 +196,7 @@ public record ConfigReader(SettingValues values) {
               .formatted(values.describe(List.of(ROLE)), role));
     }
     values.checkSyntax(it -> true);
-    var unused = values.get(CONNECT, Address::parseAll);
+    var _ = values.get(CONNECT, Address::parseAll);
   }
 
   private void reportMissing(Setting missing, Predicate<Setting> dependent) {

@@ -42,14 +42,12 @@ public record RoleLog(RoleChoice choice) {
         .filter(this::resembles)
         .findFirst()
         .map(member -> "its id resembles member " + Quoted.line(member.text()))
-        .or(
-            () ->
-                dir.flatMap(StoreLocation::existing)
-                    .map(store -> Quoted.line(store.toString()) + " holds a member's data"))
-        .map(
-            cause ->
-                "%s starts as a client and does not vote, although %s; if it should be a member, correct its id or the member list"
-                    .formatted(Quoted.text(choice.id()), cause));
+        .or(() ->
+            dir.flatMap(StoreLocation::existing)
+                .map(store -> Quoted.line(store.toString()) + " holds a member's data"))
+        .map(cause ->
+            "%s starts as a client and does not vote, although %s; if it should be a member, correct its id or the member list"
+                .formatted(Quoted.text(choice.id()), cause));
   }
 
   /**

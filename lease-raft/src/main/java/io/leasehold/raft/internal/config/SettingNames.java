@@ -47,10 +47,9 @@ public final class SettingNames {
   public static Optional<Setting> find(String name) {
     String wanted = letters(name);
     return Stream.of(Setting.values())
-        .filter(
-            it ->
-                wanted.equals(letters(it.name()))
-                    || wanted.equals(letters(it.alias().orElse(it.name()))))
+        .filter(it ->
+            wanted.equals(letters(it.name()))
+                || wanted.equals(letters(it.alias().orElse(it.name()))))
         .findFirst();
   }
 

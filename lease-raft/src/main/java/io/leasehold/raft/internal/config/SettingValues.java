@@ -55,11 +55,10 @@ public final class SettingValues {
   public Optional<Value> find(Setting setting) {
     return source
         .find(setting)
-        .filter(
-            value ->
-                !isOff(setting.defaultText())
-                    || !isOff(value.text())
-                    || setting.syntax().type() == Boolean.class);
+        .filter(value ->
+            !isOff(setting.defaultText())
+                || !isOff(value.text())
+                || setting.syntax().type() == Boolean.class);
   }
 
   private static boolean isOff(String text) {
@@ -84,7 +83,7 @@ public final class SettingValues {
     try {
       String text = value.text();
       if (!value.setting().isSecret()) {
-        var unused = TextSource.unquoted(text);
+        var _ = TextSource.unquoted(text);
         text = value.normalizer().apply(text);
         normalized.put(value.setting(), text);
       }
@@ -103,7 +102,7 @@ public final class SettingValues {
    */
   public void checkSyntax(Predicate<Setting> group) {
     for (Setting setting : given(it -> group.test(it) && !it.syntax().isPath())) {
-      var unused = get(setting, setting.syntax()::parse);
+      var _ = get(setting, setting.syntax()::parse);
     }
   }
 
@@ -213,16 +212,15 @@ public final class SettingValues {
   /** Adds the origin of each file, host, port or cluster name that a message mentions. */
   public String explain(String message) {
     List<Setting> mentioned = new ArrayList<>();
-    normalized.forEach(
-        (setting, text) -> {
-          String shown = setting.syntax().isPath() ? new File(text).getPath() : text;
-          if ((setting.syntax().isPath() || setting.name().matches("CLUSTER|.*_(HOST|PORT)"))
-              && Pattern.compile("(?<![\\w.-])" + Pattern.quote(shown) + "(?![\\w-])")
-                  .matcher(message)
-                  .find()) {
-            mentioned.add(setting);
-          }
-        });
+    normalized.forEach((setting, text) -> {
+      String shown = setting.syntax().isPath() ? new File(text).getPath() : text;
+      if ((setting.syntax().isPath() || setting.name().matches("CLUSTER|.*_(HOST|PORT)"))
+          && Pattern.compile("(?<![\\w.-])" + Pattern.quote(shown) + "(?![\\w-])")
+              .matcher(message)
+              .find()) {
+        mentioned.add(setting);
+      }
+    });
     return mentioned.isEmpty() ? message : message + "; see " + describe(mentioned);
   }
 }

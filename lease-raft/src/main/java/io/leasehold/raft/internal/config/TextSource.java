@@ -66,9 +66,8 @@ public final class TextSource implements SettingSource {
     TextSource source = new TextSource(spelling);
     Map<Setting, Value> lists = new EnumMap<>(Setting.class);
     new TreeMap<>(entries)
-        .forEach(
-            (key, text) ->
-                source.add(key, text == null ? "" : text, originOfKey.apply(key), lists));
+        .forEach((key, text) ->
+            source.add(key, text == null ? "" : text, originOfKey.apply(key), lists));
     lists.values().forEach(source::addOnce);
     return source;
   }

@@ -127,7 +127,7 @@ final class HoldAcquisition extends HoldRequest {
     cancelTimer();
     events.close();
     if (state != State.ENDED && mayHaveClaim()) {
-      var unused = context.batches().close(session, sessionTtl());
+      var _ = context.batches().close(session, sessionTtl());
     }
     state = State.ENDED;
   }

@@ -39,10 +39,9 @@ record HoldCall(
 
   private boolean confirmsRelease(BatchReply reply) {
     return commands.stream()
-        .anyMatch(
-            command ->
-                command instanceof Command.Release release
-                    && reply.replies().contains(new Reply.Released(release.token())));
+        .anyMatch(command ->
+            command instanceof Command.Release release
+                && reply.replies().contains(new Reply.Released(release.token())));
   }
 
   /** Sends the commands again if the store skipped them for a concurrent batch of the session. */

@@ -119,11 +119,10 @@ public final class Holds implements AutoCloseable {
           "cannot be combined with requestId, because a late duplicate would take the lease from its next holder; omit one of them");
     }
     Duration wait = Collections.min(List.of(maxWait, lease.ttl().dividedBy(3)));
-    return admit(
-        result ->
-            start(
-                new RepeatableAcquisition(
-                    context, repeatable, secrets, lease, wait, identity, result)));
+    return admit(result ->
+        start(
+            new RepeatableAcquisition(
+                context, repeatable, secrets, lease, wait, identity, result)));
   }
 
   private void start(HoldRequest request) {
@@ -174,7 +173,7 @@ public final class Holds implements AutoCloseable {
         List.of(new Command.Release(name, id.token())),
         reply -> {
           if (reply.status() == BatchReply.Status.APPLIED && reply.heldDigest() == 0) {
-            var unused = batches.close(session, context.settings().requestTimeout());
+            var _ = batches.close(session, context.settings().requestTimeout());
           }
           return reply.replies().contains(new Reply.Released(id.token()));
         });
@@ -188,51 +187,48 @@ public final class Holds implements AutoCloseable {
       List<Command> commands,
       Function<BatchReply, T> outcome) {
     Duration limit = context.settings().requestTimeout();
-    return admit(
-        result -> {
-          calls.add(result);
-          Timer.Cancellable timeout =
-              runtime.after(
-                  limit,
-                  () ->
-                      result.completeExceptionally(
-                          new LeaseIndeterminateException(
-                              context.unanswered(action, name, limit))));
-          runtime.continueWith(
-              result,
-              (value, failure) -> {
-                timeout.cancel();
-                calls.remove(result);
-              });
-          new HoldCall(
-                  batches,
-                  session,
-                  commands,
-                  () -> !result.isDone(),
-                  reply -> result.complete(outcome.apply(reply)))
-              .start();
-        });
+    return admit(result -> {
+      calls.add(result);
+      Timer.Cancellable timeout =
+          runtime.after(
+              limit,
+              () ->
+                  result.completeExceptionally(
+                      new LeaseIndeterminateException(context.unanswered(action, name, limit))));
+      runtime.continueWith(
+          result,
+          (value, failure) -> {
+            timeout.cancel();
+            calls.remove(result);
+          });
+      new HoldCall(
+              batches,
+              session,
+              commands,
+              () -> !result.isDone(),
+              reply -> result.complete(outcome.apply(reply)))
+          .start();
+    });
   }
 
   private <T> CompletableFuture<T> admit(Consumer<CompletableFuture<T>> start) {
     CompletableFuture<T> result = new CompletableFuture<>();
-    runtime.run(
-        () -> {
-          if (stopReason != null) {
-            result.completeExceptionally(new LeaseUnavailableException(stopReason));
-          } else if (calls.size() >= context.settings().callsMax()) {
-            result.completeExceptionally(
-                new LeaseUnavailableException(
-                    "This member has %s pending renewals and releases; try another member, or raise calls-max"
-                        .formatted(calls.size())));
-          } else if (!result.isDone()) {
-            // Subscribe on first use, because most members never serve a hold.
-            if (events == null) {
-              events = context.store().watch(new Events());
-            }
-            start.accept(result);
-          }
-        });
+    runtime.run(() -> {
+      if (stopReason != null) {
+        result.completeExceptionally(new LeaseUnavailableException(stopReason));
+      } else if (calls.size() >= context.settings().callsMax()) {
+        result.completeExceptionally(
+            new LeaseUnavailableException(
+                "This member has %s pending renewals and releases; try another member, or raise calls-max"
+                    .formatted(calls.size())));
+      } else if (!result.isDone()) {
+        // Subscribe on first use, because most members never serve a hold.
+        if (events == null) {
+          events = context.store().watch(new Events());
+        }
+        start.accept(result);
+      }
+    });
     return result;
   }
 
@@ -244,18 +240,16 @@ public final class Holds implements AutoCloseable {
   public CompletableFuture<Void> stop(String why) {
     String message = "This member has stopped, so send the request to another: " + why;
     CompletableFuture<Void> stopped = new CompletableFuture<>();
-    runtime.run(
-        () -> {
-          stopReason = message;
-          if (events != null) {
-            events.close();
-          }
-          List.copyOf(acquisitions).forEach(each -> each.abort(message));
-          List.copyOf(calls)
-              .forEach(
-                  each -> each.completeExceptionally(new LeaseIndeterminateException(message)));
-          runtime.continueWith(batches.flushCloses(), (ended, never) -> stopped.complete(null));
-        });
+    runtime.run(() -> {
+      stopReason = message;
+      if (events != null) {
+        events.close();
+      }
+      List.copyOf(acquisitions).forEach(each -> each.abort(message));
+      List.copyOf(calls)
+          .forEach(each -> each.completeExceptionally(new LeaseIndeterminateException(message)));
+      runtime.continueWith(batches.flushCloses(), (ended, never) -> stopped.complete(null));
+    });
     return stopped;
   }
 
@@ -291,7 +285,7 @@ public final class Holds implements AutoCloseable {
 
     @Override
     public void stopped(String why) {
-      var unused = stop(why);
+      var _ = stop(why);
     }
   }
 }

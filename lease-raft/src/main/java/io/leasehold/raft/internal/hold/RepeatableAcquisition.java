@@ -211,7 +211,7 @@ final class RepeatableAcquisition extends HoldRequest {
   /** No other request can find a session whose acquire has failed, so it is safe to close. */
   @Override
   void discard(SessionId session) {
-    var unused = context.batches().close(session, sessionTtl());
+    var _ = context.batches().close(session, sessionTtl());
   }
 
   private void renew(Claim claim) {

@@ -110,11 +110,10 @@ final class AcquireCallers {
               true,
               delivered -> {
                 if (!delivered) {
-                  runtime.run(
-                      () -> {
-                        grant.removeRecipient();
-                        grant.holder().releaseIfAbandoned(grant);
-                      });
+                  runtime.run(() -> {
+                    grant.removeRecipient();
+                    grant.holder().releaseIfAbandoned(grant);
+                  });
                 }
               });
     }

@@ -249,21 +249,18 @@ final class AcquireOperation implements QueuedAcquire.Outcome {
   }
 
   private void answered(Reply reply, long index) {
-    if (reply instanceof Reply.Granted granted) {
-      granted(granted.token(), index);
-    } else if (reply instanceof Reply.Queued) {
-      queued(index);
-    } else if (reply instanceof Reply.HeldByOther) {
-      heldByOther();
-    } else if (reply instanceof Reply.NotHeld) {
-      unsupported();
-    } else if (reply instanceof Reply.Refused refused) {
-      if (!Placeholders.isDenial(refused.reason())) {
-        client.meters().limitReached(Limit.STORE);
+    switch (reply) {
+      case Reply.Granted granted -> granted(granted.token(), index);
+      case Reply.Queued _ -> queued(index);
+      case Reply.HeldByOther _ -> heldByOther();
+      case Reply.NotHeld _ -> unsupported();
+      case Reply.Refused refused -> {
+        if (!Placeholders.isDenial(refused.reason())) {
+          client.meters().limitReached(Limit.STORE);
+        }
+        fail(failures.refused(refused.reason()));
       }
-      fail(failures.refused(refused.reason()));
-    } else {
-      throw new IllegalStateException("unexpected reply to an acquire: " + reply);
+      default -> throw new IllegalStateException("unexpected reply to an acquire: " + reply);
     }
   }
 

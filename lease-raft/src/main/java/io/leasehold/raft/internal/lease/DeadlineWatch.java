@@ -73,8 +73,7 @@ final class DeadlineWatch {
 
   /** Ensures a scan for grants that have become invalid before their deadlines. */
   void scanSoon() {
-    var unused =
-        runtime.backstop().after(Duration.ofNanos(HEAD_START_NANOS_MAX), this::reportEnded);
+    var _ = runtime.backstop().after(Duration.ofNanos(HEAD_START_NANOS_MAX), this::reportEnded);
   }
 
   /** Cancels the alarm, which would keep a closed client reachable. */
@@ -107,14 +106,13 @@ final class DeadlineWatch {
   private void reportEnded() {
     long nowNanos = runtime.nowNanos();
     int[] reported = {0};
-    forEachGrant.accept(
-        grant -> {
-          if (grant.isAliveAt(nowNanos) || grant.awaitsCloseAt(nowNanos)) {
-            cover(grant);
-          } else if (losses.reportWithoutStrand(grant)) {
-            reported[0]++;
-          }
-        });
+    forEachGrant.accept(grant -> {
+      if (grant.isAliveAt(nowNanos) || grant.awaitsCloseAt(nowNanos)) {
+        cover(grant);
+      } else if (losses.reportWithoutStrand(grant)) {
+        reported[0]++;
+      }
+    });
     if (reported[0] > 0 && !runtime.isClosing()) {
       LOG.warn(
           "The lease client is blocked or busy, so another thread reported the loss of {} leases;"
@@ -150,7 +148,7 @@ final class DeadlineWatch {
     }
 
     void startScan() {
-      var unused = runtime.backstop().after(Duration.ZERO, this::scan);
+      var _ = runtime.backstop().after(Duration.ZERO, this::scan);
     }
 
     private void scan() {

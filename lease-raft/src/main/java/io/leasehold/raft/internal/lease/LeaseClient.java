@@ -154,13 +154,12 @@ public final class LeaseClient {
 
   /** Safe on any thread. A grant may be visited twice. */
   private void forEachGrant(Consumer<Grant> action) {
-    registry.forEach(
-        state -> {
-          Grant grant = state.grant();
-          if (grant != null) {
-            action.accept(grant);
-          }
-        });
+    registry.forEach(state -> {
+      Grant grant = state.grant();
+      if (grant != null) {
+        action.accept(grant);
+      }
+    });
     closing.forEach(action);
   }
 
@@ -171,13 +170,12 @@ public final class LeaseClient {
   public void loseRemaining() {
     context.losses().close();
     long nowNanos = runtime.nowNanos();
-    forEachGrant(
-        grant -> {
-          if (grant.isAliveAt(nowNanos)) {
-            grant.beginClose();
-          }
-          context.losses().reportWithoutStrand(grant);
-        });
+    forEachGrant(grant -> {
+      if (grant.isAliveAt(nowNanos)) {
+        grant.beginClose();
+      }
+      context.losses().reportWithoutStrand(grant);
+    });
     watch.stop();
   }
 
@@ -195,7 +193,7 @@ public final class LeaseClient {
     session.noteSuspend(); // first, so that the strand accepts no grant that this scan misses
     forEachGrant(Grant::invalidate);
     watch.scanSoon();
-    var unused = runtime.timer().schedule(Duration.ZERO, () -> distrustClock(why));
+    var _ = runtime.timer().schedule(Duration.ZERO, () -> distrustClock(why));
   }
 
   /**
@@ -203,14 +201,13 @@ public final class LeaseClient {
    * cannot produce valid grants either.
    */
   public void distrustClock(String why) {
-    runtime.run(
-        () -> {
-          session.distrustClock();
-          for (Grant grant : grants.all()) {
-            grant.holder().lose(grant, LeaseLost.Reason.UNREACHABLE, why);
-            releaser.releaseInBackground(grant.holder().name(), grant.token());
-          }
-        });
+    runtime.run(() -> {
+      session.distrustClock();
+      for (Grant grant : grants.all()) {
+        grant.holder().lose(grant, LeaseLost.Reason.UNREACHABLE, why);
+        releaser.releaseInBackground(grant.holder().name(), grant.token());
+      }
+    });
   }
 
   /**

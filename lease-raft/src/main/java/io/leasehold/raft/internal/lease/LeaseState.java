@@ -193,14 +193,13 @@ final class LeaseState extends Lockable implements AcquireOperation.Owner {
     if (operation != null && !operation.deferred.isEmpty()) {
       operation.deferred.add(() -> release(future)); // also undoes the deferred acquires
     } else if (operation != null) {
-      operation.releaseAfterwards(
-          failure -> {
-            if (failure.orElse(null) instanceof LeaseIndeterminateException unknown) {
-              future.fail(unknown);
-            } else {
-              awaitRelease(future);
-            }
-          });
+      operation.releaseAfterwards(failure -> {
+        if (failure.orElse(null) instanceof LeaseIndeterminateException unknown) {
+          future.fail(unknown);
+        } else {
+          awaitRelease(future);
+        }
+      });
     } else {
       awaitRelease(future);
     }
@@ -212,25 +211,21 @@ final class LeaseState extends Lockable implements AcquireOperation.Owner {
     Timer.Cancellable timeout =
         pending.isDone()
             ? () -> {}
-            : client.afterRequestTimeout(
-                () ->
-                    future.fail(
-                        new LeaseIndeterminateException(
-                            "The release of lease '%s' by '%s' was not confirmed within %s; retrying in the background. The lease expires after its TTL at the latest"
-                                .formatted(
-                                    name,
-                                    owner,
-                                    DurationText.of(client.config().requestTimeout())))));
-    CompletableFuture<Void> unused =
-        pending.whenComplete(
-            (released, failure) -> {
-              timeout.cancel();
-              if (failure == null) {
-                future.answer(null);
-              } else {
-                future.fail(failure);
-              }
-            });
+            : client.afterRequestTimeout(() ->
+                future.fail(
+                    new LeaseIndeterminateException(
+                        "The release of lease '%s' by '%s' was not confirmed within %s; retrying in the background. The lease expires after its TTL at the latest"
+                            .formatted(
+                                name, owner, DurationText.of(client.config().requestTimeout())))));
+    CompletableFuture<Void> _ =
+        pending.whenComplete((released, failure) -> {
+          timeout.cancel();
+          if (failure == null) {
+            future.answer(null);
+          } else {
+            future.fail(failure);
+          }
+        });
   }
 
   /** Releases a grant that is no longer wanted when it arrives. */

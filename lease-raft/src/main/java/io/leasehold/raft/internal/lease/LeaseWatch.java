@@ -115,11 +115,10 @@ final class LeaseWatch implements LeaseStore.Watcher {
       }
     }
     if (!relevant.isEmpty()) {
-      runtime.run(
-          () -> {
-            relevant.forEach(event -> received(new Indexed(index, event)));
-            deliverNext();
-          });
+      runtime.run(() -> {
+        relevant.forEach(event -> received(new Indexed(index, event)));
+        deliverNext();
+      });
     }
   }
 
@@ -159,14 +158,13 @@ final class LeaseWatch implements LeaseStore.Watcher {
     buffered.clear();
     backlog.clear();
     long thisRound = ++round;
-    CompletionStage<Void> unused =
+    CompletionStage<Void> _ =
         source
             .get()
-            .handle(
-                (view, failure) -> {
-                  runtime.run(() -> read(thisRound, view, failure));
-                  return null;
-                });
+            .handle((view, failure) -> {
+              runtime.run(() -> read(thisRound, view, failure));
+              return null;
+            });
   }
 
   private void read(long ofRound, Transport.@Nullable View view, @Nullable Throwable failure) {
@@ -320,18 +318,16 @@ final class LeaseWatch implements LeaseStore.Watcher {
     delivering = true;
     runtime
         .callbacks()
-        .execute(
-            () -> {
-              try {
-                task.run();
-              } finally {
-                runtime.run(
-                    () -> {
-                      delivering = false;
-                      deliverNext();
-                    });
-              }
+        .execute(() -> {
+          try {
+            task.run();
+          } finally {
+            runtime.run(() -> {
+              delivering = false;
+              deliverNext();
             });
+          }
+        });
   }
 
   private void notifyObserver(LeaseEvent event) {
@@ -355,24 +351,25 @@ final class LeaseWatch implements LeaseStore.Watcher {
   }
 
   private static @Nullable LeaseEvent leaseEvent(Event event) {
-    if (event instanceof Event.Granted granted) {
-      return new LeaseEvent(
-          LeaseEvent.Kind.GRANTED,
-          granted.name(),
-          granted.holder().owner(),
-          granted.holder().node(),
-          granted.token(),
-          granted.value());
-    } else if (event instanceof Event.Released released) {
-      return of(LeaseEvent.Kind.RELEASED, released.name(), event, released.token());
-    } else if (event instanceof Event.Expired expired) {
-      return of(LeaseEvent.Kind.EXPIRED, expired.name(), event, expired.token());
-    } else if (event instanceof Event.TakenOver takenOver) {
-      return of(LeaseEvent.Kind.TAKEN_OVER, takenOver.name(), event, takenOver.token());
-    } else if (event instanceof Event.Revoked revoked) {
-      return of(LeaseEvent.Kind.REVOKED, revoked.name(), event, revoked.token());
-    }
-    return null;
+    return switch (event) {
+      case Event.Granted granted ->
+          new LeaseEvent(
+              LeaseEvent.Kind.GRANTED,
+              granted.name(),
+              granted.holder().owner(),
+              granted.holder().node(),
+              granted.token(),
+              granted.value());
+      case Event.Released released ->
+          of(LeaseEvent.Kind.RELEASED, released.name(), event, released.token());
+      case Event.Expired expired ->
+          of(LeaseEvent.Kind.EXPIRED, expired.name(), event, expired.token());
+      case Event.TakenOver takenOver ->
+          of(LeaseEvent.Kind.TAKEN_OVER, takenOver.name(), event, takenOver.token());
+      case Event.Revoked revoked ->
+          of(LeaseEvent.Kind.REVOKED, revoked.name(), event, revoked.token());
+      default -> null;
+    };
   }
 
   private static LeaseEvent of(LeaseEvent.Kind kind, String name, Event event, long token) {

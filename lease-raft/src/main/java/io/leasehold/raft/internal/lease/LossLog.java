@@ -44,7 +44,7 @@ final class LossLog {
     }
     LOG.debug(LINE, loss.lease(), loss.owner(), loss.reason(), loss.message());
     if (suppressed++ == 0) {
-      var unused = timer.schedule(INTERVAL.minusNanos(nowNanos - intervalStartNanos), this::flush);
+      var _ = timer.schedule(INTERVAL.minusNanos(nowNanos - intervalStartNanos), this::flush);
     }
   }
 

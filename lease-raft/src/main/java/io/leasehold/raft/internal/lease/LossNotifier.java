@@ -65,7 +65,7 @@ final class LossNotifier {
     return () ->
         registrations.computeIfPresent(
             lease,
-            (unused, all) -> {
+            (_, all) -> {
               List<Registration> rest = all.stream().filter(each -> each != added).toList();
               return rest.isEmpty() ? null : rest;
             });
@@ -127,6 +127,7 @@ final class LossNotifier {
     }
   }
 
+  @SuppressWarnings("ReferenceEquality") // Identity is intended.
   private boolean usesOwnThreads() {
     return runtime.losses() == runtime.backstop().threads();
   }

@@ -146,14 +146,13 @@ final class RaftInspector implements LeaseInspector, AcquireAndList {
                 new Command.Revoke(name, expectedToken, reason, unsafe),
                 "the revocation of lease '" + name + "'",
                 true)
-            .thenApply(
-                applied -> {
-                  if (applied.reply() instanceof Reply.Refused refused) {
-                    throw Rejections.of(
-                        "The store refused to revoke lease '%s'".formatted(name), refused.reason());
-                  }
-                  return applied.reply() instanceof Reply.Revoked;
-                }));
+            .thenApply(applied -> {
+              if (applied.reply() instanceof Reply.Refused refused) {
+                throw Rejections.of(
+                    "The store refused to revoke lease '%s'".formatted(name), refused.reason());
+              }
+              return applied.reply() instanceof Reply.Revoked;
+            }));
   }
 
   <T> CompletableFuture<T> read(
@@ -169,13 +168,12 @@ final class RaftInspector implements LeaseInspector, AcquireAndList {
     return transport
         .viewAt(barrier)
         .thenCompose(query)
-        .whenComplete(
-            (rows, failure) -> {
-              // A failed barrier says nothing about the replica.
-              if (!barrier.index().toCompletableFuture().isCompletedExceptionally()) {
-                readFailed = failure != null;
-              }
-            })
+        .whenComplete((rows, failure) -> {
+          // A failed barrier says nothing about the replica.
+          if (!barrier.index().toCompletableFuture().isCompletedExceptionally()) {
+            readFailed = failure != null;
+          }
+        })
         .thenApply(rows -> collect.apply(rows.leases().stream().map(RaftInspector::status)))
         .toCompletableFuture();
   }

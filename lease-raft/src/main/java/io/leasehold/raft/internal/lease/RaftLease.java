@@ -113,12 +113,11 @@ final class RaftLease implements Lease, WaitMeters {
         new CallMetrics.OfAcquire(client, awaited, true, client.nowNanos());
     client
         .runtime()
-        .run(
-            () -> {
-              state.setHeldByWaiter(true);
-              client.counters().recipeWaitBegan();
-            });
-    var unused = served.thenAccept(entered -> client.runtime().run(() -> endWait(wait, entered)));
+        .run(() -> {
+          state.setHeldByWaiter(true);
+          client.counters().recipeWaitBegan();
+        });
+    var _ = served.thenAccept(entered -> client.runtime().run(() -> endWait(wait, entered)));
   }
 
   private void endWait(CallMetrics.OfAcquire wait, boolean entered) {

@@ -63,19 +63,16 @@ final class RaftTimedLease implements TimedLease {
         calls.call(
             name,
             call ->
-                enqueue(
-                    () ->
-                        inNewSession(
-                            call, duration, session -> acquireIn(session, duration, call))));
-    var unused =
-        result.whenComplete(
-            (held, failure) -> {
-              if (failure == null || Futures.unwrap(failure) instanceof LeaseException) {
-                measure.answered(held, failure == null ? null : Futures.unwrap(failure));
-              } else {
-                measure.endedByOwner();
-              }
-            });
+                enqueue(() ->
+                    inNewSession(call, duration, session -> acquireIn(session, duration, call))));
+    var _ =
+        result.whenComplete((held, failure) -> {
+          if (failure == null || Futures.unwrap(failure) instanceof LeaseException) {
+            measure.answered(held, failure == null ? null : Futures.unwrap(failure));
+          } else {
+            measure.endedByOwner();
+          }
+        });
     // Returns the call's own future, because cancelling a dependent stage would not cancel the
     // call.
     return result;
@@ -97,10 +94,9 @@ final class RaftTimedLease implements TimedLease {
               call.mayTakeEffect();
               return enqueue(this::dropGrant);
             })
-        .whenComplete(
-            (held, failure) ->
-                new CallMetrics.OfRelease(client, meterTag, Boolean.TRUE.equals(held), calledNanos)
-                    .answered(null, failure))
+        .whenComplete((held, failure) ->
+            new CallMetrics.OfRelease(client, meterTag, Boolean.TRUE.equals(held), calledNanos)
+                .answered(null, failure))
         .thenAccept(held -> {});
   }
 
@@ -115,42 +111,39 @@ final class RaftTimedLease implements TimedLease {
     TimedSession session = calls.newSession(ttl);
     return session
         .open(call::isAwaited)
-        .thenCompose(
-            opened -> {
-              if (!call.isAwaited()) {
-                return discardEmpty(session);
-              }
-              call.mayTakeEffect();
-              return operation.apply(session);
-            });
+        .thenCompose(opened -> {
+          if (!call.isAwaited()) {
+            return discardEmpty(session);
+          }
+          call.mayTakeEffect();
+          return operation.apply(session);
+        });
   }
 
   private CompletionStage<Boolean> acquireIn(TimedSession session, Duration ttl, PendingCall call) {
     long sentNanos = runtime.nowNanos();
     return session
         .send(List.of(acquireCommand(ttl, 1, false)))
-        .thenCompose(
-            replies -> {
-              Reply reply = replies.isEmpty() ? null : replies.get(0);
-              if (reply instanceof Reply.Granted granted
-                  && call.isAwaited()
-                  && isWithin(ttl, sentNanos)) {
-                // Close any expired grant's session, which still counts against limits.
-                var unused = dropGrant();
-                grant = new TimedGrant(session, granted.token(), ttl);
-                return completedFuture(true);
-              }
-              if (reply instanceof Reply.HeldByOther) {
-                return discardEmpty(session);
-              }
-              if (reply instanceof Reply.Refused refused) {
-                call.reject(refused.reason());
-              } else {
-                call.fail(
-                    "the response arrived too late for a duration of " + DurationText.of(ttl));
-              }
-              return discard(session);
-            });
+        .thenCompose(replies -> {
+          Reply reply = replies.isEmpty() ? null : replies.get(0);
+          if (reply instanceof Reply.Granted granted
+              && call.isAwaited()
+              && isWithin(ttl, sentNanos)) {
+            // Close any expired grant's session, which still counts against limits.
+            var _ = dropGrant();
+            grant = new TimedGrant(session, granted.token(), ttl);
+            return completedFuture(true);
+          }
+          if (reply instanceof Reply.HeldByOther) {
+            return discardEmpty(session);
+          }
+          if (reply instanceof Reply.Refused refused) {
+            call.reject(refused.reason());
+          } else {
+            call.fail("the response arrived too late for a duration of " + DurationText.of(ttl));
+          }
+          return discard(session);
+        });
   }
 
   private CompletionStage<Boolean> changeExpiry(Duration ttl, PendingCall call) {
@@ -160,21 +153,19 @@ final class RaftTimedLease implements TimedLease {
     }
     if (!held.ttl().equals(ttl)) {
       return isInForce(held, call)
-          .thenCompose(
-              inForce ->
-                  inForce
-                      ? inNewSession(call, ttl, session -> moveTo(session, held, ttl, call))
-                      : completedFuture(false));
+          .thenCompose(inForce ->
+              inForce
+                  ? inNewSession(call, ttl, session -> moveTo(session, held, ttl, call))
+                  : completedFuture(false));
     }
     call.mayTakeEffect();
     long sentNanos = runtime.nowNanos();
     return held.session()
         .send(List.of(new Command.Confirm(name, held.token())))
-        .thenCompose(
-            replies ->
-                replies.contains(new Reply.Confirmed())
-                    ? confirmed(ttl, sentNanos, call)
-                    : completedFuture(false));
+        .thenCompose(replies ->
+            replies.contains(new Reply.Confirmed())
+                ? confirmed(ttl, sentNanos, call)
+                : completedFuture(false));
   }
 
   /**
@@ -204,28 +195,26 @@ final class RaftTimedLease implements TimedLease {
     // The first command shows, within the same log entry, whether the old grant still exists.
     return session
         .send(List.of(acquireCommand(ttl, 1, false), acquireCommand(ttl, 2, true)))
-        .thenCompose(
-            replies -> {
-              if (replies.isEmpty()) {
-                call.fail("its session expired before the request arrived; retry");
-                return completedFuture(false);
-              }
-              boolean wasHeld =
-                  replies.get(0) instanceof Reply.HeldByOther before
-                      && before.token() == held.token();
-              if (wasHeld && replies.get(1) instanceof Reply.Granted granted) {
-                calls.closeEmpty(held.session());
-                grant = new TimedGrant(session, granted.token(), ttl);
-                return confirmed(ttl, sentNanos, call);
-              }
-              if (wasHeld || replies.get(0) instanceof Reply.Refused) {
-                // The old grant may still guard running work, so it must keep its expiry.
-                call.reject(reasonFor(replies.get(1)));
-                return discard(session);
-              }
-              var unused = dropGrant();
-              return session.close().thenApply(closed -> false);
-            });
+        .thenCompose(replies -> {
+          if (replies.isEmpty()) {
+            call.fail("its session expired before the request arrived; retry");
+            return completedFuture(false);
+          }
+          boolean wasHeld =
+              replies.get(0) instanceof Reply.HeldByOther before && before.token() == held.token();
+          if (wasHeld && replies.get(1) instanceof Reply.Granted granted) {
+            calls.closeEmpty(held.session());
+            grant = new TimedGrant(session, granted.token(), ttl);
+            return confirmed(ttl, sentNanos, call);
+          }
+          if (wasHeld || replies.get(0) instanceof Reply.Refused) {
+            // The old grant may still guard running work, so it must keep its expiry.
+            call.reject(reasonFor(replies.get(1)));
+            return discard(session);
+          }
+          var _ = dropGrant();
+          return session.close().thenApply(closed -> false);
+        });
   }
 
   private static String reasonFor(Reply failedReclaim) {
@@ -256,7 +245,7 @@ final class RaftTimedLease implements TimedLease {
   }
 
   private static CompletionStage<Boolean> discard(TimedSession session) {
-    var unused = session.close();
+    var _ = session.close();
     return completedFuture(false);
   }
 

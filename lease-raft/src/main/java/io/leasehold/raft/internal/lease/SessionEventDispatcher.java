@@ -65,10 +65,8 @@ final class SessionEventDispatcher implements SessionListener {
   @Override
   public void held(Reply.Held held, long index) {
     held.holds()
-        .forEach(
-            grant ->
-                handedOver(
-                    grant.name(), grant.owner(), grant.token(), grant.acquisitionId(), index));
+        .forEach(grant ->
+            handedOver(grant.name(), grant.owner(), grant.token(), grant.acquisitionId(), index));
     Set<Long> waiting = Set.copyOf(held.waiting());
     registry.forEach(state -> state.queuedOnlyIf(waiting, index));
   }
@@ -102,7 +100,7 @@ final class SessionEventDispatcher implements SessionListener {
   public void handedOverEarly(Event.Granted granted, long index) {
     LeaseState state = registry.find(granted.name(), granted.holder().owner());
     if (state != null) {
-      boolean unused = state.handedOver(granted.token(), granted.acquisitionId(), index);
+      var _ = state.handedOver(granted.token(), granted.acquisitionId(), index);
     }
   }
 

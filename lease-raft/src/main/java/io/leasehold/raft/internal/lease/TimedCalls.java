@@ -72,16 +72,15 @@ public final class TimedCalls {
   CompletionStage<Boolean> call(
       String name, Function<PendingCall, CompletionStage<Boolean>> operation) {
     PendingCall call = new PendingCall(name);
-    runtime.run(
-        () -> {
-          if (runtime.isClosing()) {
-            call.fail(ClientRuntime.CLOSED);
-          } else if (pending.size() >= PENDING_MAX) {
-            call.fail(PENDING_MAX + " requests are already pending; retry later");
-          } else {
-            start(call, operation);
-          }
-        });
+    runtime.run(() -> {
+      if (runtime.isClosing()) {
+        call.fail(ClientRuntime.CLOSED);
+      } else if (pending.size() >= PENDING_MAX) {
+        call.fail(PENDING_MAX + " requests are already pending; retry later");
+      } else {
+        start(call, operation);
+      }
+    });
     return call.result;
   }
 
@@ -99,15 +98,14 @@ public final class TimedCalls {
                         + transport
                             .notReadyReason()
                             .orElse("check that the cluster has a quorum")));
-    var unused =
+    var _ =
         operation
             .apply(call)
-            .whenComplete(
-                (value, failure) -> {
-                  timeout.cancel();
-                  pending.remove(call);
-                  call.complete(value, failure);
-                });
+            .whenComplete((value, failure) -> {
+              timeout.cancel();
+              pending.remove(call);
+              call.complete(value, failure);
+            });
   }
 
   /** Fails the pending calls, whose timeouts stop with the node's timer. Releases nothing. */

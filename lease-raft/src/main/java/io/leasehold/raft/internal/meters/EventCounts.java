@@ -39,27 +39,21 @@ final class EventCounts implements LeaseStore.Watcher {
     SESSION_ENDED;
 
     static Kind of(Event event) {
-      if (event instanceof Event.Granted) {
-        return GRANTED;
-      } else if (event instanceof Event.Released) {
-        return RELEASED;
-      } else if (event instanceof Event.Expired) {
-        return EXPIRED;
-      } else if (event instanceof Event.TakenOver taken) {
-        String owner = taken.holder().owner();
-        return owner.equals(taken.by().owner()) && TimedOwner.matches(owner)
-            ? RESCHEDULED
-            : TAKEN_OVER;
-      } else if (event instanceof Event.Revoked) {
-        return REVOKED;
-      } else if (event instanceof Event.Skipped) {
-        return SKIPPED;
-      } else if (event instanceof Event.SessionOpened) {
-        return SESSION_OPENED;
-      } else if (event instanceof Event.SessionEnded) {
-        return SESSION_ENDED;
-      }
-      throw new IllegalStateException("unknown event: " + event);
+      return switch (event) {
+        case Event.Granted _ -> GRANTED;
+        case Event.Released _ -> RELEASED;
+        case Event.Expired _ -> EXPIRED;
+        case Event.TakenOver taken -> {
+          String owner = taken.holder().owner();
+          yield owner.equals(taken.by().owner()) && TimedOwner.matches(owner)
+              ? RESCHEDULED
+              : TAKEN_OVER;
+        }
+        case Event.Revoked _ -> REVOKED;
+        case Event.Skipped _ -> SKIPPED;
+        case Event.SessionOpened _ -> SESSION_OPENED;
+        case Event.SessionEnded _ -> SESSION_ENDED;
+      };
     }
   }
 

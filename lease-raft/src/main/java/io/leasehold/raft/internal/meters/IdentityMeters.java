@@ -84,12 +84,11 @@ public final class IdentityMeters implements AutoCloseable {
         return;
       }
       report = latest;
-      byIdentity.forEach(
-          (identity, gauges) -> {
-            if (!shown.contains(identity)) {
-              gauges.close();
-            }
-          });
+      byIdentity.forEach((identity, gauges) -> {
+        if (!shown.contains(identity)) {
+          gauges.close();
+        }
+      });
       byIdentity.keySet().retainAll(shown);
       for (String identity : shown) {
         byIdentity.computeIfAbsent(identity, this::register);

@@ -90,15 +90,15 @@ final class MeterRegistrations implements AutoCloseable {
         FunctionCounter.builder(meter.meterName(), count, DoubleSupplier::getAsDouble)
             .description(meter.description())
             .tags(tags.and(own));
-    FunctionCounter unused =
+    var _ =
         track(
             (meter.unit().isEmpty() ? builder : builder.baseUnit(meter.unit())).register(registry));
     suppliers.add(count);
   }
 
   void timer(NodeMeter meter, LongSupplier count, DoubleSupplier totalSeconds) {
-    ToDoubleFunction<LongSupplier> total = unused -> totalSeconds.getAsDouble();
-    FunctionTimer unused =
+    ToDoubleFunction<LongSupplier> total = _ -> totalSeconds.getAsDouble();
+    FunctionTimer _ =
         track(
             FunctionTimer.builder(
                     meter.meterName(), count, LongSupplier::getAsLong, total, TimeUnit.SECONDS)
@@ -114,7 +114,7 @@ final class MeterRegistrations implements AutoCloseable {
             .description(meter.description())
             .tags(tags.and(own))
             .strongReference(true);
-    Gauge unused =
+    var _ =
         track(
             (meter.unit().isEmpty() ? builder : builder.baseUnit(meter.unit())).register(registry));
   }
@@ -142,7 +142,7 @@ final class MeterRegistrations implements AutoCloseable {
   @Override
   public void close() {
     for (Meter meter = meters.poll(); meter != null; meter = meters.poll()) {
-      Meter unused = registry.remove(meter);
+      var _ = registry.remove(meter);
     }
     suppliers.clear();
     reader.shutdown();

@@ -134,10 +134,9 @@ final class MicrometerClientMetrics implements ClientMetrics {
   public void acquireEnded(String lease, boolean queued, AcquireOutcome outcome, long nanos) {
     leases
         .apply(lease)
-        .ifPresent(
-            it ->
-                of(queued ? it.queuedAcquires : it.acquires, outcome)
-                    .record(nanos, TimeUnit.NANOSECONDS));
+        .ifPresent(it ->
+            of(queued ? it.queuedAcquires : it.acquires, outcome)
+                .record(nanos, TimeUnit.NANOSECONDS));
   }
 
   @Override

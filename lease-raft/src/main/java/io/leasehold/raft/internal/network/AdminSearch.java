@@ -124,11 +124,10 @@ final class AdminSearch implements AutoCloseable {
     channels.add(channel);
     pending++;
     long openedNanos = network.ticker.nanos();
-    var unused =
+    var _ =
         AdminProtocol.call(channel, query, timeout)
-            .exceptionally(
-                failure ->
-                    AdminCodec.rejection(Failure.Code.UNAVAILABLE, explain(failure, openedNanos)))
+            .exceptionally(failure ->
+                AdminCodec.rejection(Failure.Code.UNAVAILABLE, explain(failure, openedNanos)))
             .thenAccept(response -> results.add(new Result(address, channel, response)));
     return true;
   }

@@ -51,7 +51,7 @@ public final class ClientLoops {
     if (--loop.clients == 0 && loop.group.isPresent()) {
       loops.remove(loop);
       // The quiet period lets the last client's connections close.
-      var unused = loop.group.get().shutdownGracefully(1, 5, TimeUnit.SECONDS);
+      var _ = loop.group.get().shutdownGracefully(1, 5, TimeUnit.SECONDS);
     }
   }
 

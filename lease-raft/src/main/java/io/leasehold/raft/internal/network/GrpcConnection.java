@@ -62,7 +62,7 @@ final class GrpcConnection extends ClientCall.Listener<Response> implements Netw
   }
 
   void cancelOnClose(Subscription queued) {
-    var unused = closed.thenRun(queued::close);
+    var _ = closed.thenRun(queued::close);
   }
 
   void start(ManagedChannel opened, List<Request> first) {
@@ -84,7 +84,7 @@ final class GrpcConnection extends ClientCall.Listener<Response> implements Netw
   @Override
   public void close() {
     closed.complete(null);
-    var unused = channel.thenAccept(ManagedChannel::shutdownNow);
+    var _ = channel.thenAccept(ManagedChannel::shutdownNow);
   }
 
   @Override

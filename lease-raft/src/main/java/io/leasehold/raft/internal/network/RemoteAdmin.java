@@ -63,22 +63,19 @@ public final class RemoteAdmin implements AdminEndpoint {
 
   @Override
   public CompletableFuture<AdminResponse> call(AdminRequest request) {
-    return start(
-        search -> {
-          if (request.hasStatus()) {
-            return search
-                .run(addresses.get(), signed(request), RemoteAdmin::reporterFit)
-                .response();
-          }
-          if (request.hasClients()) {
-            // Any member will do, and a monitor may not send the ping of findMember.
-            return search.run(addresses.get(), signed(request), any -> Fit.PREFERRED).response();
-          }
-          AdminSearch.Result member = findMember(search, request.getRemove());
-          return AdminProtocol.call(member.channel(), signed(request), OPERATION_TIMEOUT)
-              .exceptionally(failure -> unanswered(member.address(), request, failure))
-              .join();
-        });
+    return start(search -> {
+      if (request.hasStatus()) {
+        return search.run(addresses.get(), signed(request), RemoteAdmin::reporterFit).response();
+      }
+      if (request.hasClients()) {
+        // Any member will do, and a monitor may not send the ping of findMember.
+        return search.run(addresses.get(), signed(request), any -> Fit.PREFERRED).response();
+      }
+      AdminSearch.Result member = findMember(search, request.getRemove());
+      return AdminProtocol.call(member.channel(), signed(request), OPERATION_TIMEOUT)
+          .exceptionally(failure -> unanswered(member.address(), request, failure))
+          .join();
+    });
   }
 
   private static AdminResponse unanswered(Address member, AdminRequest request, Throwable failure) {
@@ -95,12 +92,11 @@ public final class RemoteAdmin implements AdminEndpoint {
     AdminRequest request =
         signed(
             AdminRequest.newBuilder().setBackup(AdminRequest.Empty.getDefaultInstance()).build());
-    return start(
-        search -> {
-          try (BackupDownload download = new BackupDownload(file, progress)) {
-            return download.run(findMember(search, "").channel(), request);
-          }
-        });
+    return start(search -> {
+      try (BackupDownload download = new BackupDownload(file, progress)) {
+        return download.run(findMember(search, "").channel(), request);
+      }
+    });
   }
 
   /** Prefers a member that knows a leader, and is not the one that is about to be removed. */

@@ -159,7 +159,7 @@ final class Candidate implements MemberStream.Owner {
 
   @Override
   public void onFailure(MemberStream source, StreamFailure failure) {
-    var unused = end();
+    var _ = end();
     observer.failed(this, failure);
   }
 }

@@ -110,11 +110,10 @@ final class ClusterIdentity {
     long replaced =
         replacements.entrySet().stream()
             .filter(each -> each.getValue().cluster().equals(other))
-            .filter(
-                each ->
-                    addresses
-                        .memberResolvingTo(each.getValue().address())
-                        .equals(Optional.of(each.getKey())))
+            .filter(each ->
+                addresses
+                    .memberResolvingTo(each.getValue().address())
+                    .equals(Optional.of(each.getKey())))
             .count();
     int members = Math.max(own.topology().getVoters(), own.topology().getMembersCount());
     return replaced > members / 2
@@ -136,12 +135,11 @@ final class ClusterIdentity {
     replacements.clear();
     addresses
         .bySeed()
-        .forEach(
-            (seed, resolved) -> {
-              if (resolved.contains(stream.address())) {
-                ownSeeds.put(seed, stream.address());
-              }
-            });
+        .forEach((seed, resolved) -> {
+          if (resolved.contains(stream.address())) {
+            ownSeeds.put(seed, stream.address());
+          }
+        });
     return recreated;
   }
 }

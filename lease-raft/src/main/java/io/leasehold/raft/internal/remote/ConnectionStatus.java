@@ -29,14 +29,13 @@ public record ConnectionStatus(
         leaderIn(stream.topology()),
         stream.isResponsive(),
         problemOf(stream)
-            .map(
-                problem ->
-                    "member "
-                        + Quoted.line(stream.member())
-                        + " at "
-                        + stream.address()
-                        + " "
-                        + problem));
+            .map(problem ->
+                "member "
+                    + Quoted.line(stream.member())
+                    + " at "
+                    + stream.address()
+                    + " "
+                    + problem));
   }
 
   static Optional<String> leaderIn(Topology topology) {

@@ -92,12 +92,11 @@ final class MemberAddresses {
   }
 
   private void compareReports() {
-    reported.forEach(
-        (member, address) -> {
-          if (lookedUp(member).contains(address)) {
-            matched.add(member);
-          }
-        });
+    reported.forEach((member, address) -> {
+      if (lookedUp(member).contains(address)) {
+        matched.add(member);
+      }
+    });
   }
 
   private List<Address> lookedUp(String member) {
@@ -140,13 +139,12 @@ final class MemberAddresses {
   boolean isOutdated(Address address) {
     return !usableReports().containsValue(address)
         && usableReports().entrySet().stream()
-            .anyMatch(
-                each -> {
-                  List<Address> lookedUp = lookedUp(each.getKey());
-                  return matched.contains(each.getKey())
-                      && lookedUp.contains(address)
-                      && !lookedUp.contains(each.getValue());
-                });
+            .anyMatch(each -> {
+              List<Address> lookedUp = lookedUp(each.getKey());
+              return matched.contains(each.getKey())
+                  && lookedUp.contains(address)
+                  && !lookedUp.contains(each.getValue());
+            });
   }
 
   private Collection<Address> discovered() {
@@ -168,7 +166,7 @@ final class MemberAddresses {
     onResolved = done;
     for (Address name : names()) {
       if (resolving.add(name)) {
-        var unused =
+        var _ =
             network
                 .resolve(name)
                 .whenComplete(

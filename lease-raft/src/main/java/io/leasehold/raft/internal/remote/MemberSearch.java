@@ -233,7 +233,7 @@ final class MemberSearch implements Candidate.Observer {
     order.retainAll(all);
     untried = order;
     rejected.clear();
-    var unused = connectNext(urgent && open.size() < DOUBLED_MAX);
+    var _ = connectNext(urgent && open.size() < DOUBLED_MAX);
     enter(
         Phase.WAITING, pauseNanos(open.isEmpty() ? Event.REJECTED : Event.PENDING), this::resolve);
   }

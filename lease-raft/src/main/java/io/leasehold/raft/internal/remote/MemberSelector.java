@@ -370,9 +370,8 @@ final class MemberSelector implements MemberSearch.Owner, MemberStream.Owner {
     long members =
         Stream.concat(Stream.of(current), search.streams())
             .filter(counts)
-            .map(
-                each ->
-                    each.member().isEmpty() ? addresses.memberAt(each.address()) : each.member())
+            .map(each ->
+                each.member().isEmpty() ? addresses.memberAt(each.address()) : each.member())
             .filter(addresses::isAdvertised)
             .distinct()
             .count();
@@ -431,7 +430,7 @@ final class MemberSelector implements MemberSearch.Owner, MemberStream.Owner {
   public void onMessage(MemberStream stream, Response message) {
     if (message.hasTopology()) {
       // Record the cluster id again, because the member may just have joined its cluster.
-      var unused = identity.selected(stream);
+      var _ = identity.selected(stream);
       addresses.update(stream);
       budget.setSpread(stream.spreadNanos());
       runtime.run(this::review);

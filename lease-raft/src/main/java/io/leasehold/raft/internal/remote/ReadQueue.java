@@ -214,23 +214,22 @@ final class ReadQueue {
         T value = decode.apply(response);
         long readIndex = response.getLeases().getIndex();
         subscriptions.observed(readIndex);
-        var unused =
-            barrierIndex.thenAccept(
-                index -> {
-                  // The next stream may lead to a recreated cluster, whose log has other indexes.
-                  if (early && (readIndex < index || member.isClosed())) {
-                    enqueue();
-                  } else {
-                    expiry.cancel();
-                    result.complete(value);
-                  }
-                });
+        var _ =
+            barrierIndex.thenAccept(index -> {
+              // The next stream may lead to a recreated cluster, whose log has other indexes.
+              if (early && (readIndex < index || member.isClosed())) {
+                enqueue();
+              } else {
+                expiry.cancel();
+                result.complete(value);
+              }
+            });
       } else if (response.getFailure().getCode() == Failure.Code.DENIED) {
         expiry.cancel();
         result.completeExceptionally(
             new LeaseDeniedException(Quoted.line(response.getFailure().getMessage())));
       } else if (early && response.getFailure().getCode() == Failure.Code.UNAVAILABLE) {
-        var unused = barrierIndex.thenRun(this::enqueue);
+        var _ = barrierIndex.thenRun(this::enqueue);
       } else if (!member.isClosed()) {
         selector.verify(query.getIndex());
         fail(Quoted.line(response.getFailure().getMessage()));

@@ -160,12 +160,11 @@ public final class RemoteTransport implements Transport, AutoCloseable {
 
   @Override
   public void hurry() {
-    runtime.run(
-        () -> {
-          if (renewal != null) {
-            renewal.hurry(runtime.nowNanos());
-          }
-        });
+    runtime.run(() -> {
+      if (renewal != null) {
+        renewal.hurry(runtime.nowNanos());
+      }
+    });
   }
 
   /** Other streams may have an opening too. Their responses are outdated after the first's. */
@@ -199,17 +198,16 @@ public final class RemoteTransport implements Transport, AutoCloseable {
         && runtime.nowNanos() - earlier.resendNanos() < 0) {
       // Waits for the attempt in flight instead of resending the batch. The stream is reliable, and
       // the member fails an attempt when the leader changes.
-      var unused =
+      var _ =
           earlier
               .result()
-              .whenComplete(
-                  (reply, failure) -> {
-                    if (failure == null) {
-                      result.complete(reply);
-                    } else {
-                      result.completeExceptionally(failure);
-                    }
-                  });
+              .whenComplete((reply, failure) -> {
+                if (failure == null) {
+                  result.complete(reply);
+                } else {
+                  result.completeExceptionally(failure);
+                }
+              });
     } else {
       sendTo(member, batch, attempt, result);
     }

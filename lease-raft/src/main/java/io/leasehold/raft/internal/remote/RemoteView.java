@@ -46,24 +46,21 @@ record RemoteView(ReadQueue reads, Transport.Barrier barrier) implements Transpo
     int wanted = Math.min(CHUNK_ROWS, limit - rows.size());
     Read.Page.Builder page =
         Read.Page.newBuilder().setPrefix(prefix).setAfter(after).setLimit(wanted);
-    var unused =
+    var _ =
         reads
             .submit(barrier, Read.newBuilder().setPage(page), RemoteView::moment)
-            .thenAccept(
-                chunk -> {
-                  rows.addAll(chunk.leases());
-                  if (chunk.leases().size() < wanted || rows.size() >= limit) {
-                    result.complete(new LeaseStore.Moment(chunk.index(), rows));
-                  } else {
-                    readChunk(
-                        prefix, rows.get(rows.size() - 1).lease().name(), limit, rows, result);
-                  }
-                })
-            .exceptionally(
-                failure -> {
-                  result.completeExceptionally(failure);
-                  return null;
-                });
+            .thenAccept(chunk -> {
+              rows.addAll(chunk.leases());
+              if (chunk.leases().size() < wanted || rows.size() >= limit) {
+                result.complete(new LeaseStore.Moment(chunk.index(), rows));
+              } else {
+                readChunk(prefix, rows.get(rows.size() - 1).lease().name(), limit, rows, result);
+              }
+            })
+            .exceptionally(failure -> {
+              result.completeExceptionally(failure);
+              return null;
+            });
   }
 
   @Override

@@ -136,7 +136,7 @@ public final class CallbackExecutor implements Executor, AutoCloseable {
     if (!closed && ticking.compareAndSet(false, true)) {
       startsInTick.set(0);
       try {
-        Timer.Cancellable unused =
+        Timer.Cancellable _ =
             timer.schedule(
                 TICK,
                 () -> {

@@ -156,12 +156,11 @@ public final class ClientRuntime {
         timer.schedule(
             delay,
             () ->
-                strand.execute(
-                    () -> {
-                      if (!cancelled.get()) {
-                        task.run();
-                      }
-                    }));
+                strand.execute(() -> {
+                  if (!cancelled.get()) {
+                    task.run();
+                  }
+                }));
     return () -> {
       cancelled.set(true);
       scheduled.cancel();
@@ -183,7 +182,7 @@ public final class ClientRuntime {
     if (step.isDone()) {
       step.join().run();
     } else {
-      var unused = step.thenAccept(strand::execute);
+      var _ = step.thenAccept(strand::execute);
     }
   }
 
@@ -191,15 +190,14 @@ public final class ClientRuntime {
   public <T> CompletionStage<T> relay(
       CompletionStage<T> source, UnaryOperator<Throwable> translate) {
     Completion<T> result = new Completion<>(this::callback);
-    var unused =
-        source.whenComplete(
-            (value, failure) -> {
-              if (failure == null) {
-                result.answer(value);
-              } else {
-                result.fail(translate.apply(Futures.unwrap(failure)));
-              }
-            });
+    var _ =
+        source.whenComplete((value, failure) -> {
+          if (failure == null) {
+            result.answer(value);
+          } else {
+            result.fail(translate.apply(Futures.unwrap(failure)));
+          }
+        });
     return result;
   }
 

@@ -79,12 +79,11 @@ public final class Completion<T> extends CompletableFuture<T> {
 
   /** Supplies a failure, unless the future is already complete. */
   public void fail(Throwable failure) {
-    toBePublished(
-        () -> {
-          if (super.completeExceptionally(failure)) {
-            measure.answered(null, failure);
-          }
-        });
+    toBePublished(() -> {
+      if (super.completeExceptionally(failure)) {
+        measure.answered(null, failure);
+      }
+    });
   }
 
   /**
@@ -94,14 +93,13 @@ public final class Completion<T> extends CompletableFuture<T> {
    */
   public void answer(@Nullable T value, Consumer<Boolean> onDelivery) {
     whenAnswered.run();
-    toBePublished(
-        () -> {
-          boolean delivered = super.complete(value);
-          onDelivery.accept(delivered);
-          if (delivered) {
-            measure.answered(value, null);
-          }
-        });
+    toBePublished(() -> {
+      boolean delivered = super.complete(value);
+      onDelivery.accept(delivered);
+      if (delivered) {
+        measure.answered(value, null);
+      }
+    });
   }
 
   private void toBePublished(Runnable publication) {
@@ -192,7 +190,7 @@ public final class Completion<T> extends CompletableFuture<T> {
 
     @Override
     public boolean block() throws InterruptedException {
-      boolean unused = known.await(timeout, unit);
+      var _ = known.await(timeout, unit);
       return true;
     }
 
@@ -221,14 +219,13 @@ public final class Completion<T> extends CompletableFuture<T> {
 
   @Override
   public CompletableFuture<T> completeAsync(Supplier<? extends T> supplier, Executor executor) {
-    executor.execute(
-        () -> {
-          try {
-            boolean unused = complete(supplier.get());
-          } catch (RuntimeException | Error e) {
-            boolean unused = completeExceptionally(e);
-          }
-        });
+    executor.execute(() -> {
+      try {
+        var _ = complete(supplier.get());
+      } catch (RuntimeException | Error e) {
+        var _ = completeExceptionally(e);
+      }
+    });
     return this;
   }
 

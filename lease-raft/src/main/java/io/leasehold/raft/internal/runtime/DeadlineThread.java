@@ -55,7 +55,7 @@ final class DeadlineThread implements Timer {
 
   private void runTasks() {
     while (!stopped) {
-      boolean unused = Thread.interrupted(); // an interrupted thread cannot park
+      var _ = Thread.interrupted(); // an interrupted thread cannot park
       LockSupport.parkNanos(runFirstIfDue());
     }
   }

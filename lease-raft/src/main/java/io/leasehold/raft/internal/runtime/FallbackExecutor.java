@@ -86,7 +86,7 @@ public final class FallbackExecutor implements Executor {
   private void scheduleTick() {
     if (!submitted.isEmpty() && ticking.compareAndSet(false, true)) {
       try {
-        Timer.Cancellable unused = timer.schedule(tick, this::onTimer);
+        Timer.Cancellable _ = timer.schedule(tick, this::onTimer);
       } catch (Error e) {
         ticking.set(false);
         throw e;

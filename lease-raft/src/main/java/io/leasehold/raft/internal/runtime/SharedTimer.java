@@ -63,7 +63,7 @@ public final class SharedTimer {
       detector.ifPresent(Subscription::close);
       detector = Optional.empty();
       // Stop the timer from a task, which runs after those that are already due.
-      var unused = last.timer().schedule(Duration.ZERO, last.stop());
+      var _ = last.timer().schedule(Duration.ZERO, last.stop());
     }
   }
 

@@ -96,17 +96,16 @@ public final class WorkerThreads {
         throw new RejectedExecutionException("the executor is closed");
       }
       StackRoom.requireForExecutor();
-      pool.threads.execute(
-          () -> {
-            try {
-              Thread thread = Thread.currentThread();
-              if (!thread.getName().startsWith(prefix)) {
-                thread.setName(prefix + named.incrementAndGet());
-              }
-            } finally {
-              task.run(); // even if the heap is full
-            }
-          });
+      pool.threads.execute(() -> {
+        try {
+          Thread thread = Thread.currentThread();
+          if (!thread.getName().startsWith(prefix)) {
+            thread.setName(prefix + named.incrementAndGet());
+          }
+        } finally {
+          task.run(); // even if the heap is full
+        }
+      });
     }
 
     ThreadContext context() {

@@ -58,15 +58,14 @@ public final class AdminClient {
    */
   public Transport.Barrier barrierWith(String what, Runnable task) {
     Request request = new Request(Placeholders.BARRIER, what, false);
-    runtime.run(
-        () -> {
-          if (session.hasRoomForTwo()) {
-            session.collect(request::sendRequest, task);
-          } else {
-            task.run();
-            request.fail("The next batch has no room for " + what, false);
-          }
-        });
+    runtime.run(() -> {
+      if (session.hasRoomForTwo()) {
+        session.collect(request::sendRequest, task);
+      } else {
+        task.run();
+        request.fail("The next batch has no room for " + what, false);
+      }
+    });
     return request.asBarrier();
   }
 

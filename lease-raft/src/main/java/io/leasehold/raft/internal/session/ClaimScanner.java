@@ -38,14 +38,13 @@ final class ClaimScanner {
     Scan scan = new Scan(session);
     transport
         .readAt(index)
-        .whenComplete(
-            (view, failure) -> {
-              if (failure == null) {
-                scan.schedule(view, Optional.empty());
-              } else {
-                scan.result.completeExceptionally(failure);
-              }
-            });
+        .whenComplete((view, failure) -> {
+          if (failure == null) {
+            scan.schedule(view, Optional.empty());
+          } else {
+            scan.result.completeExceptionally(failure);
+          }
+        });
     return scan.result;
   }
 
@@ -61,7 +60,7 @@ final class ClaimScanner {
 
     void schedule(Transport.View view, Optional<Claim> after) {
       if (!result.isDone()) {
-        var unused = timer.schedule(Duration.ZERO, () -> read(view, after));
+        var _ = timer.schedule(Duration.ZERO, () -> read(view, after));
       }
     }
 
@@ -79,11 +78,10 @@ final class ClaimScanner {
       try {
         view.claims(session, after, pageSize)
             .thenAccept(page -> add(view, page))
-            .exceptionally(
-                failure -> {
-                  result.completeExceptionally(failure);
-                  return null;
-                });
+            .exceptionally(failure -> {
+              result.completeExceptionally(failure);
+              return null;
+            });
       } catch (RuntimeException | Error e) {
         // Fail the scan even on an Error, because the session sends nothing until it ends.
         result.completeExceptionally(e);

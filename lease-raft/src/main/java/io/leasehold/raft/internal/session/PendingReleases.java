@@ -46,22 +46,20 @@ public final class PendingReleases {
     if (batches.isEmpty()) {
       return;
     }
-    var unused =
+    var _ =
         RetriedBatch.send(
                 runtime,
                 attempt -> transport.propose(batches.get(0), attempt),
                 () -> !runtime.isClosing())
-            .thenAccept(
-                reply -> {
-                  if (reply.isPresent()) {
-                    pending = batches.subList(1, batches.size());
-                    if (pending.isEmpty()) {
-                      LOG.info(
-                          "node {} has completed the releases of its last run", transport.node());
-                    }
-                    runtime.run(this::sendNext);
-                  }
-                });
+            .thenAccept(reply -> {
+              if (reply.isPresent()) {
+                pending = batches.subList(1, batches.size());
+                if (pending.isEmpty()) {
+                  LOG.info("node {} has completed the releases of its last run", transport.node());
+                }
+                runtime.run(this::sendNext);
+              }
+            });
   }
 
   /** Returns the batches to record: those of this run, and the earlier ones that are left. */

@@ -205,7 +205,7 @@ final class Reconciliation {
     if (isLarge()) {
       CompletableFuture<Reply.Held> started = scanner.scan(session, index);
       scan = started;
-      var unused =
+      var _ =
           started.whenComplete(
               (held, failure) -> runtime.run(() -> scanned(started, held, failure, index)));
     } else {
@@ -220,6 +220,7 @@ final class Reconciliation {
    * and the ledger ignores those that it already has. The scan renews nothing; that response does,
    * if its digest matches.
    */
+  @SuppressWarnings("ReferenceEquality") // Identity is intended.
   private void scanned(
       CompletableFuture<Reply.Held> finished,
       Reply.@Nullable Held held,

@@ -72,7 +72,7 @@ public final class RetriedBatch<T> {
     }
     int attempt = attempts++;
     retry = runtime.after(attemptTimeout.get(), this::attempt);
-    var unused =
+    var _ =
         completedFuture(attempt)
             .thenCompose(propose::apply)
             .whenComplete((reply, failure) -> runtime.run(() -> onAttemptEnd(attempt, reply)));

@@ -121,11 +121,10 @@ public final class SessionClient implements BatchSender.Owner, Reconciliation.Se
     this.listener = listener;
     reconciliation = new Reconciliation(transport, runtime, settings, listener, this, meters);
     Subscription events = transport.watch(new Subscriber());
-    runtime.run(
-        () -> {
-          activateFrom(State.NEW);
-          sendWhenReady();
-        });
+    runtime.run(() -> {
+      activateFrom(State.NEW);
+      sendWhenReady();
+    });
     return events;
   }
 
@@ -543,9 +542,8 @@ public final class SessionClient implements BatchSender.Owner, Reconciliation.Se
         sent.calls.size());
     ended(sent, RenewalOutcome.REFUSED);
     sender.slowDown();
-    sent.calls.forEach(
-        call ->
-            call.answer(new CommandResult.Applied(new Reply.Refused("the batch was refused"), 0)));
+    sent.calls.forEach(call ->
+        call.answer(new CommandResult.Applied(new Reply.Refused("the batch was refused"), 0)));
   }
 
   private void scheduleWakeUp(long delayNanos, Runnable task) {
@@ -606,12 +604,11 @@ public final class SessionClient implements BatchSender.Owner, Reconciliation.Se
 
     @Override
     public void replaced(long index) {
-      runtime.run(
-          () -> {
-            reconciliation.journal().snapshotInstalled(index);
-            // The response to this no-op contains the events that were skipped.
-            send(Placeholders.BARRIER, result -> {});
-          });
+      runtime.run(() -> {
+        reconciliation.journal().snapshotInstalled(index);
+        // The response to this no-op contains the events that were skipped.
+        send(Placeholders.BARRIER, result -> {});
+      });
     }
 
     @Override
@@ -625,11 +622,10 @@ public final class SessionClient implements BatchSender.Owner, Reconciliation.Se
     @Override
     public void stopped(String why) {
       runtime.run(listener::rescheduleDeadlines);
-      runtime.run(
-          () -> {
-            stop(why);
-            listener.storeStopped(why);
-          });
+      runtime.run(() -> {
+        stop(why);
+        listener.storeStopped(why);
+      });
     }
   }
 }

@@ -70,14 +70,13 @@ public final class TimedSession {
   /** Opens the session, retrying while it is still wanted. */
   public CompletableFuture<Void> open(BooleanSupplier wanted) {
     return request(List.of(new Command.OpenSession(transport.node(), ttl.toNanos())), wanted)
-        .thenAccept(
-            reply -> {
-              if (reply.status() != BatchReply.Status.APPLIED) {
-                throw new LeaseUnavailableException(
-                    "The store rejected a session for a timed lease; its session limit may be reached");
-              }
-              sequence = reply.index();
-            });
+        .thenAccept(reply -> {
+          if (reply.status() != BatchReply.Status.APPLIED) {
+            throw new LeaseUnavailableException(
+                "The store rejected a session for a timed lease; its session limit may be reached");
+          }
+          sequence = reply.index();
+        });
   }
 
   /**

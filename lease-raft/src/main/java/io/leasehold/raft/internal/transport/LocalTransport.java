@@ -80,7 +80,7 @@ public record LocalTransport(LeaseStore store, ClientRuntime runtime, Duration r
     if (!read.isDone()) {
       Timer.Cancellable limit =
           runtime.timer().schedule(timeout, () -> read.completeExceptionally(timedOut(timeout)));
-      var unused = read.whenComplete((result, failure) -> limit.cancel());
+      var _ = read.whenComplete((result, failure) -> limit.cancel());
     }
     return read;
   }

@@ -50,11 +50,10 @@ final class CallbackExecutorTest {
     CompletableFuture<Void> gate = new CompletableFuture<>();
     CompletableFuture<Void> second = new CompletableFuture<>();
     try (CallbackExecutor callbacks = callbacks(Thread::new)) {
-      callbacks.execute(
-          () -> {
-            gate.join();
-            throw new AssertionError("injected");
-          });
+      callbacks.execute(() -> {
+        gate.join();
+        throw new AssertionError("injected");
+      });
       callbacks.execute(() -> second.complete(null));
 
       gate.complete(null);
@@ -128,15 +127,14 @@ final class CallbackExecutorTest {
     // An idle thread also ends by itself, but only a shutdown of the pool interrupts it.
     AtomicBoolean interrupted = new AtomicBoolean();
     WorkerThreads threads =
-        new WorkerThreads(
-            work ->
-                new Thread(work) {
-                  @Override
-                  public void interrupt() {
-                    interrupted.set(true);
-                    super.interrupt();
-                  }
-                });
+        new WorkerThreads(work ->
+            new Thread(work) {
+              @Override
+              public void interrupt() {
+                interrupted.set(true);
+                super.interrupt();
+              }
+            });
     CallbackExecutor first = new CallbackExecutor("a", time, threads);
     CallbackExecutor second = CallbackExecutor.forLosses("b", time, threads);
     Thread thread = threadOf(first);
@@ -177,11 +175,10 @@ final class CallbackExecutorTest {
       callbacks.execute(() -> last.complete(null));
 
       awaitSoon()
-          .until(
-              () -> {
-                Optional.ofNullable(ticks.poll()).ifPresent(Runnable::run);
-                return last.isDone();
-              });
+          .until(() -> {
+            Optional.ofNullable(ticks.poll()).ifPresent(Runnable::run);
+            return last.isDone();
+          });
     } finally {
       log.close();
     }
@@ -217,17 +214,16 @@ final class CallbackExecutorTest {
       List<Thread> callers = new ArrayList<>();
       for (int i = 0; i < 3; i++) {
         Thread caller =
-            new Thread(
-                () -> {
-                  try {
-                    while (true) {
-                      callbacks.execute(ran::incrementAndGet);
-                      accepted.incrementAndGet();
-                    }
-                  } catch (RejectedExecutionException closed) {
-                    return;
-                  }
-                });
+            new Thread(() -> {
+              try {
+                while (true) {
+                  callbacks.execute(ran::incrementAndGet);
+                  accepted.incrementAndGet();
+                }
+              } catch (RejectedExecutionException closed) {
+                return;
+              }
+            });
         callers.add(caller);
         caller.start();
       }

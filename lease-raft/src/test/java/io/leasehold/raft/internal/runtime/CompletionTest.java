@@ -52,7 +52,7 @@ final class CompletionTest {
   }
 
   /** How a caller waits. */
-  private enum Waiting {
+  enum Waiting {
     GET {
       @Override
       String forResult(CompletableFuture<String> future) throws Exception {
@@ -159,12 +159,11 @@ final class CompletionTest {
   void interruptedJoinKeepsWaitingAndPreservesTheInterruptFlag() throws Exception {
     AtomicBoolean kept = new AtomicBoolean();
     FutureTask<String> caller =
-        new FutureTask<>(
-            () -> {
-              String answer = completion.join();
-              kept.set(Thread.currentThread().isInterrupted());
-              return answer;
-            });
+        new FutureTask<>(() -> {
+          String answer = completion.join();
+          kept.set(Thread.currentThread().isInterrupted());
+          return answer;
+        });
     Thread thread = new Thread(caller);
     thread.start();
     thread.interrupt();
@@ -207,7 +206,7 @@ final class CompletionTest {
   }
 
   /** The ways in which application code can complete the future. */
-  private enum Ending {
+  enum Ending {
     COMPLETE {
       @Override
       void end(CompletableFuture<String> future) {
@@ -268,14 +267,13 @@ final class CompletionTest {
       Completion<String> raced =
           new Completion<>(Runnable::run, () -> {}, () -> {}, new Measured<>());
       FutureTask<String> caller =
-          new FutureTask<>(
-              () -> {
-                try {
-                  return raced.get(nanos, TimeUnit.NANOSECONDS);
-                } catch (TimeoutException e) {
-                  return raced.get();
-                }
-              });
+          new FutureTask<>(() -> {
+            try {
+              return raced.get(nanos, TimeUnit.NANOSECONDS);
+            } catch (TimeoutException e) {
+              return raced.get();
+            }
+          });
       callers.add(caller);
       new Thread(caller).start();
       raced.answer("yes");
@@ -297,15 +295,14 @@ final class CompletionTest {
       stages.add(raced.thenApply(answer -> answer + "!"));
       CountDownLatch begun = new CountDownLatch(1);
       FutureTask<Boolean> caller =
-          new FutureTask<>(
-              () -> {
-                begun.countDown();
-                try {
-                  return raced.get(nanos, TimeUnit.NANOSECONDS).equals("yes");
-                } catch (TimeoutException e) {
-                  return false;
-                }
-              });
+          new FutureTask<>(() -> {
+            begun.countDown();
+            try {
+              return raced.get(nanos, TimeUnit.NANOSECONDS).equals("yes");
+            } catch (TimeoutException e) {
+              return false;
+            }
+          });
       new Thread(caller).start();
       begun.await();
       raced.answer("yes");

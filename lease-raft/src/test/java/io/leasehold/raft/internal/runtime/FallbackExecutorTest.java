@@ -125,11 +125,10 @@ final class FallbackExecutorTest {
   @Test
   void throwingTaskIsNotRunAgain() {
     FallbackExecutor.forCallbacks(Runnable::run, fallback, time)
-        .execute(
-            () -> {
-              ran.add("task");
-              throw new AssertionError("injected");
-            });
+        .execute(() -> {
+          ran.add("task");
+          throw new AssertionError("injected");
+        });
 
     assertThat(ran).containsExactly("task");
   }

@@ -83,7 +83,7 @@ final class SharedTimerTest {
   @Test
   void errorInATaskStopsOnlyItsClient() {
     open("a");
-    var unused =
+    var _ =
         open("b")
             .schedule(
                 SECOND,

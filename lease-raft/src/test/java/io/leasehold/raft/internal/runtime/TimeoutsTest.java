@@ -36,10 +36,9 @@ final class TimeoutsTest {
 
   @Test
   void failingTaskDoesNotStopTheOthers() {
-    timeouts.start(
-        () -> {
-          throw new IllegalStateException("expected");
-        });
+    timeouts.start(() -> {
+      throw new IllegalStateException("expected");
+    });
     timeouts.start(() -> timeouts.start(() -> expired.add("restarted")));
 
     time.advance(Duration.ofSeconds(10));

@@ -127,7 +127,7 @@ final class BatchLingerTest {
     List<Lease> leases = acquireInOneBatch(fixture, 3);
 
     for (Lease lease : leases) {
-      CompletionStage<Void> unused = lease.release();
+      var _ = lease.release();
     }
 
     assertThat(fixture.store.arrived()).hasSize(1);
@@ -139,7 +139,7 @@ final class BatchLingerTest {
     ClientFixture fixture = new ClientFixture();
     List<Lease> leases = acquireInOneBatch(fixture, 3);
 
-    CompletionStage<Void> unused = leases.get(0).release();
+    var _ = leases.get(0).release();
     assertThat(fixture.store.arrived()).isEmpty();
     fixture.advance(Duration.ofNanos(2 * BatchLinger.PAUSE_NANOS));
 
@@ -152,7 +152,7 @@ final class BatchLingerTest {
     List<Lease> leases = acquireInOneBatch(fixture, 3);
     fixture.advance(ClientFixture.PAST_LINGER);
 
-    CompletionStage<Void> unused = leases.get(0).release();
+    var _ = leases.get(0).release();
 
     assertThat(fixture.store.next().commands()).hasSize(1);
   }

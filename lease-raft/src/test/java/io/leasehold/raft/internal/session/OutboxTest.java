@@ -83,13 +83,12 @@ final class OutboxTest {
     withdrawn.withdraw();
     List<PendingCommand> drained = new ArrayList<>();
 
-    outbox.drain(
-        call -> {
-          drained.add(call);
-          if (drained.size() == 1) {
-            outbox.add(late);
-          }
-        });
+    outbox.drain(call -> {
+      drained.add(call);
+      if (drained.size() == 1) {
+        outbox.add(late);
+      }
+    });
 
     assertThat(drained).hasSize(2).endsWith(late);
     assertThat(outbox.isEmpty()).isTrue();

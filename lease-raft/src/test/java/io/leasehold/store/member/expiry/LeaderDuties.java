@@ -63,7 +63,7 @@ public final class LeaderDuties {
 
   /** Runs the clock's periodic update. */
   public void tick() {
-    var unused = clock.tick();
+    var _ = clock.tick();
   }
 
   /** Starts proposing expiries, once the leader is ready. */

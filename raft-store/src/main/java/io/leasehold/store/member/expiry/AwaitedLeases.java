@@ -94,7 +94,7 @@ public final class AwaitedLeases {
   }
 
   private void scheduleRead(Duration delay, Pages pages, String after, long ofScan) {
-    Timer.Cancellable unused = timer.schedule(delay, () -> read(pages, after, ofScan));
+    Timer.Cancellable _ = timer.schedule(delay, () -> read(pages, after, ofScan));
   }
 
   private void read(Pages pages, String after, long ofScan) {
@@ -171,7 +171,7 @@ public final class AwaitedLeases {
       return;
     }
     SessionId session = lease.holder().session();
-    TreeSet<Claim> claims = bySession.computeIfAbsent(session, unused -> new TreeSet<>());
+    TreeSet<Claim> claims = bySession.computeIfAbsent(session, _ -> new TreeSet<>());
     if (claims.size() < LEASES_PER_SESSION_MAX) {
       Claim claim = new Claim(session, lease.ttlNanos(), lease.name(), lease.acquisitionId());
       claims.add(claim);

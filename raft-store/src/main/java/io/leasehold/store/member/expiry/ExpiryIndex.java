@@ -109,7 +109,7 @@ final class ExpiryIndex {
   void putRevoked(Claim claim, long expiryNanos) {
     removeRevoked(claim);
     revoked.put(claim, expiryNanos);
-    revokedByExpiry.computeIfAbsent(expiryNanos, unused -> new ArrayList<>(1)).add(claim);
+    revokedByExpiry.computeIfAbsent(expiryNanos, _ -> new ArrayList<>(1)).add(claim);
   }
 
   private void removeRevoked(Claim claim) {
@@ -117,7 +117,7 @@ final class ExpiryIndex {
     if (expiryNanos != null) {
       revokedByExpiry.computeIfPresent(
           expiryNanos,
-          (unused, claims) -> {
+          (_, claims) -> {
             claims.remove(claim);
             return claims.isEmpty() ? null : claims;
           });
@@ -169,10 +169,9 @@ final class ExpiryIndex {
   boolean hasSilentHolder(long termStartNanos, long leaseTimeNanos) {
     return rows.values().stream()
         .filter(row -> row.ttlNanosMin != NO_CLAIM)
-        .anyMatch(
-            row ->
-                row.renewedNanos <= termStartNanos
-                    || leaseTimeNanos - row.renewedNanos > row.sessionTtlNanos / 2);
+        .anyMatch(row ->
+            row.renewedNanos <= termStartNanos
+                || leaseTimeNanos - row.renewedNanos > row.sessionTtlNanos / 2);
   }
 
   /** Requeues renewed sessions until the head is up to date. */

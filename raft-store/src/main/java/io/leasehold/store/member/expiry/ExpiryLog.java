@@ -65,7 +65,7 @@ public final class ExpiryLog {
       if (isRoutine(expired)) {
         LOG.debug("node {}: '{}' of '{}' expired", node, expired.name(), expired.holder().owner());
       } else {
-        byHolder.computeIfAbsent(expired.holder().node(), unused -> new Expiries(expired)).count++;
+        byHolder.computeIfAbsent(expired.holder().node(), _ -> new Expiries(expired)).count++;
       }
     }
     byHolder.forEach(this::log);

@@ -338,7 +338,7 @@ public final class ExpiryProposer {
 
   private void send(List<Command> due, long startNanos, long ofEpoch) {
     // A proposal that throws must end the flight too.
-    var unused =
+    var _ =
         CompletableFuture.completedFuture(Batch.ofStore(due))
             .thenCompose(propose)
             .whenComplete((reply, failure) -> proposed(failure, due.size(), startNanos, ofEpoch));

@@ -60,26 +60,24 @@ public final class CorruptionStepDown {
     server
         .lead()
         .flatMap(lead -> lead.transferee(config.electionTimeoutMax()))
-        .ifPresent(
-            transferee -> {
-              nextNanos = now + pause.toNanos();
-              Duration doubled = pause.multipliedBy(2);
-              pause = doubled.compareTo(PAUSE_MAX) < 0 ? doubled : PAUSE_MAX;
-              LOG.warn(
-                  "node {} transfers leadership to {} because its own table is damaged",
-                  config.nodeId(),
-                  transferee);
-              // Ratis rejects transfers while it adds a member, and that member may be waiting for
-              // this leader's snapshot. So fall back to an election.
-              var unused =
-                  server
-                      .transfer(transferee, LIMIT)
-                      .thenAccept(
-                          done -> {
-                            if (!done) {
-                              server.requestCampaign(transferee);
-                            }
-                          });
-            });
+        .ifPresent(transferee -> {
+          nextNanos = now + pause.toNanos();
+          Duration doubled = pause.multipliedBy(2);
+          pause = doubled.compareTo(PAUSE_MAX) < 0 ? doubled : PAUSE_MAX;
+          LOG.warn(
+              "node {} transfers leadership to {} because its own table is damaged",
+              config.nodeId(),
+              transferee);
+          // Ratis rejects transfers while it adds a member, and that member may be waiting for
+          // this leader's snapshot. So fall back to an election.
+          var _ =
+              server
+                  .transfer(transferee, LIMIT)
+                  .thenAccept(done -> {
+                    if (!done) {
+                      server.requestCampaign(transferee);
+                    }
+                  });
+        });
   }
 }

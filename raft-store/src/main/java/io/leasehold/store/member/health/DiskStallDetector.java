@@ -174,15 +174,14 @@ public final class DiskStallDetector {
     }
     LOG.warn(
         "node {} transfers leadership to {} because its own disk is {}", nodeId, transferee, state);
-    var unused =
+    var _ =
         server
             .transfer(transferee, TRANSFER_TIMEOUT)
-            .thenAccept(
-                done -> {
-                  if (done) {
-                    slowTransferInterval = TRANSFER_INTERVAL;
-                  }
-                });
+            .thenAccept(done -> {
+              if (done) {
+                slowTransferInterval = TRANSFER_INTERVAL;
+              }
+            });
   }
 
   private static Duration doubled(Duration duration, Duration max) {

@@ -50,7 +50,7 @@ public final class LoopbackWarning {
     String name = "leasehold-" + config.nodeId() + "-loopback";
     Executor ownThread =
         task -> {
-          var unused = Threads.tryStart(Threads.daemon(name, task));
+          var _ = Threads.tryStart(Threads.daemon(name, task));
         };
     return new LoopbackWarning(config, InetAddress::getAllByName, ownThread, ticker);
   }

@@ -29,9 +29,8 @@ public final class PlatformCheck {
     return config.members().stream()
         .filter(member -> !isLoopback.test(member.host()))
         .findFirst()
-        .map(
-            member ->
-                "node %s runs on Windows, where a power failure can give two holders, and member %s at %s is not on loopback: run the members on Linux or in WSL, or keep all of them on loopback"
-                    .formatted(config.nodeId(), member.id(), member.address()));
+        .map(member ->
+            "node %s runs on Windows, where a power failure can give two holders, and member %s at %s is not on loopback: run the members on Linux or in WSL, or keep all of them on loopback"
+                .formatted(config.nodeId(), member.id(), member.address()));
   }
 }

@@ -139,11 +139,10 @@ public final class SlowDiskPolicy {
     List<Voter> quorum =
         followers.stream()
             .filter(follower -> follower.matchIndex() >= poll.flushedIndex())
-            .flatMap(
-                follower ->
-                    Optional.ofNullable(conditions.get(follower.id()))
-                        .map(known -> new Voter(follower.id(), known))
-                        .stream())
+            .flatMap(follower ->
+                Optional.ofNullable(conditions.get(follower.id()))
+                    .map(known -> new Voter(follower.id(), known))
+                    .stream())
             .filter(voter -> voter.condition().syncTime().map(t -> isFaster(t, own)).orElse(true))
             .toList();
     List<Voter> faster =

@@ -62,7 +62,7 @@ public final class StartChecks {
     ClassLoader original = thread.getContextClassLoader();
     thread.setContextClassLoader(StartChecks.class.getClassLoader());
     try {
-      var unused = ReflectionUtils.getClassLoader();
+      var _ = ReflectionUtils.getClassLoader();
     } finally {
       thread.setContextClassLoader(original);
     }

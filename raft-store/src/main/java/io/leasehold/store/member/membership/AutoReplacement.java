@@ -88,7 +88,7 @@ public final class AutoReplacement {
       polledNanos = ticker.nanos();
       CompletableFuture<Map<String, PeerInfo>> answers = membership.polls().poll();
       polling = true;
-      var unused =
+      var _ =
           answers.whenComplete(
               (all, failure) -> timer.execute(() -> polled(failure == null ? all : Map.of())));
     }
@@ -138,7 +138,7 @@ public final class AutoReplacement {
           change.successor(),
           node);
     }
-    var unused =
+    var _ =
         CompletableFuture.completedFuture(change)
             .thenCompose(due -> changes.replace(due.former(), due.successor()))
             .whenComplete((done, failure) -> timer.execute(() -> finished(change, failure)));

@@ -20,7 +20,7 @@ record BackgroundTasks(String threadName, Timer timer) implements Executor {
 
   private void start(Thread thread) {
     if (!Threads.tryStart(thread)) {
-      var unused = timer.schedule(RETRY, () -> start(thread));
+      var _ = timer.schedule(RETRY, () -> start(thread));
     }
   }
 }

@@ -60,13 +60,12 @@ public final class JoinCheck {
   private CompletableFuture<PeerInfo> peerInfo(MemberLink link, int times) {
     return link.fetchInfo(membership.polls().question(), ANSWER_LIMIT)
         .thenApply(Optional::of)
-        .exceptionallyCompose(
-            failure ->
-                Futures.unwrap(failure) instanceof OutdatedMemberException outdated
-                    ? reject(
-                        "%s cannot be added, because %s"
-                            .formatted(link.member().id(), outdated.getMessage()))
-                    : CompletableFuture.completedFuture(Optional.empty()))
+        .exceptionallyCompose(failure ->
+            Futures.unwrap(failure) instanceof OutdatedMemberException outdated
+                ? reject(
+                    "%s cannot be added, because %s"
+                        .formatted(link.member().id(), outdated.getMessage()))
+                : CompletableFuture.completedFuture(Optional.empty()))
         .thenCompose(answer -> check(link, answer.orElse(null), times));
   }
 

@@ -62,11 +62,10 @@ public final class LostData {
     }
     List<ConfiguredMember> lost =
         members.stream()
-            .filter(
-                member ->
-                    member.member().id().equals(self)
-                        ? isNew
-                        : peers.stream().anyMatch(peer -> isLost(member, peer)))
+            .filter(member ->
+                member.member().id().equals(self)
+                    ? isNew
+                    : peers.stream().anyMatch(peer -> isLost(member, peer)))
             .toList();
     long voters = members.stream().filter(ConfiguredMember::votes).count();
     long lostVoters = lost.stream().filter(ConfiguredMember::votes).count();

@@ -97,11 +97,10 @@ public final class MemberWatch {
     }
 
     Optional<String> warning() {
-      return wrong.or(
-          () ->
-              problem
-                  .filter(known -> nanos - known.sinceNanos() >= PROBLEM_GRACE.toNanos())
-                  .map(Problem::text));
+      return wrong.or(() ->
+          problem
+              .filter(known -> nanos - known.sinceNanos() >= PROBLEM_GRACE.toNanos())
+              .map(Problem::text));
     }
   }
 
@@ -267,15 +266,14 @@ public final class MemberWatch {
         }
       }
     }
-    lastResponses.forEach(
-        (member, last) -> {
-          Duration silence = pauses.timeSince(last.nanos());
-          if (silence.compareTo(SILENCE_MAX) >= 0) {
-            warnings.put(member, silent(silence, last.obstacle()));
-          } else if (last.expected().equals(peers.apply(member))) {
-            last.warning().ifPresent(warning -> warnings.put(member, warning));
-          }
-        });
+    lastResponses.forEach((member, last) -> {
+      Duration silence = pauses.timeSince(last.nanos());
+      if (silence.compareTo(SILENCE_MAX) >= 0) {
+        warnings.put(member, silent(silence, last.obstacle()));
+      } else if (last.expected().equals(peers.apply(member))) {
+        last.warning().ifPresent(warning -> warnings.put(member, warning));
+      }
+    });
     return warnings;
   }
 

@@ -226,19 +226,18 @@ public final class Membership implements AutoCloseable {
     }
     roster
         .configured(PeerIdentity.nameOf(caller.peer()))
-        .ifPresent(
-            member -> {
-              duplicates.called(caller, source);
-              if (member.peer().equals(caller.peer()) && member.member().equals(listed)) {
-                routes.hint(listed.id(), listed, source);
-              }
-              if (member.peer().equals(caller.peer())) {
-                caller
-                    .condition()
-                    .leaderWait()
-                    .ifPresent(wait -> listener.waits(member.member().id(), wait));
-              }
-            });
+        .ifPresent(member -> {
+          duplicates.called(caller, source);
+          if (member.peer().equals(caller.peer()) && member.member().equals(listed)) {
+            routes.hint(listed.id(), listed, source);
+          }
+          if (member.peer().equals(caller.peer())) {
+            caller
+                .condition()
+                .leaderWait()
+                .ifPresent(wait -> listener.waits(member.member().id(), wait));
+          }
+        });
   }
 
   RaftGroupId groupId() {
@@ -303,10 +302,9 @@ public final class Membership implements AutoCloseable {
     Member self = config.self();
     return config
         .clientPort()
-        .map(
-            port ->
-                port.advertisedAddress()
-                    .orElseGet(() -> new Member(self.id(), self.host(), port.port()).address()));
+        .map(port ->
+            port.advertisedAddress()
+                .orElseGet(() -> new Member(self.id(), self.host(), port.port()).address()));
   }
 
   /** Returns the address of a member's client port, as last reported. */

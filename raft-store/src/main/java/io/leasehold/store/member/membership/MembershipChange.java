@@ -135,15 +135,13 @@ public final class MembershipChange {
     CompletableFuture<PeerInfo> admitted =
         joinCheck
             .of(former.member())
-            .thenApply(
-                info -> {
-                  if (!info.peer().equals(successor)
-                      || !former.isReplaceableBy(info, membership.groupId())) {
-                    throw refused(
-                        "the node at %s has changed".formatted(former.member().address()));
-                  }
-                  return info;
-                });
+            .thenApply(info -> {
+              if (!info.peer().equals(successor)
+                  || !former.isReplaceableBy(info, membership.groupId())) {
+                throw refused("the node at %s has changed".formatted(former.member().address()));
+              }
+              return info;
+            });
     return add(
         former.member(), admitted, (peer, votes) -> Change.replacing(former.peer(), peer, votes));
   }
@@ -154,26 +152,25 @@ public final class MembershipChange {
       BiFunction<RaftPeer, Boolean, Change> adding) {
     return admitted
         .thenCompose(info -> requireFormerGone(member, info))
-        .thenCompose(
-            info -> {
-              boolean votes = !info.listener();
-              RaftPeer peer =
-                  Peers.peer(
-                      info.peer(),
-                      member.address(),
-                      votes ? RaftPeerRole.FOLLOWER : RaftPeerRole.LISTENER);
-              if (Members.of(local.division().getRaftConf()).has(peer.getId(), !votes)) {
-                throw refused(
-                    "%s %s: to change its role, remove it, start it with a new data directory and the full member list, and add it again"
-                        .formatted(
-                            member.id(), votes ? "is already a listener" : "is already a voter"));
-              }
-              requireSameAddress(member, info);
-              CompletableFuture<Void> added = change(adding.apply(peer, votes));
-              return peer.getId().equals(local.division().getId())
-                  ? added
-                  : added.thenCompose(done -> serving.apply(member));
-            });
+        .thenCompose(info -> {
+          boolean votes = !info.listener();
+          RaftPeer peer =
+              Peers.peer(
+                  info.peer(),
+                  member.address(),
+                  votes ? RaftPeerRole.FOLLOWER : RaftPeerRole.LISTENER);
+          if (Members.of(local.division().getRaftConf()).has(peer.getId(), !votes)) {
+            throw refused(
+                "%s %s: to change its role, remove it, start it with a new data directory and the full member list, and add it again"
+                    .formatted(
+                        member.id(), votes ? "is already a listener" : "is already a voter"));
+          }
+          requireSameAddress(member, info);
+          CompletableFuture<Void> added = change(adding.apply(peer, votes));
+          return peer.getId().equals(local.division().getId())
+              ? added
+              : added.thenCompose(done -> serving.apply(member));
+        });
   }
 
   /** Rejects adding an existing peer at a different address. */
@@ -184,12 +181,11 @@ public final class MembershipChange {
     roster.members().stream()
         .filter(each -> each.id().equals(member.id()) && !each.equals(member))
         .findFirst()
-        .ifPresent(
-            known -> {
-              throw refused(
-                  "%s is already a member at %s: to move it to %s, restart every node with the new address in its member list"
-                      .formatted(member.id(), known.address(), member.address()));
-            });
+        .ifPresent(known -> {
+          throw refused(
+              "%s is already a member at %s: to move it to %s, restart every node with the new address in its member list"
+                  .formatted(member.id(), known.address(), member.address()));
+        });
   }
 
   /** Prevents an accidentally reused name from replacing a running member. */
@@ -201,15 +197,14 @@ public final class MembershipChange {
     }
     return link.get()
         .fetchInfo(ANSWER_LIMIT)
-        .handle(
-            (answer, failure) -> {
-              if (answer != null && answer.peer().equals(former)) {
-                throw refused(
-                    "%s is a member and runs at %s: stop it first, or give the new node another name"
-                        .formatted(member.id(), link.get().member().address()));
-              }
-              return info;
-            });
+        .handle((answer, failure) -> {
+          if (answer != null && answer.peer().equals(former)) {
+            throw refused(
+                "%s is a member and runs at %s: stop it first, or give the new node another name"
+                    .formatted(member.id(), link.get().member().address()));
+          }
+          return info;
+        });
   }
 
   /** See {@link io.leasehold.store.protocol.LeaseStore#removeMember}. */
@@ -232,7 +227,7 @@ public final class MembershipChange {
     return guard
         .successors(after.voterNames())
         .thenCompose(candidates -> ledByAnother(name, candidates.iterator()))
-        .thenCompose(unused -> change(Change.removing(name)));
+        .thenCompose(_ -> change(Change.removing(name)));
   }
 
   private static ProposeException refused(String why) {
@@ -246,8 +241,8 @@ public final class MembershipChange {
     }
     return leading
         .transferLeadership(candidates.next())
-        .handle((unused, failure) -> failure)
-        .thenCompose(unused -> ledByAnother(name, candidates));
+        .handle((_, failure) -> failure)
+        .thenCompose(_ -> ledByAnother(name, candidates));
   }
 
   /** A requested change and its completion condition. */
@@ -325,15 +320,14 @@ public final class MembershipChange {
     return guard
         .requireQuorum(after.voterNames(), after.votersAddedTo(now.get()))
         .handle((passed, rejection) -> Optional.ofNullable(rejection))
-        .thenCompose(
-            rejection -> {
-              if (!Members.stable(local.division().getRaftConf()).equals(now)) {
-                return change(change, untilNanos, mayBeMade);
-              } else if (rejection.isPresent()) {
-                throw notChanged(causeOf(rejection.get()), mayBeMade);
-              }
-              return finish(propose(now.get(), after), change, untilNanos, mayBeMade);
-            });
+        .thenCompose(rejection -> {
+          if (!Members.stable(local.division().getRaftConf()).equals(now)) {
+            return change(change, untilNanos, mayBeMade);
+          } else if (rejection.isPresent()) {
+            throw notChanged(causeOf(rejection.get()), mayBeMade);
+          }
+          return finish(propose(now.get(), after), change, untilNanos, mayBeMade);
+        });
   }
 
   /** Awaits an attempt, and starts another if its failure is temporary. */
@@ -343,21 +337,19 @@ public final class MembershipChange {
       long untilNanos,
       boolean mayBeMade) {
     return proposed
-        .handle(
-            (reply, failure) ->
-                failure == null ? Optional.ofNullable(reply.getException()) : Optional.of(failure))
-        .thenCompose(
-            failure -> {
-              if (failure.isEmpty()) {
-                return CompletableFuture.completedFuture(null);
-              }
-              Throwable cause = causeOf(failure.get());
-              boolean mayStill = mayBeMade || !isRefused(cause);
-              if (!isPassing(cause) || ticker.nanos() - untilNanos >= 0) {
-                return CompletableFuture.failedFuture(notChanged(cause, mayStill));
-              }
-              return pause.then(() -> change(change, untilNanos, mayStill));
-            });
+        .handle((reply, failure) ->
+            failure == null ? Optional.ofNullable(reply.getException()) : Optional.of(failure))
+        .thenCompose(failure -> {
+          if (failure.isEmpty()) {
+            return CompletableFuture.completedFuture(null);
+          }
+          Throwable cause = causeOf(failure.get());
+          boolean mayStill = mayBeMade || !isRefused(cause);
+          if (!isPassing(cause) || ticker.nanos() - untilNanos >= 0) {
+            return CompletableFuture.failedFuture(notChanged(cause, mayStill));
+          }
+          return pause.then(() -> change(change, untilNanos, mayStill));
+        });
   }
 
   /** A remote leader's rejection has the gRPC status as its root cause. */

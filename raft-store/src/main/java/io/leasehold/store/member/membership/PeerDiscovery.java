@@ -146,7 +146,7 @@ final class PeerDiscovery implements AutoCloseable {
         || callers.expectedBy().isPresent()) {
       listened.complete(null);
     } else {
-      var unused = timer.schedule(PAUSE, () -> listen(waited.plus(PAUSE)));
+      var _ = timer.schedule(PAUSE, () -> listen(waited.plus(PAUSE)));
     }
   }
 
@@ -185,30 +185,26 @@ final class PeerDiscovery implements AutoCloseable {
     PeerQuestion question = found.question();
     CompletableFuture<?>[] questions =
         roster.links().values().stream()
-            .map(
-                link ->
-                    link.fetchInfo(question, ANSWER_LIMIT)
-                        .thenAccept(answer -> answers.put(link.member().id(), answer))
-                        .exceptionally(
-                            failure -> {
-                              LOG.debug(
-                                  "Peer info request to {} failed", link.member().id(), failure);
-                              noteObstacle(link.member().id(), failure);
-                              if (!MemberFailures.isDown(failure)) {
-                                undecided.add(link.member().id());
-                              }
-                              return null;
-                            }))
+            .map(link ->
+                link.fetchInfo(question, ANSWER_LIMIT)
+                    .thenAccept(answer -> answers.put(link.member().id(), answer))
+                    .exceptionally(failure -> {
+                      LOG.debug("Peer info request to {} failed", link.member().id(), failure);
+                      noteObstacle(link.member().id(), failure);
+                      if (!MemberFailures.isDown(failure)) {
+                        undecided.add(link.member().id());
+                      }
+                      return null;
+                    }))
             .toArray(CompletableFuture[]::new);
-    var unused =
+    var _ =
         CompletableFuture.allOf(questions)
             .thenRun(() -> decide(Map.copyOf(answers), undecided.isEmpty(), found))
-            .exceptionally(
-                failure -> {
-                  LOG.error("node {} cannot determine its Raft group", config.nodeId(), failure);
-                  again(found);
-                  return null;
-                });
+            .exceptionally(failure -> {
+              LOG.error("node {} cannot determine its Raft group", config.nodeId(), failure);
+              again(found);
+              return null;
+            });
   }
 
   /** Keeps the first explanation, because each change is logged. */
@@ -266,7 +262,7 @@ final class PeerDiscovery implements AutoCloseable {
 
   private void again(Found found) {
     if (!closed) {
-      var unused = timer.schedule(PAUSE, () -> ask(found));
+      var _ = timer.schedule(PAUSE, () -> ask(found));
     }
   }
 

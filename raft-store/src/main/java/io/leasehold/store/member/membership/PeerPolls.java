@@ -106,7 +106,7 @@ public final class PeerPolls implements PeerNetwork.Polls {
     if (isLeader && !wasLeader) {
       // A new leader needs the members' recent replacements and stops before the regular round.
       for (MemberLink link : roster.links().values()) {
-        var unused = link.fetchInfo(timers.response()).thenAccept(this::remember);
+        var _ = link.fetchInfo(timers.response()).thenAccept(this::remember);
       }
     }
     wasLeader = isLeader;
@@ -114,7 +114,7 @@ public final class PeerPolls implements PeerNetwork.Polls {
     if (ticker.nanos() - askedNanos < watch.pollInterval().toNanos()) {
       return;
     }
-    var unused = ask();
+    var _ = ask();
   }
 
   /**
@@ -125,15 +125,13 @@ public final class PeerPolls implements PeerNetwork.Polls {
     if (config.clientPort().isPresent() && local.leader().isPresent()) {
       roster
           .links()
-          .forEach(
-              (member, link) -> {
-                if (clientAddresses.putIfAbsent(member, Optional.empty()) == null) {
-                  var unused =
-                      link.fetchInfo(timers.response())
-                          .thenAccept(
-                              answer -> clientAddresses.put(member, answer.clientAddress()));
-                }
-              });
+          .forEach((member, link) -> {
+            if (clientAddresses.putIfAbsent(member, Optional.empty()) == null) {
+              var _ =
+                  link.fetchInfo(timers.response())
+                      .thenAccept(answer -> clientAddresses.put(member, answer.clientAddress()));
+            }
+          });
     }
   }
 
@@ -149,13 +147,12 @@ public final class PeerPolls implements PeerNetwork.Polls {
   /** Like {@link #ask()}, but completes with the conditions of the healthy members, by name. */
   public CompletableFuture<Map<String, ReplicaCondition>> askConditions() {
     return poll()
-        .thenApply(
-            answers -> {
-              Map<String, ReplicaCondition> conditions = new HashMap<>();
-              answers.forEach((member, answer) -> conditions.put(member, answer.condition()));
-              conditions.keySet().removeIf(member -> !watch.isHealthy(member));
-              return conditions;
-            });
+        .thenApply(answers -> {
+          Map<String, ReplicaCondition> conditions = new HashMap<>();
+          answers.forEach((member, answer) -> conditions.put(member, answer.condition()));
+          conditions.keySet().removeIf(member -> !watch.isHealthy(member));
+          return conditions;
+        });
   }
 
   /** Polls one member, and completes with its wait for the leader, if it reports one. */
@@ -164,12 +161,11 @@ public final class PeerPolls implements PeerNetwork.Polls {
         .link(member)
         .map(link -> poll(link, timers.response()))
         .orElseGet(() -> CompletableFuture.completedFuture(Optional.empty()))
-        .thenApply(
-            answer ->
-                answer
-                    .filter(info -> info.peer().equals(roster.peer(member)))
-                    .filter(info -> info.groupId().equals(self.get().groupId()))
-                    .flatMap(info -> info.condition().leaderWait()));
+        .thenApply(answer ->
+            answer
+                .filter(info -> info.peer().equals(roster.peer(member)))
+                .filter(info -> info.groupId().equals(self.get().groupId()))
+                .flatMap(info -> info.condition().leaderWait()));
   }
 
   /** Like {@link #ask()}, but completes with the responses by member name. */
@@ -217,11 +213,10 @@ public final class PeerPolls implements PeerNetwork.Polls {
             links.stream()
                 .map(link -> poll(link, question, RoundTrips.CONNECT_LIMIT, answers))
                 .toArray(CompletableFuture[]::new))
-        .handle(
-            (done, failure) -> {
-              links.forEach(MemberLink::disconnect);
-              return answers.keySet();
-            });
+        .handle((done, failure) -> {
+          links.forEach(MemberLink::disconnect);
+          return answers.keySet();
+        });
   }
 
   private CompletableFuture<Void> poll(
@@ -229,23 +224,22 @@ public final class PeerPolls implements PeerNetwork.Polls {
     String member = link.member().id();
     long sentNanos = ticker.nanos();
     return link.fetchInfo(question, limit)
-        .handle(
-            (answer, failure) -> {
-              if (failure == null) {
-                answers.put(member, answer);
-                hear(member, answer);
-              } else {
-                watch.unanswered(member, failure);
-                lostData.unanswered(member);
-              }
-              if (failure == null && answer.peer().equals(roster.peer(member))) {
-                locator.reached(member);
-                routes.sighted(link.member(), answer, sentNanos);
-              } else {
-                roster.configured(member).ifPresent(locator::missed);
-              }
-              return null;
-            });
+        .handle((answer, failure) -> {
+          if (failure == null) {
+            answers.put(member, answer);
+            hear(member, answer);
+          } else {
+            watch.unanswered(member, failure);
+            lostData.unanswered(member);
+          }
+          if (failure == null && answer.peer().equals(roster.peer(member))) {
+            locator.reached(member);
+            routes.sighted(link.member(), answer, sentNanos);
+          } else {
+            roster.configured(member).ifPresent(locator::missed);
+          }
+          return null;
+        });
   }
 
   public void remember(PeerInfo answer) {

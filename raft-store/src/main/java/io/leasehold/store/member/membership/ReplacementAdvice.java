@@ -42,13 +42,11 @@ record ReplacementAdvice(Optional<Duration> delay, ReplacementLimit limit) {
   String aboutSelf(Member self, Optional<ConfiguredMember> predecessor) {
     return predecessor
             .flatMap(this::outlook)
-            .map(
-                outlook ->
-                    "this node is not a member, because its data directory is new: " + outlook)
-            .orElseGet(
-                () ->
-                    "this node is not a member, because its data directory is new or it was removed: add it on another member with 'members add %s'"
-                        .formatted(self.text()))
+            .map(outlook ->
+                "this node is not a member, because its data directory is new: " + outlook)
+            .orElseGet(() ->
+                "this node is not a member, because its data directory is new or it was removed: add it on another member with 'members add %s'"
+                    .formatted(self.text()))
         + SEE;
   }
 
@@ -61,10 +59,9 @@ record ReplacementAdvice(Optional<Duration> delay, ReplacementLimit limit) {
         limit
             .remaining(member.peer())
             .map(remaining -> limited(member.member(), remaining))
-            .orElseGet(
-                () ->
-                    "the leader adds it after %s (auto-replace-after) if a majority is running and the cluster still has a member of this name, address and role; only if that does not happen, use 'members add %s'"
-                        .formatted(DurationText.of(delay.get()), member.member().text())));
+            .orElseGet(() ->
+                "the leader adds it after %s (auto-replace-after) if a majority is running and the cluster still has a member of this name, address and role; only if that does not happen, use 'members add %s'"
+                    .formatted(DurationText.of(delay.get()), member.member().text())));
   }
 
   static String limited(Member member, Duration remaining) {

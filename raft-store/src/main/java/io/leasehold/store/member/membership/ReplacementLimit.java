@@ -65,14 +65,13 @@ public final class ReplacementLimit {
 
   /** Adopts another node's {@link #ages} where they are newer. */
   public synchronized void merge(Map<String, Duration> ages) {
-    ages.forEach(
-        (former, age) -> {
-          String name = PeerIdentity.of(former).name();
-          if (isMember.test(name) && !age.isNegative() && age.compareTo(INTERVAL) < 0) {
-            attempts.merge(
-                name, new Attempt(former, ticker.nanos() - age.toNanos()), ReplacementLimit::newer);
-          }
-        });
+    ages.forEach((former, age) -> {
+      String name = PeerIdentity.of(former).name();
+      if (isMember.test(name) && !age.isNegative() && age.compareTo(INTERVAL) < 0) {
+        attempts.merge(
+            name, new Attempt(former, ticker.nanos() - age.toNanos()), ReplacementLimit::newer);
+      }
+    });
   }
 
   private static Attempt newer(Attempt known, Attempt reported) {

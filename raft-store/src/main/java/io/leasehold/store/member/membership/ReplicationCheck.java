@@ -53,7 +53,7 @@ public final class ReplicationCheck {
           "node {} has stopped replicating to {} and steps down to restart replication",
           node,
           missing);
-      var unused = server.stepDown(STEP_DOWN_LIMIT);
+      var _ = server.stepDown(STEP_DOWN_LIMIT);
     }
   }
 }

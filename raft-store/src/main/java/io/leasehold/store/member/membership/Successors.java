@@ -42,7 +42,7 @@ public final class Successors {
     }
     Map<String, PeerInfo> answers = new ConcurrentHashMap<>();
     CompletableFuture<Set<String>> found = new CompletableFuture<>();
-    var unused =
+    var _ =
         timer.schedule(
             limit,
             () -> found.complete(answers.isEmpty() ? candidates : Set.copyOf(answers.keySet())));
@@ -62,33 +62,29 @@ public final class Successors {
     if (found.isDone()) {
       return;
     }
-    var unused =
+    var _ =
         link.fetchInfo(limit)
             .thenAccept(answer -> answers.put(link.member().id(), answer))
-            .whenComplete(
-                (done, failure) -> {
-                  Set<String> able = among(Map.copyOf(answers), quorum);
-                  if (able.isEmpty()) {
-                    timer.schedule(PAUSE, () -> poll(link, limit, quorum, answers, found));
-                  } else {
-                    found.complete(able);
-                  }
-                });
+            .whenComplete((done, failure) -> {
+              Set<String> able = among(Map.copyOf(answers), quorum);
+              if (able.isEmpty()) {
+                timer.schedule(PAUSE, () -> poll(link, limit, quorum, answers, found));
+              } else {
+                found.complete(able);
+              }
+            });
   }
 
   /** Requires both directions, because followers forward their renewals to the leader. */
   static Set<String> among(Map<String, PeerInfo> voters, int quorum) {
     return voters.keySet().stream()
-        .filter(
-            voter ->
-                voters.keySet().stream()
-                        .filter(
-                            other ->
-                                other.equals(voter)
-                                    || (reaches(voters, voter, other)
-                                        && reaches(voters, other, voter)))
-                        .count()
-                    >= quorum)
+        .filter(voter ->
+            voters.keySet().stream()
+                    .filter(other ->
+                        other.equals(voter)
+                            || (reaches(voters, voter, other) && reaches(voters, other, voter)))
+                    .count()
+                >= quorum)
         .collect(Collectors.toSet());
   }
 

@@ -91,12 +91,10 @@ public final class Watchdog {
     if (roster.isMember()) {
       leaderlessLog
           .check(server.leaderSilence())
-          .ifPresent(
-              warning -> {
-                LOG.warn(
-                    "node {} {} at {}", config.nodeId(), warning, Member.textOf(roster.voters()));
-                warnOfDualStack();
-              });
+          .ifPresent(warning -> {
+            LOG.warn("node {} {} at {}", config.nodeId(), warning, Member.textOf(roster.voters()));
+            warnOfDualStack();
+          });
     }
     for (PeerLivenessLog.Item item : livenessLog.since(lead)) {
       if (item.isGood()) {
@@ -131,7 +129,7 @@ public final class Watchdog {
     boolean alone = lead.filter(this::isAlone).isPresent();
     if (alone && suspectsItself) {
       LOG.warn("node {} lost contact with the majority and steps down", config.nodeId());
-      var unused = server.stepDown(STEP_DOWN_LIMIT);
+      var _ = server.stepDown(STEP_DOWN_LIMIT);
       suspectsItself = false;
     } else {
       suspectsItself = alone;

@@ -87,9 +87,8 @@ public final class Callers {
   public Optional<String> warning() {
     return foreign
         .filter(call -> ticker.nanos() - call.nanos() < WARNING_LASTS.toNanos())
-        .map(
-            call ->
-                "%s calls this node as a member of another cluster with the same name, and both may grant the same leases: stop one of the clusters (docs/operations.md, Preventing a second cluster)"
-                    .formatted(call.from()));
+        .map(call ->
+            "%s calls this node as a member of another cluster with the same name, and both may grant the same leases: stop one of the clusters (docs/operations.md, Preventing a second cluster)"
+                .formatted(call.from()));
   }
 }

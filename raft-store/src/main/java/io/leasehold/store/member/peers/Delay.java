@@ -10,7 +10,7 @@ public record Delay(Timer timer, Duration length) {
 
   public <T> CompletableFuture<T> then(Supplier<CompletableFuture<T>> attempt) {
     CompletableFuture<Void> elapsed = new CompletableFuture<>();
-    var unused = timer.schedule(length, () -> elapsed.complete(null));
+    var _ = timer.schedule(length, () -> elapsed.complete(null));
     return elapsed.thenCompose(done -> attempt.get());
   }
 }

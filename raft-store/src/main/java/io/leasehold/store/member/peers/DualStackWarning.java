@@ -40,15 +40,14 @@ public final class DualStackWarning {
     return Stream.of(all)
         .filter(other -> other instanceof Inet4Address != isIpv4 && !first.isLoopbackAddress())
         .findFirst()
-        .map(
-            other ->
-                "each connection to %s at %s tries %s for 30 s before %s: if the network drops %s, start every member and client with -Djava.net.preferIPv6Addresses=%s (docs/troubleshooting.md, No leader is elected)"
-                    .formatted(
-                        member.id(),
-                        member.address(),
-                        first.getHostAddress(),
-                        other.getHostAddress(),
-                        isIpv4 ? "IPv4" : "IPv6",
-                        isIpv4));
+        .map(other ->
+            "each connection to %s at %s tries %s for 30 s before %s: if the network drops %s, start every member and client with -Djava.net.preferIPv6Addresses=%s (docs/troubleshooting.md, No leader is elected)"
+                .formatted(
+                    member.id(),
+                    member.address(),
+                    first.getHostAddress(),
+                    other.getHostAddress(),
+                    isIpv4 ? "IPv4" : "IPv6",
+                    isIpv4));
   }
 }

@@ -124,7 +124,7 @@ public final class MemberLink implements AutoCloseable {
         if (current == null || !current.add(callId, reply)) {
           current = new Stream(connect());
           stream = current;
-          boolean unused = current.add(callId, reply);
+          var _ = current.add(callId, reply);
         }
         return current;
       }
@@ -165,6 +165,7 @@ public final class MemberLink implements AutoCloseable {
     awaitDisconnect(current, task);
   }
 
+  @SuppressWarnings("ReferenceEquality") // Identity is intended.
   private void awaitDisconnect(ManagedChannel watched, Runnable task) {
     boolean dropped;
     synchronized (lock) {
@@ -183,6 +184,7 @@ public final class MemberLink implements AutoCloseable {
     }
   }
 
+  @SuppressWarnings("ReferenceEquality") // Identity is intended.
   private void broken(Runnable task) {
     synchronized (lock) {
       if (onBroken != task) {
@@ -338,7 +340,7 @@ public final class MemberLink implements AutoCloseable {
 
   private static void awaitTermination(ManagedChannel channel) {
     try {
-      boolean unused = channel.awaitTermination(1, TimeUnit.SECONDS);
+      var _ = channel.awaitTermination(1, TimeUnit.SECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

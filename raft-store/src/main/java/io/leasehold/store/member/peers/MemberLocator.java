@@ -76,15 +76,14 @@ public final class MemberLocator {
     int number = last == null ? 0 : (last.number() + 1) % candidates.size();
     attempts.put(member.member().id(), new Attempt(number, ticker.nanos()));
     Member candidate = candidates.get(number);
-    var unused =
+    var _ =
         probe
             .apply(candidate)
-            .thenAccept(
-                answer -> {
-                  if (answer.peer().equals(member.peer())) {
-                    found.accept(member.peer(), candidate);
-                  }
-                });
+            .thenAccept(answer -> {
+              if (answer.peer().equals(member.peer())) {
+                found.accept(member.peer(), candidate);
+              }
+            });
   }
 
   private List<Member> candidates(ConfiguredMember missing) {

@@ -232,19 +232,18 @@ public final class PeerInfoService {
             .setRun(proto(peerInfo.run()));
     peerInfo
         .group()
-        .ifPresent(
-            group -> {
-              proto.setGroup(group.getGroupId().getUuid().toString());
-              for (RaftPeer peer : group.getPeers()) {
-                proto.addMembers(
-                    MemberProto.newBuilder()
-                        .setPeer(peer.getId().toString())
-                        .setAddress(peer.getAddress()));
-                // A leader of release 14 rejects format 2 until it knows every member's format,
-                // even that of a member that is down.
-                proto.putMemberFormats(peer.getId().toString(), EntryCodec.FORMAT);
-              }
-            });
+        .ifPresent(group -> {
+          proto.setGroup(group.getGroupId().getUuid().toString());
+          for (RaftPeer peer : group.getPeers()) {
+            proto.addMembers(
+                MemberProto.newBuilder()
+                    .setPeer(peer.getId().toString())
+                    .setAddress(peer.getAddress()));
+            // A leader of release 14 rejects format 2 until it knows every member's format,
+            // even that of a member that is down.
+            proto.putMemberFormats(peer.getId().toString(), EntryCodec.FORMAT);
+          }
+        });
     peerInfo.clientAddress().ifPresent(proto::setClientAddress);
     condition.problem().ifPresent(proto::setProblem);
     condition.syncTime().map(Duration::toNanos).ifPresent(proto::setSyncNanos);
@@ -369,7 +368,7 @@ public final class PeerInfoService {
   /** Rejects invalid member names, so that they never reach a log or terminal. */
   private static RaftPeerId peer(String text) {
     RaftPeerId peer = RaftPeerId.valueOf(text);
-    Member unused = new Member(PeerIdentity.nameOf(peer), "any", 1); // validates the name
+    var _ = new Member(PeerIdentity.nameOf(peer), "any", 1); // validates the name
     return peer;
   }
 
@@ -377,12 +376,11 @@ public final class PeerInfoService {
     return RaftGroup.valueOf(
         RaftGroupId.valueOf(UUID.fromString(proto.getGroup())),
         proto.getMembersList().stream()
-            .map(
-                member ->
-                    RaftPeer.newBuilder()
-                        .setId(peer(member.getPeer()))
-                        .setAddress(Member.at("any", member.getAddress()).address())
-                        .build())
+            .map(member ->
+                RaftPeer.newBuilder()
+                    .setId(peer(member.getPeer()))
+                    .setAddress(Member.at("any", member.getAddress()).address())
+                    .build())
             .toList());
   }
 }

@@ -44,16 +44,15 @@ public final class PeerLivenessLog {
     List<String> members = lead.get().followers().stream().map(LeaderView.Follower::id).toList();
     List<String> now = lead.get().silentFor(SILENT);
     List<Item> news = new ArrayList<>();
-    silent.removeIf(
-        member -> {
-          if (!members.contains(member)) {
-            return true;
-          } else if (now.contains(member)) {
-            return false;
-          }
-          news.add(new Item(member + " is responding again", true));
-          return true;
-        });
+    silent.removeIf(member -> {
+      if (!members.contains(member)) {
+        return true;
+      } else if (now.contains(member)) {
+        return false;
+      }
+      news.add(new Item(member + " is responding again", true));
+      return true;
+    });
     for (String member : now) {
       if (!isRestarting.test(member) && silent.add(member)) {
         news.add(
@@ -63,6 +62,6 @@ public final class PeerLivenessLog {
                 false));
       }
     }
-    return news;
+    return List.copyOf(news);
   }
 }

@@ -55,13 +55,12 @@ public record PeerNetwork(
   @Override
   public State state(Member member, Connection connection) {
     return channel(member, connection)
-        .map(
-            channel ->
-                switch (channel.getState(false)) {
-                  case READY -> State.READY;
-                  case IDLE, CONNECTING -> State.CONNECTING;
-                  case TRANSIENT_FAILURE, SHUTDOWN -> State.DOWN;
-                })
+        .map(channel ->
+            switch (channel.getState(false)) {
+              case READY -> State.READY;
+              case IDLE, CONNECTING -> State.CONNECTING;
+              case TRANSIENT_FAILURE, SHUTDOWN -> State.DOWN;
+            })
         .orElse(State.CONNECTING);
   }
 
@@ -128,11 +127,10 @@ public record PeerNetwork(
                 search.complete(new Search(true, false, Optional.empty())); // inconclusive
               }
             })
-        .exceptionally(
-            failure -> {
-              LOG.debug("node {} cannot search for {}", node, member.id(), failure);
-              return new Search(false, false, Optional.empty());
-            });
+        .exceptionally(failure -> {
+          LOG.debug("node {} cannot search for {}", node, member.id(), failure);
+          return new Search(false, false, Optional.empty());
+        });
   }
 
   private Search searchNow(
@@ -175,7 +173,7 @@ public record PeerNetwork(
     if (connections.contains(Connection.REQUESTS)) {
       roster.link(member.id()).ifPresent(MemberLink::disconnect);
     }
-    boolean unused = redirect(member);
+    var _ = redirect(member);
     if (connections.contains(Connection.ENTRIES)) {
       RatisInternals.dropConnection(local.division(), roster.peer(member.id()));
     }

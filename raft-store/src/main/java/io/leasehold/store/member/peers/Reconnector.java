@@ -194,12 +194,11 @@ public final class Reconnector {
           if (!isCongested(connection, lead)) {
             checks.add(
                 peer.check(connection, false, RoundTrips.CONFIRM_LIMIT)
-                    .thenAccept(
-                        responds -> {
-                          if (!responds) {
-                            confirmed.remove(name);
-                          }
-                        }));
+                    .thenAccept(responds -> {
+                      if (!responds) {
+                        confirmed.remove(name);
+                      }
+                    }));
           }
         }
       }
@@ -275,14 +274,12 @@ public final class Reconnector {
               || hasElapsed(timers.response(), leaderSeenNanos)
               || (votes() && !timers.isMeasured(member.id()));
       Duration interval = moved ? Duration.ZERO : suspect ? pause : CHECK_INTERVAL;
-      checks.forEach(
-          (connection, each) -> {
-            if (each.pending == 0 && hasElapsed(interval, each.startedNanos)) {
-              boolean congested = isCongested(connection, lead);
-              var unused =
-                  check(connection, congested, congested ? CONGESTED_LIMIT : timers.response());
-            }
-          });
+      checks.forEach((connection, each) -> {
+        if (each.pending == 0 && hasElapsed(interval, each.startedNanos)) {
+          boolean congested = isCongested(connection, lead);
+          var _ = check(connection, congested, congested ? CONGESTED_LIMIT : timers.response());
+        }
+      });
       if (needsSearch()) {
         search(moved ? Duration.ZERO : pause, routes.candidates(member), this::isAcceptable);
       } else if (hinted || (works && routes.isMissing(member))) {
@@ -295,8 +292,7 @@ public final class Reconnector {
       if (!searching && hasElapsed(interval, searchedNanos)) {
         searching = true;
         searchedNanos = ticker.nanos();
-        var unused =
-            network.search(member, candidates, accepts).thenAcceptAsync(this::searched, timer);
+        var _ = network.search(member, candidates, accepts).thenAcceptAsync(this::searched, timer);
       }
     }
 
@@ -348,13 +344,12 @@ public final class Reconnector {
 
     boolean needsSearch() {
       return checks.entrySet().stream()
-          .anyMatch(
-              each ->
-                  switch (each.getValue().result) {
-                    case STALLED -> true;
-                    case FAILED -> !isReady(each.getKey());
-                    case UNKNOWN, WORKS -> network.state(member, each.getKey()) == State.DOWN;
-                  });
+          .anyMatch(each ->
+              switch (each.getValue().result) {
+                case STALLED -> true;
+                case FAILED -> !isReady(each.getKey());
+                case UNKNOWN, WORKS -> network.state(member, each.getKey()) == State.DOWN;
+              });
     }
 
     CompletableFuture<Boolean> check(Connection connection, boolean congested, Duration limit) {
@@ -365,14 +360,13 @@ public final class Reconnector {
       current.startedNanos = start;
       return network
           .check(member, connection, limit)
-          .thenApply(
-              responds -> {
-                if (responds && measures) {
-                  timers.record(member.id(), Duration.ofNanos(ticker.nanos() - start));
-                }
-                timer.execute(() -> checked(connection, current, congested, responds));
-                return responds;
-              });
+          .thenApply(responds -> {
+            if (responds && measures) {
+              timers.record(member.id(), Duration.ofNanos(ticker.nanos() - start));
+            }
+            timer.execute(() -> checked(connection, current, congested, responds));
+            return responds;
+          });
     }
 
     private void checked(Connection connection, Checks of, boolean congested, boolean responds) {
@@ -445,12 +439,11 @@ public final class Reconnector {
 
     void dropFailed() {
       Set<Connection> failed = EnumSet.noneOf(Connection.class);
-      checks.forEach(
-          (connection, each) -> {
-            if (each.result == Result.STALLED || !isReady(connection)) {
-              failed.add(connection);
-            }
-          });
+      checks.forEach((connection, each) -> {
+        if (each.result == Result.STALLED || !isReady(connection)) {
+          failed.add(connection);
+        }
+      });
       if (failed.contains(Connection.ENTRIES) || failed.contains(Connection.HEARTBEATS)) {
         failed.addAll(EnumSet.of(Connection.ENTRIES, Connection.HEARTBEATS));
       }

@@ -176,10 +176,8 @@ public final class Routes {
   synchronized void sighted(Member member, PeerInfo response, InetAddress ip, long askedNanos) {
     ProcessResponse next = new ProcessResponse(response, ip, askedNanos);
     route(member)
-        .ifPresent(
-            route ->
-                route.lastResponse =
-                    route.lastResponse == null ? next : route.lastResponse.then(next));
+        .ifPresent(route ->
+            route.lastResponse = route.lastResponse == null ? next : route.lastResponse.then(next));
   }
 
   /** Records such a response at the address that was {@linkplain #reached reached} last. */
@@ -213,12 +211,11 @@ public final class Routes {
   /** Returns the members to which all connections work, with their IP addresses. */
   public synchronized Map<Member, InetAddress> connected() {
     Map<Member, InetAddress> connected = new HashMap<>();
-    routes.forEach(
-        (member, route) -> {
-          if (route.connected && route.reached != null) {
-            connected.put(member, route.reached);
-          }
-        });
+    routes.forEach((member, route) -> {
+      if (route.connected && route.reached != null) {
+        connected.put(member, route.reached);
+      }
+    });
     return connected;
   }
 }

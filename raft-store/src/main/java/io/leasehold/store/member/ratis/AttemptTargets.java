@@ -49,7 +49,7 @@ final class AttemptTargets {
 
   /** Returns empty if it is the leader's turn and none is known. */
   synchronized Optional<Target> choose(Optional<Batch.Origin> origin, int attempt) {
-    Set<String> tried = triedByBatch.computeIfAbsent(origin, unused -> new HashSet<>());
+    Set<String> tried = triedByBatch.computeIfAbsent(origin, _ -> new HashSet<>());
     if (triedByBatch.size() > TRACKED_BATCHES_MAX) {
       triedByBatch.remove(triedByBatch.keySet().iterator().next());
     }

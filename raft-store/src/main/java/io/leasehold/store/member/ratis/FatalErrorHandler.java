@@ -66,31 +66,27 @@ public final class FatalErrorHandler {
   }
 
   private void report(String why, Throwable cause, boolean lasting) {
-    because(
-        () -> {
-          outlastsRestart = lasting;
-          LOG.error("{}", why, cause);
-          return why;
-        });
+    because(() -> {
+      outlastsRestart = lasting;
+      LOG.error("{}", why, cause);
+      return why;
+    });
   }
 
   /** Reports this node's removal from the cluster. */
   public void dismissed() {
-    because(
-        () -> {
-          dismissed = true;
-          return "this node was removed from its cluster: stop it; to rejoin, start it with a new data directory and the full member list, and add it on another member";
-        });
+    because(() -> {
+      dismissed = true;
+      return "this node was removed from its cluster: stop it; to rejoin, start it with a new data directory and the full member list, and add it on another member";
+    });
   }
 
   /** Reports that the Raft server stopped for an unknown reason. */
   public void stopped() {
-    because(
-        () ->
-            directory.explain(
-                "the Raft server has stopped",
-                new IllegalStateException(
-                    "see this node's log for the cause, and start it again")));
+    because(() ->
+        directory.explain(
+            "the Raft server has stopped",
+            new IllegalStateException("see this node's log for the cause, and start it again")));
   }
 
   private void because(Supplier<String> sentence) {

@@ -205,7 +205,7 @@ public final class LocalServer
 
   @Override
   public void appending(AppendEntriesRequestProto request, Runnable process) {
-    var unused =
+    var _ =
         configurations()
             .replacingFrom(
                 firstReplaced(request),
@@ -367,7 +367,7 @@ public final class LocalServer
 
   /** Returns whether a call is blocked or the log is locked. Waits briefly for the log's lock. */
   public boolean checkBlocked() {
-    var unused = lastEntry();
+    var _ = lastEntry();
     return proposals.isBlocked() || lastEntry.wasLocked();
   }
 
@@ -439,7 +439,7 @@ public final class LocalServer
 
   @Override
   public void purge(long index) {
-    var unused = division().getRaftLog().purge(index);
+    var _ = division().getRaftLog().purge(index);
   }
 
   @Override

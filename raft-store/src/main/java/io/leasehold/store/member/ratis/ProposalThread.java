@@ -131,7 +131,7 @@ public final class ProposalThread implements AutoCloseable {
       while (queue.isEmpty() && !stopped) {
         queue.wait();
       }
-      boolean unused = Thread.interrupted(); // Ratis closes the server if an append is interrupted.
+      var _ = Thread.interrupted(); // Ratis closes the server if an append is interrupted.
       return queue.poll();
     }
   }
@@ -150,12 +150,11 @@ public final class ProposalThread implements AutoCloseable {
     } finally {
       calling = false;
     }
-    var unused =
-        response.handle(
-            (value, failure) ->
-                failure == null
-                    ? call.result().complete(value)
-                    : call.result().completeExceptionally(failure));
+    var _ =
+        response.handle((value, failure) ->
+            failure == null
+                ? call.result().complete(value)
+                : call.result().completeExceptionally(failure));
   }
 
   /** Rejects the queued calls and all later ones. The thread ends after its current call. */

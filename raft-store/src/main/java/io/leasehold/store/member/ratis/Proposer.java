@@ -86,11 +86,10 @@ public final class Proposer {
     // the other batches to another member.
     int routing = targets.knowsLeader() ? 0 : attempt;
     return route(new ProposedMessage(contents, bytes), Optional.empty(), routing)
-        .exceptionallyCompose(
-            failure ->
-                Futures.unwrap(failure).getCause() instanceof StateMachineException
-                    ? CompletableFuture.completedFuture(List.of())
-                    : CompletableFuture.failedFuture(failure));
+        .exceptionallyCompose(failure ->
+            Futures.unwrap(failure).getCause() instanceof StateMachineException
+                ? CompletableFuture.completedFuture(List.of())
+                : CompletableFuture.failedFuture(failure));
   }
 
   private CompletableFuture<List<BatchReply>> route(
@@ -101,15 +100,14 @@ public final class Proposer {
           new ProposeException("no leader is known: try again shortly", true, null));
     }
     return deliver(message, target)
-        .whenComplete(
-            (replies, failure) -> {
-              Throwable cause = failure == null ? null : Futures.unwrap(failure).getCause();
-              if (failure == null) {
-                targets.committed(target.member());
-              } else if (cause != null) {
-                targets.failed(origin, target.member(), cause);
-              }
-            });
+        .whenComplete((replies, failure) -> {
+          Throwable cause = failure == null ? null : Futures.unwrap(failure).getCause();
+          if (failure == null) {
+            targets.committed(target.member());
+          } else if (cause != null) {
+            targets.failed(origin, target.member(), cause);
+          }
+        });
   }
 
   private CompletableFuture<List<BatchReply>> deliver(ProposedMessage message, Target target) {
@@ -119,7 +117,7 @@ public final class Proposer {
     }
     return target.believedLeader()
         ? send(message, member)
-        : ask(member).thenCompose(unused -> send(message, member));
+        : ask(member).thenCompose(_ -> send(message, member));
   }
 
   /** Makes one attempt through the local server. */
@@ -132,48 +130,44 @@ public final class Proposer {
   public void probe(String leader) {
     if (roster.link(leader).isPresent()) {
       Batch probe = Placeholders.PROBE;
-      var unused = send(new ProposedMessage(List.of(probe), encode(probe)), leader);
+      var _ = send(new ProposedMessage(List.of(probe), encode(probe)), leader);
     }
   }
 
   private CompletableFuture<List<BatchReply>> submit(ProposedMessage message) {
     return server
         .submit(request(node, message, false))
-        .handle(
-            (answer, failure) -> {
-              if (failure != null) {
-                targets.suggest(Optional.empty()); // A peer may still have named this member.
-                throw exception(Futures.unwrap(failure), message.mayBeInLog());
-              }
-              return answer.isSuccess() && !message.replies().isEmpty()
-                  ? message.replies()
-                  : result(answer, message.mayBeInLog());
-            });
+        .handle((answer, failure) -> {
+          if (failure != null) {
+            targets.suggest(Optional.empty()); // A peer may still have named this member.
+            throw exception(Futures.unwrap(failure), message.mayBeInLog());
+          }
+          return answer.isSuccess() && !message.replies().isEmpty()
+              ? message.replies()
+              : result(answer, message.mayBeInLog());
+        });
   }
 
   /** Discards leader hints and fails requests pending at members other than the new leader. */
   public void leaderChanged(Optional<String> leader) {
     targets.leaderChanged();
-    leader.ifPresent(
-        id ->
-            roster
-                .links()
-                .forEach(
-                    (member, link) -> {
-                      if (!member.equals(id)) {
-                        link.abandon();
-                      }
-                    }));
+    leader.ifPresent(id ->
+        roster
+            .links()
+            .forEach((member, link) -> {
+              if (!member.equals(id)) {
+                link.abandon();
+              }
+            }));
   }
 
   /** Completes on any response from a member. Has no timeout. */
   public CompletableFuture<RaftClientReply> reach(String member) {
     return link(member)
         .send(request(member, Message.EMPTY, true))
-        .exceptionally(
-            failure -> {
-              throw unanswered(member, failure);
-            });
+        .exceptionally(failure -> {
+          throw unanswered(member, failure);
+        });
   }
 
   /** Queries the leader, if another member leads. It then sends its commit index. */
@@ -196,41 +190,37 @@ public final class Proposer {
   /** Succeeds only if the member is a ready leader. Changes no state. */
   public CompletableFuture<Void> ask(String member) {
     return reach(member)
-        .thenAccept(
-            answer -> {
-              if (!answer.isSuccess()) {
-                throw refusal(answer, false);
-              }
-            });
+        .thenAccept(answer -> {
+          if (!answer.isSuccess()) {
+            throw refusal(answer, false);
+          }
+        });
   }
 
   private CompletableFuture<List<BatchReply>> send(Message message, String member) {
     long sent = forwarded.sent();
     return link(member)
         .send(request(member, message, false))
-        .handle(
-            (answer, failure) -> {
-              if (failure == null) {
-                List<BatchReply> replies = result(answer, true);
-                forwarded.committed(sent);
-                return replies;
-              }
-              Throwable cause = Futures.unwrap(failure);
-              boolean neverSent =
-                  cause instanceof MemberLink.LinkException link && link.neverSent();
-              throw exception(cause, !neverSent);
-            });
+        .handle((answer, failure) -> {
+          if (failure == null) {
+            List<BatchReply> replies = result(answer, true);
+            forwarded.committed(sent);
+            return replies;
+          }
+          Throwable cause = Futures.unwrap(failure);
+          boolean neverSent = cause instanceof MemberLink.LinkException link && link.neverSent();
+          throw exception(cause, !neverSent);
+        });
   }
 
   private MemberLink link(String member) {
     return roster
         .link(member)
-        .orElseThrow(
-            () ->
-                new ProposeException(
-                    "member " + member + " is not known to this node yet: try again shortly",
-                    true,
-                    null));
+        .orElseThrow(() ->
+            new ProposeException(
+                "member " + member + " is not known to this node yet: try again shortly",
+                true,
+                null));
   }
 
   public ByteString encode(Batch batch) {

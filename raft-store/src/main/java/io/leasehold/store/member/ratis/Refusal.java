@@ -17,21 +17,20 @@ import org.apache.ratis.protocol.exceptions.StateMachineException;
 record Refusal(String sentence, boolean beforeLog) {
 
   static Refusal of(Throwable cause) {
-    if (cause instanceof NotLeaderException) {
+    return switch (cause) {
       // A deposed leader also reports this for requests that it has appended.
-      return new Refusal("the contacted member is not the leader: try again", false);
-    } else if (cause instanceof LeaderNotReadyException
-        || cause instanceof LeaderSteppingDownException
-        || cause instanceof ServerNotReadyException) {
-      return new Refusal("leadership is changing: try again shortly", true);
-    } else if (cause instanceof GroupMismatchException) {
-      return new Refusal(
-          "the contacted member belongs to another cluster: check names and addresses", true);
-    } else if (cause instanceof StateMachineException) {
+      case NotLeaderException _ ->
+          new Refusal("the contacted member is not the leader: try again", false);
+      case LeaderNotReadyException _, LeaderSteppingDownException _, ServerNotReadyException _ ->
+          new Refusal("leadership is changing: try again shortly", true);
+      case GroupMismatchException _ ->
+          new Refusal(
+              "the contacted member belongs to another cluster: check names and addresses", true);
       // Comes from startTransaction; applied batches always return a reply.
-      return new Refusal("the leader rejected the batch: " + reason(cause), true);
-    }
-    return new Refusal("the request failed: " + cause.getMessage(), false);
+      case StateMachineException _ ->
+          new Refusal("the leader rejected the batch: " + reason(cause), true);
+      default -> new Refusal("the request failed: " + cause.getMessage(), false);
+    };
   }
 
   /** Whether only a member that considers itself the leader rejects a request for this cause. */

@@ -30,18 +30,19 @@ final class AppliedReads {
       } else if (index <= applied) {
         future.complete(null);
       } else {
-        waiting.computeIfAbsent(index, unused -> new ArrayList<>(1)).add(future);
+        waiting.computeIfAbsent(index, _ -> new ArrayList<>(1)).add(future);
       }
     }
     return future;
   }
 
   /** Removes an abandoned wait. */
+  @SuppressWarnings("ReferenceEquality") // Identity is intended.
   void forget(long index, CompletableFuture<Void> future) {
     synchronized (lock) {
       waiting.computeIfPresent(
           index,
-          (unused, futures) -> {
+          (_, futures) -> {
             futures.removeIf(each -> each == future);
             return futures.isEmpty() ? null : futures;
           });

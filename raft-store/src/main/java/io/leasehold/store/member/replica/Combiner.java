@@ -211,7 +211,7 @@ public final class Combiner implements LeaseStore.Watcher {
     try {
       // Check that the batch can be decoded. A leader does not decode its own proposals, and an
       // unreadable entry stops its followers.
-      Batch unused = codec.decode(bytes);
+      var _ = codec.decode(bytes);
     } catch (MalformedBatchException e) {
       return CompletableFuture.failedFuture(
           new ProposeException("the batch was rejected: " + e.getMessage(), true, e));
@@ -353,15 +353,14 @@ public final class Combiner implements LeaseStore.Watcher {
     }
     List<Request> requests = List.copyOf(group.requests.values());
     attempt(() -> proposeEntry(requests, group.attempt))
-        .whenComplete(
-            (replies, failure) -> {
-              send(completed(group, failure == null && !replies.isEmpty()));
-              if (failure == null) {
-                deliver(requests, replies);
-              } else {
-                requests.forEach(each -> each.reply().completeExceptionally(failure));
-              }
-            });
+        .whenComplete((replies, failure) -> {
+          send(completed(group, failure == null && !replies.isEmpty()));
+          if (failure == null) {
+            deliver(requests, replies);
+          } else {
+            requests.forEach(each -> each.reply().completeExceptionally(failure));
+          }
+        });
   }
 
   private CompletionStage<List<BatchReply>> proposeEntry(List<Request> requests, int attempt) {
@@ -409,20 +408,19 @@ public final class Combiner implements LeaseStore.Watcher {
   /** If the batch has been applied, this duplicate only fetches its reply. */
   private void sendAlone(Request request, boolean applied) {
     attempt(() -> log.propose(request.batch(), request.bytes(), request.attempt()))
-        .whenComplete(
-            (reply, failure) -> {
-              if (failure == null) {
-                request.reply().complete(reply);
-              } else if (applied) {
-                request
-                    .reply()
-                    .completeExceptionally(
-                        new ProposeException(
-                            "the reply could not be fetched: try again", false, failure));
-              } else {
-                request.reply().completeExceptionally(failure);
-              }
-            });
+        .whenComplete((reply, failure) -> {
+          if (failure == null) {
+            request.reply().complete(reply);
+          } else if (applied) {
+            request
+                .reply()
+                .completeExceptionally(
+                    new ProposeException(
+                        "the reply could not be fetched: try again", false, failure));
+          } else {
+            request.reply().completeExceptionally(failure);
+          }
+        });
   }
 
   private static <T> CompletionStage<T> attempt(Supplier<CompletionStage<T>> call) {

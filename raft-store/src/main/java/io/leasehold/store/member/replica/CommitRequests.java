@@ -46,12 +46,12 @@ final class CommitRequests {
   /** Asks until the read ends or this replica knows that the index is committed. */
   void waiting(long index, CompletableFuture<?> read) {
     Timer.Cancellable first = timer.schedule(DELAY, () -> check(index, read));
-    var unused = read.whenComplete((done, failure) -> first.cancel());
+    var _ = read.whenComplete((done, failure) -> first.cancel());
   }
 
   private void check(long index, CompletableFuture<?> read) {
     if (!read.isDone() && !isKnownCommitted.test(index)) {
-      var unused = timer.schedule(RETRY_INTERVAL, () -> check(index, read));
+      var _ = timer.schedule(RETRY_INTERVAL, () -> check(index, read));
       wanted = true;
       sendIfWanted();
     }
@@ -62,7 +62,7 @@ final class CommitRequests {
       wanted = false;
       inFlight = true;
       // A failure needs no handling: the read asks again, and has its own timeout.
-      var unused =
+      var _ =
           CompletableFuture.completedFuture(askLeader)
               .thenCompose(Supplier::get)
               .handle((response, failure) -> timer.schedule(DELAY, this::ended));

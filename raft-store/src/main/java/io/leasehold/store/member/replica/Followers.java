@@ -63,7 +63,7 @@ public record Followers(
 
   @Override
   public void exchangeReports(String member) {
-    var unused = polls.askWait(member).thenAccept(wait -> heard.accept(member, wait));
+    var _ = polls.askWait(member).thenAccept(wait -> heard.accept(member, wait));
   }
 
   @Override

@@ -54,7 +54,7 @@ public final class LeaderChecks {
 
   /** Notes whether another member waits for the leader. Thread-safe. */
   public void heard(String member, Optional<LeaderWait> wait) {
-    var unused = timer.schedule(Duration.ZERO, () -> slowLeader.heard(member, wait));
+    var _ = timer.schedule(Duration.ZERO, () -> slowLeader.heard(member, wait));
   }
 
   public boolean isJustReplaced(RequestVoteRequestProto preVote) {

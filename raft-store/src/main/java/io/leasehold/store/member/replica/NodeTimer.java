@@ -46,7 +46,7 @@ public final class NodeTimer implements Timer, Executor, AutoCloseable {
       Future<?> scheduled =
           thread.schedule(guarded(task), Math.max(0, delay.toNanos()), TimeUnit.NANOSECONDS);
       return () -> {
-        boolean unused = scheduled.cancel(false);
+        var _ = scheduled.cancel(false);
       };
     } catch (RejectedExecutionException e) {
       return () -> {};
@@ -56,7 +56,7 @@ public final class NodeTimer implements Timer, Executor, AutoCloseable {
   void repeat(Duration pause, Runnable task) {
     // Reschedule after each run: the executor silently drops a periodic task that it fails to
     // requeue.
-    var unused =
+    var _ =
         schedule(
             pause,
             () -> {
@@ -102,7 +102,7 @@ public final class NodeTimer implements Timer, Executor, AutoCloseable {
   public void close() {
     thread.shutdown();
     try {
-      boolean unused = thread.awaitTermination(1, TimeUnit.SECONDS);
+      var _ = thread.awaitTermination(1, TimeUnit.SECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

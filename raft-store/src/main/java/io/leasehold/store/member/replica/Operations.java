@@ -74,16 +74,12 @@ final class Operations implements MembershipChange.Leading {
     }
     return requireAnswer(to)
         .thenCompose(answered -> guard.requireAbleToLead(to))
-        .thenCompose(
-            able -> {
-              long untilNanos = ticker.nanos() + limit.toNanos();
-              return transfer(to, untilNanos)
-                  .thenCompose(
-                      done ->
-                          done
-                              ? confirmed(to, untilNanos)
-                              : CompletableFuture.completedFuture(false));
-            });
+        .thenCompose(able -> {
+          long untilNanos = ticker.nanos() + limit.toNanos();
+          return transfer(to, untilNanos)
+              .thenCompose(done ->
+                  done ? confirmed(to, untilNanos) : CompletableFuture.completedFuture(false));
+        });
   }
 
   /** Waits until an elected member is ready, because only then does it report that it leads. */
@@ -91,15 +87,14 @@ final class Operations implements MembershipChange.Leading {
     CompletableFuture<Boolean> ready =
         member.equals(config.nodeId())
             ? CompletableFuture.completedFuture(local.isReady())
-            : proposer.ask(member).handle((unused, failure) -> failure == null);
+            : proposer.ask(member).handle((_, failure) -> failure == null);
     Timer.Cancellable limit = timer.schedule(ANSWER_LIMIT, () -> ready.complete(false));
-    return ready.thenCompose(
-        done -> {
-          limit.cancel();
-          return done || ticker.nanos() - untilNanos >= 0
-              ? CompletableFuture.completedFuture(done)
-              : pause.then(() -> confirmed(member, untilNanos));
-        });
+    return ready.thenCompose(done -> {
+      limit.cancel();
+      return done || ticker.nanos() - untilNanos >= 0
+          ? CompletableFuture.completedFuture(done)
+          : pause.then(() -> confirmed(member, untilNanos));
+    });
   }
 
   /** A leader rejects requests until its transfer ends, so the target is probed first. */
@@ -119,7 +114,7 @@ final class Operations implements MembershipChange.Leading {
                             + " does not respond: check that it is running and reachable",
                         true,
                         null)));
-    var unused = answer.whenComplete((done, failure) -> limit.cancel());
+    var _ = answer.whenComplete((done, failure) -> limit.cancel());
     return answer;
   }
 
@@ -128,11 +123,10 @@ final class Operations implements MembershipChange.Leading {
     return proposer
         .reach(member)
         .thenAccept(anyReply -> {})
-        .exceptionallyCompose(
-            failure ->
-                ticker.nanos() - untilNanos >= 0
-                    ? CompletableFuture.failedFuture(failure)
-                    : pause.then(() -> reach(member, untilNanos)));
+        .exceptionallyCompose(failure ->
+            ticker.nanos() - untilNanos >= 0
+                ? CompletableFuture.failedFuture(failure)
+                : pause.then(() -> reach(member, untilNanos)));
   }
 
   /** Retries, because a new leader may be unready or still unknown to this node. */
@@ -149,11 +143,10 @@ final class Operations implements MembershipChange.Leading {
         leader
             .map(id -> ask(id, to, Duration.ofNanos(left)))
             .orElseGet(() -> CompletableFuture.completedFuture(false));
-    return attempt.thenCompose(
-        done ->
-            done
-                ? CompletableFuture.completedFuture(true)
-                : pause.then(() -> transfer(to, untilNanos)));
+    return attempt.thenCompose(done ->
+        done
+            ? CompletableFuture.completedFuture(true)
+            : pause.then(() -> transfer(to, untilNanos)));
   }
 
   private CompletableFuture<Boolean> ask(String leader, String to, Duration limit) {

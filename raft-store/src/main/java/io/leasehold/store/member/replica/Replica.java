@@ -101,7 +101,7 @@ public final class Replica implements LeaseStore, AutoCloseable {
             parts::commitTime,
             ticker,
             parts.timer);
-    var unused = parts.watchers.add(combiner, null);
+    var _ = parts.watchers.add(combiner, null);
     this.administration =
         new Administration(
             config.cluster(),
@@ -169,16 +169,16 @@ public final class Replica implements LeaseStore, AutoCloseable {
    * @param wallClock determines the first fencing token of a new cluster
    * @throws StoreStartException with the cause and the remedy
    */
+  @SuppressWarnings("ReferenceEquality") // Identity is intended.
   public static Replica start(StoreConfig config, Ticker ticker, Clock wallClock) {
     Deque<Runnable> opened = new ArrayDeque<>();
     try {
       Subscription ratisGlobals = RatisGlobals.open();
       opened.push(ratisGlobals::close);
       PlaintextCheck.of(config)
-          .ifPresent(
-              why -> {
-                throw new StoreStartException(why, null);
-              });
+          .ifPresent(why -> {
+            throw new StoreStartException(why, null);
+          });
       DataDirectory directory = DataDirectory.open(config);
       opened.push(directory::close);
       StartFailures.requireRoom(config);
@@ -309,11 +309,10 @@ public final class Replica implements LeaseStore, AutoCloseable {
   @Override
   public CompletionStage<Void> addMember(Member member) {
     return changingMembers(() -> parts.membershipChange.add(member))
-        .thenCompose(
-            added ->
-                member.id().equals(node())
-                    ? administration.requireServing()
-                    : CompletableFuture.completedFuture(null));
+        .thenCompose(added ->
+            member.id().equals(node())
+                ? administration.requireServing()
+                : CompletableFuture.completedFuture(null));
   }
 
   @Override
@@ -323,13 +322,12 @@ public final class Replica implements LeaseStore, AutoCloseable {
 
   /** Refreshes the membership first: this node may have been added since the last tick. */
   private CompletionStage<Void> changingMembers(Supplier<CompletionStage<Void>> change) {
-    return callOnPlatform(
-        () -> {
-          if (parts.local.isBound() && !parts.report.isOver()) {
-            parts.membership.follow();
-          }
-          return unlessStopped(change);
-        });
+    return callOnPlatform(() -> {
+      if (parts.local.isBound() && !parts.report.isOver()) {
+        parts.membership.follow();
+      }
+      return unlessStopped(change);
+    });
   }
 
   @Override

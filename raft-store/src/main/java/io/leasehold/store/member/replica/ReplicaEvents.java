@@ -89,12 +89,11 @@ final class ReplicaEvents implements LeaseStateMachine.Listener {
   @Override
   public void opened() {
     UsageScan.start(node, stateMachine.reader(), accounts);
-    expiry.tableOpened(
-        (after, limit) -> {
-          try (TableReader view = stateMachine.reader()) {
-            return view.page("", after, limit);
-          }
-        });
+    expiry.tableOpened((after, limit) -> {
+      try (TableReader view = stateMachine.reader()) {
+        return view.page("", after, limit);
+      }
+    });
   }
 
   @Override
@@ -159,7 +158,7 @@ final class ReplicaEvents implements LeaseStateMachine.Listener {
   /** The next leader may not know this member's token floor, so it must be in the log early. */
   private void commitTokenFloor() {
     if (stateMachine.stamp().hasPendingFloor()) {
-      var unused = proposer.proposeHere(Batch.ofStore(List.of())); // The next leader retries.
+      var _ = proposer.proposeHere(Batch.ofStore(List.of())); // The next leader retries.
     }
   }
 

@@ -179,10 +179,9 @@ final class ReplicaParts {
     this.tls =
         config
             .tls()
-            .map(
-                files ->
-                    MemberTls.open(
-                        config, files, addresses, refusals::serverRejected, ticker, wallClock));
+            .map(files ->
+                MemberTls.open(
+                    config, files, addresses, refusals::serverRejected, ticker, wallClock));
     tls.ifPresent(own -> opened.push(own::close));
     MemberChannels channels =
         new MemberChannels(
@@ -250,17 +249,16 @@ final class ReplicaParts {
     Optional<AutoReplacement> autoReplacement =
         config
             .autoReplaceAfter()
-            .map(
-                delay ->
-                    new AutoReplacement(
-                        config.nodeId(),
-                        delay,
-                        membership,
-                        local,
-                        roster,
-                        membershipChange,
-                        ticker,
-                        timer));
+            .map(delay ->
+                new AutoReplacement(
+                    config.nodeId(),
+                    delay,
+                    membership,
+                    local,
+                    roster,
+                    membershipChange,
+                    ticker,
+                    timer));
     CommitRequests commits = new CommitRequests(local::hasCommitted, proposer::queryLeader, timer);
     this.reads = new ReplicaReads(config, stateMachine::reader, commits, timer);
     this.snapshots =

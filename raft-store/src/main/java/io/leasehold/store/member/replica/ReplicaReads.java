@@ -90,7 +90,7 @@ final class ReplicaReads {
     CompletableFuture<Void> reached = waiting.await(index);
     if (!reached.isDone()) {
       Timer.Cancellable limit = timer.schedule(config.readTimeout(), () -> giveUp(index, reached));
-      var unused = reached.whenComplete((done, failure) -> limit.cancel());
+      var _ = reached.whenComplete((done, failure) -> limit.cancel());
       commits.waiting(index, reached);
     }
     return reached;
@@ -146,14 +146,13 @@ final class ReplicaReads {
 
     @Override
     public Moment pageAcross(List<String> prefixes, String after, int limit) {
-      return read(
-          view -> {
-            List<LeaseReading> rows = new ArrayList<>();
-            for (int i = 0; i < prefixes.size() && rows.size() < limit; i++) {
-              rows.addAll(view.page(prefixes.get(i), after, limit - rows.size()));
-            }
-            return rows;
-          });
+      return read(view -> {
+        List<LeaseReading> rows = new ArrayList<>();
+        for (int i = 0; i < prefixes.size() && rows.size() < limit; i++) {
+          rows.addAll(view.page(prefixes.get(i), after, limit - rows.size()));
+        }
+        return rows;
+      });
     }
 
     @Override

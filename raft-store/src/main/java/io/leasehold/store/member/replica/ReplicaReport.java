@@ -122,7 +122,7 @@ record ReplicaReport(
       return Optional.empty();
     }
     long behind = entriesBehind();
-    var unused = diskMeasure.use(true);
+    var _ = diskMeasure.use(true);
     // No other warning may hide these two: some advise a restart, and other members read them.
     // Missing files come first, because the remedy for a damaged table is a restart too.
     Optional<String> damage = missingFiles.warning().or(snapshots::warning);
@@ -155,11 +155,8 @@ record ReplicaReport(
         // The peers then stop counting this member towards the failure tolerance. Its own view
         // still lists it as healthy, which shows a membership change that it can append.
         problem()
-            .or(
-                () ->
-                    missingFiles
-                        .warning()
-                        .map(why -> "has lost files that it needs for a restart")),
+            .or(() ->
+                missingFiles.warning().map(why -> "has lost files that it needs for a restart")),
         syncTimes.slowest(),
         syncTimes.median(),
         diskStalls.avoidsLeadership() || snapshots.warning().isPresent(),

@@ -81,7 +81,7 @@ final class Supervisor implements AutoCloseable {
   private void run() {
     while (!closed) {
       try {
-        boolean unused = Thread.interrupted(); // only close() ends this thread
+        var _ = Thread.interrupted(); // only close() ends this thread
         LockSupport.parkNanos(PERIOD_NANOS);
         if (!closed) {
           supervise();

@@ -94,15 +94,14 @@ final class UsageMonitor {
       fleetWarning = Optional.empty();
     } else if (now - nextFleetNanos >= 0) {
       nextFleetNanos = now + FLEET_INTERVAL.toNanos();
-      var unused =
+      var _ =
           cluster
               .get()
-              .thenAccept(
-                  usage ->
-                      fleetWarning =
-                          usage.hasFleetWarning()
-                              ? Optional.of(usage.getFleetWarning())
-                              : Optional.empty());
+              .thenAccept(usage ->
+                  fleetWarning =
+                      usage.hasFleetWarning()
+                          ? Optional.of(usage.getFleetWarning())
+                          : Optional.empty());
     }
   }
 }

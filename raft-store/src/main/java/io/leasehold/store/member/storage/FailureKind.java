@@ -71,12 +71,11 @@ public enum FailureKind {
   /** Whether an interrupt caused the failure. Subclasses of InterruptedIOException are timeouts. */
   static boolean isInterrupt(Throwable failure) {
     return Throwables.getCausalChain(failure).stream()
-        .anyMatch(
-            e ->
-                e instanceof InterruptedException
-                    || e instanceof ClosedByInterruptException
-                    || e instanceof FileLockInterruptionException
-                    || e.getClass() == InterruptedIOException.class);
+        .anyMatch(e ->
+            e instanceof InterruptedException
+                || e instanceof ClosedByInterruptException
+                || e instanceof FileLockInterruptionException
+                || e.getClass() == InterruptedIOException.class);
   }
 
   /** Whether the disk lacks the space that a node needs; false if that cannot be measured. */

@@ -61,7 +61,7 @@ public final class LockHeartbeat implements AutoCloseable {
 
   private static boolean remains(Path file, byte[] content) throws IOException {
     try {
-      boolean unused = new CountDownLatch(1).await(WATCH_MILLIS, TimeUnit.MILLISECONDS);
+      var _ = new CountDownLatch(1).await(WATCH_MILLIS, TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new InterruptedIOException("interrupted while watching " + file);

@@ -280,11 +280,10 @@ public final class NodeIdentity {
       Map<String, String> list, Collection<RaftPeer> members, RaftPeerRole role) {
     return Peers.sorted(
         members.stream()
-            .map(
-                each -> {
-                  String moved = list.get(PeerIdentity.nameOf(each.getId()));
-                  return Peers.peer(each.getId(), moved == null ? each.getAddress() : moved, role);
-                }));
+            .map(each -> {
+              String moved = list.get(PeerIdentity.nameOf(each.getId()));
+              return Peers.peer(each.getId(), moved == null ? each.getAddress() : moved, role);
+            }));
   }
 
   private Map<String, String> list() {

@@ -87,12 +87,11 @@ public final class RestartFiles {
     return segments
         .missing(names, taken.isEmpty() ? -1 : taken.lastKey(), needed)
         .map(log::resolve)
-        .or(
-            () ->
-                segments
-                    .written(names, needed)
-                    .flatMap(name -> emptied(log.resolve(name)).stream())
-                    .findFirst());
+        .or(() ->
+            segments
+                .written(names, needed)
+                .flatMap(name -> emptied(log.resolve(name)).stream())
+                .findFirst());
   }
 
   /** Reads the first byte, because the next append restores a segment's size with zeros. */

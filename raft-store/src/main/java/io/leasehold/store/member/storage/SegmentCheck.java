@@ -68,10 +68,9 @@ final class SegmentCheck {
   Stream<String> written(List<String> files, long needed) {
     return files.stream()
         .filter(NAME.asMatchPredicate())
-        .filter(
-            file ->
-                !file.startsWith(OPEN_PREFIX)
-                    || (openedAt <= needed && file.equals(OPEN_PREFIX + openedAt)))
+        .filter(file ->
+            !file.startsWith(OPEN_PREFIX)
+                || (openedAt <= needed && file.equals(OPEN_PREFIX + openedAt)))
         .sorted();
   }
 }

@@ -342,7 +342,7 @@ public final class SnapshotFiles implements StateMachineStorage {
     for (Map.Entry<Path, TermIndex> found : SnapshotNames.list(folder()).entrySet()) {
       all.add(snapshot(found.getValue(), found.getKey()));
     }
-    all.sort(Comparator.comparing((Snapshot each) -> each.at().getIndex()).reversed());
+    all.sort(Comparator.comparingLong((Snapshot each) -> each.at().getIndex()).reversed());
     return all;
   }
 

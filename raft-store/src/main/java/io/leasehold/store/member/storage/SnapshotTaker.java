@@ -104,7 +104,7 @@ public final class SnapshotTaker implements AutoCloseable {
     // The snapshot thread writes the warning, because choosing its remedy reads the disk.
     if (warning.isEmpty()
         && (schedule.isDue() || files.hasSurplus() || files.isDamaged() || isTableDamaged())) {
-      var unused = take();
+      var _ = take();
     }
   }
 
@@ -136,7 +136,7 @@ public final class SnapshotTaker implements AutoCloseable {
       long restNanos = schedule.restNanos();
       if (rested.isDone() && restNanos > 0 && !closed) {
         CompletableFuture<Void> next = new CompletableFuture<>();
-        var unused = timer.schedule(Duration.ofNanos(restNanos), () -> next.complete(null));
+        var _ = timer.schedule(Duration.ofNanos(restNanos), () -> next.complete(null));
         rested = next;
       }
       turn = rested;
@@ -171,10 +171,11 @@ public final class SnapshotTaker implements AutoCloseable {
       schedule.begun();
     }
     Timer.Cancellable limit = timer.schedule(LIMIT, () -> overdue(taken));
-    var unused = taken.whenComplete((index, e) -> limit.cancel());
+    var _ = taken.whenComplete((index, e) -> limit.cancel());
     return taken;
   }
 
+  @SuppressWarnings("ReferenceEquality") // Identity is intended.
   private void overdue(CompletableFuture<Long> taken) {
     String why = "no snapshot was taken within " + DurationText.of(LIMIT);
     synchronized (lock) {
@@ -204,7 +205,7 @@ public final class SnapshotTaker implements AutoCloseable {
         refuse(taken, "there is no data to snapshot yet", null);
       }
     } catch (ProposeException e) {
-      boolean unused = end();
+      var _ = end();
       taken.completeExceptionally(e);
     } catch (IOException | RuntimeException | Error e) {
       boolean stopping = end();

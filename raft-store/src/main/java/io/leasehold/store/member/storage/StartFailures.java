@@ -131,10 +131,9 @@ public final class StartFailures {
             "cannot read its Raft state in %s (raft-meta.conf differs from the log): %s"
                 .formatted(root, Remedies.lostState(root)));
       }
-      return found.map(
-          segments ->
-              "has stale or missing log segments in %s (%s): if this is a new copy on which every start has failed, copy the stopped original again with rsync -a --delete --checksum; otherwise %s"
-                  .formatted(root, segments, Remedies.lostState(root)));
+      return found.map(segments ->
+          "has stale or missing log segments in %s (%s): if this is a new copy on which every start has failed, copy the stopped original again with rsync -a --delete --checksum; otherwise %s"
+              .formatted(root, segments, Remedies.lostState(root)));
     } catch (IOException | UncheckedIOException | StoreStartException e) {
       return Optional.empty();
     }
@@ -166,7 +165,7 @@ public final class StartFailures {
   /** Rejects a JVM without MD5, from which cluster ids and Ratis' checksums are derived. */
   public static void requireMd5() {
     try {
-      var unused = MessageDigest.getInstance("MD5");
+      var _ = MessageDigest.getInstance("MD5");
     } catch (NoSuchAlgorithmException e) {
       throw new StoreStartException(
           "this JVM lacks the algorithm MD5, which a member needs for ids and checksums: enable a security provider that has it, or use a remote client (RemoteLeases), which needs no MD5",

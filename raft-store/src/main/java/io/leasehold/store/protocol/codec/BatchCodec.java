@@ -52,9 +52,8 @@ public final class BatchCodec {
     BatchProto.Builder proto = BatchProto.newBuilder();
     batch
         .origin()
-        .ifPresent(
-            origin ->
-                proto.setSession(Fields.toProto(origin.session())).setSequence(origin.sequence()));
+        .ifPresent(origin ->
+            proto.setSession(Fields.toProto(origin.session())).setSequence(origin.sequence()));
     for (Command command : batch.commands()) {
       proto.addCommands(CommandFields.toProto(command));
     }

@@ -23,42 +23,42 @@ final class CommandFields {
 
   static CommandProto toProto(Command command) {
     CommandProto.Builder proto = CommandProto.newBuilder();
-    if (command instanceof Command.Acquire acquire) {
-      proto.setAcquire(toProto(acquire));
-    } else if (command instanceof Command.Release release) {
-      proto.setRelease(ReleaseProto.newBuilder().setName(release.name()).setToken(release.token()));
-    } else if (command instanceof Command.Confirm confirm) {
-      proto.setConfirm(ConfirmProto.newBuilder().setName(confirm.name()).setToken(confirm.token()));
-    } else if (command instanceof Command.Leave leave) {
-      proto.setLeave(
-          LeaveProto.newBuilder().setName(leave.name()).setAcquisitionId(leave.acquisitionId()));
-    } else if (command instanceof Command.Expire expire) {
-      proto.setExpire(
-          ExpireProto.newBuilder()
-              .setName(expire.name())
-              .setSession(Fields.toProto(expire.session()))
-              .setAcquisitionId(expire.acquisitionId()));
-    } else if (command instanceof Command.ExpireSession expire) {
-      proto.setExpireSession(
-          ExpireSessionProto.newBuilder().setSession(Fields.toProto(expire.session())));
-    } else if (command instanceof Command.Revoke revoke) {
-      proto.setRevoke(
-          RevokeProto.newBuilder()
-              .setName(revoke.name())
-              .setToken(revoke.token())
-              .setReason(revoke.reason())
-              .setUnsafe(revoke.unsafe()));
-    } else if (command instanceof Command.Reconcile) {
-      proto.setReconcile(ReconcileProto.getDefaultInstance());
-    } else if (command instanceof Command.OpenSession open) {
-      proto.setOpenSession(
-          OpenSessionProto.newBuilder().setNode(open.node()).setTtlNanos(open.ttlNanos()));
-    } else if (command instanceof Command.CloseSession) {
-      proto.setCloseSession(CloseSessionProto.getDefaultInstance());
-    } else if (command instanceof Command.AbandonSession) {
-      proto.setAbandonSession(AbandonSessionProto.getDefaultInstance());
-    } else {
-      throw new IllegalStateException("no encoding for " + command);
+    switch (command) {
+      case Command.Acquire acquire -> proto.setAcquire(toProto(acquire));
+      case Command.Release release ->
+          proto.setRelease(
+              ReleaseProto.newBuilder().setName(release.name()).setToken(release.token()));
+      case Command.Confirm confirm ->
+          proto.setConfirm(
+              ConfirmProto.newBuilder().setName(confirm.name()).setToken(confirm.token()));
+      case Command.Leave leave ->
+          proto.setLeave(
+              LeaveProto.newBuilder()
+                  .setName(leave.name())
+                  .setAcquisitionId(leave.acquisitionId()));
+      case Command.Expire expire ->
+          proto.setExpire(
+              ExpireProto.newBuilder()
+                  .setName(expire.name())
+                  .setSession(Fields.toProto(expire.session()))
+                  .setAcquisitionId(expire.acquisitionId()));
+      case Command.ExpireSession expire ->
+          proto.setExpireSession(
+              ExpireSessionProto.newBuilder().setSession(Fields.toProto(expire.session())));
+      case Command.Revoke revoke ->
+          proto.setRevoke(
+              RevokeProto.newBuilder()
+                  .setName(revoke.name())
+                  .setToken(revoke.token())
+                  .setReason(revoke.reason())
+                  .setUnsafe(revoke.unsafe()));
+      case Command.Reconcile _ -> proto.setReconcile(ReconcileProto.getDefaultInstance());
+      case Command.OpenSession open ->
+          proto.setOpenSession(
+              OpenSessionProto.newBuilder().setNode(open.node()).setTtlNanos(open.ttlNanos()));
+      case Command.CloseSession _ -> proto.setCloseSession(CloseSessionProto.getDefaultInstance());
+      case Command.AbandonSession _ ->
+          proto.setAbandonSession(AbandonSessionProto.getDefaultInstance());
     }
     return proto.build();
   }

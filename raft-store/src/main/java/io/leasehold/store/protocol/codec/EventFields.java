@@ -11,47 +11,47 @@ final class EventFields {
 
   static EventProto toProto(Event event) {
     EventProto.Builder proto = EventProto.newBuilder().setHolder(Fields.toProto(event.holder()));
-    if (event instanceof Event.Granted granted) {
-      EventProto.Granted.Builder grant = EventProto.Granted.newBuilder();
-      if (!granted.value().isEmpty()) {
-        grant.setValue(granted.value());
+    switch (event) {
+      case Event.Granted granted -> {
+        EventProto.Granted.Builder grant = EventProto.Granted.newBuilder();
+        if (!granted.value().isEmpty()) {
+          grant.setValue(granted.value());
+        }
+        proto.setGranted(
+            grant
+                .setName(granted.name())
+                .setToken(granted.token())
+                .setTtlNanos(granted.ttlNanos())
+                .setAcquisitionId(granted.acquisitionId()));
       }
-      proto.setGranted(
-          grant
-              .setName(granted.name())
-              .setToken(granted.token())
-              .setTtlNanos(granted.ttlNanos())
-              .setAcquisitionId(granted.acquisitionId()));
-    } else if (event instanceof Event.Released released) {
-      proto.setReleased(
-          EventProto.Released.newBuilder().setName(released.name()).setToken(released.token()));
-    } else if (event instanceof Event.Expired expired) {
-      proto.setExpired(
-          EventProto.Expired.newBuilder().setName(expired.name()).setToken(expired.token()));
-    } else if (event instanceof Event.TakenOver taken) {
-      proto.setTakenOver(
-          EventProto.TakenOver.newBuilder()
-              .setName(taken.name())
-              .setToken(taken.token())
-              .setBy(Fields.toProto(taken.by())));
-    } else if (event instanceof Event.Revoked revoked) {
-      proto.setRevoked(
-          EventProto.Revoked.newBuilder()
-              .setName(revoked.name())
-              .setToken(revoked.token())
-              .setReason(revoked.reason())
-              .setFreed(revoked.freed()));
-    } else if (event instanceof Event.Skipped skipped) {
-      proto.setSkipped(
-          EventProto.Skipped.newBuilder()
-              .setName(skipped.name())
-              .setAcquisitionId(skipped.acquisitionId()));
-    } else if (event instanceof Event.SessionOpened) {
-      proto.setSessionOpened(EventProto.SessionOpened.getDefaultInstance());
-    } else if (event instanceof Event.SessionEnded) {
-      proto.setSessionEnded(EventProto.SessionEnded.getDefaultInstance());
-    } else {
-      throw new IllegalStateException("no encoding for " + event);
+      case Event.Released released ->
+          proto.setReleased(
+              EventProto.Released.newBuilder().setName(released.name()).setToken(released.token()));
+      case Event.Expired expired ->
+          proto.setExpired(
+              EventProto.Expired.newBuilder().setName(expired.name()).setToken(expired.token()));
+      case Event.TakenOver taken ->
+          proto.setTakenOver(
+              EventProto.TakenOver.newBuilder()
+                  .setName(taken.name())
+                  .setToken(taken.token())
+                  .setBy(Fields.toProto(taken.by())));
+      case Event.Revoked revoked ->
+          proto.setRevoked(
+              EventProto.Revoked.newBuilder()
+                  .setName(revoked.name())
+                  .setToken(revoked.token())
+                  .setReason(revoked.reason())
+                  .setFreed(revoked.freed()));
+      case Event.Skipped skipped ->
+          proto.setSkipped(
+              EventProto.Skipped.newBuilder()
+                  .setName(skipped.name())
+                  .setAcquisitionId(skipped.acquisitionId()));
+      case Event.SessionOpened _ ->
+          proto.setSessionOpened(EventProto.SessionOpened.getDefaultInstance());
+      case Event.SessionEnded _ ->
+          proto.setSessionEnded(EventProto.SessionEnded.getDefaultInstance());
     }
     return proto.build();
   }

@@ -13,46 +13,40 @@ final class ReplyFields {
 
   static ReplyProto toProto(Reply reply) {
     ReplyProto.Builder proto = ReplyProto.newBuilder();
-    if (reply instanceof Reply.Granted granted) {
-      proto.setGranted(ReplyProto.Granted.newBuilder().setToken(granted.token()));
-    } else if (reply instanceof Reply.Released released) {
-      proto.setReleased(ReplyProto.Released.newBuilder().setToken(released.token()));
-    } else if (reply instanceof Reply.Confirmed) {
-      proto.setConfirmed(ReplyProto.Confirmed.getDefaultInstance());
-    } else if (reply instanceof Reply.HeldByOther other) {
-      proto.setHeldByOther(
-          ReplyProto.HeldByOther.newBuilder()
-              .setHolder(Fields.toProto(other.holder()))
-              .setToken(other.token()));
-    } else if (reply instanceof Reply.Queued) {
-      proto.setQueued(ReplyProto.Queued.getDefaultInstance());
-    } else if (reply instanceof Reply.Left) {
-      proto.setLeft(ReplyProto.Left.getDefaultInstance());
-    } else if (reply instanceof Reply.NotHeld) {
-      proto.setNotHeld(ReplyProto.NotHeld.getDefaultInstance());
-    } else if (reply instanceof Reply.Revoked) {
-      proto.setRevoked(ReplyProto.Revoked.getDefaultInstance());
-    } else if (reply instanceof Reply.Decided) {
-      proto.setDecided(ReplyProto.Decided.getDefaultInstance());
-    } else if (reply instanceof Reply.Refused refused) {
-      proto.setRefused(ReplyProto.Refused.newBuilder().setReason(refused.reason()));
-    } else if (reply instanceof Reply.SessionOpened) {
-      proto.setSessionOpened(ReplyProto.SessionOpened.getDefaultInstance());
-    } else if (reply instanceof Reply.SessionClosed) {
-      proto.setSessionClosed(ReplyProto.SessionClosed.getDefaultInstance());
-    } else if (reply instanceof Reply.Held held) {
-      ReplyProto.Held.Builder holds = ReplyProto.Held.newBuilder().addAllWaiting(held.waiting());
-      for (Reply.Hold hold : held.holds()) {
-        holds.addHolds(
-            ReplyProto.Hold.newBuilder()
-                .setName(hold.name())
-                .setOwner(hold.owner())
-                .setToken(hold.token())
-                .setAcquisitionId(hold.acquisitionId()));
+    switch (reply) {
+      case Reply.Granted granted ->
+          proto.setGranted(ReplyProto.Granted.newBuilder().setToken(granted.token()));
+      case Reply.Released released ->
+          proto.setReleased(ReplyProto.Released.newBuilder().setToken(released.token()));
+      case Reply.Confirmed _ -> proto.setConfirmed(ReplyProto.Confirmed.getDefaultInstance());
+      case Reply.HeldByOther other ->
+          proto.setHeldByOther(
+              ReplyProto.HeldByOther.newBuilder()
+                  .setHolder(Fields.toProto(other.holder()))
+                  .setToken(other.token()));
+      case Reply.Queued _ -> proto.setQueued(ReplyProto.Queued.getDefaultInstance());
+      case Reply.Left _ -> proto.setLeft(ReplyProto.Left.getDefaultInstance());
+      case Reply.NotHeld _ -> proto.setNotHeld(ReplyProto.NotHeld.getDefaultInstance());
+      case Reply.Revoked _ -> proto.setRevoked(ReplyProto.Revoked.getDefaultInstance());
+      case Reply.Decided _ -> proto.setDecided(ReplyProto.Decided.getDefaultInstance());
+      case Reply.Refused refused ->
+          proto.setRefused(ReplyProto.Refused.newBuilder().setReason(refused.reason()));
+      case Reply.SessionOpened _ ->
+          proto.setSessionOpened(ReplyProto.SessionOpened.getDefaultInstance());
+      case Reply.SessionClosed _ ->
+          proto.setSessionClosed(ReplyProto.SessionClosed.getDefaultInstance());
+      case Reply.Held held -> {
+        ReplyProto.Held.Builder holds = ReplyProto.Held.newBuilder().addAllWaiting(held.waiting());
+        for (Reply.Hold hold : held.holds()) {
+          holds.addHolds(
+              ReplyProto.Hold.newBuilder()
+                  .setName(hold.name())
+                  .setOwner(hold.owner())
+                  .setToken(hold.token())
+                  .setAcquisitionId(hold.acquisitionId()));
+        }
+        proto.setHeld(holds);
       }
-      proto.setHeld(holds);
-    } else {
-      throw new IllegalStateException("no encoding for " + reply);
     }
     return proto.build();
   }

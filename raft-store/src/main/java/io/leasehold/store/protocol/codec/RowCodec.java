@@ -37,22 +37,21 @@ public final class RowCodec {
   }
 
   public StoreState state(byte[] value) {
-    return decoded(
-        () -> {
-          StateRowProto row = StateRowProto.parseFrom(value);
-          Fields.requireKnown(row);
-          Fields.require(row.hasLeaseTimeNanos(), "lease time");
-          Fields.require(row.hasLastToken(), "last token");
-          Fields.require(row.hasSessionsOpened(), "sessions opened");
-          Fields.require(row.hasSessions(), "sessions");
-          Fields.require(row.hasLeases(), "leases");
-          return new StoreState(
-              row.getLeaseTimeNanos(),
-              row.getLastToken(),
-              row.getSessionsOpened(),
-              row.getSessions(),
-              row.getLeases());
-        });
+    return decoded(() -> {
+      StateRowProto row = StateRowProto.parseFrom(value);
+      Fields.requireKnown(row);
+      Fields.require(row.hasLeaseTimeNanos(), "lease time");
+      Fields.require(row.hasLastToken(), "last token");
+      Fields.require(row.hasSessionsOpened(), "sessions opened");
+      Fields.require(row.hasSessions(), "sessions");
+      Fields.require(row.hasLeases(), "leases");
+      return new StoreState(
+          row.getLeaseTimeNanos(),
+          row.getLastToken(),
+          row.getSessionsOpened(),
+          row.getSessions(),
+          row.getLeases());
+    });
   }
 
   /** The last entry applied to a table. */
@@ -67,14 +66,13 @@ public final class RowCodec {
   }
 
   public Applied applied(byte[] value) {
-    return decoded(
-        () -> {
-          AppliedRowProto row = AppliedRowProto.parseFrom(value);
-          Fields.requireKnown(row);
-          Fields.require(row.hasTerm(), "term");
-          Fields.require(row.hasIndex(), "index");
-          return new Applied(row.getTerm(), row.getIndex());
-        });
+    return decoded(() -> {
+      AppliedRowProto row = AppliedRowProto.parseFrom(value);
+      Fields.requireKnown(row);
+      Fields.require(row.hasTerm(), "term");
+      Fields.require(row.hasIndex(), "index");
+      return new Applied(row.getTerm(), row.getIndex());
+    });
   }
 
   public byte[] encode(HeldLease lease) {
@@ -103,29 +101,28 @@ public final class RowCodec {
   }
 
   public HeldLease lease(String name, byte[] value) {
-    return decoded(
-        () -> {
-          LeaseRowProto row = LeaseRowProto.parseFrom(value);
-          Fields.requireKnown(row);
-          Fields.require(row.hasToken(), "token");
-          Fields.require(row.hasTtlNanos(), "ttl");
-          Fields.require(row.hasAcquisitionId(), "acquisition id");
-          List<Waiter> queue = new ArrayList<>(row.getQueueCount());
-          for (WaiterProto waiter : row.getQueueList()) {
-            queue.add(waiter(waiter));
-          }
-          return new HeldLease(
-              name,
-              Fields.holder(row.hasHolder(), row.getHolder()),
-              row.getToken(),
-              row.getTtlNanos(),
-              row.getAcquisitionId(),
-              row.hasRevokedExpiryNanos()
-                  ? OptionalLong.of(row.getRevokedExpiryNanos())
-                  : OptionalLong.empty(),
-              queue,
-              row.getValue());
-        });
+    return decoded(() -> {
+      LeaseRowProto row = LeaseRowProto.parseFrom(value);
+      Fields.requireKnown(row);
+      Fields.require(row.hasToken(), "token");
+      Fields.require(row.hasTtlNanos(), "ttl");
+      Fields.require(row.hasAcquisitionId(), "acquisition id");
+      List<Waiter> queue = new ArrayList<>(row.getQueueCount());
+      for (WaiterProto waiter : row.getQueueList()) {
+        queue.add(waiter(waiter));
+      }
+      return new HeldLease(
+          name,
+          Fields.holder(row.hasHolder(), row.getHolder()),
+          row.getToken(),
+          row.getTtlNanos(),
+          row.getAcquisitionId(),
+          row.hasRevokedExpiryNanos()
+              ? OptionalLong.of(row.getRevokedExpiryNanos())
+              : OptionalLong.empty(),
+          queue,
+          row.getValue());
+    });
   }
 
   private static Waiter waiter(WaiterProto proto) {
@@ -156,27 +153,26 @@ public final class RowCodec {
   }
 
   public Session session(SessionId id, byte[] value) {
-    return decoded(
-        () -> {
-          SessionRowProto row = SessionRowProto.parseFrom(value);
-          Fields.requireKnown(row);
-          Fields.require(row.hasNode(), "node");
-          Fields.require(row.hasTtlNanos(), "ttl");
-          Fields.require(row.hasOrdinal(), "ordinal");
-          Fields.require(row.hasRenewedNanos(), "last renewal");
-          Fields.require(row.hasSequence(), "sequence");
-          Fields.require(row.hasHeldDigest(), "held digest");
-          Fields.require(row.hasNewsLost(), "news lost");
-          return new Session(
-              id,
-              row.getNode(),
-              row.getTtlNanos(),
-              row.getOrdinal(),
-              row.getRenewedNanos(),
-              row.getSequence(),
-              row.getHeldDigest(),
-              row.getNewsLost());
-        });
+    return decoded(() -> {
+      SessionRowProto row = SessionRowProto.parseFrom(value);
+      Fields.requireKnown(row);
+      Fields.require(row.hasNode(), "node");
+      Fields.require(row.hasTtlNanos(), "ttl");
+      Fields.require(row.hasOrdinal(), "ordinal");
+      Fields.require(row.hasRenewedNanos(), "last renewal");
+      Fields.require(row.hasSequence(), "sequence");
+      Fields.require(row.hasHeldDigest(), "held digest");
+      Fields.require(row.hasNewsLost(), "news lost");
+      return new Session(
+          id,
+          row.getNode(),
+          row.getTtlNanos(),
+          row.getOrdinal(),
+          row.getRenewedNanos(),
+          row.getSequence(),
+          row.getHeldDigest(),
+          row.getNewsLost());
+    });
   }
 
   public byte[] encodeNews(List<Event> news) {
@@ -188,16 +184,15 @@ public final class RowCodec {
   }
 
   public List<Event> news(byte[] value) {
-    return decoded(
-        () -> {
-          NewsRowProto row = NewsRowProto.parseFrom(value);
-          Fields.requireKnown(row);
-          List<Event> news = new ArrayList<>(row.getNewsCount());
-          for (EventProto event : row.getNewsList()) {
-            news.add(EventFields.event(event));
-          }
-          return List.copyOf(news);
-        });
+    return decoded(() -> {
+      NewsRowProto row = NewsRowProto.parseFrom(value);
+      Fields.requireKnown(row);
+      List<Event> news = new ArrayList<>(row.getNewsCount());
+      for (EventProto event : row.getNewsList()) {
+        news.add(EventFields.event(event));
+      }
+      return List.copyOf(news);
+    });
   }
 
   public byte[] encodeRevoked(long expiryNanos) {
@@ -206,13 +201,12 @@ public final class RowCodec {
 
   /** Returns the expiry of a revoked lease, in lease time. */
   public long revoked(byte[] value) {
-    return decoded(
-        () -> {
-          RevokedRowProto row = RevokedRowProto.parseFrom(value);
-          Fields.requireKnown(row);
-          Fields.require(row.hasExpiryNanos(), "expiry");
-          return row.getExpiryNanos();
-        });
+    return decoded(() -> {
+      RevokedRowProto row = RevokedRowProto.parseFrom(value);
+      Fields.requireKnown(row);
+      Fields.require(row.hasExpiryNanos(), "expiry");
+      return row.getExpiryNanos();
+    });
   }
 
   private static <T> T decoded(Decoding<T> decoding) {

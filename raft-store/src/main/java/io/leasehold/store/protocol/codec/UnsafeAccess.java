@@ -19,7 +19,7 @@ public final class UnsafeAccess {
    */
   public static void require(Function<String, RuntimeException> failure) {
     try {
-      var unused = CodedOutputStream.computeInt32SizeNoTag(0);
+      var _ = CodedOutputStream.computeInt32SizeNoTag(0);
     } catch (LinkageError e) {
       if (!isDenied()) {
         throw e;

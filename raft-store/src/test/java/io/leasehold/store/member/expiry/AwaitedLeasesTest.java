@@ -62,12 +62,11 @@ final class AwaitedLeasesTest {
     write(lease(1, "a", QUEUE));
     write(lease(1, "b", QUEUE));
 
-    index.rebuild(
-        (after, limit) -> {
-          List<LeaseReading> page = page(after, limit);
-          write(lease(2, "a", List.of()));
-          return page;
-        });
+    index.rebuild((after, limit) -> {
+      List<LeaseReading> page = page(after, limit);
+      write(lease(2, "a", List.of()));
+      return page;
+    });
     time.advance(LONG_ENOUGH);
 
     assertThat(dueAt(TTL_NANOS)).containsExactly("b");
@@ -78,13 +77,12 @@ final class AwaitedLeasesTest {
     write(lease(1, "a", QUEUE));
     long startNanos = time.nanos();
 
-    index.rebuild(
-        (after, limit) -> {
-          if (time.nanos() == startNanos) {
-            throw new TableException("closed");
-          }
-          return page(after, limit);
-        });
+    index.rebuild((after, limit) -> {
+      if (time.nanos() == startNanos) {
+        throw new TableException("closed");
+      }
+      return page(after, limit);
+    });
     time.advance(LONG_ENOUGH);
 
     assertThat(dueAt(TTL_NANOS)).containsExactly("a");

@@ -122,7 +122,7 @@ final class ExpiryIndexTest {
       SessionModel model = sessions.get(id);
       int choice = random.nextInt(4);
       if (model == null || choice == 0) {
-        sessions.computeIfAbsent(id, unused -> new SessionModel()).renewed = now;
+        sessions.computeIfAbsent(id, _ -> new SessionModel()).renewed = now;
         index.apply(List.of(put(id, now, SESSION_TTL)));
       } else if (choice == 1) {
         Claim claim = new Claim(id, 1 + random.nextInt(50), "l" + random.nextInt(9), 1);

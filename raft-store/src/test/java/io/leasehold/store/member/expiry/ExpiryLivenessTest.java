@@ -61,15 +61,14 @@ final class ExpiryLivenessTest {
   @Test
   void everyDueLeaseExpiresAfterAnyOrderOfCallbacksAndFailures() {
     Seeds.upTo(2_000)
-        .forEach(
-            seed -> {
-              SimulatedLeader node = new History(new Random(seed)).endAsLeader();
-              node.acquire(node.open(), "last", 1, TTL);
-              // A waiter's TTL runs from its own last renewal, so a queue takes no longer.
-              runWithTraffic(node, TTL.plusSeconds(2));
+        .forEach(seed -> {
+          SimulatedLeader node = new History(new Random(seed)).endAsLeader();
+          node.acquire(node.open(), "last", 1, TTL);
+          // A waiter's TTL runs from its own last renewal, so a queue takes no longer.
+          runWithTraffic(node, TTL.plusSeconds(2));
 
-              assertThat(node.table.leases()).as("seed %s", seed).isEmpty();
-            });
+          assertThat(node.table.leases()).as("seed %s", seed).isEmpty();
+        });
   }
 
   /** Traffic suppresses the checkpoints of lease time, which would reschedule the scan. */

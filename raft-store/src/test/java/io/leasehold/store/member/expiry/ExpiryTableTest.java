@@ -37,10 +37,9 @@ final class ExpiryTableTest {
   void readErrorStopsTheMember() {
     TableException failure = new TableException("Input/output error");
 
-    failScan(
-        view -> {
-          throw failure;
-        });
+    failScan(view -> {
+      throw failure;
+    });
 
     assertThat(stops).containsExactly(failure);
   }
@@ -56,25 +55,23 @@ final class ExpiryTableTest {
 
   @Test
   void tableThatIsReplacedDuringTheScanDoesNot() {
-    failScan(
-        view -> {
-          table.close();
-          table = RocksLeaseTable.open(root.resolve("snapshot"));
-          var unused = view.revoked();
-          return List.of();
-        });
+    failScan(view -> {
+      table.close();
+      table = RocksLeaseTable.open(root.resolve("snapshot"));
+      var _ = view.revoked();
+      return List.of();
+    });
 
     assertThat(stops).isEmpty();
   }
 
   @Test
   void damageDoesNot() {
-    failScan(
-        view -> {
-          TableException damage = TableException.corrupt("checksum mismatch", null);
-          table.recordDamage(damage);
-          throw damage;
-        });
+    failScan(view -> {
+      TableException damage = TableException.corrupt("checksum mismatch", null);
+      table.recordDamage(damage);
+      throw damage;
+    });
 
     assertThat(stops).isEmpty();
   }

@@ -15,10 +15,9 @@ public final class ScanFaults {
     ExpiryProposer.Table real = (ExpiryProposer.Table) field.get(proposer);
     ExpiryProposer.Table failing =
         question ->
-            real.look(
-                view -> {
-                  throw new TableException("Input/output error");
-                });
+            real.look(view -> {
+              throw new TableException("Input/output error");
+            });
     field.set(proposer, failing);
   }
 }

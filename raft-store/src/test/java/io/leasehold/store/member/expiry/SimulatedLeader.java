@@ -73,7 +73,7 @@ final class SimulatedLeader implements LeaderClock.Leadership {
   void elect() {
     term++;
     ready = true;
-    var unused = clock.tick();
+    var _ = clock.tick();
   }
 
   /** Ends a term, whose {@link ExpiryProposer#follow} the caller must deliver. */
@@ -106,10 +106,9 @@ final class SimulatedLeader implements LeaderClock.Leadership {
     send(
         session,
         IntStream.range(0, count)
-            .<Command>mapToObj(
-                i ->
-                    new Command.Acquire(
-                        prefix + i, "owner", ttl.toNanos(), ++acquisitions, true, false))
+            .<Command>mapToObj(i ->
+                new Command.Acquire(
+                    prefix + i, "owner", ttl.toNanos(), ++acquisitions, true, false))
             .toList());
   }
 
@@ -128,14 +127,13 @@ final class SimulatedLeader implements LeaderClock.Leadership {
     long proposedIn = term;
     CompletableFuture<Void> delay = new CompletableFuture<>();
     time.schedule(commitTime.get(), () -> delay.complete(null));
-    return delay.thenApply(
-        unused -> {
-          if (term != proposedIn || !ready) {
-            throw new IllegalStateException("not the leader");
-          }
-          beforeCommit.run();
-          return apply(batch);
-        });
+    return delay.thenApply(_ -> {
+      if (term != proposedIn || !ready) {
+        throw new IllegalStateException("not the leader");
+      }
+      beforeCommit.run();
+      return apply(batch);
+    });
   }
 
   /** While this node follows, the entry is another leader's, and adds no lease time. */

@@ -66,7 +66,7 @@ final class SlowDiskPolicyTest {
   void leadershipMovesOnceToTheFastestDiskOfAFasterMajority(String syncMillis, String expected) {
     List<Integer> millis = Stream.of(syncMillis.split(" ")).map(Integer::valueOf).toList();
     while (nodes.size() < millis.size()) {
-      var unused = new Node();
+      var _ = new Node();
     }
     pass(MINUTE);
     for (int i = 0; i < millis.size(); i++) {
@@ -271,7 +271,7 @@ final class SlowDiskPolicyTest {
     }
 
     private void after(Duration delay, Runnable task) {
-      var unused = time.schedule(delay, task);
+      var _ = time.schedule(delay, task);
     }
 
     private void tick() {
@@ -336,9 +336,8 @@ final class SlowDiskPolicyTest {
     public Optional<LeaderView> lead() {
       List<LeaderView.Follower> followers =
           others()
-              .map(
-                  node ->
-                      new LeaderView.Follower(node.id, node.votes, roundTrip, node.acknowledged))
+              .map(node ->
+                  new LeaderView.Follower(node.id, node.votes, roundTrip, node.acknowledged))
               .toList();
       return this == leader ? Optional.of(new LeaderView(MINUTE, followers)) : Optional.empty();
     }

@@ -46,7 +46,7 @@ final class SlowLeaderDetectorTest {
   private long startNanos;
   private int messages;
 
-  private final class Node implements SlowLeaderDetector.Cluster, LogProgress {
+  final class Node implements SlowLeaderDetector.Cluster, LogProgress {
     final String id;
     final ForwardedProposals proposals = new ForwardedProposals(time);
     final Fitness fitness = new Fitness(this, ReplicaMonitor.TICK, time);
@@ -189,7 +189,7 @@ final class SlowLeaderDetectorTest {
   }
 
   private void later(Duration delay, Runnable task) {
-    var unused = time.schedule(delay, task);
+    var _ = time.schedule(delay, task);
   }
 
   private Duration now() {
@@ -224,17 +224,16 @@ final class SlowLeaderDetectorTest {
 
     assertOneElectionBetween(1_500, 2_000);
     assertThat(nodes.values().stream().skip(1))
-        .allSatisfy(
-            follower -> {
-              assertThat(follower.campaigns).hasSize(1);
-              assertThat(elections.get(0).minus(follower.campaigns.get(0)).toMillis())
-                  .as("all start their turns together")
-                  .isBetween(45L, 50L);
-              assertThat(follower.detector.replacements()).isOne();
-              assertThat(follower.detector.warning().orElseThrow())
-                  .contains(
-                      "replace leader n1, because it left proposals uncommitted for 1", "network");
-            });
+        .allSatisfy(follower -> {
+          assertThat(follower.campaigns).hasSize(1);
+          assertThat(elections.get(0).minus(follower.campaigns.get(0)).toMillis())
+              .as("all start their turns together")
+              .isBetween(45L, 50L);
+          assertThat(follower.detector.replacements()).isOne();
+          assertThat(follower.detector.warning().orElseThrow())
+              .contains(
+                  "replace leader n1, because it left proposals uncommitted for 1", "network");
+        });
     advance(10);
     assertThat(node("n2").detector.warning()).isEmpty();
   }
@@ -263,7 +262,7 @@ final class SlowLeaderDetectorTest {
   void probeEndsTheWaitForALostProposal() {
     start(3);
     nodes.values().forEach(node -> node.proposes = false);
-    var unused = node("n2").proposals.sent();
+    var _ = node("n2").proposals.sent();
     advance(10);
 
     assertThat(messages).isEqualTo(3); // A probe from each follower, and one question.

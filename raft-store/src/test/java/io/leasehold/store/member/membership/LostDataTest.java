@@ -32,10 +32,9 @@ final class LostDataTest {
 
   private static List<ConfiguredMember> members(int voters, int listeners) {
     return IntStream.rangeClosed(1, voters + listeners)
-        .mapToObj(
-            i ->
-                new ConfiguredMember(
-                    new Member("n" + i, "host", i), RaftPeerId.valueOf("n" + i + OLD), i <= voters))
+        .mapToObj(i ->
+            new ConfiguredMember(
+                new Member("n" + i, "host", i), RaftPeerId.valueOf("n" + i + OLD), i <= voters))
         .toList();
   }
 

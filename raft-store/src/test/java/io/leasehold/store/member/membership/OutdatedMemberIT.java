@@ -74,11 +74,10 @@ final class OutdatedMemberIT {
     if (hasMethod) {
       service.addMethod(
           PeerInfoService.INTRODUCE,
-          ServerCalls.asyncUnaryCall(
-              (question, response) -> {
-                response.onNext(withoutRun());
-                response.onCompleted();
-              }));
+          ServerCalls.asyncUnaryCall((question, response) -> {
+            response.onNext(withoutRun());
+            response.onCompleted();
+          }));
     }
     Member n2 = members.get(1);
     return NettyServerBuilder.forAddress(new InetSocketAddress(n2.host(), n2.port()))
@@ -137,11 +136,10 @@ final class OutdatedMemberIT {
           .hasMessageContaining(Release.COLD_UPGRADE);
       await()
           .atMost(LIMIT)
-          .untilAsserted(
-              () ->
-                  assertThatThrownBy(
-                          () -> n1.addMember(members.get(1)).toCompletableFuture().get(30, SECONDS))
-                      .hasMessageContaining(Release.COLD_UPGRADE));
+          .untilAsserted(() ->
+              assertThatThrownBy(
+                      () -> n1.addMember(members.get(1)).toCompletableFuture().get(30, SECONDS))
+                  .hasMessageContaining(Release.COLD_UPGRADE));
       IntroductionProto response = askN1(ANONYMOUS);
       assertThat(response.getEntryFormat()).isEqualTo(2);
       assertThat(response.getMemberFormatsMap()).containsEntry(response.getPeer(), 2);

@@ -101,10 +101,9 @@ final class ReplacementPolicyTest {
       time.advance(Duration.ofSeconds(1));
       List<LeaderView.Follower> followers =
           others.keySet().stream()
-              .map(
-                  id ->
-                      new LeaderView.Follower(
-                          id, true, acknowledging.contains(id) ? Duration.ZERO : LONG, 0))
+              .map(id ->
+                  new LeaderView.Follower(
+                      id, true, acknowledging.contains(id) ? Duration.ZERO : LONG, 0))
               .toList();
       steps.addAll(
           policy.decide(

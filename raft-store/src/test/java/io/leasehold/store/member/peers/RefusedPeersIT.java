@@ -201,10 +201,9 @@ final class RefusedPeersIT {
     for (int i = 0; i < 2; i++) {
       ManagedChannel channel = channel(tls);
       try {
-        assertThatThrownBy(
-                () ->
-                    PeerInfoService.ask(channel, PeerQuestion.PLAIN, Duration.ofSeconds(5))
-                        .get(10, TimeUnit.SECONDS))
+        assertThatThrownBy(() ->
+                PeerInfoService.ask(channel, PeerQuestion.PLAIN, Duration.ofSeconds(5))
+                    .get(10, TimeUnit.SECONDS))
             .hasCauseInstanceOf(StatusRuntimeException.class);
       } finally {
         close(channel);
@@ -299,13 +298,9 @@ final class RefusedPeersIT {
       var votes = RaftServerProtocolServiceGrpc.newBlockingStub(channel);
 
       for (int i = 0; i < 2; i++) {
-        assertThatThrownBy(
-                () ->
-                    votes.requestVote(
-                        vote(
-                            third,
-                            asked.peer().toString(),
-                            asked.group().orElseThrow().getGroupId())))
+        assertThatThrownBy(() ->
+                votes.requestVote(
+                    vote(third, asked.peer().toString(), asked.group().orElseThrow().getGroupId())))
             .hasMessageContaining("the caller claims to be \"n3\"");
       }
     } finally {
@@ -374,10 +369,9 @@ final class RefusedPeersIT {
 
       assertThatThrownBy(() -> votes.requestVote(vote("n2@00000000000000000001", self, group)))
           .hasMessageContaining("asks " + self);
-      assertThatThrownBy(
-              () ->
-                  votes.requestVote(
-                      vote(self.replace(NODE + "@", "n\n2@"), self, RaftGroupId.randomId())))
+      assertThatThrownBy(() ->
+              votes.requestVote(
+                  vote(self.replace(NODE + "@", "n\n2@"), self, RaftGroupId.randomId())))
           .hasMessageContaining("\"n\\u000a2@");
     } finally {
       close(channel);
@@ -473,7 +467,7 @@ final class RefusedPeersIT {
           .atMost(Duration.ofSeconds(10))
           .until(() -> partial.sent() == 60);
       for (ManagedChannel channel : channels) { // the next call flushes the written bytes
-        var unused = PeerInfoService.ask(channel, PeerQuestion.PLAIN, Duration.ofSeconds(5));
+        var _ = PeerInfoService.ask(channel, PeerQuestion.PLAIN, Duration.ofSeconds(5));
       }
 
       await("the remaining messages use at most 32 MB")

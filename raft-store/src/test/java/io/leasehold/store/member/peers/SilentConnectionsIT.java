@@ -167,7 +167,7 @@ final class SilentConnectionsIT {
     }
 
     void start() {
-      var unused = thread.scheduleAtFixedRate(this::open, 0, 2, TimeUnit.MILLISECONDS);
+      var _ = thread.scheduleAtFixedRate(this::open, 0, 2, TimeUnit.MILLISECONDS);
     }
 
     int opened() {

@@ -201,7 +201,7 @@ final class LeaseStateMachineTest {
     ProposedMessage proposal =
         new ProposedMessage(List.of(open()), ByteString.copyFrom(batches.encode(open())));
     TransactionContext started = machine.startTransaction(request(proposal));
-    LogEntryProto unused = started.initLogEntry(TERM, 1);
+    var _ = started.initLogEntry(TERM, 1);
     assertThat(proposal.replies()).isEmpty();
 
     assertThat(machine.applyTransaction(started).join()).isEqualTo(Message.EMPTY);
@@ -987,7 +987,7 @@ final class LeaseStateMachineTest {
 
   private BatchReply propose(long index, Batch batch) {
     TransactionContext started = machine.startTransaction(request(batch));
-    LogEntryProto unused = started.initLogEntry(TERM, index);
+    var _ = started.initLogEntry(TERM, index);
     return reply(machine.applyTransaction(started).join());
   }
 

@@ -71,11 +71,10 @@ final class ProposalThreadTest {
   void survivesAnErrorAndAnInterrupt() {
     Error error = new StackOverflowError();
     var failed =
-        proposals.submit(
-            () -> {
-              Thread.currentThread().interrupt();
-              throw error;
-            });
+        proposals.submit(() -> {
+          Thread.currentThread().interrupt();
+          throw error;
+        });
 
     assertThat(proposals.submit(() -> CompletableFuture.completedFuture(Thread.interrupted())))
         .succeedsWithin(LIMIT)
@@ -100,13 +99,12 @@ final class ProposalThreadTest {
 
   private Thread block() {
     CompletableFuture<Thread> thread = new CompletableFuture<>();
-    var unused =
-        proposals.submit(
-            () -> {
-              thread.complete(Thread.currentThread());
-              unblocked.get(1, TimeUnit.MINUTES);
-              return unblocked;
-            });
+    var _ =
+        proposals.submit(() -> {
+          thread.complete(Thread.currentThread());
+          unblocked.get(1, TimeUnit.MINUTES);
+          return unblocked;
+        });
     return thread.join();
   }
 

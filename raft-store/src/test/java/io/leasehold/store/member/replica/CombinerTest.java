@@ -408,7 +408,7 @@ final class CombinerTest {
   private static ProposeException failure(CompletionStage<BatchReply> reply) {
     assertThat(reply).isCompletedExceptionally();
     return (ProposeException)
-        reply.handle((unused, e) -> Futures.unwrap(e)).toCompletableFuture().join();
+        reply.handle((_, e) -> Futures.unwrap(e)).toCompletableFuture().join();
   }
 
   private List<Integer> sizes() {

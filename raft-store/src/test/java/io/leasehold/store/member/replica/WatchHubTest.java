@@ -16,7 +16,7 @@ final class WatchHubTest {
     WatchHub hub = new WatchHub(fatal::add);
     Error full = new OutOfMemoryError("simulated");
     for (Throwable failure : List.of(new IllegalStateException(), new AssertionError(), full)) {
-      var unused = hub.add(throwing(failure), null);
+      var _ = hub.add(throwing(failure), null);
     }
 
     hub.replaced(1);

@@ -152,18 +152,18 @@ enum FuzzTarget {
     @Override
     byte[] prepare(Path dir) {
       return """
-          format=2
-          cluster=new
-          node=n1
-          peer=n1@22af8cb60123456789ab
-          group=00000000-0000-0001-0000-000000000002
-          peers=n1@22af8cb60123456789ab=127.0.0.1:7101,n2@22af8cb6ba9876543210=127.0.0.1:7102
-          listeners=
-          listed=n1=127.0.0.1:7101
-          backup=
-          tokenFloor=0
-          joined=true
-          """
+      format=2
+      cluster=new
+      node=n1
+      peer=n1@22af8cb60123456789ab
+      group=00000000-0000-0001-0000-000000000002
+      peers=n1@22af8cb60123456789ab=127.0.0.1:7101,n2@22af8cb6ba9876543210=127.0.0.1:7102
+      listeners=
+      listed=n1=127.0.0.1:7101
+      backup=
+      tokenFloor=0
+      joined=true
+      """
           .getBytes(UTF_8);
     }
 

@@ -29,17 +29,16 @@ public final class Fixtures {
       Function<byte[], T> decode) {
     Map<String, byte[]> lines = read(owner, file);
 
-    values.forEach(
-        (name, value) -> {
-          byte[] bytes = lines.remove(name);
-          if (bytes == null) {
-            String hex = HexFormat.of().formatHex(encode.apply(value));
-            fail("%s lacks a value. If it is new, add this line:%n%s %s", file, name, hex);
-            return;
-          }
-          assertThat(decode.apply(bytes)).as("%s in %s", name, file).isEqualTo(value);
-          assertThat(encode.apply(value)).as("%s as written now", name).isEqualTo(bytes);
-        });
+    values.forEach((name, value) -> {
+      byte[] bytes = lines.remove(name);
+      if (bytes == null) {
+        String hex = HexFormat.of().formatHex(encode.apply(value));
+        fail("%s lacks a value. If it is new, add this line:%n%s %s", file, name, hex);
+        return;
+      }
+      assertThat(decode.apply(bytes)).as("%s in %s", name, file).isEqualTo(value);
+      assertThat(encode.apply(value)).as("%s as written now", name).isEqualTo(bytes);
+    });
     assertThat(lines.keySet()).as("lines of %s without a value", file).isEmpty();
   }
 

@@ -115,9 +115,8 @@ final class Samples {
     commandReplies()
         .forEach((name, reply) -> samples.put(name, applied(List.of(), false, List.of(reply), -1)));
     events()
-        .forEach(
-            (name, event) ->
-                samples.put("news-" + name, applied(List.of(event), false, List.of(), 1)));
+        .forEach((name, event) ->
+            samples.put("news-" + name, applied(List.of(event), false, List.of(), 1)));
     samples.put(
         "held-and-waiting",
         applied(

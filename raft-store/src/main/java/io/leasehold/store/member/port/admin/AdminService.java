@@ -46,50 +46,47 @@ public final class AdminService {
 
   /** Returns the service for the Raft port, on which {@link CallerGuard} admits only members. */
   public ServerServiceDefinition forMembers() {
-    return define(
-        (call, headers) ->
-            new Exchange(call, requests) {
-              @Override
-              CompletableFuture<AdminResponse> execute(AdminRequest request) {
-                return administration.forwarded(request);
-              }
-            });
+    return define((call, headers) ->
+        new Exchange(call, requests) {
+          @Override
+          CompletableFuture<AdminResponse> execute(AdminRequest request) {
+            return administration.forwarded(request);
+          }
+        });
   }
 
   /** Returns the service for the client port, which admins may use, and monitors for the status. */
   public ServerServiceDefinition forClients(StoreConfig store, BackupSender backups) {
     // Monitors have their own limit, so that their requests cannot block an admin.
     Semaphore monitorRequests = new Semaphore(AdminProtocol.IN_FLIGHT_MAX);
-    return define(
-        (call, headers) -> {
-          Caller caller = Caller.of(call, store);
-          boolean isAdmin = caller.isIn(store.clients().admins());
-          if (!isAdmin && !caller.isIn(store.clients().monitors())) {
-            call.sendHeaders(new Metadata());
-            finish(call, deny(caller, noRight(store, caller)));
-            return new ServerCall.Listener<>() {};
+    return define((call, headers) -> {
+      Caller caller = Caller.of(call, store);
+      boolean isAdmin = caller.isIn(store.clients().admins());
+      if (!isAdmin && !caller.isIn(store.clients().monitors())) {
+        call.sendHeaders(new Metadata());
+        finish(call, deny(caller, noRight(store, caller)));
+        return new ServerCall.Listener<>() {};
+      }
+      return new Exchange(call, isAdmin ? requests : monitorRequests) {
+        @Override
+        CompletableFuture<AdminResponse> execute(AdminRequest request) {
+          if (!isAdmin && !request.hasStatus() && !request.hasClients()) {
+            return CompletableFuture.completedFuture(deny(caller, noRight(store, caller)));
           }
-          return new Exchange(call, isAdmin ? requests : monitorRequests) {
-            @Override
-            CompletableFuture<AdminResponse> execute(AdminRequest request) {
-              if (!isAdmin && !request.hasStatus() && !request.hasClients()) {
-                return CompletableFuture.completedFuture(deny(caller, noRight(store, caller)));
-              }
-              if (!request.getCluster().equals(store.cluster())) {
-                return CompletableFuture.completedFuture(
-                    AdminCodec.rejection(
-                        Failure.Code.DENIED,
-                        "this member belongs to cluster %s, not %s; correct the cluster name or the address"
-                            .formatted(
-                                Quoted.text(store.cluster()), Quoted.text(request.getCluster()))));
-              }
-              AdminEndpoint session =
-                  administration.as(
-                      AuditLog.ofClient(store.nodeId(), describe(caller, call, request)));
-              return request.hasBackup() ? backups.send(session, this) : session.call(request);
-            }
-          };
-        });
+          if (!request.getCluster().equals(store.cluster())) {
+            return CompletableFuture.completedFuture(
+                AdminCodec.rejection(
+                    Failure.Code.DENIED,
+                    "this member belongs to cluster %s, not %s; correct the cluster name or the address"
+                        .formatted(
+                            Quoted.text(store.cluster()), Quoted.text(request.getCluster()))));
+          }
+          AdminEndpoint session =
+              administration.as(AuditLog.ofClient(store.nodeId(), describe(caller, call, request)));
+          return request.hasBackup() ? backups.send(session, this) : session.call(request);
+        }
+      };
+    });
   }
 
   private static AdminResponse deny(Caller caller, String why) {
@@ -100,10 +97,9 @@ public final class AdminService {
   private static String noRight(StoreConfig store, Caller caller) {
     return caller
         .identity()
-        .map(
-            identity ->
-                "client %s has no right to administer member %s; use an admin's certificate, or add its identity to the members' client-monitors (status only) or client-admins"
-                    .formatted(identity, store.nodeId()))
+        .map(identity ->
+            "client %s has no right to administer member %s; use an admin's certificate, or add its identity to the members' client-monitors (status only) or client-admins"
+                .formatted(identity, store.nodeId()))
         .orElse(
             "plaintext clients have no right to administer member %s; set the members' client-monitors (status only) or client-admins to *, or use TLS and list an identity there"
                 .formatted(store.nodeId()));
@@ -168,15 +164,14 @@ public final class AdminService {
                     .formatted(AdminProtocol.IN_FLIGHT_MAX)));
         return;
       }
-      var unused =
+      var _ =
           CompletableFuture.completedFuture(request)
               .thenComposeAsync(this::execute, executor)
               .exceptionally(AdminCodec::failure)
-              .thenAccept(
-                  last -> {
-                    limit.release();
-                    finish(call, last);
-                  });
+              .thenAccept(last -> {
+                limit.release();
+                finish(call, last);
+              });
     }
 
     @Override
@@ -192,7 +187,7 @@ public final class AdminService {
 
     @Override
     public void whenGone(Runnable task) {
-      var unused = cancelled.thenRun(task);
+      var _ = cancelled.thenRun(task);
     }
 
     @Override

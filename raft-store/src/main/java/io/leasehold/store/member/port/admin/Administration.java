@@ -93,12 +93,11 @@ public final class Administration {
    */
   public CompletableFuture<Void> requireServing() {
     return checkQuorum(CONFIRM_TIMEOUT)
-        .thenAccept(
-            problem -> {
-              if (problem.isPresent()) {
-                throw ServingCheck.failure(replica.node(), CONFIRM_TIMEOUT, problem.get());
-              }
-            });
+        .thenAccept(problem -> {
+          if (problem.isPresent()) {
+            throw ServingCheck.failure(replica.node(), CONFIRM_TIMEOUT, problem.get());
+          }
+        });
   }
 
   /** Checks all members now, as a status request does. */
@@ -113,15 +112,14 @@ public final class Administration {
 
   /** Executes a forwarded request. The forwarding member has already written the audit log. */
   CompletableFuture<AdminResponse> forwarded(AdminRequest request) {
-    return respond(
-        () ->
-            switch (request.getBodyCase()) {
-              case REPORT -> report();
-              case USAGE -> CompletableFuture.completedFuture(usage.ofMember());
-              case SNAPSHOT -> here(request.getSnapshot(), this::snapshotHere);
-              case DIGEST -> here(request.getDigest().getMember(), () -> digestHere(request));
-              default -> unknownRequest();
-            });
+    return respond(() ->
+        switch (request.getBodyCase()) {
+          case REPORT -> report();
+          case USAGE -> CompletableFuture.completedFuture(usage.ofMember());
+          case SNAPSHOT -> here(request.getSnapshot(), this::snapshotHere);
+          case DIGEST -> here(request.getDigest().getMember(), () -> digestHere(request));
+          default -> unknownRequest();
+        });
   }
 
   private CompletionStage<AdminResponse> here(
@@ -167,15 +165,14 @@ public final class Administration {
             .map(member -> entry(member, own.listeners().contains(member.id())))
             .toList();
     return CompletableFuture.allOf(entries.toArray(CompletableFuture<?>[]::new))
-        .thenApply(
-            done ->
-                response()
-                    .setStatus(
-                        ClusterReport.newBuilder()
-                            .setCluster(cluster)
-                            .setReportedBy(own.node())
-                            .addAllMembers(entries.stream().map(CompletableFuture::join).toList()))
-                    .build());
+        .thenApply(done ->
+            response()
+                .setStatus(
+                    ClusterReport.newBuilder()
+                        .setCluster(cluster)
+                        .setReportedBy(own.node())
+                        .addAllMembers(entries.stream().map(CompletableFuture::join).toList()))
+                .build());
   }
 
   private CompletableFuture<ClusterReport.Entry> entry(Member member, boolean listener) {
@@ -189,16 +186,15 @@ public final class Administration {
     return (member.id().equals(replica.node())
             ? report()
             : peers.call(member, request, AdminProtocol.REPORT_TIMEOUT))
-        .thenApply(
-            response -> {
-              if (response.hasFailure()) {
-                return entry.setUnreachable(response.getFailure().getMessage()).build();
-              }
-              String actual = response.getReport().getNode();
-              return actual.equals(member.id())
-                  ? entry.setReport(response.getReport()).build()
-                  : entry.setUnreachable(answersAs(member.id(), actual)).build();
-            });
+        .thenApply(response -> {
+          if (response.hasFailure()) {
+            return entry.setUnreachable(response.getFailure().getMessage()).build();
+          }
+          String actual = response.getReport().getNode();
+          return actual.equals(member.id())
+              ? entry.setReport(response.getReport()).build()
+              : entry.setUnreachable(answersAs(member.id(), actual)).build();
+        });
   }
 
   private CompletionStage<AdminResponse> snapshotHere() {
@@ -218,13 +214,11 @@ public final class Administration {
         members.stream()
             .filter(each -> each.id().equals(id))
             .findFirst()
-            .orElseThrow(
-                () ->
-                    new InvalidLeaseArgumentException(
-                        "member",
-                        "must be one of the members %s: '%s'"
-                            .formatted(
-                                members.stream().map(Member::id).toList(), Quoted.line(id))));
+            .orElseThrow(() ->
+                new InvalidLeaseArgumentException(
+                    "member",
+                    "must be one of the members %s: '%s'"
+                        .formatted(members.stream().map(Member::id).toList(), Quoted.line(id))));
     return id.equals(replica.node())
         ? forwarded(request)
         : peers.call(member, request, AdminProtocol.FORWARD_TIMEOUT);
@@ -259,23 +253,21 @@ public final class Administration {
 
     @Override
     public CompletableFuture<AdminResponse> call(AdminRequest request) {
-      return respond(
-          () ->
-              switch (request.getBodyCase()) {
-                case REPORT -> report();
-                case PING ->
-                    CompletableFuture.completedFuture(report(Optional.empty(), Optional.empty()));
-                case STATUS -> status();
-                case USAGE -> forwarded(request);
-                case CLIENTS ->
-                    usage.ofCluster().thenApply(all -> response().setClients(all).build());
-                case ADD -> addMember(member(request.getAdd())).thenApply(added -> done(true));
-                case REMOVE -> removeMember(request.getRemove()).thenApply(removed -> done(true));
-                case TRANSFER -> transferLeadership(request.getTransfer()).thenApply(Session::done);
-                case SNAPSHOT -> snapshot(request);
-                case DIGEST -> on(request.getDigest().getMember(), request);
-                case BACKUP, BODY_NOT_SET -> unknownRequest();
-              });
+      return respond(() ->
+          switch (request.getBodyCase()) {
+            case REPORT -> report();
+            case PING ->
+                CompletableFuture.completedFuture(report(Optional.empty(), Optional.empty()));
+            case STATUS -> status();
+            case USAGE -> forwarded(request);
+            case CLIENTS -> usage.ofCluster().thenApply(all -> response().setClients(all).build());
+            case ADD -> addMember(member(request.getAdd())).thenApply(added -> done(true));
+            case REMOVE -> removeMember(request.getRemove()).thenApply(removed -> done(true));
+            case TRANSFER -> transferLeadership(request.getTransfer()).thenApply(Session::done);
+            case SNAPSHOT -> snapshot(request);
+            case DIGEST -> on(request.getDigest().getMember(), request);
+            case BACKUP, BODY_NOT_SET -> unknownRequest();
+          });
     }
 
     private static AdminResponse done(boolean done) {
@@ -319,17 +311,16 @@ public final class Administration {
           "a snapshot on " + Quoted.line(member),
           () ->
               on(member, request)
-                  .thenApply(
-                      response -> {
-                        // Throw, so that the audit log records the request as failed.
-                        if (response.hasFailure()) {
-                          throw new ProposeException(
-                              response.getFailure().getMessage(),
-                              response.getFailure().getNotApplied(),
-                              null);
-                        }
-                        return response;
-                      }));
+                  .thenApply(response -> {
+                    // Throw, so that the audit log records the request as failed.
+                    if (response.hasFailure()) {
+                      throw new ProposeException(
+                          response.getFailure().getMessage(),
+                          response.getFailure().getNotApplied(),
+                          null);
+                    }
+                    return response;
+                  }));
     }
 
     /** Writes a backup, for a caller that has checked for a quorum itself. */
@@ -340,16 +331,14 @@ public final class Administration {
 
     @Override
     public CompletableFuture<AdminResponse> backup(Path file, BiConsumer<Long, Long> progress) {
-      return respond(
-          () ->
-              checkQuorum(CONFIRM_TIMEOUT)
-                  .thenCompose(noQuorum -> backup(file, noQuorum.isEmpty()))
-                  .thenApply(
-                      index -> {
-                        long bytes = file.toFile().length();
-                        progress.accept(bytes, bytes);
-                        return BackupSender.header(file);
-                      }));
+      return respond(() ->
+          checkQuorum(CONFIRM_TIMEOUT)
+              .thenCompose(noQuorum -> backup(file, noQuorum.isEmpty()))
+              .thenApply(index -> {
+                long bytes = file.toFile().length();
+                progress.accept(bytes, bytes);
+                return BackupSender.header(file);
+              }));
     }
   }
 }

@@ -149,10 +149,9 @@ final class AppendingMembers {
         .map(MemberReport::getLeader)
         .filter(leader -> !voters.contains(leader) && !isMajority(connected, voters))
         .findFirst()
-        .map(
-            leader ->
-                "%s still leads, and the resulting voters %s may be unable to elect a successor: check their health and the network between them, and transfer leadership first"
-                    .formatted(leader, voters));
+        .map(leader ->
+            "%s still leads, and the resulting voters %s may be unable to elect a successor: check their health and the network between them, and transfer leadership first"
+                .formatted(leader, voters));
   }
 
   /** Returns why a member cannot append. */

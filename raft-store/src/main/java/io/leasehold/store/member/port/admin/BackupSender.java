@@ -101,9 +101,8 @@ public final class BackupSender {
       Function<Path, AdminResponse> source, Receiver client) {
     CompletableFuture<Boolean> turn = queue.enter();
     client.whenGone(() -> turn.complete(false));
-    return turn.thenCompose(
-        admitted ->
-            admitted ? sendInTurn(source, client) : CompletableFuture.completedFuture(busy()));
+    return turn.thenCompose(admitted ->
+        admitted ? sendInTurn(source, client) : CompletableFuture.completedFuture(busy()));
   }
 
   private AdminResponse busy() {

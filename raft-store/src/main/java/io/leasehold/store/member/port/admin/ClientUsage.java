@@ -84,24 +84,21 @@ public final class ClientUsage {
     Map<String, String> reporters = new TreeMap<>();
     List<Capacity> ports = new ArrayList<>();
     ClusterUsage.Builder cluster = ClusterUsage.newBuilder();
-    calls.forEach(
-        (member, call) -> {
-          AdminResponse response = call.join();
-          if (!response.hasUsage()) {
-            String why = (response.getField() + " " + response.getFailure().getMessage()).strip();
-            cluster.addWarnings(
-                "the connections and watches of %s are missing: %s".formatted(member, why));
-            return;
-          }
-          MemberUsage usage = response.getUsage();
-          ports.add(new Capacity(usage.getClientsMax(), usage.getClients()));
-          usage
-              .getIdentitiesList()
-              .forEach(row -> rows.merge(row.getName(), row, ClientUsage::sum));
-          usage
-              .getWarningsList()
-              .forEach(text -> reporters.merge(text, member, (a, b) -> a + ", " + b));
-        });
+    calls.forEach((member, call) -> {
+      AdminResponse response = call.join();
+      if (!response.hasUsage()) {
+        String why = (response.getField() + " " + response.getFailure().getMessage()).strip();
+        cluster.addWarnings(
+            "the connections and watches of %s are missing: %s".formatted(member, why));
+        return;
+      }
+      MemberUsage usage = response.getUsage();
+      ports.add(new Capacity(usage.getClientsMax(), usage.getClients()));
+      usage.getIdentitiesList().forEach(row -> rows.merge(row.getName(), row, ClientUsage::sum));
+      usage
+          .getWarningsList()
+          .forEach(text -> reporters.merge(text, member, (a, b) -> a + ", " + b));
+    });
     reporters.forEach((text, ids) -> cluster.addWarnings(ids + ": " + text));
     Map<String, Integer> connections = new HashMap<>();
     rows.forEach((identity, row) -> connections.put(identity, row.getConnections()));

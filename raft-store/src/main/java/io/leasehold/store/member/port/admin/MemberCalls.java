@@ -39,16 +39,15 @@ public final class MemberCalls implements Administration.Peers {
     ManagedChannel channel = channels.open(member);
     return AdminProtocol.call(channel, request, timeout)
         .whenComplete((response, failure) -> channel.shutdown())
-        .exceptionally(
-            failure -> {
-              Status status = Status.fromThrowable(failure);
-              String message =
-                  "member %s at %s %s"
-                      .formatted(member.id(), member.address(), explain(status, timeout));
-              return request.hasSnapshot() && mayHaveRun(status)
-                  ? AdminCodec.indeterminate(message)
-                  : AdminCodec.rejection(Failure.Code.UNAVAILABLE, message);
-            });
+        .exceptionally(failure -> {
+          Status status = Status.fromThrowable(failure);
+          String message =
+              "member %s at %s %s"
+                  .formatted(member.id(), member.address(), explain(status, timeout));
+          return request.hasSnapshot() && mayHaveRun(status)
+              ? AdminCodec.indeterminate(message)
+              : AdminCodec.rejection(Failure.Code.UNAVAILABLE, message);
+        });
   }
 
   private static boolean mayHaveRun(Status status) {

@@ -42,17 +42,16 @@ final class QuorumCheck {
     if (result.isDone()) {
       return;
     }
-    var unused =
+    var _ =
         replica
             .propose(Placeholders.PROBE, 0)
             .thenCompose(reply -> replica.readAt(reply.index()))
-            .whenComplete(
-                (applied, failure) -> {
-                  if (failure == null) {
-                    result.complete(Optional.empty());
-                  } else {
-                    var unusedRetry = timer.schedule(RETRY_DELAY, () -> attempt(result));
-                  }
-                });
+            .whenComplete((applied, failure) -> {
+              if (failure == null) {
+                result.complete(Optional.empty());
+              } else {
+                var unusedRetry = timer.schedule(RETRY_DELAY, () -> attempt(result));
+              }
+            });
   }
 }

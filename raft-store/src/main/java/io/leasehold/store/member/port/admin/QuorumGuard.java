@@ -53,28 +53,26 @@ public final class QuorumGuard implements MembershipChange.Guard {
         members ->
             members.lackOfMajority(voters, joining).or(() -> members.lackOfSuccessor(voters));
     return checkUntil(members -> objection.apply(members).isEmpty())
-        .thenAccept(
-            members -> {
-              // One slow voter that the quorum needs fails every member's check.
-              if (!members.hasSlowMajority(voters, joining)) {
-                objection.apply(members).ifPresent(QuorumGuard::reject);
-              }
-            });
+        .thenAccept(members -> {
+          // One slow voter that the quorum needs fails every member's check.
+          if (!members.hasSlowMajority(voters, joining)) {
+            objection.apply(members).ifPresent(QuorumGuard::reject);
+          }
+        });
   }
 
   @Override
   public CompletableFuture<List<String>> successors(List<String> voters) {
     return checkUntil(
             members -> !members.isServing() || members.lackOfMajority(voters, Set.of()).isEmpty())
-        .thenApply(
-            members -> {
-              members.lossInNewTerm(voters).ifPresent(QuorumGuard::reject);
-              if (!members.isServing()) {
-                return voters;
-              }
-              members.lackOfMajority(voters, Set.of()).ifPresent(QuorumGuard::reject);
-              return voters.stream().filter(members::contains).toList();
-            });
+        .thenApply(members -> {
+          members.lossInNewTerm(voters).ifPresent(QuorumGuard::reject);
+          if (!members.isServing()) {
+            return voters;
+          }
+          members.lackOfMajority(voters, Set.of()).ifPresent(QuorumGuard::reject);
+          return voters.stream().filter(members::contains).toList();
+        });
   }
 
   /**
@@ -87,18 +85,17 @@ public final class QuorumGuard implements MembershipChange.Guard {
     Predicate<AppendingMembers> conclusive =
         members -> members.isServing() || members.stoppingInNewTerm().isEmpty();
     return checkUntil(allowed.and(conclusive), ticker.nanos(), RETRY_LIMIT)
-        .thenAccept(
-            members -> {
-              if (!allowed.test(members) && !members.isMerelySlow(member)) {
-                reject(
-                    "member %s cannot lead now (%s): fix that, or choose another voter"
-                        .formatted(member, members.problemOf(member)));
-              }
-              members
-                  .lossInNewTerm(members.voters())
-                  .or(() -> members.lossInNewTerm(List.of(member)))
-                  .ifPresent(QuorumGuard::reject);
-            });
+        .thenAccept(members -> {
+          if (!allowed.test(members) && !members.isMerelySlow(member)) {
+            reject(
+                "member %s cannot lead now (%s): fix that, or choose another voter"
+                    .formatted(member, members.problemOf(member)));
+          }
+          members
+              .lossInNewTerm(members.voters())
+              .or(() -> members.lossInNewTerm(List.of(member)))
+              .ifPresent(QuorumGuard::reject);
+        });
   }
 
   /** Returns the first check that passes, or else the last one. */
@@ -111,13 +108,12 @@ public final class QuorumGuard implements MembershipChange.Guard {
     return check
         .get()
         .thenApply(AppendingMembers::new)
-        .thenCompose(
-            members -> {
-              Duration limit = members.isServing() ? RETRY_LIMIT : outageLimit;
-              return passes.test(members) || ticker.nanos() - startNanos >= limit.toNanos()
-                  ? CompletableFuture.completedFuture(members)
-                  : pause.then(() -> checkUntil(passes, startNanos, outageLimit));
-            });
+        .thenCompose(members -> {
+          Duration limit = members.isServing() ? RETRY_LIMIT : outageLimit;
+          return passes.test(members) || ticker.nanos() - startNanos >= limit.toNanos()
+              ? CompletableFuture.completedFuture(members)
+              : pause.then(() -> checkUntil(passes, startNanos, outageLimit));
+        });
   }
 
   private static void reject(String why) {

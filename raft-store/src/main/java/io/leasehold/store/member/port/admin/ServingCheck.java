@@ -41,16 +41,15 @@ public final class ServingCheck {
     return peers
         .call(member, REPORT, AdminProtocol.REPORT_TIMEOUT)
         .thenApply(ServingCheck::problem)
-        .thenCompose(
-            problem -> {
-              if (problem.isEmpty()) {
-                return CompletableFuture.completedFuture(null);
-              }
-              if (ticker.nanos() - untilNanos < 0) {
-                return pause.then(() -> await(member, untilNanos));
-              }
-              throw failure(member.id(), LIMIT, problem.get());
-            });
+        .thenCompose(problem -> {
+          if (problem.isEmpty()) {
+            return CompletableFuture.completedFuture(null);
+          }
+          if (ticker.nanos() - untilNanos < 0) {
+            return pause.then(() -> await(member, untilNanos));
+          }
+          throw failure(member.id(), LIMIT, problem.get());
+        });
   }
 
   static ProposeException failure(String member, Duration waited, String problem) {

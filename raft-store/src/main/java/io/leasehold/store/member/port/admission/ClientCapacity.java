@@ -28,9 +28,8 @@ public record ClientCapacity(List<Capacity> members, Map<String, Integer> connec
     return new TreeMap<>(connections)
         .entrySet().stream()
             .max(Map.Entry.comparingByValue())
-            .map(
-                largest ->
-                    "only %s of the %s clients would fit after one member fails, and identity %s has %s connections; raise client-max-connections, or add members"
-                        .formatted(places, clients, largest.getKey(), largest.getValue()));
+            .map(largest ->
+                "only %s of the %s clients would fit after one member fails, and identity %s has %s connections; raise client-max-connections, or add members"
+                    .formatted(places, clients, largest.getKey(), largest.getValue()));
   }
 }

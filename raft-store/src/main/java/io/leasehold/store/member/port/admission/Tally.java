@@ -46,9 +46,8 @@ public final class Tally {
   }
 
   void addAll(Tally other) {
-    other.columns.forEach(
-        (resource, column) ->
-            column.counts.forEach((identity, count) -> add(identity, resource, count)));
+    other.columns.forEach((resource, column) ->
+        column.counts.forEach((identity, count) -> add(identity, resource, count)));
   }
 
   void apply(Event event) {

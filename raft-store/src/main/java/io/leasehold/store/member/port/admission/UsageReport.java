@@ -95,32 +95,29 @@ public final class UsageReport {
     }
     return identities.stream()
         .max(Comparator.comparingInt(identity -> used(identity, resource)))
-        .map(
-            identity ->
-                "%s of the %s %s for clients are in use, and identity %s has %s; %s"
-                    .formatted(
-                        capacity.used(),
-                        capacity.limit(),
-                        resource.label(),
-                        identity,
-                        used(identity, resource),
-                        resource.remedy()));
+        .map(identity ->
+            "%s of the %s %s for clients are in use, and identity %s has %s; %s"
+                .formatted(
+                    capacity.used(),
+                    capacity.limit(),
+                    resource.label(),
+                    identity,
+                    used(identity, resource),
+                    resource.remedy()));
   }
 
   private Stream<String> quotaWarnings(Resource resource) {
     return identities.stream()
-        .filter(
-            identity ->
-                used(identity, resource)
-                    >= WARNING_FRACTION * quota(identity, resource).orElse(Integer.MAX_VALUE))
+        .filter(identity ->
+            used(identity, resource)
+                >= WARNING_FRACTION * quota(identity, resource).orElse(Integer.MAX_VALUE))
         .limit(QUOTA_WARNINGS_MAX)
-        .map(
-            identity ->
-                "identity %s uses %s of its quota of %s %s; check it for a leak, or raise client-quotas"
-                    .formatted(
-                        identity,
-                        used(identity, resource),
-                        quota(identity, resource).orElseThrow(),
-                        resource.label()));
+        .map(identity ->
+            "identity %s uses %s of its quota of %s %s; check it for a leak, or raise client-quotas"
+                .formatted(
+                    identity,
+                    used(identity, resource),
+                    quota(identity, resource).orElseThrow(),
+                    resource.label()));
   }
 }

@@ -231,7 +231,7 @@ public final class WorkBudget {
 
     void resumeSoon() {
       if (!resuming && queue.size() > 0) {
-        var unused = timer.schedule(YIELD, this::resume);
+        var _ = timer.schedule(YIELD, this::resume);
         resuming = true;
       }
     }

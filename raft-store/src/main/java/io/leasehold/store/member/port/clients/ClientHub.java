@@ -303,18 +303,17 @@ final class ClientHub implements LeaseStore.Watcher {
     CompletableFuture<Void> done = new CompletableFuture<>();
     Status status = unavailable(why);
     port.loop()
-        .execute(
-            () -> {
-              stopped = status;
-              List.copyOf(standbys).forEach(client -> evict(client, each -> each.close(status)));
-              if (port.backend().status().members().stream()
-                  .allMatch(member -> member.id().equals(port.store().nodeId()))) {
-                done.complete(null);
-              } else {
-                drain = new Drain(port.timer(), clients.values(), topology, done);
-                drain.proceed();
-              }
-            });
+        .execute(() -> {
+          stopped = status;
+          List.copyOf(standbys).forEach(client -> evict(client, each -> each.close(status)));
+          if (port.backend().status().members().stream()
+              .allMatch(member -> member.id().equals(port.store().nodeId()))) {
+            done.complete(null);
+          } else {
+            drain = new Drain(port.timer(), clients.values(), topology, done);
+            drain.proceed();
+          }
+        });
     return done;
   }
 
@@ -327,11 +326,10 @@ final class ClientHub implements LeaseStore.Watcher {
   public void stopped(String why) {
     Status status = unavailable(why);
     port.loop()
-        .execute(
-            () -> {
-              stopped = status;
-              clients.values().forEach(out -> out.close(status));
-            });
+        .execute(() -> {
+          stopped = status;
+          clients.values().forEach(out -> out.close(status));
+        });
   }
 
   private void broadcast(Response push) {

@@ -116,11 +116,10 @@ final class ClientProposals {
                 .thenCompose(closed -> recount())
                 .thenCompose(counted -> admit(batch, attempt, delay));
     return reply
-        .thenApply(
-            applied -> {
-              order.end(number, OptionalLong.of(applied.index()));
-              return REPLIES.encode(applied);
-            })
+        .thenApply(applied -> {
+          order.end(number, OptionalLong.of(applied.index()));
+          return REPLIES.encode(applied);
+        })
         .thenApply(bytes -> Response.newBuilder().setReply(UnsafeByteOperations.unsafeWrap(bytes)));
   }
 
@@ -135,13 +134,12 @@ final class ClientProposals {
   private CompletableFuture<Void> afterCloses() {
     CompletableFuture<Void> closed = new CompletableFuture<>();
     Timer.Cancellable timeout = port.timer().schedule(CLOSE_WAIT, () -> closed.complete(null));
-    var unused =
+    var _ =
         CompletableFuture.allOf(closes.values().toArray(CompletableFuture<?>[]::new))
-            .whenComplete(
-                (done, failure) -> {
-                  timeout.cancel();
-                  closed.complete(null);
-                });
+            .whenComplete((done, failure) -> {
+              timeout.cancel();
+              closed.complete(null);
+            });
     return closed;
   }
 
@@ -199,19 +197,18 @@ final class ClientProposals {
     inFlight.put(batch, restricted);
     CompletableFuture<BatchReply> result =
         commit(restricted, delay)
-            .whenComplete(
-                (reply, failure) -> {
-                  inFlight.remove(batch);
-                  addPending(use, -1);
-                  quota.completed(restricted, reply);
-                  if (!mayOpen && reply != null && reply.status() == BatchReply.Status.REFUSED) {
-                    sessionLimit.ifPresent(rejected);
-                  }
-                });
+            .whenComplete((reply, failure) -> {
+              inFlight.remove(batch);
+              addPending(use, -1);
+              quota.completed(restricted, reply);
+              if (!mayOpen && reply != null && reply.status() == BatchReply.Status.REFUSED) {
+                sessionLimit.ifPresent(rejected);
+              }
+            });
     addPending(use, 1); // after the proposal, which may throw
     if (batch.commands().contains(new Command.CloseSession())) {
       closes.put(batch, result);
-      var unused = result.whenComplete((reply, failure) -> closes.remove(batch, result));
+      var _ = result.whenComplete((reply, failure) -> closes.remove(batch, result));
     }
     return result.thenApply(
         reply -> policy.explain(batch, reply, attempt > 0, identityLimit, rejected));
@@ -248,7 +245,7 @@ final class ClientProposals {
     CompletableFuture<T> result = new CompletableFuture<>();
     Timer.Cancellable timeout =
         port.timer().schedule(TIMEOUT, () -> result.completeExceptionally(timedOut()));
-    var unused =
+    var _ =
         stage.handleAsync(
             (value, failure) -> {
               timeout.cancel();

@@ -59,19 +59,18 @@ final class ClientReads {
       readAt(read.getIndex(), read, respond);
       return;
     }
-    proposals.afterLatest(
-        proposed ->
-            proposed.ifPresentOrElse(
-                index -> readAt(Math.max(index, read.getIndex()), read, respond),
-                () ->
-                    respond.accept(
-                        Failures.of(
-                            Failure.Code.UNAVAILABLE, "the batch before this read has failed"))));
+    proposals.afterLatest(proposed ->
+        proposed.ifPresentOrElse(
+            index -> readAt(Math.max(index, read.getIndex()), read, respond),
+            () ->
+                respond.accept(
+                    Failures.of(
+                        Failure.Code.UNAVAILABLE, "the batch before this read has failed"))));
   }
 
   /** Responds in a new task of the port's thread, and thus after the events up to the index. */
   private void readAt(long index, Read read, Consumer<Response.Builder> respond) {
-    var unused =
+    var _ =
         port.backend()
             .readAt(index)
             .whenCompleteAsync(
@@ -115,16 +114,15 @@ final class ClientReads {
       }
       running = true;
       Query next = waiting.remove();
-      var unused =
+      var _ =
           start(next)
-              .thenAccept(
-                  response -> {
-                    running = false;
-                    next.respond().accept(response);
-                    if (!waiting.isEmpty()) {
-                      port.loop().execute(this::resume);
-                    }
-                  });
+              .thenAccept(response -> {
+                running = false;
+                next.respond().accept(response);
+                if (!waiting.isEmpty()) {
+                  port.loop().execute(this::resume);
+                }
+              });
     }
   }
 
@@ -199,11 +197,9 @@ final class ClientReads {
             ? Optional.of(ClientCodec.claim(session, query.getAfter()))
             : Optional.empty();
     return faultInLimit(query.getLimit())
-        .orElseGet(
-            () ->
-                Response.newBuilder()
-                    .setClaims(
-                        ClientCodec.toProto(table.claims(session, after, query.getLimit()))));
+        .orElseGet(() ->
+            Response.newBuilder()
+                .setClaims(ClientCodec.toProto(table.claims(session, after, query.getLimit()))));
   }
 
   private static Optional<Response.Builder> faultInLimit(int limit) {

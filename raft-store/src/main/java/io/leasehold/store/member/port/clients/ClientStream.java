@@ -117,14 +117,13 @@ final class ClientStream extends ServerCall.Listener<Request> {
               new ClientProposals(port, policy, work, order, caller::rejected),
               new ClientReads(port, policy, work, order, out));
       hub.join(policy.sessions(), policy.rights(), out, standby)
-          .ifPresent(
-              welcome ->
-                  out.send(
-                      Response.newBuilder()
-                          .setId(id)
-                          .setCommits(hub.commits)
-                          .setWelcome(welcome.setNode(policy.node()))
-                          .build()));
+          .ifPresent(welcome ->
+              out.send(
+                  Response.newBuilder()
+                      .setId(id)
+                      .setCommits(hub.commits)
+                      .setWelcome(welcome.setNode(policy.node()))
+                      .build()));
     }
   }
 
@@ -165,7 +164,7 @@ final class ClientStream extends ServerCall.Listener<Request> {
               request,
               pendingProposals,
               respond -> {
-                var unused =
+                var _ =
                     client
                         .proposals()
                         .propose(request.getPropose())
@@ -204,11 +203,10 @@ final class ClientStream extends ServerCall.Listener<Request> {
       return;
     }
     try {
-      handler.accept(
-          response -> {
-            pending.remove(size);
-            respond(id, response);
-          });
+      handler.accept(response -> {
+        pending.remove(size);
+        respond(id, response);
+      });
     } catch (RuntimeException | Error e) {
       pending.remove(size);
       throw e; // gRPC ends the stream

@@ -50,7 +50,7 @@ final class ClientWork {
 
   CompletableFuture<Response.Builder> admit(Work work, Task task) {
     CompletableFuture<Response.Builder> response = new CompletableFuture<>();
-    var unused =
+    var _ =
         budget.admit(
             work,
             identity,

@@ -87,7 +87,7 @@ final class Drain {
 
   private void move(Outbound client) {
     moving.add(client);
-    var unused =
+    var _ =
         timer.schedule(
             MOVE_TIME,
             () -> {

@@ -39,7 +39,7 @@ final class Connection {
               ? "established connections have reached the limit"
               : "evicted for a newer connection");
     }
-    var unused = channel.closeFuture().addListener(closed -> limits.closed(this, isKnown));
+    var _ = channel.closeFuture().addListener(closed -> limits.closed(this, isKnown));
     return !isEvicted;
   }
 
@@ -55,7 +55,7 @@ final class Connection {
     refusals.busy();
     ChannelHandlerContext outermost = channel.pipeline().firstContext();
     if (outermost != null) {
-      var unused = outermost.writeAndFlush(Unpooled.wrappedBuffer(HandshakeAdmission.busyAlert()));
+      var _ = outermost.writeAndFlush(Unpooled.wrappedBuffer(HandshakeAdmission.busyAlert()));
     }
     close();
   }
@@ -64,7 +64,7 @@ final class Connection {
   void close() {
     ChannelHandlerContext outermost = channel.pipeline().firstContext();
     if (outermost != null) { // null if already closed
-      var unused = outermost.close();
+      var _ = outermost.close();
     }
   }
 
@@ -84,7 +84,7 @@ final class Connection {
 
   /** Closes the subscription when the connection ends. */
   void closeAtEnd(Subscription subscription) {
-    var unused = channel.closeFuture().addListener(closed -> subscription.close());
+    var _ = channel.closeFuture().addListener(closed -> subscription.close());
   }
 
   void refused(PeerRefusal kind, String detail) {

@@ -56,7 +56,7 @@ public final class HandshakeAdmission {
     synchronized (lock) {
       rejected = queue.offer(hello, from, backsOff);
       if (scheduled < queue.size()) {
-        var unused = threads.begin(this::runNext);
+        var _ = threads.begin(this::runNext);
         scheduled++;
       } else {
         threads.startMissing(); // the scheduled calls may date from a lack of threads

@@ -44,17 +44,16 @@ final class HandshakeWatch extends ChannelInboundHandlerAdapter {
       SslHandler tls = context.pipeline().get(SslHandler.class);
       if (tls != null) {
         connection.handshakeStarted();
-        var unused =
+        var _ =
             tls.handshakeFuture()
-                .addListener(
-                    handshake -> {
-                      if (handshake.isSuccess()) {
-                        connection.known();
-                        connection.closeAtEnd(onSession.apply(tls.engine().getSession()));
-                      } else if (handshake.cause() instanceof SslHandshakeTimeoutException) {
-                        connection.handshakeTimedOut();
-                      }
-                    });
+                .addListener(handshake -> {
+                  if (handshake.isSuccess()) {
+                    connection.known();
+                    connection.closeAtEnd(onSession.apply(tls.engine().getSession()));
+                  } else if (handshake.cause() instanceof SslHandshakeTimeoutException) {
+                    connection.handshakeTimedOut();
+                  }
+                });
         context.pipeline().remove(this);
       }
       context.fireChannelRead(message);
@@ -74,7 +73,7 @@ final class HandshakeWatch extends ChannelInboundHandlerAdapter {
         connection.refused(kind.get(), text(cause));
       }
     }
-    var unused = context.close();
+    var _ = context.close();
   }
 
   /**

@@ -94,17 +94,13 @@ final class PeerGuard implements ServerInterceptor {
 
   /** Returns the sender and recipient header of a server-to-server message. */
   static Optional<RaftRpcRequestProto> betweenMembers(Object message) {
-    if (message instanceof AppendEntriesRequestProto append) {
-      return Optional.of(append.getServerRequest());
-    } else if (message instanceof InstallSnapshotRequestProto install) {
-      return Optional.of(install.getServerRequest());
-    } else if (message instanceof RequestVoteRequestProto vote) {
-      return Optional.of(vote.getServerRequest());
-    } else if (message instanceof StartLeaderElectionRequestProto campaign) {
-      return Optional.of(campaign.getServerRequest());
-    } else if (message instanceof ReadIndexRequestProto read) {
-      return Optional.of(read.getServerRequest());
-    }
-    return Optional.empty();
+    return switch (message) {
+      case AppendEntriesRequestProto append -> Optional.of(append.getServerRequest());
+      case InstallSnapshotRequestProto install -> Optional.of(install.getServerRequest());
+      case RequestVoteRequestProto vote -> Optional.of(vote.getServerRequest());
+      case StartLeaderElectionRequestProto campaign -> Optional.of(campaign.getServerRequest());
+      case ReadIndexRequestProto read -> Optional.of(read.getServerRequest());
+      default -> Optional.empty();
+    };
   }
 }

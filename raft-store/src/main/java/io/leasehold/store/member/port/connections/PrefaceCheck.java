@@ -40,7 +40,7 @@ final class PrefaceCheck extends ChannelInboundHandlerAdapter {
       } else {
         connection.refused(PeerRefusal.UNREADABLE, "the first bytes are not the HTTP/2 preface");
       }
-      var unused = context.close();
+      var _ = context.close();
       return;
     }
     if (matched == PREFACE.length) {

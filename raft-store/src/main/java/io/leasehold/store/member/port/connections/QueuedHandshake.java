@@ -71,12 +71,11 @@ final class QueuedHandshake extends ChannelInboundHandlerAdapter {
    */
   private void submit(Channel channel, Runnable step) {
     if (offered) {
-      admission.proceed(
-          () -> {
-            if (channel.isActive()) {
-              step.run();
-            }
-          });
+      admission.proceed(() -> {
+        if (channel.isActive()) {
+          step.run();
+        }
+      });
       return;
     }
     offered = true;

@@ -59,13 +59,12 @@ public final class MicrometerRegistries extends MetricRegistries {
   private synchronized void release(Object key) {
     String peer = retainedPeers.remove(key);
     Map.copyOf(registries)
-        .forEach(
-            (info, shared) -> {
-              if (peer != null && belongsTo(info, peer) && !isRetained(info)) {
-                registries.remove(info);
-                shared.registry.close();
-              }
-            });
+        .forEach((info, shared) -> {
+          if (peer != null && belongsTo(info, peer) && !isRetained(info)) {
+            registries.remove(info);
+            shared.registry.close();
+          }
+        });
   }
 
   private boolean isRetained(MetricRegistryInfo info) {

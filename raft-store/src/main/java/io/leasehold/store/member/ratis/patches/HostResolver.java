@@ -51,11 +51,10 @@ final class HostResolver extends NameResolver {
     }
     resolving = true;
     requireNonNull(args.getOffloadExecutor())
-        .execute(
-            () -> {
-              var result = ResolutionResult.newBuilder().setAddressesOrError(lookUp()).build();
-              args.getSynchronizationContext().execute(() -> deliver(result));
-            });
+        .execute(() -> {
+          var result = ResolutionResult.newBuilder().setAddressesOrError(lookUp()).build();
+          args.getSynchronizationContext().execute(() -> deliver(result));
+        });
   }
 
   private StatusOr<List<EquivalentAddressGroup>> lookUp() {
@@ -76,7 +75,7 @@ final class HostResolver extends NameResolver {
   private void deliver(ResolutionResult result) {
     resolving = false;
     if (listener != null) {
-      var unused = listener.onResult2(result);
+      var _ = listener.onResult2(result);
     }
   }
 

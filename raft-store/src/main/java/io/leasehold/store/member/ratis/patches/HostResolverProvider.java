@@ -53,13 +53,12 @@ public final class HostResolverProvider extends NameResolverProvider {
    * @param ip the address to use instead of a name lookup
    */
   public static String target(Member member, Optional<InetAddress> ip) {
-    return ip.map(
-            fixed ->
-                "dns:///%s?%s%s"
-                    .formatted(
-                        URLEncoder.encode(member.address(), UTF_8),
-                        IP_QUERY,
-                        HexFormat.of().formatHex(fixed.getAddress())))
+    return ip.map(fixed ->
+            "dns:///%s?%s%s"
+                .formatted(
+                    URLEncoder.encode(member.address(), UTF_8),
+                    IP_QUERY,
+                    HexFormat.of().formatHex(fixed.getAddress())))
         .orElseGet(member::address);
   }
 

@@ -66,12 +66,12 @@ public final class RatisGlobals {
     } catch (RuntimeException e) {
       LOG.debug("Cannot schedule the second release of Ratis' timers", e);
     }
-    var unused = releaseTimers(); // Release the timer that scheduling the task has just created.
+    var _ = releaseTimers(); // Release the timer that scheduling the task has just created.
   }
 
   private static synchronized void releaseTimersIfClosed() {
     if (OPEN_NODES.isEmpty()) {
-      var unused = releaseTimers();
+      var _ = releaseTimers();
     }
   }
 

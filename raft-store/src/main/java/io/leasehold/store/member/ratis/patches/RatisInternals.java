@@ -59,7 +59,7 @@ public final class RatisInternals {
   public static void awaitClosed(RaftServer.Division division, Duration limit) {
     try {
       if (division.getInfo().getLifeCycleState() == LifeCycle.State.CLOSING) {
-        boolean unused =
+        var _ =
             ((CountDownLatch) RatisNames.SERVER_CLOSED.get(division))
                 .await(limit.toMillis(), TimeUnit.MILLISECONDS);
       }
@@ -97,7 +97,7 @@ public final class RatisInternals {
           .getServerRpc()
           .handleException(peer, new IOException("the member is unresponsive"), true);
     } finally {
-      boolean unused = Thread.interrupted();
+      var _ = Thread.interrupted();
     }
   }
 

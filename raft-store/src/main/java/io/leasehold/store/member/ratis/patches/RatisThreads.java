@@ -130,10 +130,9 @@ public final class RatisThreads {
     return thread.getName().endsWith(LOG_WORKER)
         && thread.getState() == Thread.State.WAITING
         && Arrays.stream(thread.getStackTrace())
-            .anyMatch(
-                frame ->
-                    frame.getClassName().equals(ThreadPoolExecutor.class.getName())
-                        && frame.getMethodName().equals("getTask"));
+            .anyMatch(frame ->
+                frame.getClassName().equals(ThreadPoolExecutor.class.getName())
+                    && frame.getMethodName().equals("getTask"));
   }
 
   /** Returns the live threads that Ratis has named after a member. */

@@ -67,15 +67,14 @@ public final class RoleThreads implements ServerInterceptor {
   public void watchElection() {
     Thread.UncaughtExceptionHandler usual = Thread.currentThread().getUncaughtExceptionHandler();
     Thread.currentThread()
-        .setUncaughtExceptionHandler(
-            (thread, failure) -> {
-              if (Threads.isShortage(failure)) {
-                failedElection = thread;
-                finishRoleChange();
-              } else {
-                usual.uncaughtException(thread, failure);
-              }
-            });
+        .setUncaughtExceptionHandler((thread, failure) -> {
+          if (Threads.isShortage(failure)) {
+            failedElection = thread;
+            finishRoleChange();
+          } else {
+            usual.uncaughtException(thread, failure);
+          }
+        });
   }
 
   /** Whether the term may be in memory only. The result is stable under the server's monitor. */
@@ -97,7 +96,7 @@ public final class RoleThreads implements ServerInterceptor {
       finishRoleChange();
       Thread follower = unstartedFollower();
       if (follower != null && local.isAlive()) {
-        boolean unused = Threads.tryStart(follower);
+        var _ = Threads.tryStart(follower);
       }
       return follower != null;
     }

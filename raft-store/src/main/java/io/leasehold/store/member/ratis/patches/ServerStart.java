@@ -55,11 +55,10 @@ public final class ServerStart {
       String nodeId, RaftServer.Builder builder, StateMachine.Registry stateMachines)
       throws IOException {
     CompletableFuture<Boolean> built = new CompletableFuture<>();
-    builder.setStateMachineRegistry(
-        group -> {
-          built.join();
-          return stateMachines.apply(group);
-        });
+    builder.setStateMachineRegistry(group -> {
+      built.join();
+      return stateMachines.apply(group);
+    });
     try {
       return asDaemon(nodeId, builder::build);
     } finally {

@@ -31,7 +31,7 @@ public final class IndexRecord {
       return 0;
     }
     try (InputStream in = Files.newInputStream(file)) {
-      byte[] unused = in.readNBytes(position * BYTES);
+      var _ = in.readNBytes(position * BYTES);
       ByteBuffer bytes = ByteBuffer.wrap(in.readNBytes(BYTES));
       boolean valid = bytes.limit() == BYTES && bytes.getLong(0) == ~bytes.getLong(Long.BYTES);
       return valid ? Math.max(0, bytes.getLong(0)) : 0;

@@ -144,27 +144,25 @@ final class Database implements AutoCloseable {
 
   /** Returns a snapshot view, which must be closed. */
   View snapshotView() {
-    return using(
-        () -> {
-          Snapshot snapshot = db.getSnapshot();
-          View view = new View(new ReadOptions().setSnapshot(snapshot), snapshot);
-          synchronized (viewsLock) {
-            views.add(view);
-          }
-          return view;
-        });
+    return using(() -> {
+      Snapshot snapshot = db.getSnapshot();
+      View view = new View(new ReadOptions().setSnapshot(snapshot), snapshot);
+      synchronized (viewsLock) {
+        views.add(view);
+      }
+      return view;
+    });
   }
 
   byte @Nullable [] get(View view, byte[] key) {
-    return using(
-        () -> {
-          requireOpen(view);
-          try {
-            return db.get(view.options, key);
-          } catch (RocksDBException e) {
-            throw failed("read " + KeyLayout.describe(key), e);
-          }
-        });
+    return using(() -> {
+      requireOpen(view);
+      try {
+        return db.get(view.options, key);
+      } catch (RocksDBException e) {
+        throw failed("read " + KeyLayout.describe(key), e);
+      }
+    });
   }
 
   /** Scans the rows with a key prefix in order, until the visitor returns false. */
@@ -174,63 +172,59 @@ final class Database implements AutoCloseable {
 
   /** Scans the rows with a key prefix, from the first key that is not less than {@code from}. */
   void scan(View view, byte[] prefix, byte[] from, Visitor visitor) {
-    using(
-        () -> {
-          requireOpen(view);
-          try (Slice end = new Slice(KeyLayout.after(prefix));
-              ReadOptions bounded = new ReadOptions(view.options).setIterateUpperBound(end);
-              RocksIterator rows = db.newIterator(bounded)) {
-            rows.seek(from);
-            while (rows.isValid() && visitor.visit(rows.key(), rows.value())) {
-              rows.next();
-            }
-            rows.status();
-          } catch (RocksDBException e) {
-            throw failed("scan the rows", e);
-          }
-          return true;
-        });
+    using(() -> {
+      requireOpen(view);
+      try (Slice end = new Slice(KeyLayout.after(prefix));
+          ReadOptions bounded = new ReadOptions(view.options).setIterateUpperBound(end);
+          RocksIterator rows = db.newIterator(bounded)) {
+        rows.seek(from);
+        while (rows.isValid() && visitor.visit(rows.key(), rows.value())) {
+          rows.next();
+        }
+        rows.status();
+      } catch (RocksDBException e) {
+        throw failed("scan the rows", e);
+      }
+      return true;
+    });
   }
 
   /** Writes a batch atomically. It is durable after the next {@link #flush}. */
   void write(BatchWriter writer) {
-    using(
-        () -> {
-          try (WriteBatch batch = new WriteBatch()) {
-            writer.fill(batch);
-            db.write(options.writeOptions(), batch);
-          } catch (RocksDBException e) {
-            throw failed("write", e);
-          }
-          return true;
-        });
+    using(() -> {
+      try (WriteBatch batch = new WriteBatch()) {
+        writer.fill(batch);
+        db.write(options.writeOptions(), batch);
+      } catch (RocksDBException e) {
+        throw failed("write", e);
+      }
+      return true;
+    });
   }
 
   /** Blocks until all writes are on disk. */
   void flush() {
-    using(
-        () -> {
-          flushNow();
-          return true;
-        });
+    using(() -> {
+      flushNow();
+      return true;
+    });
   }
 
   /** Starts a background flush unless one is in progress. */
   void flushSoon() {
-    using(
-        () -> {
-          try {
-            if (db.getLongProperty("rocksdb.num-immutable-mem-table") == 0) {
-              flush(false);
-            }
-          } catch (RocksDBException e) {
-            throw failed("read the memtable count", e);
-          }
-          if (backgroundFlushes.incrementAndGet() == FLUSHES_AT_START) {
-            compactNormally();
-          }
-          return true;
-        });
+    using(() -> {
+      try {
+        if (db.getLongProperty("rocksdb.num-immutable-mem-table") == 0) {
+          flush(false);
+        }
+      } catch (RocksDBException e) {
+        throw failed("read the memtable count", e);
+      }
+      if (backgroundFlushes.incrementAndGet() == FLUSHES_AT_START) {
+        compactNormally();
+      }
+      return true;
+    });
   }
 
   private void compactNormally() {
@@ -264,7 +258,7 @@ final class Database implements AutoCloseable {
   }
 
   void requireOpen() {
-    boolean unused = using(() -> true);
+    boolean _ = using(() -> true);
   }
 
   boolean isOpen() {
@@ -278,20 +272,19 @@ final class Database implements AutoCloseable {
 
   /** Flushes, then hard-links the files into a directory that must not exist yet. */
   void checkpoint(Path target) {
-    using(
-        () -> {
-          flushNow();
-          if (missing(OPTIONS).findAny().isPresent()) {
-            compactNormally(); // Setting an option writes the file, which a checkpoint must copy.
-          }
-          try (NativePath to = NativePath.of(target);
-              Checkpoint checkpoint = Checkpoint.create(db)) {
-            checkpoint.createCheckpoint(to.name());
-          } catch (RocksDBException e) {
-            throw failed("make a checkpoint in " + target, e);
-          }
-          return true;
-        });
+    using(() -> {
+      flushNow();
+      if (missing(OPTIONS).findAny().isPresent()) {
+        compactNormally(); // Setting an option writes the file, which a checkpoint must copy.
+      }
+      try (NativePath to = NativePath.of(target);
+          Checkpoint checkpoint = Checkpoint.create(db)) {
+        checkpoint.createCheckpoint(to.name());
+      } catch (RocksDBException e) {
+        throw failed("make a checkpoint in " + target, e);
+      }
+      return true;
+    });
   }
 
   /** Returns the deleted files that opening the database would need. */
@@ -307,27 +300,25 @@ final class Database implements AutoCloseable {
   }
 
   private Stream<String> liveFiles() {
-    return using(
-        () -> {
-          try {
-            return db.getLiveFiles(false).files.stream().map(name -> name.replace("/", ""));
-          } catch (RocksDBException e) {
-            throw failed("list the files", e);
-          }
-        });
+    return using(() -> {
+      try {
+        return db.getLiveFiles(false).files.stream().map(name -> name.replace("/", ""));
+      } catch (RocksDBException e) {
+        throw failed("list the files", e);
+      }
+    });
   }
 
   /** Verifies the checksums of all blocks. */
   void verify() {
-    using(
-        () -> {
-          try {
-            db.verifyChecksum();
-          } catch (RocksDBException e) {
-            throw failed("verify the files", e);
-          }
-          return true;
-        });
+    using(() -> {
+      try {
+        db.verifyChecksum();
+      } catch (RocksDBException e) {
+        throw failed("verify the files", e);
+      }
+      return true;
+    });
   }
 
   void close(View view) {

@@ -261,14 +261,13 @@ public final class RocksLeaseTable implements LeaseView, AutoCloseable {
     RowBuffer changes = buffer;
     int[] weight = {0};
     try {
-      database.write(
-          batch -> {
-            weight[0] = changes.writeOut(batch);
-            if (changes.hasStoredValue()) {
-              batch.put(KeyLayout.FORMAT, formatRow(FORMAT));
-            }
-            batch.put(KeyLayout.APPLIED, ROWS.encode(upTo));
-          });
+      database.write(batch -> {
+        weight[0] = changes.writeOut(batch);
+        if (changes.hasStoredValue()) {
+          batch.put(KeyLayout.FORMAT, formatRow(FORMAT));
+        }
+        batch.put(KeyLayout.APPLIED, ROWS.encode(upTo));
+      });
       rowsSinceFlush += weight[0];
       floors.written(rows);
     } catch (TableException e) {
@@ -311,7 +310,7 @@ public final class RocksLeaseTable implements LeaseView, AutoCloseable {
 
   /** Records corruption found in a new {@link #checkpoint}, which has the table's files. */
   public void recordDamage(TableException failure) {
-    var unused = database.recorded(failure);
+    var _ = database.recorded(failure);
   }
 
   /** Blocks until all applied entries are on disk. */
@@ -390,12 +389,11 @@ public final class RocksLeaseTable implements LeaseView, AutoCloseable {
       buffer.clear();
     }
     List<Session> sessions = rows.sessions();
-    database.write(
-        batch -> {
-          for (Session session : sessions) {
-            batch.put(KeyLayout.session(session.id()), ROWS.encode(session.renewedAt(now)));
-          }
-        });
+    database.write(batch -> {
+      for (Session session : sessions) {
+        batch.put(KeyLayout.session(session.id()), ROWS.encode(session.renewedAt(now)));
+      }
+    });
     flush();
   }
 

@@ -12,6 +12,7 @@ import io.leasehold.store.core.Waiter;
 import io.leasehold.store.protocol.codec.ReplyCodec;
 import io.leasehold.store.protocol.codec.RowCodec;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -101,25 +102,25 @@ final class RowBuffer {
   }
 
   private void addOther(Change change) {
-    if (change instanceof Change.PutState put) {
-      state = put.state();
-      stateChanged = true;
-    } else if (change instanceof Change.PutSession put) {
-      sessions.overwrite(put.session().id(), Optional.of(put.session()));
-    } else if (change instanceof Change.PutLastReply put) {
-      lastReplies.overwrite(put.id(), Optional.of(put.reply()));
-    } else if (change instanceof Change.PutNews put) {
-      news.overwrite(put.id(), put.news().isEmpty() ? Optional.empty() : Optional.of(put.news()));
-    } else if (change instanceof Change.RemoveSession remove) {
-      sessions.overwrite(remove.id(), Optional.empty());
-      news.overwrite(remove.id(), Optional.empty());
-      lastReplies.overwrite(remove.id(), Optional.empty());
-    } else if (change instanceof Change.PutRevoked put) {
-      revoked.overwrite(put.claim(), Optional.of(put.expiryNanos()));
-    } else if (change instanceof Change.RemoveRevoked remove) {
-      revoked.overwrite(remove.claim(), Optional.empty());
-    } else {
-      throw new IllegalStateException("no row is defined for " + change);
+    switch (change) {
+      case Change.PutState put -> {
+        state = put.state();
+        stateChanged = true;
+      }
+      case Change.PutSession put ->
+          sessions.overwrite(put.session().id(), Optional.of(put.session()));
+      case Change.PutLastReply put -> lastReplies.overwrite(put.id(), Optional.of(put.reply()));
+      case Change.PutNews put ->
+          news.overwrite(
+              put.id(), put.news().isEmpty() ? Optional.empty() : Optional.of(put.news()));
+      case Change.RemoveSession remove -> {
+        sessions.overwrite(remove.id(), Optional.empty());
+        news.overwrite(remove.id(), Optional.empty());
+        lastReplies.overwrite(remove.id(), Optional.empty());
+      }
+      case Change.PutRevoked put -> revoked.overwrite(put.claim(), Optional.of(put.expiryNanos()));
+      case Change.RemoveRevoked remove -> revoked.overwrite(remove.claim(), Optional.empty());
+      default -> throw new IllegalStateException("no row is defined for " + change);
     }
   }
 
@@ -139,13 +140,12 @@ final class RowBuffer {
     // Write sessions after leases: deleting a lease's claims could otherwise recreate the
     // ClaimFloors entry of an ended session.
     weight +=
-        sessions.writeOut(
-            (id, stored, session) -> {
-              if (session == null) {
-                floors.forget(id);
-              }
-              write(batch, KeyLayout.session(id), session, ROWS::encode);
-            });
+        sessions.writeOut((id, stored, session) -> {
+          if (session == null) {
+            floors.forget(id);
+          }
+          write(batch, KeyLayout.session(id), session, ROWS::encode);
+        });
     weight += write(batch, news, KeyLayout::news, ROWS::encodeNews);
     weight += write(batch, lastReplies, KeyLayout::lastReply, REPLIES::encode);
     return weight + write(batch, revoked, KeyLayout::revoked, ROWS::encodeRevoked);
@@ -205,7 +205,7 @@ final class RowBuffer {
       claims.add(
           new Claim(waiter.holder().session(), waiter.ttlNanos(), name, waiter.acquisitionId()));
     }
-    return claims;
+    return Collections.unmodifiableList(claims);
   }
 
   private static <K, V> int write(

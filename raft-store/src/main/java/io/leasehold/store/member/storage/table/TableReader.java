@@ -119,13 +119,12 @@ public final class TableReader implements ExpiryView, AutoCloseable {
 
   public TableDigest digest() {
     MessageDigest sha256 = sha256();
-    rows.all(
-        (key, value) -> {
-          ByteBuffer lengths = ByteBuffer.allocate(2 * Integer.BYTES);
-          sha256.update(lengths.putInt(key.length).putInt(value.length).array());
-          sha256.update(key);
-          sha256.update(value);
-        });
+    rows.all((key, value) -> {
+      ByteBuffer lengths = ByteBuffer.allocate(2 * Integer.BYTES);
+      sha256.update(lengths.putInt(key.length).putInt(value.length).array());
+      sha256.update(key);
+      sha256.update(value);
+    });
     return new TableDigest(
         appliedIndex(),
         state.leaseTimeNanos(),

@@ -13,12 +13,11 @@ public final class TtlScan {
     LongSummaryStatistics ttls = new LongSummaryStatistics();
     try (Database database = Database.openCopy(table)) {
       new Rows(database, database.latest())
-          .leases(
-              lease -> {
-                ttls.accept(lease.ttlNanos());
-                lease.queue().forEach(waiter -> ttls.accept(waiter.ttlNanos()));
-                return true;
-              });
+          .leases(lease -> {
+            ttls.accept(lease.ttlNanos());
+            lease.queue().forEach(waiter -> ttls.accept(waiter.ttlNanos()));
+            return true;
+          });
     }
     return Math.max(0, ttls.getMax());
   }

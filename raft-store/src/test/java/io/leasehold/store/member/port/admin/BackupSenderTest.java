@@ -95,7 +95,7 @@ final class BackupSenderTest {
           }
         };
     for (int i = 0; i < BackupQueue.WAITING_MAX; i++) {
-      var unused = sender.send(new Source(), leaving);
+      var _ = sender.send(new Source(), leaving);
     }
     departures.forEach(Runnable::run);
 

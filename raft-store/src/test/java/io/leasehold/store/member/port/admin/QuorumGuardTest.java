@@ -112,11 +112,10 @@ final class QuorumGuardTest {
 
     assertThat(rejectionOf("ab")).endsWith("fix, replace or remove those members first");
     assertThat(List.of(rejectionOf("ac"), rejectionOf("abcd")))
-        .allSatisfy(
-            message ->
-                assertThat(message)
-                    .doesNotContain("remove", "replace")
-                    .contains("can append now, which is not a majority", "c: did not", "retry"));
+        .allSatisfy(message ->
+            assertThat(message)
+                .doesNotContain("remove", "replace")
+                .contains("can append now, which is not a majority", "c: did not", "retry"));
   }
 
   @Test

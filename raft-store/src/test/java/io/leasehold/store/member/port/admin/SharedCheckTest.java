@@ -12,11 +12,10 @@ final class SharedCheckTest {
 
   private final List<CompletableFuture<String>> runs = new ArrayList<>();
   private final SharedCheck<String> check =
-      new SharedCheck<>(
-          () -> {
-            runs.add(new CompletableFuture<>());
-            return runs.get(runs.size() - 1);
-          });
+      new SharedCheck<>(() -> {
+        runs.add(new CompletableFuture<>());
+        return runs.get(runs.size() - 1);
+      });
 
   @Test
   void callersBeyondTheLimitShareARunThatStartsAfterTheirRequests() {

@@ -31,7 +31,7 @@ final class ThrottleTest {
   private void append(int units, Runnable then) {
     Throttle.Request request = throttle.start(Duration.ZERO);
     logFreeNanos = Math.max(logFreeNanos, time.nanos()) + unitTime.toNanos() * units;
-    var unused =
+    var _ =
         time.schedule(
             commitTime.plusNanos(logFreeNanos - time.nanos()),
             () -> {
@@ -44,7 +44,7 @@ final class ThrottleTest {
   private void offer(int batchesPerStep, int seconds) {
     for (int step = 0; step < 10 * seconds; step++) {
       for (int i = 0; i < batchesPerStep; i++) {
-        var unused =
+        var _ =
             budget.admit(
                 BATCH,
                 "any",
@@ -104,7 +104,7 @@ final class ThrottleTest {
 
   @Test
   void lostRequestCountsOnlyUntilALaterOneCommits() {
-    var unused = throttle.start(Duration.ZERO);
+    var _ = throttle.start(Duration.ZERO);
 
     offer(10, 5);
 

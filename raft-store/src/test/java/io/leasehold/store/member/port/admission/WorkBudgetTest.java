@@ -111,17 +111,16 @@ final class WorkBudgetTest {
   @Test
   void failedStartFreesItsUnitsOnce() {
     assertThatIllegalStateException()
-        .isThrownBy(
-            () ->
-                budget.admit(
-                    Work.CALL,
-                    "a",
-                    new Demand(),
-                    place -> {
-                      running.add(place);
-                      throw new IllegalStateException();
-                    },
-                    message -> {}));
+        .isThrownBy(() ->
+            budget.admit(
+                Work.CALL,
+                "a",
+                new Demand(),
+                place -> {
+                  running.add(place);
+                  throw new IllegalStateException();
+                },
+                message -> {}));
     call("a1", "a2");
     finish(1);
 

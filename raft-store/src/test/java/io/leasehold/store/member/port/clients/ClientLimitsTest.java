@@ -31,9 +31,8 @@ import org.junit.jupiter.api.Test;
 final class ClientLimitsTest {
 
   private final FakeMember member =
-      new FakeMember(
-          config ->
-              config.withMaxConnections(2).withMaxSessionsPerClient(2).withMaxLeasesPerClient(2));
+      new FakeMember(config ->
+          config.withMaxConnections(2).withMaxSessionsPerClient(2).withMaxLeasesPerClient(2));
   private final FakeClient client = member.connect("a").open();
 
   @Test

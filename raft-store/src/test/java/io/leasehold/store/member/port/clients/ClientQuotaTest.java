@@ -118,7 +118,7 @@ final class ClientQuotaTest {
     holdInSession(1);
     holdInSession(2);
     delayProposals = true;
-    var unused = send(batch(1, CLOSE), 0);
+    var _ = send(batch(1, CLOSE), 0);
     delayProposals = false;
     CompletableFuture<Response.Builder> opened = send(batch(3, OPEN), 0);
     CompletableFuture<Response.Builder> acquired = send(batch(0, acquire("b")), 0);
@@ -134,7 +134,7 @@ final class ClientQuotaTest {
     call(0, acquire("a"), acquire("b"));
     holdInSession(1);
     delayProposals = true;
-    var unused = send(batch(1, CLOSE), 0);
+    var _ = send(batch(1, CLOSE), 0);
     delayProposals = false;
     CompletableFuture<Response.Builder> acquired = send(batch(0, acquire("c")), 0);
 
@@ -150,7 +150,7 @@ final class ClientQuotaTest {
     call(1, CLOSE);
     call(2, OPEN);
     delayProposals = true;
-    var unused = send(batch(2, acquire("timed-2")), 0);
+    var _ = send(batch(2, acquire("timed-2")), 0);
     delayProposals = false;
     delayCounts = true;
     CompletableFuture<Response.Builder> last = send(batch(0, acquire("b"), acquire("c")), 0);
@@ -191,7 +191,7 @@ final class ClientQuotaTest {
   void retryWithoutCommandsGetsTheRejectionReasonOfTheOriginalBatch() {
     call(0, acquire("a"), acquire("b"), acquire("c"));
     Batch refused = batch(0, acquire("more"));
-    var unused = send(refused, 0);
+    var _ = send(refused, 0);
 
     BatchReply stored = reply(send(new Batch(refused.origin(), List.of()), 1));
 

@@ -62,7 +62,7 @@ final class ClientWorkTest {
     Arrays.setAll(large, i -> acquire("b" + i));
     Batch acquires = holder.batch(large);
     List<Subscription> busy = new ArrayList<>();
-    var unused =
+    var _ =
         member.hub.budget.admit(
             Work.of(acquires), "other", new WorkBudget.Demand(), busy::add, message -> {});
     holder.send(propose(acquires));
@@ -94,7 +94,7 @@ final class ClientWorkTest {
 
   @Test
   void listingsDelayNoReadOfOneLease() {
-    var unused =
+    var _ =
         member.hub.budget.admit(
             Work.listing(1, 1), "other", new WorkBudget.Demand(), place -> {}, message -> {});
     flood.send(Requests.read(Read.newBuilder().setPage(Read.Page.newBuilder().setLimit(100))));

@@ -19,14 +19,13 @@ final class DrainTest {
 
   private List<FakeClient> connect(int count, boolean canMove) {
     return IntStream.range(0, count)
-        .mapToObj(
-            i -> {
-              FakeClient client = new FakeClient(member, Optional.empty(), "c" + i);
-              Request.Builder hello = Requests.hello("test", "c" + i);
-              hello.getHelloBuilder().setCanMove(canMove);
-              client.send(hello);
-              return client;
-            })
+        .mapToObj(i -> {
+          FakeClient client = new FakeClient(member, Optional.empty(), "c" + i);
+          Request.Builder hello = Requests.hello("test", "c" + i);
+          hello.getHelloBuilder().setCanMove(canMove);
+          client.send(hello);
+          return client;
+        })
         .toList();
   }
 
@@ -70,11 +69,10 @@ final class DrainTest {
       asked(clients).stream()
           .filter(client -> client.reading)
           .limit(1)
-          .forEach(
-              client -> {
-                client.reading = false;
-                client.stream.onCancel();
-              });
+          .forEach(client -> {
+            client.reading = false;
+            client.stream.onCancel();
+          });
     }
 
     assertThat(done).isNotDone();

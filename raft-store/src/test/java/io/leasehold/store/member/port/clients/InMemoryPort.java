@@ -47,7 +47,7 @@ public final class InMemoryPort {
             loop,
             new AtomicLong());
     hub = new ClientHub(port, () -> 0);
-    var unused = backend.watch(hub);
+    var _ = backend.watch(hub);
   }
 
   /** Accepts a stream and returns the receiver of its requests. */

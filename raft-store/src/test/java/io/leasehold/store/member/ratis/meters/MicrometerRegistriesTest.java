@@ -93,7 +93,7 @@ class MicrometerRegistriesTest {
 
   @Test
   void retainedGaugeHasNoValueBetweenTwoTermsAsLeader() {
-    var unused = registries.retain("n1");
+    var _ = registries.retain("n1");
     MetricRegistryInfo info = info("n1@group-A", "log_appender");
     registries.create(info).gauge("next", () -> () -> 1);
 

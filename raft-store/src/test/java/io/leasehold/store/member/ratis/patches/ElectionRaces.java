@@ -88,7 +88,7 @@ public final class ElectionRaces implements AutoCloseable {
               .orElseThrow()
               .getThreadId();
       ScriptedPeer leader = new ScriptedPeer(voter.getId(), term() + 1, server.getMemberId());
-      var unused = RatisInternals.append(server, leader.append(ScriptedPeer.at(1, 99), -1));
+      var _ = RatisInternals.append(server, leader.append(ScriptedPeer.at(1, 99), -1));
       timeOut();
     }
     await()
@@ -135,11 +135,10 @@ public final class ElectionRaces implements AutoCloseable {
     requestElection();
     await()
         .atMost(LIMIT)
-        .until(
-            () -> {
-              Optional.ofNullable(grants.poll()).ifPresent(Runnable::run);
-              return server.getInfo().isLeader();
-            });
+        .until(() -> {
+          Optional.ofNullable(grants.poll()).ifPresent(Runnable::run);
+          return server.getInfo().isLeader();
+        });
   }
 
   /** Lets the longest election timeout pass. Ratis runs on real time. */
@@ -165,10 +164,9 @@ public final class ElectionRaces implements AutoCloseable {
         .filter(thread -> thread.getLockInfo() != null)
         .filter(
             thread -> thread.getLockInfo().getIdentityHashCode() == System.identityHashCode(server))
-        .filter(
-            thread ->
-                Arrays.stream(thread.getStackTrace())
-                    .anyMatch(frame -> frame.getClassName().endsWith(className)))
+        .filter(thread ->
+            Arrays.stream(thread.getStackTrace())
+                .anyMatch(frame -> frame.getClassName().endsWith(className)))
         .findAny();
   }
 
@@ -180,7 +178,7 @@ public final class ElectionRaces implements AutoCloseable {
   private void requestElection() throws Exception {
     synchronized (server) {
       ScriptedPeer leader = new ScriptedPeer(voter.getId(), term() + 1, server.getMemberId());
-      var unused = RatisInternals.append(server, leader.append(ScriptedPeer.at(1, 99), -1));
+      var _ = RatisInternals.append(server, leader.append(ScriptedPeer.at(1, 99), -1));
       campaign(true);
     }
   }
@@ -215,18 +213,17 @@ public final class ElectionRaces implements AutoCloseable {
     public void requestVote(
         RequestVoteRequestProto request, StreamObserver<RequestVoteReplyProto> reply) {
       requests.add(request);
-      grants.add(
-          () -> {
-            reply.onNext(
-                RequestVoteReplyProto.newBuilder()
-                    .setTerm(request.getCandidateTerm())
-                    .setServerReply(
-                        RaftRpcReplyProto.newBuilder()
-                            .setReplyId(voter.getId().toByteString())
-                            .setSuccess(true))
-                    .build());
-            reply.onCompleted();
-          });
+      grants.add(() -> {
+        reply.onNext(
+            RequestVoteReplyProto.newBuilder()
+                .setTerm(request.getCandidateTerm())
+                .setServerReply(
+                    RaftRpcReplyProto.newBuilder()
+                        .setReplyId(voter.getId().toByteString())
+                        .setSuccess(true))
+                .build());
+        reply.onCompleted();
+      });
     }
   }
 }

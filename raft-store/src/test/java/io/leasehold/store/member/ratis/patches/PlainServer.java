@@ -188,12 +188,11 @@ final class PlainServer implements AutoCloseable {
     public @Nullable SnapshotInfo getLatestSnapshot() {
       File[] files = file("sm").toFile().listFiles((dir, name) -> name.matches("\\d+_\\d+"));
       return Arrays.stream(Objects.requireNonNullElse(files, new File[0]))
-          .<SnapshotInfo>map(
-              file ->
-                  new FileListSnapshotInfo(
-                      List.of(new FileInfo(file.toPath(), null)),
-                      Long.parseLong(file.getName().replaceFirst("_.*", "")),
-                      Long.parseLong(file.getName().replaceFirst(".*_", ""))))
+          .<SnapshotInfo>map(file ->
+              new FileListSnapshotInfo(
+                  List.of(new FileInfo(file.toPath(), null)),
+                  Long.parseLong(file.getName().replaceFirst("_.*", "")),
+                  Long.parseLong(file.getName().replaceFirst(".*_", ""))))
           .max(Comparator.comparingLong(SnapshotInfo::getIndex))
           .orElse(null);
     }

@@ -29,18 +29,18 @@ final class RatisNamesTest {
   /** Returns the names that safety depends on, independently of the table under test. */
   static List<String> required() {
     return """
-        org.apache.ratis.server.impl.ConfigurationManager configurations
-        org.apache.ratis.server.impl.FollowerState stopped
-        org.apache.ratis.server.impl.LeaderElection daemon server
-        org.apache.ratis.server.impl.LeaderElection$ServerInterface initElection changeToLeader rejected
-        org.apache.ratis.server.impl.LeaderStateImpl processor
-        org.apache.ratis.server.impl.RaftServerImpl role state leaderElectionMetrics changeToFollowerAndPersistMetadata
-        org.apache.ratis.server.impl.RoleInfo followerState leaderElection leaderState
-        org.apache.ratis.server.impl.ServerState configurationManager updateConfiguration truncate persistMetadata
-        org.apache.ratis.server.metrics.LeaderElectionMetrics electionTime
-        org.apache.ratis.server.storage.RaftStorageImpl metaFile
-        org.apache.ratis.server.storage.RaftStorageImpl$MetaFile ref
-        """
+    org.apache.ratis.server.impl.ConfigurationManager configurations
+    org.apache.ratis.server.impl.FollowerState stopped
+    org.apache.ratis.server.impl.LeaderElection daemon server
+    org.apache.ratis.server.impl.LeaderElection$ServerInterface initElection changeToLeader rejected
+    org.apache.ratis.server.impl.LeaderStateImpl processor
+    org.apache.ratis.server.impl.RaftServerImpl role state leaderElectionMetrics changeToFollowerAndPersistMetadata
+    org.apache.ratis.server.impl.RoleInfo followerState leaderElection leaderState
+    org.apache.ratis.server.impl.ServerState configurationManager updateConfiguration truncate persistMetadata
+    org.apache.ratis.server.metrics.LeaderElectionMetrics electionTime
+    org.apache.ratis.server.storage.RaftStorageImpl metaFile
+    org.apache.ratis.server.storage.RaftStorageImpl$MetaFile ref
+    """
         .transform(text -> List.of(text.split("\\s+")));
   }
 
@@ -73,7 +73,7 @@ final class RatisNamesTest {
   void missingNameThatSafetyNeedsFailsTheStartEvenIfUnsupportedVersionsAreAllowed(
       String name, @TempDir Path directory) throws ReflectiveOperationException {
     // Ratis keeps the first class loader that it sees, which must not be this test's.
-    var unused = ReflectionUtils.getClassLoader();
+    var _ = ReflectionUtils.getClassLoader();
     StoreConfig config =
         StoreConfig.of("test", "n1", List.of(new Member("n1", "127.0.0.1", 7001)), directory)
             .withAllowUnsupportedRatis(true);

@@ -80,27 +80,26 @@ public record ScriptedPeer(RaftPeerId id, long term, RaftGroupMemberId to) {
       String transfer, TermIndex last, Map<String, byte[]> files, LogEntryProto configuration) {
     List<InstallSnapshotRequestProto> chunks = new ArrayList<>();
     MessageDigest md5 = MD5FileUtil.newMD5();
-    files.forEach(
-        (name, content) ->
-            chunks.add(
-                InstallSnapshotRequestProto.newBuilder()
-                    .setServerRequest(header())
-                    .setLeaderTerm(term)
-                    .setLastRaftConfigurationLogEntryProto(configuration)
-                    .setSnapshotChunk(
-                        SnapshotChunkProto.newBuilder()
-                            .setRequestId(transfer)
-                            .setRequestIndex(chunks.size())
-                            .setTermIndex(last.toProto())
-                            .setDone(chunks.size() == files.size() - 1)
-                            .addFileChunks(
-                                FileChunkProto.newBuilder()
-                                    .setFilename("sm/" + name)
-                                    .setTotalSize(content.length)
-                                    .setData(ByteString.copyFrom(content))
-                                    .setFileDigest(ByteString.copyFrom(md5.digest(content)))
-                                    .setDone(true)))
-                    .build()));
+    files.forEach((name, content) ->
+        chunks.add(
+            InstallSnapshotRequestProto.newBuilder()
+                .setServerRequest(header())
+                .setLeaderTerm(term)
+                .setLastRaftConfigurationLogEntryProto(configuration)
+                .setSnapshotChunk(
+                    SnapshotChunkProto.newBuilder()
+                        .setRequestId(transfer)
+                        .setRequestIndex(chunks.size())
+                        .setTermIndex(last.toProto())
+                        .setDone(chunks.size() == files.size() - 1)
+                        .addFileChunks(
+                            FileChunkProto.newBuilder()
+                                .setFilename("sm/" + name)
+                                .setTotalSize(content.length)
+                                .setData(ByteString.copyFrom(content))
+                                .setFileDigest(ByteString.copyFrom(md5.digest(content)))
+                                .setDone(true)))
+                .build()));
     return chunks;
   }
 

@@ -45,12 +45,11 @@ final class DatabaseTest {
   private void restartWithAWrite(int times) {
     for (int i = 0; i < times; i++) {
       try (Database database = Database.open(folder)) {
-        database.write(
-            batch -> {
-              // Two keys make the files overlap; otherwise RocksDB moves them without merging.
-              batch.put(KeyLayout.APPLIED, new byte[1]);
-              batch.put(KeyLayout.STATE, new byte[1]);
-            });
+        database.write(batch -> {
+          // Two keys make the files overlap; otherwise RocksDB moves them without merging.
+          batch.put(KeyLayout.APPLIED, new byte[1]);
+          batch.put(KeyLayout.STATE, new byte[1]);
+        });
       }
     }
   }

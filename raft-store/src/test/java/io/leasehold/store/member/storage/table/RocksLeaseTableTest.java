@@ -475,15 +475,14 @@ final class RocksLeaseTableTest {
     CompletableFuture<Void> firstRead = new CompletableFuture<>();
 
     CompletableFuture<Void> reading =
-        CompletableFuture.runAsync(
-            () -> {
-              while (true) {
-                try (TableReader reader = table.reader()) {
-                  assertThat(reader.leases()).hasSize(1_000);
-                  firstRead.complete(null);
-                }
-              }
-            });
+        CompletableFuture.runAsync(() -> {
+          while (true) {
+            try (TableReader reader = table.reader()) {
+              assertThat(reader.leases()).hasSize(1_000);
+              firstRead.complete(null);
+            }
+          }
+        });
     firstRead.join();
     table.close();
 

@@ -196,11 +196,10 @@ final class RowBufferTest {
   /** Returns the number of written rows. */
   private int writeOut() {
     AtomicInteger count = new AtomicInteger();
-    database.write(
-        batch -> {
-          buffer.writeOut(batch);
-          count.set(batch.count());
-        });
+    database.write(batch -> {
+      buffer.writeOut(batch);
+      count.set(batch.count());
+    });
     return count.get();
   }
 

@@ -135,7 +135,7 @@ public final class LeaderWatch {
   /** Probes until the leader is dead or reconnected. Another disconnect restarts probing. */
   private void probe(Member leader, long probeId, Duration pause) {
     if (follows(leader) && probeId == currentProbeId) {
-      var unused =
+      var _ =
           network
               .refuses(leader)
               .thenAccept(gone -> later(Duration.ZERO, () -> seen(leader, probeId, pause, gone)));
@@ -191,15 +191,14 @@ public final class LeaderWatch {
   private void ifEarlierTurnsLose(List<String> followers, Runnable task) {
     int majority = (followers.size() + 1) / 2 + 1;
     List<String> earlier = followers.subList(0, followers.indexOf(node));
-    var unused =
+    var _ =
         server
             .lagging(others(followers))
-            .thenAccept(
-                lagging -> {
-                  if (lagging.size() < majority && lagging.containsAll(earlier)) {
-                    task.run();
-                  }
-                });
+            .thenAccept(lagging -> {
+              if (lagging.size() < majority && lagging.containsAll(earlier)) {
+                task.run();
+              }
+            });
   }
 
   private List<String> others(List<String> followers) {
@@ -207,26 +206,25 @@ public final class LeaderWatch {
   }
 
   private void turn(Member leader, long term, List<String> followers, boolean once) {
-    var unused =
+    var _ =
         server
             .wouldLose(others(followers))
-            .thenAccept(
-                loses ->
-                    later(
-                        Duration.ZERO,
-                        () -> {
-                          if (!loses) {
-                            campaign(leader, term, followers.size());
-                          } else if (once) {
-                            // Try once more after all followers, including any with a newer log,
-                            // have had a turn.
-                            ifStillLeaderless(
-                                leader,
-                                term,
-                                followers.size(),
-                                () -> turn(leader, term, followers, false));
-                          }
-                        }));
+            .thenAccept(loses ->
+                later(
+                    Duration.ZERO,
+                    () -> {
+                      if (!loses) {
+                        campaign(leader, term, followers.size());
+                      } else if (once) {
+                        // Try once more after all followers, including any with a newer log,
+                        // have had a turn.
+                        ifStillLeaderless(
+                            leader,
+                            term,
+                            followers.size(),
+                            () -> turn(leader, term, followers, false));
+                      }
+                    }));
   }
 
   private void campaign(Member leader, long term, int turns) {
@@ -253,7 +251,7 @@ public final class LeaderWatch {
   }
 
   private void later(Duration delay, Runnable task) {
-    var unused = timer.schedule(delay, task);
+    var _ = timer.schedule(delay, task);
   }
 
   private boolean follows(Member leader) {

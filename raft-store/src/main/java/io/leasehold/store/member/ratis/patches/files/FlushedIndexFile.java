@@ -91,11 +91,10 @@ public final class FlushedIndexFile implements StateMachine.DataApi, AutoCloseab
   @Override
   public CompletableFuture<Void> flush(long lastWritten) {
     syncTimes.ifPresent(SyncTimes::started);
-    return new AfterLogWrite(
-        () -> {
-          flushed(lastWritten);
-          syncTimes.ifPresent(SyncTimes::finished);
-        });
+    return new AfterLogWrite(() -> {
+      flushed(lastWritten);
+      syncTimes.ifPresent(SyncTimes::finished);
+    });
   }
 
   private synchronized void flushed(long lastWritten) {

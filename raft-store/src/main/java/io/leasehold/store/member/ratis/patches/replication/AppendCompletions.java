@@ -32,7 +32,7 @@ public final class AppendCompletions extends ThreadPoolExecutor {
     spare =
         new ThreadPoolExecutor(
             1, 1, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), Threads.daemons(name));
-    boolean unused = spare.prestartCoreThread();
+    var _ = spare.prestartCoreThread();
   }
 
   /**

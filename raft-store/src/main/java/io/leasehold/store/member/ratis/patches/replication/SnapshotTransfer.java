@@ -122,7 +122,7 @@ final class SnapshotTransfer {
       } else {
         failure = "the member responded with " + result;
         if (result == InstallSnapshotResult.NOT_LEADER) {
-          boolean unused = appender.onFollowerTerm(reply.getTerm());
+          var _ = appender.onFollowerTerm(reply.getTerm());
         }
       }
       appender.getEventAwaitForSignal().signal();

@@ -35,7 +35,7 @@ final class LeaderWatchTest {
 
   @Test
   void secondFollowerWaitsForItsTurn() {
-    LeaderWatch unused = watching("n2");
+    var _ = watching("n2");
 
     cluster.leaderExits();
     pass(timers.turn().minusMillis(1));
@@ -58,7 +58,7 @@ final class LeaderWatchTest {
 
   @Test
   void followerDoesNotCampaignDuringAnotherElection() {
-    LeaderWatch unused = watching("n2");
+    var _ = watching("n2");
     cluster.leaderExits();
     cluster.term++;
     pass(LeaderWatch.PAUSE);
@@ -68,7 +68,7 @@ final class LeaderWatchTest {
 
   @Test
   void followerThatWouldLoseDoesNotCampaign() {
-    LeaderWatch unused = watching("n1");
+    var _ = watching("n1");
     cluster.losing = true;
     cluster.leaderExits();
     pass(LeaderWatch.PAUSE);
@@ -78,7 +78,7 @@ final class LeaderWatchTest {
 
   @Test
   void followerThatWouldLoseChecksAgainIfNoOtherCampaigns() {
-    LeaderWatch unused = watching("n1");
+    var _ = watching("n1");
     cluster.losing = true;
     cluster.leaderExits();
     cluster.losing = false;
@@ -104,7 +104,7 @@ final class LeaderWatchTest {
 
   @Test
   void responseAfterATermChangeIsIgnored() {
-    LeaderWatch unused = watching("n1");
+    var _ = watching("n1");
     CompletableFuture<Boolean> response = new CompletableFuture<>();
     cluster.response = Optional.of(response);
     cluster.leaderExits();
@@ -117,7 +117,7 @@ final class LeaderWatchTest {
 
   @Test
   void failedLeaderIsNotPolled() {
-    LeaderWatch unused = watching("n1");
+    var _ = watching("n1");
     cluster.leaderExits();
 
     assertThat(cluster.polled).containsExactly("n2");
@@ -125,7 +125,7 @@ final class LeaderWatchTest {
 
   @Test
   void followerWithAnApplyBacklogCampaignsLast() {
-    LeaderWatch unused = watching("n1");
+    var _ = watching("n1");
     cluster.entriesToApply = LeaderWatch.ENTRIES_BEHIND_MAX + 1;
     cluster.leaderExits();
     pass(timers.turn().multipliedBy(2).minusMillis(1));
@@ -137,7 +137,7 @@ final class LeaderWatchTest {
 
   @Test
   void followerThatCatchesUpInTimeKeepsItsTurn() {
-    LeaderWatch unused = watching("n2");
+    var _ = watching("n2");
     cluster.entriesToApply = LeaderWatch.ENTRIES_BEHIND_MAX + 1;
     cluster.leaderExits();
     cluster.entriesToApply = LeaderWatch.ENTRIES_BEHIND_MAX;
@@ -148,7 +148,7 @@ final class LeaderWatchTest {
 
   @Test
   void brokenConnectionStartsNoElectionWhileTheLeadersPortIsOpen() {
-    LeaderWatch unused = watching("n1");
+    var _ = watching("n1");
     cluster.connectionBreaks();
     pass(LeaderWatch.PAUSE);
 
@@ -157,7 +157,7 @@ final class LeaderWatchTest {
 
   @Test
   void portThatClosesShortlyAfterTheConnectionIsDetected() {
-    LeaderWatch unused = watching("n1");
+    var _ = watching("n1");
     cluster.connectionBreaks();
     cluster.refusing = true;
     pass(LeaderWatch.SOON);
@@ -167,7 +167,7 @@ final class LeaderWatchTest {
 
   @Test
   void disconnectedLeaderIsProbedRepeatedly() {
-    LeaderWatch unused = watching("n1");
+    var _ = watching("n1");
     cluster.connectionBreaks();
     pass(Duration.ofSeconds(5));
     cluster.refusing = true;
@@ -178,7 +178,7 @@ final class LeaderWatchTest {
 
   @Test
   void reconnectStopsTheProbesAndResumesTheWatch() {
-    LeaderWatch unused = watching("n1");
+    var _ = watching("n1");
     cluster.connectionBreaks();
     cluster.connected = true;
     pass(LeaderWatch.AGAIN);
@@ -203,7 +203,7 @@ final class LeaderWatchTest {
 
   @Test
   void partitionedFollowerCampaignsAtMostOnceInTenSeconds() {
-    LeaderWatch unused = watching("n1");
+    var _ = watching("n1");
     cluster.leaderExits();
     assertThat(cluster.campaigns).hasSize(1);
 
@@ -217,7 +217,7 @@ final class LeaderWatchTest {
 
   @Test
   void followerCampaignsEarlyIfThePrecedingFollowerCannotWin() {
-    LeaderWatch unused = watching("n2");
+    var _ = watching("n2");
     cluster.lagging = List.of("n1");
     cluster.leaderExits();
     assertThat(cluster.campaigns).isEmpty();

@@ -64,12 +64,11 @@ final class AtomicAppendsTest {
 
     assertThat(member.requests)
         .singleElement()
-        .satisfies(
-            request -> {
-              assertThat(request.getEntriesCount()).isZero();
-              assertThat(request.getLeaderTerm()).isEqualTo(5);
-              assertThat(request.getLeaderCommit()).as("commits nothing").isEqualTo(-1);
-            });
+        .satisfies(request -> {
+          assertThat(request.getEntriesCount()).isZero();
+          assertThat(request.getLeaderTerm()).isEqualTo(5);
+          assertThat(request.getLeaderCommit()).as("commits nothing").isEqualTo(-1);
+        });
     assertThat(call.sent).hasSize(1);
   }
 
@@ -104,12 +103,11 @@ final class AtomicAppendsTest {
     append.start();
     appending.await();
     Thread vote =
-        new Thread(
-            () -> {
-              synchronized (member.lock) {
-                voted.incrementAndGet();
-              }
-            });
+        new Thread(() -> {
+          synchronized (member.lock) {
+            voted.incrementAndGet();
+          }
+        });
     vote.start();
     await().atMost(LIMIT).until(() -> vote.getState() == Thread.State.BLOCKED);
     proceed.countDown();
@@ -125,13 +123,12 @@ final class AtomicAppendsTest {
     Call<RequestVoteRequestProto, RequestVoteReplyProto> vote =
         new Call<>(RaftServerProtocolServiceGrpc.getRequestVoteMethod());
     Thread other =
-        new Thread(
-            () -> {
-              call.from(guard, request -> handled.incrementAndGet())
-                  .onMessage(append(5).toBuilder().clearEntries().build());
-              vote.from(guard, request -> handled.incrementAndGet())
-                  .onMessage(RequestVoteRequestProto.getDefaultInstance());
-            });
+        new Thread(() -> {
+          call.from(guard, request -> handled.incrementAndGet())
+              .onMessage(append(5).toBuilder().clearEntries().build());
+          vote.from(guard, request -> handled.incrementAndGet())
+              .onMessage(RequestVoteRequestProto.getDefaultInstance());
+        });
 
     synchronized (member.lock) {
       other.start();
@@ -176,19 +173,16 @@ final class AtomicAppendsTest {
     assertThat(member.requests).singleElement().isEqualTo(append(5));
     Thread two = appending(appended);
     Thread campaign =
-        new Thread(
-            () -> {
-              synchronized (member.lock) {
-                appended.addAndGet(100);
-              }
-            });
+        new Thread(() -> {
+          synchronized (member.lock) {
+            appended.addAndGet(100);
+          }
+        });
     campaign.start();
     await()
         .atMost(LIMIT)
-        .until(
-            () ->
-                two.getState() == Thread.State.BLOCKED
-                    && campaign.getState() == Thread.State.BLOCKED);
+        .until(() ->
+            two.getState() == Thread.State.BLOCKED && campaign.getState() == Thread.State.BLOCKED);
     assertThat(appended).hasValue(0);
 
     member.truncates = false;

@@ -63,7 +63,7 @@ final class DistantElectionTest {
     /** Runs a task after half a round trip, plus up to 10% of jitter. */
     void send(int roundTripMillis, Runnable task) {
       long nanos = roundTripMillis * random.nextLong(500_000, 550_000);
-      var unused = time.schedule(Duration.ofNanos(nanos), task);
+      var _ = time.schedule(Duration.ofNanos(nanos), task);
     }
 
     <T> CompletableFuture<T> ask(int roundTripMillis, Supplier<T> remote) {
@@ -78,7 +78,7 @@ final class DistantElectionTest {
     }
 
     CompletableFuture<Boolean> falseAfter(Duration limit, CompletableFuture<Boolean> response) {
-      var unused = time.schedule(limit, () -> response.complete(false));
+      var _ = time.schedule(limit, () -> response.complete(false));
       return response;
     }
   }
