@@ -55,7 +55,9 @@ create_hosts() {
 boot() { # host
   (
     join_child_cgroups "host$1"
-    LD_LIBRARY_PATH=$(echo "$debian"/usr/lib/*/systemd) exec "$debian/usr/bin/systemd-nspawn" --quiet --boot \
+    # The root's own loader and libraries, because this machine's may be too old.
+    libraries=$(echo "$debian"/usr/lib/*-linux-gnu)
+    exec "$libraries"/ld-linux-*.so.? --library-path "$libraries:$libraries/systemd" "$debian/usr/bin/systemd-nspawn" --quiet --boot \
       --directory "$work/host$1" --machine "host$1" --network-namespace-path "/run/netns/host$1" \
       --register=no --keep-unit --resolv-conf=off --link-journal=no --console=read-only
   ) < /dev/null &> "host$1.log" &

@@ -2,7 +2,7 @@
 # There it has no route out, and its mounts, links and processes end with it.
 
 cache=/var/cache/leasehold-host-check
-debian=$cache/root
+debian=$cache/trixie-java-25 # A change of its contents needs a new name.
 
 skip() {
   echo "SKIPPED: the host check, which needs $*"
@@ -22,11 +22,11 @@ create_debian() {
   mirror=$(apt-get indextargets --format '$(REPO_URI)' 'Label: Debian' | sed -n 1p)
   rm -rf --one-file-system "$debian"
   timeout 600 unshare --mount debootstrap --variant=minbase --include=systemd,systemd-sysv,systemd-container,dbus,openssl,curl \
-    bookworm "$debian" ${mirror:+"$mirror"} || return
+    trixie "$debian" ${mirror:+"$mirror"} || return
   printf '#!/bin/sh\nexit 101\n' | install /dev/stdin "$debian/usr/sbin/policy-rc.d" # Packages start no service.
   cp /etc/hosts "$debian/etc"
   timeout 600 unshare --mount --pid --kill-child --mount-proc="$debian/proc" chroot "$debian" \
-    sh -c 'apt-get install -y --no-install-recommends openjdk-17-jre-headless && apt-get clean' || return
+    sh -c 'apt-get install -y --no-install-recommends openjdk-25-jre-headless && apt-get clean' || return
   truncate -s 0 "$debian"/etc/{machine-id,hosts}
   rm -f "$debian"/{etc/hostname,var/lib/dbus/machine-id}
   echo 'nameserver 127.0.0.1' > "$debian/etc/resolv.conf" # Without a resolver, Netty chooses a public one.

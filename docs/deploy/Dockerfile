@@ -1,5 +1,5 @@
 # The build context is cluster-harness/server/target.
-FROM eclipse-temurin:17-jre-noble
+FROM eclipse-temurin:25-jre-noble
 COPY leasehold leasehold-server.jar /opt/leasehold/
 # A new named volume gets the owner and mode of /var/lib/leasehold.
 RUN install -d -o 10001 -g 0 -m 770 /var/lib/leasehold \
