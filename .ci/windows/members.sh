@@ -116,7 +116,7 @@ back_up_and_restore() {
 
 members() {
   leases=0
-  cp "$root/cluster-harness/server/target/leasehold-server.jar" .
+  cp "$built/cluster-harness/server/target/leasehold-server.jar" .
   check "three members form a cluster" form_cluster
   check "a second process on one data directory is rejected" reject_second_process
   check "a killed member installs a snapshot after a purge" install_snapshot windows
