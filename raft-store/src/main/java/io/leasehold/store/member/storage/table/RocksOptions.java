@@ -106,7 +106,7 @@ final class RocksOptions implements AutoCloseable {
   }
 
   private void tables() {
-    options.setTableFormatConfig(
+    BlockBasedTableConfig config =
         new BlockBasedTableConfig()
             .setBlockCache(blockCache)
             .setBlockSize(8 * KIB)
@@ -118,7 +118,15 @@ final class RocksOptions implements AutoCloseable {
             .setWholeKeyFiltering(true)
             // The checksum is verified on every read of a block (the default of ReadOptions).
             .setChecksumType(ChecksumType.kXXH3)
-            .setFormatVersion(6));
+            // Members exchange these files, so every supported RocksDB must be able to read them.
+            .setFormatVersion(6);
+    try {
+      // RocksDB 11 would mark blocks of evenly spaced keys, which older versions take for damage.
+      config.setUniformCvThreshold(-1);
+    } catch (NoSuchMethodError _) {
+      // The application has chosen a version that marks no blocks.
+    }
+    options.setTableFormatConfig(config);
   }
 
   private void logging() {
