@@ -261,6 +261,8 @@ final class LateMessagesIT {
     var _ = catchThrowable(() -> port.send(leader(1).append(at(1, 1), 1)));
 
     await().atMost(LIMIT).until(() -> cluster.node("n1").status().failure().isPresent());
+    assertThat(cluster.node("n1").status().failure().orElseThrow())
+        .contains("the Raft server has stopped");
     assertThat(failing.getStateMachine().getLastAppliedTermIndex().getIndex()).isNegative();
 
     Files.delete(obstacle);
@@ -275,6 +277,18 @@ final class LateMessagesIT {
         .until(
             () -> LogEntryProto.parseFrom(Files.readAllBytes(saved)),
             configuration(1, 0, five)::equals);
+  }
+
+  @Test
+  void memberDoesNotStartIfOnlyADamagedFileHasItsMembership() throws Exception {
+    Path saved = current().resolve("raft-meta.conf");
+    install(snapshot(1, "first", configuration(1, 5, five)));
+    cluster.stop("n1");
+    Files.write(saved, new byte[0]);
+
+    assertThatThrownBy(() -> cluster.start("n1"))
+        .isInstanceOf(StoreStartException.class)
+        .hasMessageContaining("raft-meta.conf is damaged");
   }
 
   @Test

@@ -238,6 +238,12 @@ public final class DataDirectory implements AutoCloseable {
     requireRaftState();
     LogTail.repair(raftGroup()); // after the checks, since a recovery may need what it truncates
     configurationFile().repair();
+    if (configurationFile().isDamaged()) {
+      throw new StoreStartException(
+          "node %s cannot read its Raft state in %s (raft-meta.conf is damaged): %s"
+              .formatted(config.nodeId(), root, Remedies.lostState(root)),
+          null);
+    }
     SupersededLog.delete(raftGroup());
   }
 

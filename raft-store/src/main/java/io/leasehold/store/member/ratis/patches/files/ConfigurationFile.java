@@ -1,6 +1,7 @@
 package io.leasehold.store.member.ratis.patches.files;
 
 import io.leasehold.internal.platform.PlatformFiles;
+import io.leasehold.store.logging.QueuedLogger;
 import io.leasehold.store.member.storage.files.SnapshotNames;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -26,6 +27,8 @@ import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferExce
  */
 public record ConfigurationFile(Path group) {
 
+  private static final QueuedLogger LOG = QueuedLogger.of(ConfigurationFile.class);
+
   private static final String NAME = "raft-meta.conf";
   private static final String BOOTSTRAP = "raft-meta.bootstrap";
   private static final String STAGED = "snapshot-conf.";
@@ -47,21 +50,27 @@ public record ConfigurationFile(Path group) {
   }
 
   /**
-   * Completes or undoes an installation that a crash has interrupted, and deletes two files with
-   * which Ratis may refuse to start. Call it before a start.
+   * Completes or undoes an installation that a crash has interrupted, and deletes files that would
+   * needlessly fail the start. Call it before a start.
    */
   public void repair() throws IOException {
-    // Ratis' copy of the first members may be incomplete or outdated. The node's identity has them.
-    PlatformFiles.CURRENT.deleteIfExists(file().resolveSibling(BOOTSTRAP));
-    if (saved().isEmpty()) {
-      // Ratis publishes the file even if writing it fails. It then stops, so the log has the entry.
-      PlatformFiles.CURRENT.deleteIfExists(file());
-    }
     adoptStaged();
     for (Path unpublished : staged().values()) {
       PlatformFiles.CURRENT.delete(unpublished);
       PlatformFiles.CURRENT.force(unpublished.resolveSibling("."));
     }
+    // Ratis' copy of the first members may be incomplete or outdated. The node's identity has them.
+    PlatformFiles.CURRENT.deleteIfExists(file().resolveSibling(BOOTSTRAP));
+    // Ratis publishes the file even if writing it fails. It then stops, so the log has the entry.
+    if (isDamaged() && !logged().isEmpty()) {
+      LOG.warn("{} is incomplete; taking the membership from the log", file());
+      PlatformFiles.CURRENT.delete(file());
+    }
+  }
+
+  /** Whether the file exists, but has no configuration. */
+  public boolean isDamaged() throws IOException {
+    return Files.exists(file()) && saved().isEmpty();
   }
 
   /** Saves a configuration unless the file has it, or a later one. */
@@ -77,17 +86,23 @@ public record ConfigurationFile(Path group) {
     if (saved == null) {
       return false;
     }
+    return logged().stream()
+        .filter(entry -> entry.getIndex() == saved.getIndex())
+        .anyMatch(entry -> !entry.getConfigurationEntry().equals(saved.getConfigurationEntry()));
+  }
+
+  /** Returns the log's configuration entries. */
+  private List<LogEntryProto> logged() throws IOException {
     List<LogEntryProto> logged = new ArrayList<>();
     LogSalvage.read(
         group,
-        saved.getIndex() - 1,
+        -1,
         entry -> {
-          if (entry.getIndex() == saved.getIndex() && entry.hasConfigurationEntry()) {
+          if (entry.hasConfigurationEntry()) {
             logged.add(entry);
           }
         });
-    return logged.stream()
-        .anyMatch(entry -> !entry.getConfigurationEntry().equals(saved.getConfigurationEntry()));
+    return logged;
   }
 
   private long savedIndex() throws IOException {

@@ -57,16 +57,25 @@ final class ConfigurationFileTest {
   }
 
   @Test
-  void incompleteFileIsDeleted() throws IOException {
+  void incompleteFileIsKeptIfTheLogHasNoMembership() throws IOException {
     byte[] whole = configuration(5).toByteArray();
     for (int length = 0; length < whole.length; length++) {
-      Path saved =
-          Files.write(group.resolve("current/raft-meta.conf"), Arrays.copyOf(whole, length));
+      Files.write(group.resolve("current/raft-meta.conf"), Arrays.copyOf(whole, length));
 
       file.repair();
 
-      assertThat(saved).doesNotExist();
+      assertThat(file.isDamaged()).isTrue();
     }
+  }
+
+  @Test
+  void publishedSnapshotReplacesAnIncompleteFile() throws IOException {
+    Files.write(group.resolve("current/raft-meta.conf"), new byte[0]);
+    publish(100);
+
+    file.repair();
+
+    assertThat(saved()).isEqualTo(configuration(100));
   }
 
   private void publish(long index) throws IOException {
