@@ -136,7 +136,7 @@ final class TickSimulationTest {
     return starts.stream().distinct().count() < starts.size();
   }
 
-  private static final class Run {
+  static final class Run {
     private final VirtualTime time = new VirtualTime();
     private final InMemoryCluster cluster = InMemoryCluster.onVirtualTime(time);
     private final InterceptedClaims claims = new InterceptedClaims();

@@ -178,6 +178,7 @@ final class LeaseLocksTest {
   }
 
   @Test
+  @SuppressWarnings("ReferenceEquality") // Identity is intended.
   void futureCompletesOnTheContextOfTheCaller() throws Exception {
     Context context = VERTX.getOrCreateContext();
     LeasedLock held = await(locks.getLock("report"));

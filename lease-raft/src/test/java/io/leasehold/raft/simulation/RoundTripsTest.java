@@ -216,7 +216,7 @@ final class RoundTripsTest {
   }
 
   /** One member, which leads, and a client. */
-  private static final class Run {
+  static final class Run {
     final World world = new World(1);
     final SimulatedGroup group;
     final SimulatedProcess process = new SimulatedProcess(world, "c1", 0, 1, 0);

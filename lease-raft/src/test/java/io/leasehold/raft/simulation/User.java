@@ -105,6 +105,7 @@ final class User {
   }
 
   /** Calls acquire and checks the result. */
+  @SuppressWarnings("ReferenceEquality") // Identity is intended.
   CompletableFuture<Boolean> call(Duration wait) {
     long calledNanos = world.nanos();
     world.log(() -> "%s calls acquire, waits %s".formatted(this, wait));

@@ -77,7 +77,7 @@ final class ConnectionLimits<C> {
       }
       unknown.put(connection, new Opening(Quota.host(from), now, true));
       unknownByHost.merge(Quota.host(from), 1, Integer::sum);
-      return gone;
+      return List.copyOf(gone);
     }
   }
 

@@ -22,6 +22,7 @@ import java.util.UUID;
 public final class Recovery {
 
   /** Each run derives its own floor from the clock, and any member may lead first. */
+  @SuppressWarnings("InlineFormatString") // Too long to inline.
   private static final String UNCONFIRMED_TOKENS =
       ". New fencing tokens exceed %s (if you recover several members, only the lowest of their values holds), but this data cannot confirm that they exceed all old ones: if your resources have seen a greater token, set fencing-token-floor (docs/fencing.md, Setting a token floor)";
 
