@@ -70,7 +70,7 @@ enum PlantedFault {
 
   SUSPEND_FORGETS_WHAT_IS_UNDER_WAY(
       EnumSet.of(Rule.EXCLUSION),
-      client("lease/LeaseClient", "          session.distrustClock();\n", "")),
+      client("lease/LeaseClient", "      session.distrustClock();\n", "")),
 
   LATE_GRANT_BELIEVED(
       EnumSet.of(Rule.HONEST_GRANT),

@@ -224,7 +224,8 @@ public final class LeaseMachine {
       case Command.AbandonSession _ ->
           new Reply.Refused("AbandonSession must be the only command of its batch");
       case Command.OpenSession _ -> new Reply.Refused("the session is open already");
-      case Command.Expire _, Command.ExpireSession _ -> Placeholders.DENIED_REPLY;
+      case Command.Expire _ -> Placeholders.DENIED_REPLY;
+      case Command.ExpireSession _ -> Placeholders.DENIED_REPLY;
     };
   }
 
