@@ -51,7 +51,7 @@ final class LoggingIT {
   }
 
   private static List<String> levelsWith(String property) {
-    try (var unused =
+    try (var _ =
         new SpringApplicationBuilder(EmptyApplication.class)
             .web(WebApplicationType.NONE)
             .properties(property, "spring.main.banner-mode=off")

@@ -72,6 +72,6 @@ final class FakeContext implements PartitionContext {
 
   @Override
   public void onCancel(Runnable action) {
-    var unused = cancelled.thenRun(action);
+    var _ = cancelled.thenRun(action);
   }
 }

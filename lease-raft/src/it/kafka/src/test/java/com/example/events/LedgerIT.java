@@ -100,11 +100,11 @@ final class LedgerIT {
     for (int handOver = 0; handOver < 3; handOver++) {
       // The holder is stopped in the second of partition 0's three batches.
       Partitions successor;
-      try (Connection unused = ledger.blockAt(last + 150)) {
+      try (Connection _ = ledger.blockAt(last + 150)) {
         appendToAll(300);
         ledger.awaitBlocked();
         successor = startWorker();
-        var unusedStop = holder.shutdown();
+        var _ = holder.shutdown();
       }
       stop(holder);
       holder = successor;
@@ -116,7 +116,7 @@ final class LedgerIT {
   @Test
   void aHolderThatIsPausedAndLaterKilledInABatchLosesAndRepeatsNothing() throws Exception {
     try (JavaProcess holder = startProcess()) {
-      try (Connection unused = ledger.blockAt(last + 150)) {
+      try (Connection _ = ledger.blockAt(last + 150)) {
         appendToAll(300);
         ledger.awaitBlocked();
         holder.signal("STOP");
@@ -133,7 +133,7 @@ final class LedgerIT {
               () -> assertThat(holder.output().substring(paused)).contains("Partition 0 failed"));
       stop(successor);
 
-      try (Connection unused = ledger.blockAt(last + 150)) {
+      try (Connection _ = ledger.blockAt(last + 150)) {
         appendToAll(300);
         ledger.awaitBlocked();
         holder.kill();

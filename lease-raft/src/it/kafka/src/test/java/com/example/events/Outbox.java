@@ -56,7 +56,7 @@ final class Outbox implements AutoCloseable {
         insert.setString(1, key);
         insert.setString(2, "" + last);
         insert.executeUpdate();
-        events.computeIfAbsent(key, unused -> new ArrayList<>()).add(last);
+        events.computeIfAbsent(key, _ -> new ArrayList<>()).add(last);
       }
     }
     connection.commit();

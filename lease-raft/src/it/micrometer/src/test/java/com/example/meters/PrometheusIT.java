@@ -104,7 +104,7 @@ final class PrometheusIT {
     var config =
         MemberConfig.of("shop", "n1", members, directory).withRequestTimeout(JavaProcess.TIMEOUT);
     try (RaftLeases member = RaftLeases.builder(config).meters(registry).metersByLease().start();
-        LeaseScope unused = LeaseScope.acquire(member, "invoices", TTL, TTL)) {
+        LeaseScope _ = LeaseScope.acquire(member, "invoices", TTL, TTL)) {
       List<Meter> meters = registry.getMeters();
       List<String> series = series("node=\"n1\"");
 

@@ -242,11 +242,10 @@ final class RollingDeploymentIT {
   private void awaitLastBatches() throws SQLException {
     for (String queue : QUEUES) {
       awaitCondition("an empty table", () -> database.numbers("table " + queue).isEmpty());
-      String insert = "insert into %s (part) select generate_series(0, %s) returning id";
-      List<String> last =
-          database.numbers(insert.formatted(queue, PARTITIONS - 1)).stream()
-              .map(Object::toString)
-              .toList();
+      String insert =
+          "insert into %s (part) select generate_series(0, %s) returning id"
+              .formatted(queue, PARTITIONS - 1);
+      List<String> last = database.numbers(insert).stream().map(Object::toString).toList();
       awaitCondition("the last " + queue, () -> partner.items(queue).containsAll(last));
     }
   }
