@@ -96,7 +96,8 @@ record Contender(
 
   /**
    * Uses the JDK's shared scheduler, so that a recipe has nothing to close. Each task gets its own
-   * thread, because it completes a stage whose dependents may block.
+   * thread, because it completes a stage whose dependents may block. The rules for BlockHound refer
+   * to this method by name.
    */
   private static Timer.Cancellable scheduleInRealTime(
       ThreadContext context, Duration delay, Runnable task) {

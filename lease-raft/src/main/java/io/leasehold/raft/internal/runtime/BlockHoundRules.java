@@ -16,6 +16,8 @@ public final class BlockHoundRules implements BlockHoundIntegration {
     builder
         .allowBlockingCallsInside(ExecutorTimer.class.getName(), "schedule")
         .allowBlockingCallsInside(ExecutorTimer.class.getName(), "cancel")
+        // The JDK's shared scheduler takes a lock when its first callers start it.
+        .allowBlockingCallsInside("io.leasehold.lock.Contender", "scheduleInRealTime")
         .allowBlockingCallsInside(WorkerThreads.Share.class.getName(), "execute");
   }
 }
