@@ -19,6 +19,12 @@
   <dependencyManagement>
     <dependencies>
       <dependency>
+        <!-- With Boot 3.4's own version, Mockito fails on Java 25. -->
+        <groupId>net.bytebuddy</groupId>
+        <artifactId>byte-buddy</artifactId>
+        <version>1.18.17</version>
+      </dependency>
+      <dependency>
         <groupId>org.springframework.boot</groupId>
         <artifactId>spring-boot-dependencies</artifactId>
         <version>${spring-boot.version}</version>
