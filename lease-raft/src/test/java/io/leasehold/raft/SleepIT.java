@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Imitates a sleep as a process on macOS sees it: the wall clock jumps, the monotonic clock does
- * not, and there is no uptime. Needs root and libfaketime.
+ * not, and there is no uptime or boot time clock. Needs root and libfaketime.
  */
 @EnabledOnOs(value = OS.LINUX, disabledReason = "needs mount namespaces and LD_PRELOAD")
 final class SleepIT {
@@ -31,6 +31,9 @@ final class SleepIT {
   private static final Path FAKETIME =
       Path.of("/usr/lib/x86_64-linux-gnu/faketime/libfaketimeMT.so.1");
   private static final String OFFSET = "offset";
+
+  /** Without them, the boot time clock cannot be linked. */
+  private static final String NO_FOREIGN_FUNCTIONS = "-Djdk.internal.foreign.CABI=UNSUPPORTED";
 
   @TempDir Path directory;
 
@@ -54,7 +57,7 @@ final class SleepIT {
   void sleepEndsTheGrantsWhereNoClockIncludesIt() throws Exception {
     assumeTrue(System.getProperty("user.name").equals("root"), "hiding the uptime needs root");
 
-    String output = jvm.withoutUptime().run(Sleeper.class);
+    String output = jvm.withoutUptime().options(NO_FOREIGN_FUNCTIONS).run(Sleeper.class);
 
     assertThat(output).contains("alive: false", "lost: The machine slept for");
   }
