@@ -25,7 +25,7 @@ class Invoices {
     String unbilled =
         """
         select * from subscriptions s where not exists
-          (select from invoices where customer = s.customer and tick = ?) order by customer\
+          (select from invoices where customer = s.customer and tick = ?) order by customer
         """;
     for (var due : jdbc.sql(unbilled).param(tick).query(Subscription.class).list()) {
       if (!context.checkAlive()) {

@@ -58,7 +58,7 @@ class Outbox {
     String sql =
         """
         select *, retry_at <= now() as due from outbox
-        where part = ? and not parked order by id limit 1\
+        where part = ? and not parked order by id limit 1
         """;
     return jdbc.sql(sql).param(part).query(Message.class).optional();
   }
@@ -90,7 +90,7 @@ class Outbox {
     String sql =
         """
         update outbox set parked = ?, retry_at = now() + backoff,
-          backoff = least(backoff * 2, '5 min') where id = ?\
+          backoff = least(backoff * 2, '5 min') where id = ?
         """;
     jdbc.sql(sql).params(parked, message.id()).update();
   }
