@@ -91,7 +91,9 @@ public record DatabaseServer(ServerProcess process, String url) implements AutoC
             "--character-set-server=utf8mb4",
             "--innodb-log-file-size=8M",
             "--innodb-flush-log-at-trx-commit=0"),
-        "jdbc:mariadb://127.0.0.1:" + port + "/shop?user=test&createDatabaseIfNotExist=true");
+        "jdbc:mariadb://127.0.0.1:"
+            + port
+            + "/shop?user=test&createDatabaseIfNotExist=true&sslMode=disable");
   }
 
   /** Finds Oracle's server. MariaDB's package has a link of the same name. */

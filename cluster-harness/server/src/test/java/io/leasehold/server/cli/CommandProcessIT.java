@@ -249,6 +249,7 @@ final class CommandProcessIT {
             Path.of(System.getProperty("java.home"), "bin", "java").toString(),
             "-XX:TieredStopAtLevel=1",
             "-XX:+UseSerialGC",
+            "--enable-native-access=ALL-UNNAMED", // as in the jar's manifest
             "-cp",
             System.getProperty("java.class.path"),
             Main.class.getName());
