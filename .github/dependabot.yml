@@ -27,6 +27,5 @@ updates:
       # Version 2 is the line for Jackson 2.
       - dependency-name: 'com.networknt:json-schema-validator'
         update-types: ['version-update:semver-major']
-      # A new major version needs a rolling upgrade test in both directions.
+      # Any version can write files that older ones reject; see docs/internals/releasing.md.
       - dependency-name: 'org.rocksdb:rocksdbjni'
-        update-types: ['version-update:semver-major']
