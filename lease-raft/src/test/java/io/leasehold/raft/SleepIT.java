@@ -44,6 +44,7 @@ final class SleepIT {
     assumeTrue(Files.exists(FAKETIME), "libfaketime is not installed");
     jvm =
         new ChildJvm(directory)
+            .options(NO_FOREIGN_FUNCTIONS)
             .environment("LD_PRELOAD", FAKETIME.toString())
             .environment(
                 "FAKETIME_TIMESTAMP_FILE",
@@ -57,7 +58,7 @@ final class SleepIT {
   void sleepEndsTheGrantsWhereNoClockIncludesIt() throws Exception {
     assumeTrue(System.getProperty("user.name").equals("root"), "hiding the uptime needs root");
 
-    String output = jvm.withoutUptime().options(NO_FOREIGN_FUNCTIONS).run(Sleeper.class);
+    String output = jvm.withoutUptime().run(Sleeper.class);
 
     assertThat(output).contains("alive: false", "lost: The machine slept for");
   }
