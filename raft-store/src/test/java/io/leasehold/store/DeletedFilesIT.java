@@ -147,6 +147,26 @@ final class DeletedFilesIT {
   }
 
   @Test
+  void startSavesTheMembershipAgainWhileTheLogStillHasIt() throws Exception {
+    try (StoreCluster cluster = StoreCluster.start(root, config -> config)) {
+      hold(cluster);
+      cluster.stopAll();
+      Path file = find(cluster.folder("n1"), "raft-meta.conf").getFirst();
+      byte[] saved = Files.readAllBytes(file);
+
+      // Alone, the member applies no further entry, which would also write the file.
+      Files.delete(file);
+      cluster.start("n1");
+      assertThat(file).hasBinaryContent(saved);
+
+      cluster.stop("n1");
+      Files.write(file, new byte[0]);
+      cluster.start("n1");
+      assertThat(file).hasBinaryContent(saved);
+    }
+  }
+
+  @Test
   void noMemberCountsTheAffectedOneUntilItsFileIsBack() throws Exception {
     try (StoreCluster cluster = StoreCluster.start(root)) {
       hold(cluster);

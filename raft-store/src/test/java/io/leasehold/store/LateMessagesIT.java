@@ -269,6 +269,7 @@ final class LateMessagesIT {
     Files.write(saved, new byte[0]); // What a full disk leaves.
     restart();
     awaitReady();
+    assertThat(voters()).isEqualTo(5);
     append(leader(1).append(at(1, 1), 1));
 
     await()
@@ -280,15 +281,46 @@ final class LateMessagesIT {
   }
 
   @Test
-  void memberDoesNotStartIfOnlyADamagedFileHasItsMembership() throws Exception {
+  void memberDoesNotStartWithoutTheOnlyRecordOfItsMembership() throws Exception {
+    long end = snapshotEnd.getIndex();
     Path saved = current().resolve("raft-meta.conf");
     install(snapshot(1, "first", configuration(1, 5, five)));
-    cluster.stop("n1");
-    Files.write(saved, new byte[0]);
+    append(leader(1).append(snapshotEnd, end, entry(1, end + 1)));
 
+    Files.delete(saved);
+
+    await()
+        .atMost(LIMIT)
+        .untilAsserted(() ->
+            assertThat(cluster.node("n1").status().warning().orElse(""))
+                .contains("needs for a restart", "raft-meta.conf"));
+    cluster.stop("n1");
+    assertNoStartWithout(saved);
+  }
+
+  @Test
+  void logThatEndsBeforeTheSnapshotDoesNotSupplyTheMembership() throws Exception {
+    Path saved = current().resolve("raft-meta.conf");
+    append(leader(1).append(START, 0, configuration(1, 0, three), entry(1, 1)));
+    Path segment = current().resolve("log_inprogress_0");
+    byte[] open = Files.readAllBytes(segment);
+    install(snapshot(1, "only", configuration(1, 5, five)));
+    cluster.stop("n1");
+    Files.write(segment, open);
+
+    assertNoStartWithout(saved);
+  }
+
+  private void assertNoStartWithout(Path membership) throws Exception {
+    Files.write(membership, new byte[0]);
     assertThatThrownBy(() -> cluster.start("n1"))
         .isInstanceOf(StoreStartException.class)
-        .hasMessageContaining("raft-meta.conf is damaged");
+        .hasMessageContaining("raft-meta.conf is missing or damaged");
+
+    Files.delete(membership);
+    assertThatThrownBy(() -> cluster.start("n1"))
+        .isInstanceOf(StoreStartException.class)
+        .hasMessageContaining("raft-meta.conf is missing or damaged");
   }
 
   @Test
@@ -296,6 +328,18 @@ final class LateMessagesIT {
     Path bootstrap = current().resolve("raft-meta.bootstrap");
     assertThat(bootstrap).isNotEmptyFile();
     Files.write(bootstrap, new byte[0]);
+
+    restart();
+
+    awaitReady();
+    assertThat(voters()).isEqualTo(3);
+  }
+
+  @Test
+  void memberStartsAlthoughItsMembersDifferFromThoseOfItsFirstStart() throws Exception {
+    Path bootstrap = current().resolve("raft-meta.bootstrap");
+    cluster.stop("n1");
+    Files.write(bootstrap, configuration(0, 0, five).getConfigurationEntry().toByteArray());
 
     restart();
 

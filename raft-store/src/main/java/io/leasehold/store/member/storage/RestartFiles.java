@@ -16,9 +16,9 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Finds the deleted files that a running member needs for a restart: its identity, its vote, the
- * log since its newest snapshot, and the table's files. Also finds an emptied identity or segment;
- * {@link VoteFile} handles an emptied vote. Not thread-safe.
+ * Finds the deleted files that a running member needs for a restart: its identity, vote and
+ * membership, the log since its newest snapshot, and the table's files. Also finds an emptied
+ * identity or segment; {@link VoteFile} handles an emptied vote. Not thread-safe.
  */
 public final class RestartFiles {
 
@@ -64,6 +64,7 @@ public final class RestartFiles {
       segments = new SegmentCheck();
     } else {
       missingSegment(group).ifPresent(missing::add);
+      missingMembership().ifPresent(missing::add);
       missing.addAll(table.get().missingFiles());
     }
     return missing.stream().map(root::relativize).toList();
@@ -73,6 +74,14 @@ public final class RestartFiles {
   public static boolean isDeletedOpenSegment(Path file) {
     String name = String.valueOf(file.getFileName());
     return name.startsWith(SegmentCheck.OPEN_PREFIX) && !name.endsWith(EMPTIED);
+  }
+
+  /** An intact file is not opened, because Ratis could then not replace it on Windows. */
+  private Optional<Path> missingMembership() throws IOException {
+    Path file = directory.configurationFile().file();
+    return file.toFile().length() == 0 && directory.isMembershipLost()
+        ? Optional.of(emptied(file).orElse(file))
+        : Optional.empty();
   }
 
   private Optional<Path> missingSegment(Path group) throws IOException {

@@ -41,16 +41,14 @@ public record ConfigurationFile(Path group) {
 
   /** Adopts the configurations of published snapshots. Call it on the apply thread. */
   public void adoptStaged() throws IOException {
-    NavigableMap<Long, Path> snapshots = SnapshotNames.inGroup(group);
-    long published = snapshots.isEmpty() ? -1 : snapshots.lastKey();
-    for (Path staged : staged().headMap(published, true).values()) {
+    for (Path staged : staged().headMap(snapshotIndex(), true).values()) {
       require(LogEntryProto.parseFrom(Files.readAllBytes(staged)));
       PlatformFiles.CURRENT.delete(staged);
     }
   }
 
   /**
-   * Completes or undoes an installation that a crash has interrupted, and deletes files that would
+   * Completes or undoes an installation that a crash has interrupted, and repairs files that would
    * needlessly fail the start. Call it before a start.
    */
   public void repair() throws IOException {
@@ -62,15 +60,43 @@ public record ConfigurationFile(Path group) {
     // Ratis' copy of the first members may be incomplete or outdated. The node's identity has them.
     PlatformFiles.CURRENT.deleteIfExists(file().resolveSibling(BOOTSTRAP));
     // Ratis publishes the file even if writing it fails. It then stops, so the log has the entry.
-    if (isDamaged() && !logged().isEmpty()) {
-      LOG.warn("{} is incomplete; taking the membership from the log", file());
-      PlatformFiles.CURRENT.delete(file());
+    if (saved().isEmpty()) {
+      rebuildFromLog();
     }
   }
 
-  /** Whether the file exists, but has no configuration. */
-  public boolean isDamaged() throws IOException {
-    return Files.exists(file()) && saved().isEmpty();
+  private void rebuildFromLog() throws IOException {
+    List<LogEntryProto> logged = loggedUnlessSuperseded();
+    if (logged.isEmpty()) {
+      return;
+    }
+    if (Files.exists(file())) {
+      LOG.warn("{} is incomplete; taking the membership from the log", file());
+      PlatformFiles.CURRENT.delete(file());
+    }
+    // Ratis saves an entry when it applies it, so it never saves those within the snapshot again.
+    long snapshot = snapshotIndex();
+    for (LogEntryProto entry : logged.reversed()) {
+      if (entry.getIndex() <= snapshot) {
+        require(entry);
+        return;
+      }
+    }
+  }
+
+  /**
+   * Whether a start would have to guess the membership.
+   *
+   * @param isRestored whether the first snapshot came from a backup or a recovery, and so has no
+   *     configuration
+   */
+  public boolean isLost(boolean isRestored) throws IOException {
+    if (saved().isPresent()) {
+      return false;
+    }
+    // The first entry of a restored cluster is a configuration. A crash can leave an empty segment.
+    boolean isNew = snapshotIndex() < 0 || (isRestored && LogTail.lastTerm(group) == 0);
+    return (Files.exists(file()) || !isNew) && loggedUnlessSuperseded().isEmpty();
   }
 
   /** Saves a configuration unless the file has it, or a later one. */
@@ -89,6 +115,17 @@ public record ConfigurationFile(Path group) {
     return logged().stream()
         .filter(entry -> entry.getIndex() == saved.getIndex())
         .anyMatch(entry -> !entry.getConfigurationEntry().equals(saved.getConfigurationEntry()));
+  }
+
+  /** A log that ends before the snapshot may lack later changes of the membership. */
+  private List<LogEntryProto> loggedUnlessSuperseded() throws IOException {
+    return LogTail.lastIndex(group).orElse(-1) < snapshotIndex() ? List.of() : logged();
+  }
+
+  /** Returns the last index of the newest snapshot, or -1. */
+  private long snapshotIndex() throws IOException {
+    NavigableMap<Long, Path> snapshots = SnapshotNames.inGroup(group);
+    return snapshots.isEmpty() ? -1 : snapshots.lastKey();
   }
 
   /** Returns the log's configuration entries. */
@@ -135,7 +172,7 @@ public record ConfigurationFile(Path group) {
     return staged;
   }
 
-  private Path file() {
+  public Path file() {
     return group.resolve("current").resolve(NAME);
   }
 }

@@ -64,8 +64,25 @@ final class ConfigurationFileTest {
 
       file.repair();
 
-      assertThat(file.isDamaged()).isTrue();
+      assertThat(file.isLost(false)).isTrue();
+      assertThat(file.isLost(true)).isTrue();
     }
+  }
+
+  @Test
+  void onlyANewOrRestoredMemberMayLackBothTheFileAndALog() throws IOException {
+    Files.delete(file.file());
+    file.repair();
+    assertThat(file.isLost(false)).isFalse();
+
+    publish(120);
+    file.repair();
+    assertThat(file.isLost(true)).isFalse();
+    assertThat(file.isLost(false)).isTrue();
+
+    Files.createFile(group.resolve("current/log_inprogress_121"));
+    file.repair();
+    assertThat(file.isLost(true)).isFalse();
   }
 
   @Test
