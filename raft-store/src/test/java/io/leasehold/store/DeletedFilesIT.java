@@ -147,6 +147,22 @@ final class DeletedFilesIT {
   }
 
   @Test
+  void transferSavesADeletedMembershipAgain() throws Exception {
+    try (StoreCluster cluster = StoreCluster.start(root, config -> config)) {
+      hold(cluster);
+
+      delete(root, "raft-meta.conf");
+
+      cluster.nodes().forEach(node -> awaitAlarm(node, "raft-meta.conf"));
+      await()
+          .atMost(LIMIT)
+          .until(() -> get(cluster.leader().transferLeadership(cluster.follower().node()), LIMIT));
+      awaitTolerance(cluster, 1);
+      assertThat(find(root, "raft-meta.conf")).hasSize(3);
+    }
+  }
+
+  @Test
   void startSavesTheMembershipAgainWhileTheLogStillHasIt() throws Exception {
     try (StoreCluster cluster = StoreCluster.start(root, config -> config)) {
       hold(cluster);

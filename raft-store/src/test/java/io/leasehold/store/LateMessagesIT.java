@@ -285,7 +285,7 @@ final class LateMessagesIT {
     long end = snapshotEnd.getIndex();
     Path saved = current().resolve("raft-meta.conf");
     install(snapshot(1, "first", configuration(1, 5, five)));
-    append(leader(1).append(snapshotEnd, end, entry(1, end + 1)));
+    append(leader(1).append(snapshotEnd, end + 1, entry(1, end + 1)));
 
     Files.delete(saved);
 
@@ -307,7 +307,12 @@ final class LateMessagesIT {
     install(snapshot(1, "only", configuration(1, 5, five)));
     cluster.stop("n1");
     Files.write(segment, open);
+    assertNoStartWithout(saved);
 
+    // A later segment does not make up for the gap.
+    Files.move(segment, segment.resolveSibling("log_0-1"));
+    Files.write(
+        segment.resolveSibling("log_inprogress_" + (snapshotEnd.getIndex() + 1)), new byte[0]);
     assertNoStartWithout(saved);
   }
 

@@ -238,17 +238,13 @@ public final class DataDirectory implements AutoCloseable {
     requireRaftState();
     LogTail.repair(raftGroup()); // after the checks, since a recovery may need what it truncates
     configurationFile().repair();
-    if (isMembershipLost()) {
+    if (configurationFile().isLost(!identity().origin().equals(NodeIdentity.Origin.NOTHING))) {
       throw new StoreStartException(
           "node %s cannot read its Raft state in %s (raft-meta.conf is missing or damaged): %s"
               .formatted(config.nodeId(), root, Remedies.LOST_STATE),
           null);
     }
     SupersededLog.delete(raftGroup());
-  }
-
-  boolean isMembershipLost() throws IOException {
-    return configurationFile().isLost(!identity().origin().equals(NodeIdentity.Origin.NOTHING));
   }
 
   public ConfigurationFile configurationFile() {

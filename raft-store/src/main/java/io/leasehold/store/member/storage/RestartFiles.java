@@ -9,7 +9,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -30,6 +29,7 @@ public final class RestartFiles {
   private final LongSupplier durableIndex;
   private SegmentCheck segments = new SegmentCheck();
   private long replacements;
+  private boolean hasSavedMembership;
 
   /**
    * @param durableIndex the last entry that is both applied and flushed
@@ -64,7 +64,7 @@ public final class RestartFiles {
       segments = new SegmentCheck();
     } else {
       missingSegment(group).ifPresent(missing::add);
-      missingMembership().ifPresent(missing::add);
+      missingMembership(group).ifPresent(missing::add);
       missing.addAll(table.get().missingFiles());
     }
     return missing.stream().map(root::relativize).toList();
@@ -76,12 +76,20 @@ public final class RestartFiles {
     return name.startsWith(SegmentCheck.OPEN_PREFIX) && !name.endsWith(EMPTIED);
   }
 
-  /** An intact file is not opened, because Ratis could then not replace it on Windows. */
-  private Optional<Path> missingMembership() throws IOException {
+  /** The log may still have the membership, but only until the next purge. */
+  private Optional<Path> missingMembership(Path group) throws IOException {
+    // A new or restored member first saves the file just before it applies an entry.
+    hasSavedMembership |= durableIndex.getAsLong() > SnapshotNames.newestIndex(group);
     Path file = directory.configurationFile().file();
-    return file.toFile().length() == 0 && directory.isMembershipLost()
-        ? Optional.of(emptied(file).orElse(file))
-        : Optional.empty();
+    // An intact file is not opened, because Ratis could then not replace it on Windows.
+    if (file.toFile().length() > 0) {
+      hasSavedMembership = true;
+      return Optional.empty();
+    }
+    if (!hasSavedMembership) {
+      return Optional.empty();
+    }
+    return Files.notExists(file) ? Optional.of(file) : emptied(file);
   }
 
   private Optional<Path> missingSegment(Path group) throws IOException {
@@ -92,9 +100,8 @@ public final class RestartFiles {
     try (Stream<Path> files = Files.notExists(log) ? Stream.empty() : Files.list(log)) {
       names = files.map(file -> String.valueOf(file.getFileName())).toList();
     }
-    NavigableMap<Long, Path> taken = SnapshotNames.inGroup(group);
     return segments
-        .missing(names, taken.isEmpty() ? -1 : taken.lastKey(), needed)
+        .missing(names, SnapshotNames.newestIndex(group), needed)
         .map(log::resolve)
         .or(() ->
             segments

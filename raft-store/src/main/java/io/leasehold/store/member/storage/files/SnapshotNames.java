@@ -61,6 +61,12 @@ public final class SnapshotNames {
     return found;
   }
 
+  /** Returns the last index of a group's newest snapshot, or -1. */
+  public static long newestIndex(Path group) throws IOException {
+    NavigableMap<Long, Path> snapshots = inGroup(group);
+    return snapshots.isEmpty() ? -1 : snapshots.lastKey();
+  }
+
   /** Gives localized snapshots their names in ASCII digits. */
   public static void normalize(Path dir) throws IOException {
     for (Map.Entry<Path, TermIndex> snapshot : list(dir).entrySet()) {

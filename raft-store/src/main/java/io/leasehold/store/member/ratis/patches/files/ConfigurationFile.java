@@ -41,7 +41,7 @@ public record ConfigurationFile(Path group) {
 
   /** Adopts the configurations of published snapshots. Call it on the apply thread. */
   public void adoptStaged() throws IOException {
-    for (Path staged : staged().headMap(snapshotIndex(), true).values()) {
+    for (Path staged : staged().headMap(SnapshotNames.newestIndex(group), true).values()) {
       require(LogEntryProto.parseFrom(Files.readAllBytes(staged)));
       PlatformFiles.CURRENT.delete(staged);
     }
@@ -66,7 +66,7 @@ public record ConfigurationFile(Path group) {
   }
 
   private void rebuildFromLog() throws IOException {
-    List<LogEntryProto> logged = loggedUnlessSuperseded();
+    List<LogEntryProto> logged = loggedIfComplete();
     if (logged.isEmpty()) {
       return;
     }
@@ -75,7 +75,7 @@ public record ConfigurationFile(Path group) {
       PlatformFiles.CURRENT.delete(file());
     }
     // Ratis saves an entry when it applies it, so it never saves those within the snapshot again.
-    long snapshot = snapshotIndex();
+    long snapshot = SnapshotNames.newestIndex(group);
     for (LogEntryProto entry : logged.reversed()) {
       if (entry.getIndex() <= snapshot) {
         require(entry);
@@ -95,8 +95,9 @@ public record ConfigurationFile(Path group) {
       return false;
     }
     // The first entry of a restored cluster is a configuration. A crash can leave an empty segment.
-    boolean isNew = snapshotIndex() < 0 || (isRestored && LogTail.lastTerm(group) == 0);
-    return (Files.exists(file()) || !isNew) && loggedUnlessSuperseded().isEmpty();
+    boolean isNew =
+        SnapshotNames.newestIndex(group) < 0 || (isRestored && LogTail.lastTerm(group) == 0);
+    return (Files.exists(file()) || !isNew) && loggedIfComplete().isEmpty();
   }
 
   /** Saves a configuration unless the file has it, or a later one. */
@@ -117,15 +118,14 @@ public record ConfigurationFile(Path group) {
         .anyMatch(entry -> !entry.getConfigurationEntry().equals(saved.getConfigurationEntry()));
   }
 
-  /** A log that ends before the snapshot may lack later changes of the membership. */
-  private List<LogEntryProto> loggedUnlessSuperseded() throws IOException {
-    return LogTail.lastIndex(group).orElse(-1) < snapshotIndex() ? List.of() : logged();
-  }
-
-  /** Returns the last index of the newest snapshot, or -1. */
-  private long snapshotIndex() throws IOException {
-    NavigableMap<Long, Path> snapshots = SnapshotNames.inGroup(group);
-    return snapshots.isEmpty() ? -1 : snapshots.lastKey();
+  /**
+   * A log that has a gap, or ends before the snapshot, may lack later changes of the membership.
+   */
+  private List<LogEntryProto> loggedIfComplete() throws IOException {
+    boolean isComplete =
+        LogSegment.discontinuity(group).isEmpty()
+            && LogTail.lastIndex(group).orElse(-1) >= SnapshotNames.newestIndex(group);
+    return isComplete ? logged() : List.of();
   }
 
   /** Returns the log's configuration entries. */

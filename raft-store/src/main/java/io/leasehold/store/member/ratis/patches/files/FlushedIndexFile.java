@@ -10,7 +10,6 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -67,8 +66,7 @@ public final class FlushedIndexFile implements StateMachine.DataApi, AutoCloseab
     if (index == 0 || !Files.exists(VoteFile.in(group))) {
       return; // A missing vote file is reported separately.
     }
-    NavigableMap<Long, Path> snapshots = SnapshotNames.inGroup(group);
-    long last = LogTail.contiguousEnd(group, snapshots.isEmpty() ? -1 : snapshots.lastKey());
+    long last = LogTail.contiguousEnd(group, SnapshotNames.newestIndex(group));
     if (last < index && !isSuperseded(group, last)) {
       throw new StoreStartException(
           "the Raft log in %s is damaged: it had entry %s, but entry %s is missing or corrupt: %s"
