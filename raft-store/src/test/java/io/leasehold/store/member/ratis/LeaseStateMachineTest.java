@@ -50,6 +50,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.Message;
@@ -122,6 +123,13 @@ final class LeaseStateMachineTest {
             () -> listener);
     Storage storage = new Storage(directory.raft().resolve(group.getUuid().toString()));
     storage.format();
+    // Ratis saves the membership before it applies any other entry.
+    Files.write(
+        directory.configurationFile().file(),
+        LogEntryProto.newBuilder()
+            .setConfigurationEntry(RaftConfigurationProto.getDefaultInstance())
+            .build()
+            .toByteArray());
     machine.initialize(server(), group, storage);
     taker =
         new SnapshotTaker(
