@@ -39,6 +39,11 @@ record TaskContext(SingletonContext run, String group, int partition, int count)
   }
 
   @Override
+  public void sleep(Duration duration) throws InterruptedException {
+    run.sleep(duration);
+  }
+
+  @Override
   public void onCancel(Runnable action) {
     run.onCancel(action);
   }

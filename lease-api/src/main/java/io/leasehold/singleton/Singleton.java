@@ -454,9 +454,8 @@ public final class Singleton implements AutoCloseable {
      *
      * <ul>
      *   <li>A task without a schedule is cancelled first: {@link SingletonContext#checkAlive()}
-     *       turns false, and the {@link SingletonContext#onCancel} actions run. If the task has not
-     *       yet called {@code checkAlive}, {@code isCancelled}, {@code remaining} or {@code
-     *       onCancel}, it cannot notice that, and is interrupted immediately.
+     *       turns false, {@link SingletonContext#sleep} returns, and the {@link
+     *       SingletonContext#onCancel} actions run. Any other wait uses up the grace.
      *   <li>A running tick stays alive until the grace ends, and no new tick starts. The JVM's exit
      *       also waits for a tick that has its own thread. An idle job stops immediately.
      *   <li>A lost lease and a {@link #timeout} interrupt immediately, also during the grace.
@@ -499,16 +498,7 @@ public final class Singleton implements AutoCloseable {
      *
      * <p>The task must then end by itself, or it is {@linkplain SingletonStatistics#stuck stuck} a
      * TTL after the grace. Call {@code checkAlive()} between steps, and give every call and wait a
-     * timeout. Replace a long sleep with a wait that {@code onCancel} ends:
-     *
-     * <pre>{@code
-     * CountDownLatch cancelled = new CountDownLatch(1);
-     * context.onCancel(cancelled::countDown);
-     * while (context.checkAlive()) {
-     *   sendBatch();
-     *   cancelled.await(1, TimeUnit.MINUTES);
-     * }
-     * }</pre>
+     * timeout. Pause with {@link SingletonContext#sleep}.
      *
      * <p>The option has no effect on an {@link AsyncSingletonTask}, which is never interrupted.
      */
@@ -593,7 +583,7 @@ public final class Singleton implements AutoCloseable {
     /** Like {@link #build}, for a task that needs no dedicated thread. */
     public Singleton buildAsync(AsyncSingletonTask task) {
       requireNonNull(task, "task");
-      return build(run -> task.start(new TaskView(run)), () -> false);
+      return build(task::start, () -> false);
     }
 
     private Singleton build(SingletonStateMachine.Work task, BooleanSupplier onTaskThread) {

@@ -1,5 +1,8 @@
 package io.leasehold.singleton;
 
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
+
 import java.time.Duration;
 import java.time.Instant;
 
@@ -49,6 +52,34 @@ public interface SingletonContext {
 
   /** Returns whether the task must stop, because its lease is lost or is about to be released. */
   boolean isCancelled();
+
+  /**
+   * Pauses the calling thread in real time, and returns early once the task {@linkplain
+   * #isCancelled() is cancelled}. Unlike {@link Thread#sleep(Duration)}, it does not delay a stop.
+   * Call {@link #checkAlive()} afterwards.
+   *
+   * <p>If the cancellation also interrupts the thread, the interrupt stays pending. The default
+   * implementation, which serves fakes and wrappers, polls {@link #isCancelled()}.
+   *
+   * @param duration zero or negative for no pause
+   * @throws InterruptedException if the thread is interrupted while the task is not cancelled
+   */
+  default void sleep(Duration duration) throws InterruptedException {
+    long start = System.nanoTime();
+    long total = Math.max(0, NANOSECONDS.convert(duration));
+    try {
+      for (long left = total;
+          left > 0 && !isCancelled();
+          left = total - (System.nanoTime() - start)) {
+        NANOSECONDS.sleep(Math.min(left, MILLISECONDS.toNanos(10)));
+      }
+    } catch (InterruptedException e) {
+      if (!isCancelled()) {
+        throw e;
+      }
+      Thread.currentThread().interrupt();
+    }
+  }
 
   /**
    * Registers an action to run on cancellation, such as ending an idle wait. It runs immediately if

@@ -160,7 +160,7 @@ final class SingletonStateMachine implements ShutdownGrace.Machine {
   public boolean usesGrace() {
     TaskRun current = taskRun;
     return current != null
-        && current.hasGrace()
+        && current.isFinishing()
         && !graceWithdrawn
         && !isStuck()
         && !current.hasCancelledTick();
@@ -399,7 +399,7 @@ final class SingletonStateMachine implements ShutdownGrace.Machine {
       enter(State.STOPPING);
       if (!current.isFinishing()) {
         listener.cancelled(why);
-      } else if (current.hasGrace() && !current.isJob()) { // A tick logs its own warning.
+      } else if (!current.isJob()) { // A tick logs its own warning.
         listener.graceEnded(why + advice, current.isInterruptible());
       }
       current.cancel(why + advice);
@@ -578,11 +578,7 @@ final class SingletonStateMachine implements ShutdownGrace.Machine {
     } finally {
       current.requestFinish();
     }
-    if (current.hasGrace()) {
-      alarm = timer.schedule(grace.length(), () -> events.execute(() -> graceElapsed(current)));
-    } else {
-      cancel(current, why);
-    }
+    alarm = timer.schedule(grace.length(), () -> events.execute(() -> graceElapsed(current)));
   }
 
   private void graceElapsed(TaskRun current) {
@@ -590,7 +586,9 @@ final class SingletonStateMachine implements ShutdownGrace.Machine {
       cancel(
           current,
           "it outlasted its shutdownGrace of " + DurationText.of(grace.length()),
-          current.isJob() ? "" : "; end its idle waits in onCancel, or raise shutdownGrace");
+          current.isJob()
+              ? ""
+              : "; wait with the context's sleep(Duration), end other idle waits in onCancel, or raise shutdownGrace");
     }
   }
 }

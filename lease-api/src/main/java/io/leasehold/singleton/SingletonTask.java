@@ -10,8 +10,8 @@ public interface SingletonTask {
    * then, so a task that ignores cancellation prevents this node from leading again.
    *
    * <p>The thread is interrupted when the lease is lost, and when the {@linkplain
-   * Singleton.Builder#shutdownGrace grace} of a stop ends. A task that has never checked for its
-   * cancellation gets no grace, unless it is a job's tick.
+   * Singleton.Builder#shutdownGrace grace} of a stop ends. Pause with {@link
+   * SingletonContext#sleep}, so that a stop need not wait for that.
    *
    * <p>Returning or throwing releases the lease. This node competes again after the {@linkplain
    * Singleton.Builder#retryInterval retry interval}, so the task runs many times, here or on other

@@ -8,6 +8,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** One run of the task, under one grant. Thread-safe. */
@@ -23,11 +25,10 @@ final class TaskRun implements SingletonContext {
   private final long fencingToken;
   private final @Nullable Instant tickTime;
   private final List<Runnable> actions = new ArrayList<>();
+  private final CountDownLatch sleepers = new CountDownLatch(1);
   private volatile boolean cancelled;
   private volatile String cancelReason = "";
   private volatile boolean finishing;
-  private volatile boolean watched;
-  private volatile boolean hasGrace;
 
   /** Null unless this run is a job's grant. */
   private volatile @Nullable Runnable onFinishRequest;
@@ -104,12 +105,16 @@ final class TaskRun implements SingletonContext {
     runLogged(action);
   }
 
-  /** Records that the task can notice its cancellation. */
-  TaskRun watched() {
-    if (!watched) { // Reading first keeps the write out of the task's loop.
-      watched = true;
+  @Override
+  public void sleep(Duration duration) throws InterruptedException {
+    try {
+      var _ = sleepers.await(TimeUnit.NANOSECONDS.convert(duration), TimeUnit.NANOSECONDS);
+    } catch (InterruptedException e) {
+      if (!cancelled) {
+        throw e;
+      }
+      Thread.currentThread().interrupt();
     }
-    return this;
   }
 
   /** Sets the action that interrupts the task's thread. It runs at most once. */
@@ -219,26 +224,17 @@ final class TaskRun implements SingletonContext {
 
   /**
    * Begins a graceful stop, without an interrupt. A job starts no new tick, and stays alive. Any
-   * other task is cancelled, and gets the grace only if it can notice that.
+   * other task is cancelled.
    */
   void requestFinish() {
     Runnable ofJob = onFinishRequest;
     finishing = true;
     if (ofJob != null) {
-      hasGrace = true;
       ofJob.run();
     } else {
-      cancelled = true; // before reading the flag that TaskView sets
-      hasGrace = watched;
-      if (hasGrace) {
-        runCancelActions();
-      }
+      cancelled = true;
+      runCancelActions();
     }
-  }
-
-  /** Returns whether {@link #requestFinish} has begun a grace, which may have ended since. */
-  boolean hasGrace() {
-    return hasGrace;
   }
 
   /** Returns whether this grant's tick was cancelled before the grant, as by its timeout. */
@@ -288,6 +284,7 @@ final class TaskRun implements SingletonContext {
   }
 
   private void runCancelActions() {
+    sleepers.countDown();
     Runnable[] due;
     synchronized (lock) {
       due = actions.toArray(new Runnable[0]);

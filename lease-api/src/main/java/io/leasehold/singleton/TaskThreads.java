@@ -22,7 +22,7 @@ final class TaskThreads implements SingletonStateMachine.Work {
 
   @Override
   public CompletionStage<?> start(TaskRun run) {
-    ThreadBody body = new ThreadBody(new TaskView(run));
+    ThreadBody body = new ThreadBody(run);
     Thread thread = threads.newThread(body);
     if (thread == null) {
       throw new IllegalStateException("The thread factory returned null");

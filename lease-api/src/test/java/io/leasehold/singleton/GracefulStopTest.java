@@ -4,6 +4,7 @@ import static java.time.Duration.ofDays;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
+import static java.time.temporal.ChronoUnit.FOREVER;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -90,7 +91,7 @@ final class GracefulStopTest extends JobTestBase {
     assertThat(log.messages())
         .singleElement()
         .asString()
-        .contains("is interrupted", "shutdownGrace of 20 s");
+        .contains("is interrupted", "shutdownGrace of 20 s", "sleep(Duration)");
     assertThat(singleton.statistics().stuck()).isFalse();
 
     time.advance(ttl);
@@ -110,48 +111,34 @@ final class GracefulStopTest extends JobTestBase {
     assertThat(log.messages()).singleElement().asString().contains("shutdownGrace of 20 s");
   }
 
-  @ParameterizedTest
-  @CsvSource({
-    "checkAlive, false",
-    "isCancelled, false",
-    "remaining, false",
-    "onCancel, false",
-    "fencingToken, true",
-    "isHeld, true",
-    "nothing, true"
-  })
-  void onlyATaskThatCanNoticeTheStopGetsTheGrace(String call, boolean interrupted) {
-    CompletableFuture<Void> end = new CompletableFuture<>();
+  @Test
+  void taskThatNeverChecksItsContextFinishesItsBatch() {
+    AtomicInteger handled = new AtomicInteger();
+    Semaphore itemsDone = new Semaphore(5);
     Singleton singleton =
         builder("a")
-            .threadFactory(step)
             .start(context -> {
-              switch (call) {
-                case "checkAlive" -> assertThat(context.checkAlive()).isTrue();
-                case "isCancelled" -> assertThat(context.isCancelled()).isFalse();
-                case "remaining" -> assertThat(context.remaining()).isPositive();
-                case "onCancel" -> context.onCancel(() -> {});
-                case "fencingToken" -> assertThat(context.fencingToken()).isPositive();
-                case "isHeld" -> assertThat(context.isHeld()).isTrue();
-                default -> {}
-              }
               started.complete(context);
-              end.join();
+              for (int item = 0; item < 40; item++) {
+                itemsDone.acquire();
+                handled.incrementAndGet();
+              }
             });
-    assertThat(started).succeedsWithin(ofMinutes(1));
-    assertThat(singleton.fencingToken()).as("a check by another caller").isPresent();
+    started.join();
 
-    var _ = singleton.stop();
+    CompletionStage<Void> stopped = singleton.stop();
+    time.advance(ofSeconds(19));
+    itemsDone.release(35);
 
-    assertThat(step.wasInterrupted()).isEqualTo(interrupted);
+    assertThat(stopped).succeedsWithin(ofMinutes(1));
+    assertThat(handled).hasValue(40);
     assertThat(log.messages()).isEmpty();
-    end.complete(null);
   }
 
   @Test
-  void leaderThatWaitsOnALatchHandsOverWithoutAnyTimePassing() {
-    Singleton leader = builder("a").start(context -> new CountDownLatch(1).await());
-    Singleton next = builder("b").start(context -> new CountDownLatch(1).await());
+  void leaderThatSleepsOnItsContextHandsOverWithoutAnyTimePassing() {
+    Singleton leader = builder("a").start(context -> context.sleep(FOREVER.getDuration()));
+    Singleton next = builder("b").start(context -> context.sleep(FOREVER.getDuration()));
 
     assertThat(leader.shutdown()).succeedsWithin(ofMinutes(1));
 
