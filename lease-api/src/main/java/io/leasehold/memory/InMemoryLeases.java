@@ -7,8 +7,8 @@ import io.leasehold.LeaseSettings;
 import io.leasehold.LeaseUnavailableException;
 import io.leasehold.Subscription;
 import io.leasehold.TimedLease;
-import io.leasehold.internal.concurrent.BeforeClose;
 import io.leasehold.internal.concurrent.LogQueue;
+import io.leasehold.internal.concurrent.RunningWork;
 import io.leasehold.internal.provider.Arguments;
 import io.leasehold.internal.provider.RandomIds;
 import java.util.Optional;
@@ -33,7 +33,7 @@ public final class InMemoryLeases implements LeaseProvider {
   private final LeaseClient client;
   private final LeaseInspector inspector;
   private final Runnable closed;
-  private final BeforeClose beforeClose = new BeforeClose();
+  private final RunningWork work = new RunningWork();
 
   /**
    * @param closed runs on every call of {@link #close()}
@@ -57,7 +57,7 @@ public final class InMemoryLeases implements LeaseProvider {
   @Override
   public Lease lease(LeaseSettings settings) {
     Arguments.checkNotNull("settings", settings);
-    beforeClose.allow(settings.ttl());
+    work.allow(settings.ttl());
     return client.store().call(() -> newHandle(settings));
   }
 
@@ -76,7 +76,7 @@ public final class InMemoryLeases implements LeaseProvider {
     if (refusal.isPresent()) {
       throw new IllegalStateException(refusal.get().getMessage());
     }
-    beforeClose.allow(MemoryTimedLease.TIMEOUT);
+    work.allow(MemoryTimedLease.TIMEOUT);
     return Optional.of(new MemoryTimedLease(client, name, owner));
   }
 
@@ -87,13 +87,13 @@ public final class InMemoryLeases implements LeaseProvider {
 
   @Override
   public Subscription beforeClose(Supplier<? extends CompletionStage<?>> stop) {
-    return beforeClose.add(stop);
+    return work.add(stop);
   }
 
   @Override
   public void close() {
-    beforeClose.run();
-    boolean workStopped = beforeClose.hasStopped();
+    work.run();
+    boolean workStopped = work.hasStopped();
     client.store().run(() -> client.close(workStopped));
     closed.run();
     LogQueue.SHARED.flush();

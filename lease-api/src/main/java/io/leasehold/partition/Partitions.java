@@ -10,6 +10,7 @@ import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
 import io.leasehold.internal.concurrent.LogQueue;
 import io.leasehold.internal.concurrent.Restartable;
+import io.leasehold.internal.concurrent.RunningRecipe.Handle;
 import io.leasehold.internal.concurrent.ThreadContext;
 import io.leasehold.internal.partition.LeaseNames;
 import io.leasehold.internal.partition.Registration;
@@ -46,7 +47,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>A task whose lease is lost is interrupted immediately. Until it stops it can overlap with
  *       its successor, so {@linkplain io.leasehold.fencing fence} reads and writes with the
  *       {@linkplain PartitionContext#fencingToken() token}.
- *   <li>Closing this worker or its provider stops the tasks, and then releases their partitions.
+ *   <li>Closing this worker or its provider stops the tasks, and then releases their partitions. So
+ *       does the JVM's exit.
  * </ul>
  *
  * <p>There is no coordinator. Each worker holds {@code <name>/workers/<id>}, watches {@code
@@ -95,7 +97,7 @@ public final class Partitions implements AutoCloseable {
 
   private Restartable.Run begin(Worker worker, LeaseProvider provider) {
     workers.add(worker);
-    worker.begin(provider);
+    worker.begin(provider, new Handle(this, runs));
     return worker::shutdown;
   }
 
@@ -332,9 +334,9 @@ public final class Partitions implements AutoCloseable {
 
     /**
      * Sets how long a cancelled task has to finish its step when its partition moves, the worker
-     * stops, or the provider closes. The default is 20 s, and zero interrupts immediately. All
-     * tasks get their grace concurrently, and it works {@linkplain Singleton.Builder#shutdownGrace
-     * as a singleton's does}.
+     * stops, the provider closes, or the JVM exits. The default is 20 s, and zero interrupts
+     * immediately. All tasks get their grace concurrently, and it works {@linkplain
+     * Singleton.Builder#shutdownGrace as a singleton's does}.
      *
      * @throws IllegalArgumentException if the grace is null or negative, or over 24 h together with
      *     the TTL

@@ -6,11 +6,14 @@ import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
 import io.leasehold.Subscription;
 import io.leasehold.internal.concurrent.EventQueue;
+import io.leasehold.internal.concurrent.RunningRecipe;
+import io.leasehold.internal.concurrent.RunningWork;
 import io.leasehold.internal.partition.LeaseNames;
 import io.leasehold.internal.partition.Registration;
 import io.leasehold.internal.singleton.ShutdownGrace;
 import io.leasehold.internal.singleton.SingletonListener;
 import io.leasehold.internal.time.Periodic;
+import io.leasehold.internal.time.TimerDecorator;
 import io.leasehold.partition.GroupView.Peer;
 import io.leasehold.partition.GroupView.Ranked;
 import io.leasehold.singleton.Singleton;
@@ -34,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Events only make the worker act sooner. Every tick compares the wanted state with the actual
  * one, so a dropped event causes no more than a delay.
  */
-final class Worker implements PartitionStatistics {
+final class Worker implements PartitionStatistics, RunningRecipe {
 
   /** Lets one plan cover a burst of events, such as a page of the watch's initial state. */
   private static final Duration PLAN_DELAY = Duration.ofMillis(10);
@@ -67,6 +70,7 @@ final class Worker implements PartitionStatistics {
   private final List<Subscription> subscriptions = new ArrayList<>();
   private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
+  private volatile Optional<Handle> handle = Optional.empty();
   private volatile Problems problems = Problems.NONE;
   private @Nullable GroupWatch watch;
   private @Nullable Successors successors;
@@ -120,7 +124,8 @@ final class Worker implements PartitionStatistics {
   }
 
   /** Joins the group. Throws if the provider is closed or cannot watch. */
-  void begin(LeaseProvider provider) {
+  void begin(LeaseProvider provider, Handle of) {
+    handle = Optional.of(of);
     LeaseInspector inspector = provider.inspector();
     var unusedHandle =
         provider.lease(
@@ -132,7 +137,8 @@ final class Worker implements PartitionStatistics {
             inspector, names, events::execute, this::observed, log::watchRestarted, this::denied);
     opened.open();
     // Register now, so that this hook runs before those of the worker's singletons.
-    Subscription hook = provider.beforeClose(this::stopWork);
+    Subscription hook = RunningWork.add(provider, this);
+    var _ = closed.thenRun(hook::close);
     events.execute(() -> {
       begun = true;
       watch = opened;
@@ -143,7 +149,7 @@ final class Worker implements PartitionStatistics {
               clock,
               timer,
               events::execute);
-      subscriptions.addAll(List.of(opened, hook));
+      subscriptions.add(opened);
       ticks.start();
       if (closing) {
         leave();
@@ -186,10 +192,11 @@ final class Worker implements PartitionStatistics {
   }
 
   /**
-   * Starts leaving the group when the provider closes. Returns a completed stage, because each
-   * partition's singleton makes the provider wait for its own task.
+   * Starts leaving the group when the provider closes or the JVM exits. Returns a completed stage,
+   * because each partition's singleton makes the provider wait for its own task.
    */
-  private CompletionStage<Void> stopWork() {
+  @Override
+  public CompletionStage<Void> stopWork() {
     // Leaving stops the singletons before their own hooks can omit a grace.
     slots.singletons().map(Singleton::graceOf).forEach(ShutdownGrace::beforeBlockingStop);
     events.execute(this::close);
@@ -201,7 +208,29 @@ final class Worker implements PartitionStatistics {
     return closed();
   }
 
-  CompletionStage<Void> closed() {
+  @Override
+  public Optional<Handle> handle() {
+    return handle;
+  }
+
+  @Override
+  public boolean isInRealTime() {
+    return TimerDecorator.virtualTimeBehind(timer).isEmpty();
+  }
+
+  @Override
+  public boolean runsTask() {
+    return !slots.held().isEmpty();
+  }
+
+  /** Each partition's singleton has its own grace. */
+  @Override
+  public Duration neededGrace() {
+    return Duration.ZERO;
+  }
+
+  @Override
+  public CompletionStage<Void> closed() {
     return closed.minimalCompletionStage();
   }
 

@@ -41,8 +41,6 @@ final class AtLeastOnceLoop extends TickLoop {
   /** The reads since its claim was found; zero while it has none. */
   private int sightings;
 
-  private Runnable allowExit = () -> {};
-
   AtLeastOnceLoop(Parts parts, TaskRun grant) {
     super(parts, grant);
     this.recorder = new TickRecorder(this);
@@ -69,7 +67,6 @@ final class AtLeastOnceLoop extends TickLoop {
   @Override
   void loopEnded() {
     recorder.close();
-    allowExit.run();
     if (awaited != null && awaited.equals(attempted) && sightings == 0) {
       interrupted.watch(awaited);
     }
@@ -85,9 +82,6 @@ final class AtLeastOnceLoop extends TickLoop {
       MissedTicks known = missed;
       missed = null;
       known.describe().ifPresent(ticks -> abandon(ticks, TickLog.NOT_RECORDED));
-    }
-    if (running == null && !recorder.isBusy()) {
-      allowExit.run();
     }
   }
 
@@ -131,7 +125,8 @@ final class AtLeastOnceLoop extends TickLoop {
       status.tickFoundDone();
     } else if (tick.isOpen(now()) && !isEnding() && grant.checkAlive()) {
       retryAfter(tick, tick.retryDelay(failedAttempts + 1)); // in case the attempt cannot begin
-      exit.begin().ifPresent(hold -> attempt(tick, hold));
+      attempted = tick;
+      run(grant.newTick(tick.time()));
     }
   }
 
@@ -146,20 +141,6 @@ final class AtLeastOnceLoop extends TickLoop {
     } else {
       settleUntil(tick.following());
     }
-  }
-
-  private void attempt(Tick tick, Runnable hold) {
-    allowExit.run();
-    allowExit = hold;
-    attempted = tick;
-    TaskRun context = grant.newTick(tick.time());
-    // A run that ends is cancelled too, but then the exit must wait for its record.
-    context.onCancel(() -> {
-      if (!context.hasStopped()) {
-        hold.run();
-      }
-    });
-    run(context);
   }
 
   @Override

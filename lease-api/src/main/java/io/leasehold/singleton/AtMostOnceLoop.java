@@ -135,7 +135,8 @@ final class AtMostOnceLoop extends TickLoop {
     } else if (isEnding() || !grant.checkAlive()) {
       giveBack(claim);
     } else if (permitsStart(tick)) {
-      exit.begin().ifPresentOrElse(hold -> begin(tick, hold), () -> giveBack(claim));
+      settleUntil(tick.following());
+      run(grant.newTick(tick.time()));
     }
   }
 
@@ -144,12 +145,5 @@ final class AtMostOnceLoop extends TickLoop {
     retry(claim.tick(), null);
     release = claim.lease().release().toCompletableFuture();
     wakeWhenDone(release);
-  }
-
-  private void begin(Tick tick, Runnable allowExit) {
-    settleUntil(tick.following());
-    TaskRun context = grant.newTick(tick.time());
-    context.onCancel(allowExit); // A run that ends is cancelled too.
-    run(context);
   }
 }

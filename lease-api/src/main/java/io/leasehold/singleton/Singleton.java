@@ -9,6 +9,7 @@ import io.leasehold.LeaseSettings;
 import io.leasehold.Subscription;
 import io.leasehold.internal.concurrent.LogQueue;
 import io.leasehold.internal.concurrent.Restartable;
+import io.leasehold.internal.concurrent.RunningRecipe.Handle;
 import io.leasehold.internal.concurrent.ShutdownSafeLogger;
 import io.leasehold.internal.concurrent.ThreadContext;
 import io.leasehold.internal.singleton.ShutdownGrace;
@@ -47,10 +48,10 @@ import org.jspecify.annotations.Nullable;
  *   <li>If the task returns or fails, the lease is released, so an idle node never holds it. This
  *       node competes again after the retry interval. A task that returns is therefore started
  *       again, here or on another node, so a job that must run only once does not belong here.
- *   <li>{@link #stepDown}, {@link #close()} and closing the provider cancel the task, wait for it
- *       to stop, and only then release the lease. The task has a {@linkplain Builder#shutdownGrace
- *       grace} to finish its step before it is interrupted. If it outlasts the provider's close
- *       timeout, the lease is left to expire.
+ *   <li>{@link #stepDown}, {@link #close()}, closing the provider and the JVM's exit cancel the
+ *       task, wait for it to stop, and only then release the lease. The task has a {@linkplain
+ *       Builder#shutdownGrace grace} to finish its step before it is interrupted. If it outlasts
+ *       the provider's close timeout, the lease is left to expire.
  * </ul>
  *
  * <p>With {@link Builder#every(Duration)}, {@link Builder#daily} or {@link Builder#calendar}, the
@@ -85,6 +86,9 @@ public final class Singleton implements AutoCloseable {
 
   private final ShutdownGrace grace;
 
+  /** Whether another recipe has built this singleton, and reports on it. */
+  private final boolean isPart;
+
   /** Null before the first start. */
   private volatile @Nullable Start latest;
 
@@ -98,15 +102,15 @@ public final class Singleton implements AutoCloseable {
     this.job = assembly.job();
     this.grace = new ShutdownGrace(options.grace, options.timer, () -> latestStart.get().stream());
     this.onTaskThread = onTaskThread;
+    this.isPart = options.listener != null;
     this.starts =
-        new Restartable(
-            settings.name(), () -> begin(assembly.create(counts, status, grace, this::shutdown)));
+        new Restartable(settings.name(), () -> begin(assembly.create(counts, status, grace)));
   }
 
   private Start begin(SingletonStateMachine stateMachine) {
     Start next = new Start(stateMachine);
     latest = next;
-    stateMachine.begin();
+    stateMachine.begin(isPart ? Optional.empty() : Optional.of(new Handle(this, starts)));
     return next;
   }
 
@@ -448,16 +452,16 @@ public final class Singleton implements AutoCloseable {
     }
 
     /**
-     * Sets how long running work has to finish when the singleton stops or steps down, or its
-     * provider closes. The default is 20 s, and zero interrupts immediately. Meanwhile the lease is
-     * renewed. The task is interrupted, with a warning, only when the grace ends.
+     * Sets how long running work has to finish when the singleton stops or steps down, its provider
+     * closes, or the JVM exits. The default is 20 s, and zero interrupts immediately. Meanwhile the
+     * lease is renewed. The task is interrupted, with a warning, only when the grace ends.
      *
      * <ul>
      *   <li>A task without a schedule is cancelled first: {@link SingletonContext#checkAlive()}
      *       turns false, {@link SingletonContext#sleep} returns, and the {@link
      *       SingletonContext#onCancel} actions run. Any other wait uses up the grace.
-     *   <li>A running tick stays alive until the grace ends, and no new tick starts. The JVM's exit
-     *       also waits for a tick that has its own thread. An idle job stops immediately.
+     *   <li>A running tick stays alive until the grace ends, and no new tick starts. An idle job
+     *       stops immediately.
      *   <li>A lost lease and a {@link #timeout} interrupt immediately, also during the grace.
      * </ul>
      *

@@ -46,11 +46,7 @@ record SingletonAssembly(
     }
   }
 
-  /**
-   * @param shutdown shuts the singleton down without waiting
-   */
-  SingletonStateMachine create(
-      TaskCounts counts, JobStatus status, ShutdownGrace grace, Runnable shutdown) {
+  SingletonStateMachine create(TaskCounts counts, JobStatus status, ShutdownGrace grace) {
     if (!grace.length().isZero() && grace.appliesToBlockingStop()) {
       // A closing provider waits for the longest TTL of its handles. Unlike a new method, this
       // unused handle passes through any decorator.
@@ -66,10 +62,6 @@ record SingletonAssembly(
       return new SingletonStateMachine(
           provider, lease, task, grace, listener, timer, retryDelay, counts, closeTimer);
     }
-    ExitHold exit =
-        task instanceof TaskThreads && !grace.isOnVirtualTime() && !grace.length().isZero()
-            ? ExitHold.withHook(settings.name(), grace.length(), shutdown)
-            : ExitHold.NONE;
     Timer.Cancellable following =
         plan.schedule().follow(timer, plan.clock(), settings.renewalInterval());
     // On the timer, because the clock is application code, and a calendar is first advanced there.
@@ -83,7 +75,7 @@ record SingletonAssembly(
             });
     InterruptedTick interrupted = new InterruptedTick(plan, status, timer);
     TickLoop.Parts parts =
-        new TickLoop.Parts(plan, task, lease.settings(), timer, counts, status, exit, interrupted);
+        new TickLoop.Parts(plan, task, lease.settings(), timer, counts, status, interrupted);
     return new SingletonStateMachine(
         provider,
         lease,

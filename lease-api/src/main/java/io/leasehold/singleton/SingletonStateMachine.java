@@ -9,6 +9,8 @@ import io.leasehold.LeaseProvider;
 import io.leasehold.Subscription;
 import io.leasehold.internal.concurrent.EventQueue;
 import io.leasehold.internal.concurrent.Futures;
+import io.leasehold.internal.concurrent.RunningRecipe;
+import io.leasehold.internal.concurrent.RunningWork;
 import io.leasehold.internal.singleton.ShutdownGrace;
 import io.leasehold.internal.singleton.SingletonListener;
 import io.leasehold.internal.text.DurationText;
@@ -18,19 +20,20 @@ import io.leasehold.time.Timer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A singleton's lifecycle. Events from the lease, the task, the timer and the user are handled one
- * at a time on an {@link EventQueue}. Private methods run on that queue, except for {@link
- * #stopWork}, {@link #onLost} and {@link #cancelDirectly}; the others are thread-safe.
+ * at a time on an {@link EventQueue}. Private methods run on that queue, except for {@link #onLost}
+ * and {@link #cancelDirectly}; the others are thread-safe.
  *
  * <p>An {@link Error} can drop any event, so {@link #reconcile} periodically compares the state
  * with the lease and the task.
  */
-final class SingletonStateMachine implements ShutdownGrace.Machine {
+final class SingletonStateMachine implements ShutdownGrace.Machine, RunningRecipe {
 
   /** The maximum wait of each acquire, after which the singleton queues again. */
   private static final Duration QUEUE_WAIT = Duration.ofHours(1);
@@ -73,9 +76,13 @@ final class SingletonStateMachine implements ShutdownGrace.Machine {
 
   private volatile @Nullable LeaseLost latestLoss;
 
+  /** Keeps a grant that is ahead of {@link #stopWork} in the queue from starting the task. */
+  private volatile boolean stopRequested;
+
   /** Whether {@link #endGrace} was called. */
   private volatile boolean graceWithdrawn;
 
+  private volatile Optional<Handle> handle = Optional.empty();
   private Subscription losses = () -> {};
   private Timer.Cancellable alarm = () -> {};
   private Duration rest = Duration.ZERO;
@@ -166,14 +173,44 @@ final class SingletonStateMachine implements ShutdownGrace.Machine {
         && !current.hasCancelledTick();
   }
 
-  void begin() {
+  @Override
+  public Optional<Handle> handle() {
+    return handle;
+  }
+
+  @Override
+  public CompletionStage<Void> closed() {
+    return closed.minimalCompletionStage();
+  }
+
+  @Override
+  public boolean isInRealTime() {
+    return !grace.isOnVirtualTime();
+  }
+
+  @Override
+  public boolean runsTask() {
+    TaskRun current = taskRun;
+    return current != null && current.runsTask();
+  }
+
+  @Override
+  public Duration neededGrace() {
+    TaskRun current = taskRun;
+    return hasWorkEnded() || (current != null && current.isAborted())
+        ? Duration.ZERO
+        : grace.length();
+  }
+
+  void begin(Optional<Handle> of) {
+    handle = of;
     events.execute(() -> {
       if (registration.isFirstDuplicate) {
         listener.sharesGrant();
       }
       checks.start();
       subscribeToLosses();
-      subscriptions.add(provider.beforeClose(this::stopWork));
+      subscriptions.add(RunningWork.add(provider, this));
       compete();
     });
   }
@@ -201,12 +238,14 @@ final class SingletonStateMachine implements ShutdownGrace.Machine {
     // Outside the queue, so that a replacement can start as soon as a stop is requested.
     registration.stopRequested();
     events.execute(this::close);
-    return closed.minimalCompletionStage();
+    return closed();
   }
 
   /** Shuts down, completing once the task has stopped and the release has been requested. */
-  private CompletionStage<Void> stopWork() {
+  @Override
+  public CompletionStage<Void> stopWork() {
     grace.beforeBlockingStop();
+    stopRequested = true;
     registration.stopRequested();
     events.execute(this::close);
     return workEnded.minimalCompletionStage();
@@ -326,6 +365,10 @@ final class SingletonStateMachine implements ShutdownGrace.Machine {
   }
 
   private void granted() {
+    if (stopRequested) {
+      close();
+      return;
+    }
     long token = lease.fencingToken().orElse(lostToken);
     if (token <= lostToken) {
       // The lease was lost before the task could start.

@@ -36,7 +36,9 @@ final class TaskRun implements SingletonContext {
   /** Interrupts the task's thread; null if there is none to interrupt, or after the interrupt. */
   private @Nullable Runnable interrupt;
 
-  private boolean interruptDue;
+  /** Whether {@link #cancel()} has run. */
+  private volatile boolean aborted;
+
   private volatile boolean interruptible;
   private volatile boolean over;
   private volatile boolean stopped;
@@ -121,7 +123,7 @@ final class TaskRun implements SingletonContext {
   void onInterrupt(Runnable action) {
     interruptible = true;
     synchronized (lock) {
-      if (!interruptDue) {
+      if (!aborted) {
         interrupt = action;
         return;
       }
@@ -243,6 +245,18 @@ final class TaskRun implements SingletonContext {
     return !cancelled && latest != null && latest.cancelled;
   }
 
+  /** Returns whether the application's task, or a tick of this grant, is running. */
+  boolean runsTask() {
+    TaskRun task = isJob() ? tick : this;
+    return task != null && !task.stopped;
+  }
+
+  /** Returns whether this run or its running tick has been cancelled without a grace. */
+  boolean isAborted() {
+    TaskRun latest = tick;
+    return aborted || (latest != null && latest.aborted && !latest.stopped);
+  }
+
   boolean isJob() {
     return onFinishRequest != null;
   }
@@ -273,7 +287,7 @@ final class TaskRun implements SingletonContext {
     Runnable due;
     synchronized (lock) {
       cancelled = true;
-      interruptDue = true;
+      aborted = true;
       due = interrupt;
       interrupt = null;
     }

@@ -27,7 +27,6 @@ abstract sealed class TickLoop permits AtMostOnceLoop, AtLeastOnceLoop {
   final Schedule schedule;
   final TaskRun grant;
   final JobStatus status;
-  final ExitHold exit;
 
   private final Parts parts;
   private final Periodic checks;
@@ -60,7 +59,6 @@ abstract sealed class TickLoop permits AtMostOnceLoop, AtLeastOnceLoop {
       Timer timer,
       TaskCounts counts,
       JobStatus status,
-      ExitHold exit,
       InterruptedTick interrupted) {
 
     TickLoop newLoop(TaskRun grant) {
@@ -77,7 +75,6 @@ abstract sealed class TickLoop permits AtMostOnceLoop, AtLeastOnceLoop {
     this.schedule = job.schedule();
     this.grant = grant;
     this.status = parts.status();
-    this.exit = parts.exit();
     this.checks = new Periodic(parts.timer(), parts.settings().renewalInterval(), this::wake);
   }
 

@@ -11,7 +11,7 @@ import static org.awaitility.Awaitility.await;
 import io.leasehold.Lease;
 import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
-import io.leasehold.internal.concurrent.BeforeClose;
+import io.leasehold.internal.concurrent.RunningWork;
 import io.leasehold.memory.InMemoryLeases;
 import java.time.Duration;
 import java.time.Instant;
@@ -188,7 +188,7 @@ final class GracefulStopTest extends JobTestBase {
   /** A provider that closes before the release leaves the lease to expire. */
   @Test
   void concurrentShutdownDoesNotLetTheProviderCloseBeforeTheRelease() {
-    BeforeClose work = new BeforeClose();
+    RunningWork work = new RunningWork();
     CompletableFuture<Singleton> singleton = new CompletableFuture<>();
     List<Boolean> stoppedAtRelease = new ArrayList<>();
     Lease real = cluster.node("a").lease(LeaseSettings.of(name, "a", ttl));

@@ -6,7 +6,8 @@ import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
 import io.leasehold.Subscription;
 import io.leasehold.TimedLease;
-import io.leasehold.internal.concurrent.BeforeClose;
+import io.leasehold.internal.concurrent.Futures;
+import io.leasehold.internal.concurrent.RunningWork;
 import io.leasehold.internal.provider.Arguments;
 import io.leasehold.raft.internal.lease.LeaseClient;
 import io.leasehold.raft.internal.meters.ClientMetrics;
@@ -19,13 +20,14 @@ import io.leasehold.store.logging.QueuedLogger;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** The calls and the shutdown that embedded and remote providers share. Thread-safe. */
 final class ClientProvider implements LeaseProvider {
@@ -37,9 +39,9 @@ final class ClientProvider implements LeaseProvider {
   private final Duration requestTimeout;
   private final long closeWaitNanos;
   private final List<AutoCloseable> closedLast;
-  private final BeforeClose beforeClose = new BeforeClose();
-  private final AtomicBoolean closed = new AtomicBoolean();
-  private final CountDownLatch ended = new CountDownLatch(1);
+  private final RunningWork work = new RunningWork();
+  private final AtomicReference<@Nullable Thread> closer = new AtomicReference<>();
+  private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
   /**
    * @param closedLast the provider's resources, in closing order
@@ -62,6 +64,10 @@ final class ClientProvider implements LeaseProvider {
     return runtime;
   }
 
+  RunningWork work() {
+    return work;
+  }
+
   LeaseClient client() {
     return client;
   }
@@ -77,13 +83,13 @@ final class ClientProvider implements LeaseProvider {
     if (runtime.isClosing()) {
       throw new IllegalStateException("This provider is closed; start a new one");
     }
-    beforeClose.allow(settings.ttl());
+    work.allow(settings.ttl());
     return client.lease(settings);
   }
 
   @Override
   public Optional<TimedLease> timedLease(String name, String owner) {
-    beforeClose.allow(requestTimeout);
+    work.allow(requestTimeout);
     return Optional.of(client.timedLease(name, owner));
   }
 
@@ -94,23 +100,33 @@ final class ClientProvider implements LeaseProvider {
 
   @Override
   public Subscription beforeClose(Supplier<? extends CompletionStage<?>> stop) {
-    return beforeClose.add(stop);
+    return work.add(stop);
   }
 
   boolean isClosed() {
-    return closed.get();
+    return closer.get() != null;
   }
 
   @Override
   public void close() {
-    if (!closed.compareAndSet(false, true)) {
-      return;
+    Thread first = closer.compareAndExchange(null, Thread.currentThread());
+    if (first == null) {
+      try {
+        shutDown();
+      } finally {
+        ended.complete(null);
+      }
+    } else if (!first.equals(Thread.currentThread())) {
+      awaitConcurrentClose();
     }
+  }
+
+  private void shutDown() {
     // Clear the flag so that an interrupted thread still releases its leases.
     boolean interrupted = Thread.interrupted();
-    beforeClose.run();
+    work.run();
     try {
-      if (!client.close(beforeClose.hasStopped()).get(closeWaitNanos, TimeUnit.NANOSECONDS)) {
+      if (!client.close(work.hasStopped()).get(closeWaitNanos, TimeUnit.NANOSECONDS)) {
         LOG.info(
             "No quorum confirmed the close; any leases of this node expire after their TTL, unless it records their release");
       }
@@ -123,7 +139,6 @@ final class ClientProvider implements LeaseProvider {
     client.loseRemaining();
     client.failTimedCalls();
     closeAll(closedLast);
-    ended.countDown();
     if (interrupted) {
       Thread.currentThread().interrupt();
     }
@@ -139,16 +154,9 @@ final class ClientProvider implements LeaseProvider {
     }
   }
 
-  /** Closes the provider, or waits a bounded time for a concurrent close. */
-  void closeInFull() {
-    close();
-    try {
-      long limitNanos = beforeClose.limit().toNanos() + 2 * closeWaitNanos;
-      if (!ended.await(limitNanos, TimeUnit.NANOSECONDS)) {
-        LOG.warn("Timed out waiting for another thread to close this provider");
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+  private void awaitConcurrentClose() {
+    if (!Futures.awaitUninterruptibly(ended, work.limit().plusNanos(2 * closeWaitNanos))) {
+      LOG.warn("Timed out waiting for another thread to close this provider");
     }
   }
 }

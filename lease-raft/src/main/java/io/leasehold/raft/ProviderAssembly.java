@@ -10,7 +10,6 @@ import io.leasehold.raft.internal.runtime.CallbackExecutor;
 import io.leasehold.raft.internal.runtime.ClientRuntime;
 import io.leasehold.raft.internal.runtime.FallbackExecutor;
 import io.leasehold.raft.internal.runtime.SharedTimer;
-import io.leasehold.raft.internal.runtime.ShutdownHook;
 import io.leasehold.raft.internal.runtime.SystemClocks;
 import io.leasehold.raft.internal.runtime.WorkerThreads;
 import io.leasehold.raft.internal.session.ClientSettings;
@@ -113,7 +112,7 @@ final class ProviderAssembly {
         new ClientProvider(transport, runtime, newSessionIds, settings, metrics, opened);
     requireNonNull(deadlines).onSuspend(provider.client()::suspended);
     if (shutdownHook) {
-      closeLast(ShutdownHook.install(provider::closeInFull, name));
+      closeLast(provider.work().closeAtExit(provider::close));
     }
     return provider;
   }

@@ -58,7 +58,7 @@ final class JobExitIT {
 
   /** Each of these has a grace of an hour, which would exceed the limit of the child JVM. */
   @ParameterizedTest
-  @ValueSource(strings = {"idle", "asynchronous", "on virtual time", "timed out", "no schedule"})
+  @ValueSource(strings = {"idle", "on virtual time", "timed out"})
   void exitDoesNotWait(String job) throws Exception {
     assertThat(new ChildJvm(directory).run(Exiting.class, job)).contains("exiting");
   }

@@ -6,9 +6,9 @@ import io.leasehold.LeaseInspector;
 import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
 import io.leasehold.Subscription;
-import io.leasehold.internal.concurrent.BeforeClose;
 import io.leasehold.internal.concurrent.Futures;
 import io.leasehold.internal.concurrent.LogQueue;
+import io.leasehold.internal.concurrent.RunningWork;
 import io.leasehold.internal.provider.Arguments;
 import io.leasehold.internal.provider.CallbackThreads;
 import io.leasehold.internal.provider.Callbacks;
@@ -28,7 +28,7 @@ public final class StoreLeases implements LeaseProvider {
   private final Duration closeLimit;
   private final Runnable closeThreads;
   private final Subscription log = LogQueue.SHARED.open();
-  private final BeforeClose beforeClose = new BeforeClose();
+  private final RunningWork work = new RunningWork();
 
   /**
    * @param closeLimit how long {@link #close()} waits for releases
@@ -87,7 +87,7 @@ public final class StoreLeases implements LeaseProvider {
       throw new InvalidLeaseArgumentException(
           "value", "must be empty: this store does not keep values; omit it or use the Raft store");
     }
-    beforeClose.allow(settings.ttl());
+    work.allow(settings.ttl());
     return client.call(() -> newHandle(settings));
   }
 
@@ -113,13 +113,13 @@ public final class StoreLeases implements LeaseProvider {
 
   @Override
   public Subscription beforeClose(Supplier<? extends CompletionStage<?>> stop) {
-    return beforeClose.add(stop);
+    return work.add(stop);
   }
 
   @Override
   public void close() {
-    beforeClose.run();
-    boolean workStopped = beforeClose.hasStopped();
+    work.run();
+    boolean workStopped = work.hasStopped();
     Futures.awaitUninterruptibly(client.call(() -> client.close(workStopped)), closeLimit);
     client.run(client::abandon);
     closeThreads.run();

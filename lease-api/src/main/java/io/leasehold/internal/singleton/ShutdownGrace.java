@@ -2,6 +2,7 @@ package io.leasehold.internal.singleton;
 
 import io.leasehold.LeaseLimits;
 import io.leasehold.internal.concurrent.Futures;
+import io.leasehold.internal.concurrent.RunningWork;
 import io.leasehold.internal.text.DurationText;
 import io.leasehold.internal.time.TimerDecorator;
 import io.leasehold.singleton.Singleton;
@@ -25,9 +26,6 @@ public final class ShutdownGrace {
 
     void endGrace(String why);
   }
-
-  /** Fits the 30 s that Spring and Kubernetes allow by default. */
-  private static final Duration DEFAULT = Duration.ofSeconds(20);
 
   /** The grace of a mock. */
   public static final ShutdownGrace NONE = new ShutdownGrace(Duration.ZERO, null, Stream::empty);
@@ -77,7 +75,7 @@ public final class ShutdownGrace {
   }
 
   public Duration length() {
-    return configured().orElse(DEFAULT);
+    return configured().orElse(RunningWork.DEFAULT_GRACE);
   }
 
   public boolean isOnVirtualTime() {

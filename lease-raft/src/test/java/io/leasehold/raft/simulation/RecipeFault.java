@@ -54,8 +54,8 @@ enum RecipeFault {
 
   PROVIDER_CLOSES_UNDER_THE_TASKS(
       List.of(contract(109)),
-      patch("partition/Worker", "provider.beforeClose(this::stopWork)", "() -> {}"),
-      patch("singleton/SingletonStateMachine", "provider.beforeClose(this::stopWork)", "() -> {}")),
+      patch("partition/Worker", "RunningWork.add(provider, this)", "() -> {}"),
+      patch("singleton/SingletonStateMachine", "RunningWork.add(provider, this)", "() -> {}")),
 
   FAILING_WORKER_KEEPS_ITS_CAP(
       List.of(contract(118)), patch("partition/Breaker", "enter(State.OPEN);", "")),

@@ -6,7 +6,7 @@ import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
 import io.leasehold.Subscription;
 import io.leasehold.contract.ContractCluster;
-import io.leasehold.internal.concurrent.BeforeClose;
+import io.leasehold.internal.concurrent.RunningWork;
 import io.leasehold.raft.internal.lease.ClientDriver;
 import io.leasehold.store.core.SessionId;
 import io.leasehold.time.Ticker;
@@ -145,7 +145,7 @@ public final class SimulatedCluster implements ContractCluster {
   private final class Provider implements LeaseProvider {
     private final SimulatedProcess process;
     private final ClientDriver holder;
-    private final BeforeClose beforeClose = new BeforeClose();
+    private final RunningWork work = new RunningWork();
     private @Nullable CompletableFuture<Boolean> closed;
 
     Provider(SimulatedProcess process, SimulatedReplica replica) {
@@ -184,13 +184,13 @@ public final class SimulatedCluster implements ContractCluster {
 
     @Override
     public Subscription beforeClose(Supplier<? extends CompletionStage<?>> stop) {
-      return beforeClose.add(stop);
+      return work.add(stop);
     }
 
     @Override
     public void close() {
       if (closed == null) {
-        CompletableFuture<Void> stopped = beforeClose.begin();
+        CompletableFuture<Void> stopped = work.begin();
         while (!stopped.isDone()) {
           world.advance(STEP);
         }

@@ -6,7 +6,7 @@ import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
 import io.leasehold.Subscription;
 import io.leasehold.TimedLease;
-import io.leasehold.internal.concurrent.BeforeClose;
+import io.leasehold.internal.concurrent.RunningWork;
 import io.leasehold.raft.internal.lease.ClientDriver;
 import io.leasehold.time.Timer;
 import java.util.Optional;
@@ -21,7 +21,7 @@ import java.util.function.Supplier;
 public final class SimulatedLeases implements LeaseProvider {
 
   private final ClientDriver holder;
-  private final BeforeClose beforeClose = new BeforeClose();
+  private final RunningWork work = new RunningWork();
 
   public SimulatedLeases(ClientDriver holder) {
     this.holder = holder;
@@ -29,7 +29,7 @@ public final class SimulatedLeases implements LeaseProvider {
 
   @Override
   public Lease lease(LeaseSettings settings) {
-    beforeClose.allow(settings.ttl());
+    work.allow(settings.ttl());
     return holder.lease(settings);
   }
 
@@ -45,16 +45,16 @@ public final class SimulatedLeases implements LeaseProvider {
 
   @Override
   public Subscription beforeClose(Supplier<? extends CompletionStage<?>> stop) {
-    return beforeClose.add(stop);
+    return work.add(stop);
   }
 
   /** Closes the provider without blocking. */
   CompletableFuture<Boolean> shutDown(Timer timer) {
-    CompletableFuture<Void> stopped = beforeClose.begin();
+    CompletableFuture<Void> stopped = work.begin();
     if (!stopped.isDone()) {
-      var unusedLimit = timer.schedule(beforeClose.limit(), () -> stopped.complete(null));
+      var unusedLimit = timer.schedule(work.limit(), () -> stopped.complete(null));
     }
-    return stopped.thenCompose(done -> holder.close(beforeClose.hasStopped()));
+    return stopped.thenCompose(done -> holder.close(work.hasStopped()));
   }
 
   @Override

@@ -12,9 +12,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
-final class BeforeCloseTest {
+final class RunningWorkTest {
 
-  private final BeforeClose beforeClose = new BeforeClose();
+  private final RunningWork work = new RunningWork();
   private final List<String> stopped = new ArrayList<>();
 
   private Supplier<CompletionStage<?>> work(String name) {
@@ -26,11 +26,11 @@ final class BeforeCloseTest {
 
   @Test
   void eachStopActionRunsOnce() {
-    Subscription unusedFirst = beforeClose.add(work("a"));
-    Subscription unusedSecond = beforeClose.add(work("b"));
+    Subscription unusedFirst = work.add(work("a"));
+    Subscription unusedSecond = work.add(work("b"));
 
-    beforeClose.run();
-    beforeClose.run();
+    work.run();
+    work.run();
 
     assertThat(stopped).containsExactly("a", "b");
   }
@@ -38,12 +38,12 @@ final class BeforeCloseTest {
   @Test
   void unsubscribingRemovesOnlyOneRegistrationOfAnAction() {
     Supplier<CompletionStage<?>> shared = work("shared");
-    Subscription first = beforeClose.add(shared);
-    Subscription unusedSecond = beforeClose.add(shared);
+    Subscription first = work.add(shared);
+    Subscription unusedSecond = work.add(shared);
 
     first.close();
     first.close();
-    beforeClose.run();
+    work.run();
 
     assertThat(stopped).containsExactly("shared");
   }
@@ -51,15 +51,15 @@ final class BeforeCloseTest {
   @Test
   void failingStopActionDoesNotAffectOthers() {
     Subscription unusedThrowing =
-        beforeClose.add(() -> {
+        work.add(() -> {
           throw new IllegalStateException("injected exception");
         });
     Subscription unusedFailing =
-        beforeClose.add(
+        work.add(
             () -> CompletableFuture.failedFuture(new IllegalStateException("injected failure")));
-    Subscription unusedHealthy = beforeClose.add(work("healthy"));
+    Subscription unusedHealthy = work.add(work("healthy"));
 
-    beforeClose.run();
+    work.run();
 
     assertThat(stopped).containsExactly("healthy");
   }
@@ -67,12 +67,12 @@ final class BeforeCloseTest {
   @Test
   void errorInAStopActionDoesNotAffectOthers() {
     Subscription unusedThrowing =
-        beforeClose.add(() -> {
+        work.add(() -> {
           throw new NoClassDefFoundError("injected");
         });
-    Subscription unusedHealthy = beforeClose.add(work("healthy"));
+    Subscription unusedHealthy = work.add(work("healthy"));
 
-    beforeClose.run();
+    work.run();
 
     assertThat(stopped).containsExactly("healthy");
   }
@@ -80,10 +80,10 @@ final class BeforeCloseTest {
   @Test
   void secondCloseAlsoWaitsForThePendingStopAction() {
     CompletableFuture<Void> ended = new CompletableFuture<>();
-    Subscription unusedWork = beforeClose.add(() -> ended);
+    Subscription unusedWork = work.add(() -> ended);
 
-    CompletableFuture<Void> first = beforeClose.begin();
-    CompletableFuture<Void> second = beforeClose.begin();
+    CompletableFuture<Void> first = work.begin();
+    CompletableFuture<Void> second = work.begin();
 
     assertThat(second).isNotDone();
     ended.complete(null);
@@ -93,40 +93,40 @@ final class BeforeCloseTest {
 
   @Test
   void workRegisteredAfterCloseIsStoppedImmediately() {
-    beforeClose.run();
+    work.run();
 
-    Subscription unusedLate = beforeClose.add(work("late"));
+    Subscription unusedLate = work.add(work("late"));
 
     assertThat(stopped).containsExactly("late");
   }
 
   @Test
   void longestTtlLimitsTheWaitForWorkThatNeverStops() {
-    beforeClose.allow(Duration.ofMillis(20));
-    beforeClose.allow(Duration.ofMillis(10));
-    Subscription unusedEndless = beforeClose.add(CompletableFuture::new);
+    work.allow(Duration.ofMillis(20));
+    work.allow(Duration.ofMillis(10));
+    Subscription unusedEndless = work.add(CompletableFuture::new);
 
     try (Warnings warnings = Warnings.about("has not stopped within 20 ms;")) {
-      beforeClose.run(); // must not hang
+      work.run(); // must not hang
       assertThat(warnings.messages()).isNotEmpty();
     }
 
-    assertThat(beforeClose.limit()).isEqualTo(Duration.ofMillis(20));
+    assertThat(work.limit()).isEqualTo(Duration.ofMillis(20));
   }
 
   @Test
   void interruptedThreadWaitsForWorkAndStaysInterrupted() {
-    beforeClose.allow(Duration.ofMinutes(1));
+    work.allow(Duration.ofMinutes(1));
     CompletableFuture<Void> ended = new CompletableFuture<>();
     Subscription unusedWork =
-        beforeClose.add(() -> {
+        work.add(() -> {
           Thread ending = new Thread(() -> ended.complete(null));
           ending.start();
           return ended;
         });
 
     Thread.currentThread().interrupt();
-    beforeClose.run();
+    work.run();
     boolean stillInterrupted = Thread.interrupted();
 
     assertThat(ended).isCompleted();

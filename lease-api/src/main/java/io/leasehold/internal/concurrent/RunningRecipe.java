@@ -1,0 +1,34 @@
+package io.leasehold.internal.concurrent;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
+/** One start of a singleton or a partition worker, as {@link RunningWork} sees it. Thread-safe. */
+public interface RunningRecipe {
+
+  /**
+   * The object that the application has built.
+   *
+   * @param recipe a {@code Singleton} or {@code Partitions}
+   */
+  record Handle(Object recipe, Restartable starts) {}
+
+  /** Returns empty for a singleton that is part of another recipe. */
+  Optional<Handle> handle();
+
+  /** Ends this start gracefully, and completes once its task has stopped. Idempotent. */
+  CompletionStage<Void> stopWork();
+
+  /** Returns a stage that completes once this start has ended and released its leases. */
+  CompletionStage<Void> closed();
+
+  /** Returns false on virtual time, which nothing advances during the JVM's exit. */
+  boolean isInRealTime();
+
+  /** Returns whether a task or a tick is running. */
+  boolean runsTask();
+
+  /** Returns the length of the grace, or zero once the work has ended or has been aborted. */
+  Duration neededGrace();
+}

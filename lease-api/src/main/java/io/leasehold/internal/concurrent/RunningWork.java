@@ -1,0 +1,334 @@
+package io.leasehold.internal.concurrent;
+
+import static java.util.Objects.requireNonNull;
+
+import io.leasehold.LeaseProvider;
+import io.leasehold.Subscription;
+import io.leasehold.internal.text.DurationFormat;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The work of one provider that must stop before its leases end: its running recipes, and the other
+ * actions of {@link LeaseProvider#beforeClose}. The provider's close, the JVM's exit and Spring all
+ * find the work here, however it was started. Thread-safe.
+ */
+public final class RunningWork {
+
+  /** Fits the 30 s that Spring and Kubernetes allow by default. */
+  public static final Duration DEFAULT_GRACE = Duration.ofSeconds(20);
+
+  private static final System.Logger LOGGER = ShutdownSafeLogger.of(RunningWork.class);
+
+  /** The time in which an exit lets an interrupted task end, and a release be confirmed. */
+  private static final Duration EXIT_ALLOWANCE = Duration.ofSeconds(1);
+
+  private static final Duration POLL = Duration.ofMillis(20);
+
+  private final Object lock = new Object();
+  private final Set<Entry> entries = new LinkedHashSet<>();
+  private final List<Consumer<RunningRecipe>> observers = new CopyOnWriteArrayList<>();
+  private final List<Runnable> stoppingObservers = new CopyOnWriteArrayList<>();
+  private final List<BooleanSupplier> holds = new CopyOnWriteArrayList<>();
+  private final AtomicLong longestTtlNanos = new AtomicLong();
+  private @Nullable CompletableFuture<Void> stopped;
+  private int recipesInRealTime;
+  private Subscription exit = () -> {};
+  private int stops;
+  private long stoppingSinceNanos;
+  private volatile boolean awaitsHolds;
+
+  /**
+   * Returns a provider's work, or empty for a third-party provider or a mock. It asks through
+   * {@link LeaseProvider#beforeClose}, which a decorator forwards, unlike a new method.
+   */
+  public static Optional<RunningWork> of(LeaseProvider provider) {
+    Action probe = new Action(null);
+    Optional.ofNullable(provider.beforeClose(probe)).ifPresent(Subscription::close);
+    return Optional.ofNullable(probe.work);
+  }
+
+  /** Makes a recipe part of its provider's work, until the result is closed. */
+  public static Subscription add(LeaseProvider provider, RunningRecipe recipe) {
+    Action action = new Action(recipe);
+    Subscription added = provider.beforeClose(action);
+    if (action.work != null) {
+      return added;
+    }
+    Subscription atExit = new RunningWork().add(action); // The exit waits with any provider.
+    return () -> {
+      atExit.close();
+      added.close();
+    };
+  }
+
+  /** Registers a stop action. It runs immediately if {@link #begin()} was already called. */
+  public Subscription add(Supplier<? extends CompletionStage<?>> stop) {
+    RunningRecipe recipe = null;
+    if (stop instanceof Action action) {
+      action.work = this;
+      recipe = action.recipe;
+    }
+    Entry entry = new Entry(requireNonNull(stop, "stop"), recipe);
+    boolean closing;
+    synchronized (lock) {
+      closing = stopped != null;
+      if (!closing && entries.add(entry) && entry.delaysExit && recipesInRealTime++ == 0) {
+        exit = JvmExit.registerBlocking(this::finishRecipes);
+      }
+    }
+    if (closing || (entry.delaysExit && JvmExit.hasBegun())) {
+      entry.stop();
+    } else if (recipe != null) {
+      for (Consumer<RunningRecipe> observer : observers) {
+        observer.accept(recipe);
+      }
+    }
+    return () -> remove(entry);
+  }
+
+  private void remove(Entry entry) {
+    synchronized (lock) {
+      if (entries.remove(entry) && entry.delaysExit && --recipesInRealTime == 0) {
+        exit.close();
+      }
+    }
+  }
+
+  private List<Entry> entries() {
+    synchronized (lock) {
+      return List.copyOf(entries);
+    }
+  }
+
+  /** Returns the recipes that have started and not yet ended, oldest first. */
+  public List<RunningRecipe> recipes() {
+    return entries().stream().flatMap(entry -> Stream.ofNullable(entry.recipe)).toList();
+  }
+
+  /** Reports the {@link #recipes} and each later one, some possibly twice. */
+  public Subscription observe(Consumer<RunningRecipe> observer) {
+    observers.add(observer);
+    recipes().forEach(observer);
+    return () -> observers.remove(observer);
+  }
+
+  /** Raises the {@link #limit()} to at least the TTL of a requested lease. */
+  public void allow(Duration ttl) {
+    longestTtlNanos.accumulateAndGet(ttl.toNanos(), Math::max);
+  }
+
+  /** Returns the timeout for stopping all work, which is the longest TTL requested. */
+  public Duration limit() {
+    return Duration.ofNanos(longestTtlNanos.get());
+  }
+
+  /** Records that all work is being stopped. Close the result once if the work resumes. */
+  public Subscription markStopping() {
+    boolean first;
+    synchronized (lock) {
+      first = stops++ == 0;
+      if (first) {
+        stoppingSinceNanos = System.nanoTime();
+      }
+    }
+    if (first) {
+      stoppingObservers.forEach(Runnable::run);
+    }
+    return () -> {
+      synchronized (lock) {
+        stops--;
+      }
+    };
+  }
+
+  /** Registers an action that runs when {@link #isStopping} turns true. It must not block. */
+  public void onStopping(Runnable observer) {
+    stoppingObservers.add(observer);
+  }
+
+  /** Returns whether the provider's close, the JVM's exit or a framework is stopping the work. */
+  public boolean isStopping() {
+    synchronized (lock) {
+      return stops > 0;
+    }
+  }
+
+  /** Returns for how long the stopping work may still need its leases; zero if there is none. */
+  public Duration stillNeeds() {
+    long elapsedNanos;
+    synchronized (lock) {
+      if (stops == 0) {
+        return Duration.ZERO;
+      }
+      elapsedNanos = System.nanoTime() - stoppingSinceNanos;
+    }
+    Stream<Duration> ofHolds = Stream.of(awaitsHolds ? DEFAULT_GRACE : Duration.ZERO);
+    return longest(
+        Stream.concat(ofHolds, entries().stream().map(Entry::neededGrace))
+            .map(grace -> grace.minusNanos(elapsedNanos)));
+  }
+
+  private static Duration longest(Stream<Duration> durations) {
+    return durations
+        .filter(Duration::isPositive)
+        .max(Comparator.naturalOrder())
+        .orElse(Duration.ZERO);
+  }
+
+  /** Registers a test for scopes, locks or permits that {@link #closeAtExit} waits for. */
+  public void awaitAtExit(BooleanSupplier open) {
+    holds.add(open);
+  }
+
+  /** Closes the provider at the JVM's exit, once no hold is open or the default grace has ended. */
+  public Subscription closeAtExit(Runnable close) {
+    return JvmExit.registerBlocking(() -> {
+      BooleanSupplier open = () -> holds.stream().anyMatch(BooleanSupplier::getAsBoolean);
+      awaitsHolds = open.getAsBoolean();
+      var _ = markStopping();
+      waitWhile(open, DEFAULT_GRACE);
+      awaitsHolds = false;
+      close.run();
+    });
+  }
+
+  /** Leaves the provider open, because other hooks, such as Pekko's, may still use it. */
+  private void finishRecipes() {
+    var _ = markStopping();
+    List<RunningRecipe> all = recipes().stream().filter(RunningRecipe::isInRealTime).toList();
+    CompletableFuture<?>[] released =
+        all.stream()
+            .filter(RunningRecipe::runsTask)
+            .map(recipe -> recipe.closed().toCompletableFuture())
+            .toArray(CompletableFuture<?>[]::new);
+    all.forEach(RunningRecipe::stopWork);
+    // The end of its grace aborts a task. This limit applies only if a recipe's timer is blocked.
+    waitWhile(
+        () -> all.stream().anyMatch(recipe -> recipe.neededGrace().isPositive()),
+        longest(all.stream().map(RunningRecipe::neededGrace)));
+    var _ = Futures.awaitUninterruptibly(CompletableFuture.allOf(released), EXIT_ALLOWANCE);
+  }
+
+  private static void waitWhile(BooleanSupplier condition, Duration limit) {
+    long start = System.nanoTime();
+    CompletableFuture<Void> never = new CompletableFuture<>();
+    while (condition.getAsBoolean() && System.nanoTime() - start < limit.toNanos()) {
+      var _ = Futures.awaitUninterruptibly(never, POLL);
+    }
+  }
+
+  /**
+   * Runs the stop actions, on the first call only. The result completes when all work has stopped,
+   * and never fails.
+   */
+  public CompletableFuture<Void> begin() {
+    CompletableFuture<Void> all;
+    List<Entry> due;
+    synchronized (lock) {
+      if (stopped != null) {
+        return stopped.copy();
+      }
+      all = new CompletableFuture<>();
+      stopped = all;
+      due = List.copyOf(entries);
+    }
+    var _ = markStopping();
+    due.forEach(Entry::stop);
+    var _ =
+        CompletableFuture.allOf(
+                due.stream().map(it -> it.ended).toArray(CompletableFuture<?>[]::new))
+            .thenRun(() -> all.complete(null));
+    return all.copy();
+  }
+
+  /**
+   * Calls {@link #begin()} and waits for up to {@link #limit()}. Concurrent callers also wait. An
+   * interrupt is preserved and does not shorten the wait.
+   */
+  public void run() {
+    if (!Futures.awaitUninterruptibly(begin(), limit())) {
+      LOGGER.log(
+          System.Logger.Level.WARNING,
+          "Work under a lease has not stopped within "
+              + DurationFormat.exact(limit())
+              + "; the provider is closed, and its leases are left to expire");
+    }
+  }
+
+  /**
+   * Returns whether {@link #begin()} was called and all registered work has stopped. If not, a
+   * closing provider must leave its leases to expire instead of releasing them.
+   */
+  public boolean hasStopped() {
+    synchronized (lock) {
+      return stopped != null && stopped.isDone();
+    }
+  }
+
+  /** A stop action that learns which work it has reached. Without a recipe, it does nothing. */
+  private static final class Action implements Supplier<CompletionStage<Void>> {
+    private final @Nullable RunningRecipe recipe;
+    private volatile @Nullable RunningWork work;
+
+    Action(@Nullable RunningRecipe recipe) {
+      this.recipe = recipe;
+    }
+
+    @Override
+    public CompletionStage<Void> get() {
+      return recipe == null ? CompletableFuture.completedStage(null) : recipe.stopWork();
+    }
+  }
+
+  /** A registration, compared by identity. */
+  private static final class Entry {
+    private final Supplier<? extends CompletionStage<?>> action;
+    private final @Nullable RunningRecipe recipe;
+    private final boolean delaysExit;
+    private final CompletableFuture<Void> ended = new CompletableFuture<>();
+    private volatile boolean stopping;
+
+    Entry(Supplier<? extends CompletionStage<?>> action, @Nullable RunningRecipe recipe) {
+      this.action = action;
+      this.recipe = recipe;
+      this.delaysExit = recipe != null && recipe.isInRealTime();
+    }
+
+    Duration neededGrace() {
+      if (recipe != null) {
+        return recipe.neededGrace();
+      }
+      return stopping && !ended.isDone() ? DEFAULT_GRACE : Duration.ZERO;
+    }
+
+    void stop() {
+      try {
+        var _ = action.get().whenComplete((done, failure) -> end(failure));
+        stopping = true;
+      } catch (RuntimeException | Error failure) {
+        end(failure);
+      }
+    }
+
+    private void end(@Nullable Throwable failure) {
+      if (failure != null) {
+        LOGGER.log(System.Logger.Level.WARNING, "A beforeClose action failed", failure);
+      }
+      ended.complete(null);
+    }
+  }
+}
