@@ -13,28 +13,21 @@ import java.util.function.Supplier;
  * migration between stores; each lists the contract rules that it does not meet.
  *
  * <p>The threads that run a provider's handlers, observers and dependent stages have the context
- * class loader and the inheritable thread-locals of the code that built the provider. They inherit
- * nothing from later callers. A recipe's task has the context that built the recipe. Its
- * asynchronous tasks, {@code onCancel} actions and dependent stages have that of the recipe or the
- * provider, whichever supplies the thread. A semaphore or read-write lease captures nothing when it
- * is built, and a timeout has its caller's context.
+ * class loader of the code that built the provider. A recipe's task has that of the code that built
+ * the recipe. Its asynchronous tasks, {@code onCancel} actions and dependent stages have that of
+ * the recipe or the provider, whichever supplies the thread. A semaphore or read-write lease
+ * captures nothing when it is built, and a timeout has its caller's class loader. None of these
+ * threads has any inheritable thread-locals.
  *
- * <p>Remote clients with the same context class loader share their threads, which keep the first
- * client's values until all of those clients have closed. Callback threads are reused, so a
- * callback must undo its changes to thread-locals and to the class loader. Your own {@code
- * threadFactory}, {@code timer} or {@code callbackExecutor} determines the context of its threads.
- * A virtual thread that waits for a carrier does not delay renewals, unless the process lacks
- * threads.
+ * <p>Callback and timer threads are reused, so a callback must undo its changes to thread-locals
+ * and to the class loader. Your own {@code threadFactory}, {@code timer} or {@code
+ * callbackExecutor} determines the context of its threads. A virtual thread that waits for a
+ * carrier does not delay renewals, unless the process lacks threads.
  *
  * <p>Code that runs within a call has the caller's context instead. Examples are a stage that is
  * already complete, and a recipe's {@code onCancel} actions in {@code stepDown} or {@code close}.
  * The rule also does not cover Ratis' threads, which can run the watchers and stages of a bare
  * {@code StoreNode}, or the JDK's, which run the timeouts of a Pekko lease.
- *
- * <p>In providers and recipes, inheritable values pass through a chain of threads. If a {@code
- * childValue} refers to its parent value, that chain grows in memory; give such a job its own
- * {@code threadFactory}. If the JVM cannot run a new thread for a second, the next threads can lack
- * the values.
  */
 public interface LeaseProvider extends AutoCloseable {
 
@@ -72,6 +65,9 @@ public interface LeaseProvider extends AutoCloseable {
    * <p>An action that throws, or whose stage fails, is logged and counts as stopped. If the work
    * may still be running after a failure, leave the stage incomplete.
    *
+   * <p>A decorator should forward the action itself, without a wrapper. Otherwise Spring finds only
+   * those of its singletons and partition workers that are beans.
+   *
    * @param stop starts stopping the work and must not block; its stage completes when the work has
    *     stopped
    * @return a subscription that removes the action when closed
@@ -91,7 +87,8 @@ public interface LeaseProvider extends AutoCloseable {
    *
    * <p>Returns within a bounded time even without a quorum. Leases that could not be released are
    * then lost with {@link LeaseLost.Reason#CLOSED} and expire in the store. A pending interrupt is
-   * preserved and does not shorten the shutdown. Idempotent; never throws.
+   * preserved and does not shorten the shutdown. A call during another thread's close also waits
+   * for the work and the releases. Idempotent; never throws.
    */
   @Override
   void close();

@@ -364,7 +364,7 @@ public final class Partitions implements AutoCloseable {
 
     /**
      * Sets the factory for task threads. The default creates daemon threads with the context class
-     * loader and inheritable thread-locals of the caller of {@link #build} or {@link #start}.
+     * loader of the caller of {@link #build} or {@link #start}, and no inheritable thread-locals.
      */
     public Builder threadFactory(ThreadFactory factory) {
       this.threads = requireNonNull(factory, "factory");

@@ -21,7 +21,8 @@ import java.util.function.Supplier;
  * A real-time timer with one daemon thread. Tasks should be short, since they delay each other;
  * their exceptions are logged. Tasks scheduled after {@link #close()} are dropped. Thread-safe.
  *
- * <p>The thread has the context class loader and inheritable thread-locals of the timer's creator.
+ * <p>The thread has the context class loader of the timer's creator, and no inheritable
+ * thread-locals.
  */
 public final class ExecutorTimer implements Timer, AutoCloseable {
 

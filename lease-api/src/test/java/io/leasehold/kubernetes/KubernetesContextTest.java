@@ -16,7 +16,7 @@ final class KubernetesContextTest {
     try (MockKubernetes server = MockKubernetes.start();
         KubernetesClient client = server.client();
         LeaseProvider leases = application.call(() -> KubernetesLeases.on(client, "default"))) {
-      assertThat(CallbackContexts.of(leases)).containsOnly(application);
+      assertThat(CallbackContexts.of(leases)).containsOnly(application.loaderOnly());
     }
   }
 }

@@ -13,7 +13,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 /** Finds the contexts in which a provider runs dependent stages. */
 public final class CallbackContexts {
 
-  /** More than a provider has idle threads or spare ones. */
+  /** More than a provider has idle threads. */
   private static final int CALLBACKS = 24;
 
   private CallbackContexts() {}

@@ -20,6 +20,11 @@ public record CallerContext(@Nullable String tenant, @Nullable ClassLoader loade
     return new CallerContext(TENANT.get(), Thread.currentThread().getContextClassLoader());
   }
 
+  /** Returns what a thread of Leasehold keeps of this context. */
+  public CallerContext loaderOnly() {
+    return new CallerContext(null, loader);
+  }
+
   /** Gives the calling thread this context. */
   public void enter() {
     TENANT.set(tenant);

@@ -9,10 +9,12 @@ import io.leasehold.store.FreeMembers;
 import io.leasehold.store.member.storage.backup.BackupFile;
 import io.micrometer.core.instrument.Measurement;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.FutureTask;
-import java.util.concurrent.atomic.AtomicInteger;
+import jdk.jfr.Recording;
+import jdk.jfr.consumer.RecordingFile;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -77,29 +79,27 @@ final class SingleNodeIT {
 
   @Test
   void scrapeFromAVirtualThreadStartsOnePlatformThread() throws Exception {
-    AtomicInteger created = new AtomicInteger();
-    // Counts only the threads that the scraping thread creates itself.
-    InheritableThreadLocal<Integer> inherited =
-        new InheritableThreadLocal<>() {
-          @Override
-          protected Integer childValue(Integer parent) {
-            return parent == 0 ? created.incrementAndGet() : parent;
-          }
-        };
+    Path events = Files.createTempFile(root, "threads", ".jfr");
     SimpleMeterRegistry registry = new SimpleMeterRegistry();
-    MemberConfig config = MemberConfig.of("shop", "n1", FreeMembers.three().subList(0, 1), root);
-    try (RaftLeases leases = RaftLeases.builder(config).meters(registry).start()) {
+    MemberConfig config =
+        MemberConfig.of("shop", "n1", FreeMembers.three().subList(0, 1), root.resolve("n1"));
+    try (RaftLeases leases = RaftLeases.builder(config).meters(registry).start();
+        Recording recording = new Recording()) {
       LeaseScope.acquire(leases, "printer", MINUTE, MINUTE).close();
+      recording.enable("jdk.ThreadStart");
+      recording.start();
       FutureTask<Double> scrape =
           new FutureTask<>(() -> {
-            inherited.set(0);
             registry.forEachMeter(meter -> meter.measure().forEach(Measurement::getValue));
             return registry.get("leasehold.members").gauge().value();
           });
       Thread.startVirtualThread(scrape);
 
       assertThat(scrape).succeedsWithin(MINUTE).isEqualTo(1.0);
-      assertThat(created).hasValue(1);
+      recording.dump(events);
+      assertThat(RecordingFile.readAllEvents(events))
+          .filteredOn(event -> event.getThread("thread").getJavaName().equals("lease-call"))
+          .hasSize(1);
     }
   }
 }

@@ -2,7 +2,6 @@ package io.leasehold.raft;
 
 import static java.util.concurrent.TimeUnit.MINUTES;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.leasehold.Lease;
 import io.leasehold.LeaseProvider;
@@ -43,8 +42,8 @@ final class UserCodeContextIT {
   void membersCallbacksHaveItsBuildersContext() throws Exception {
     RaftLeases member = cluster.member(cluster.leader());
 
-    assertThat(CallbackContexts.of(member)).containsOnly(MEMBERS);
-    assertThat(contextOfLoss(member, "member")).isEqualTo(MEMBERS);
+    assertThat(CallbackContexts.of(member)).containsOnly(MEMBERS.loaderOnly());
+    assertThat(contextOfLoss(member, "member")).isEqualTo(MEMBERS.loaderOnly());
   }
 
   @Test
@@ -52,29 +51,11 @@ final class UserCodeContextIT {
     CallerContext other = CallerContext.of("other");
     try (RemoteLeases first = application.call(client()::connect);
         RemoteLeases second = other.call(client()::connect)) {
-      assertThat(CallbackContexts.of(first)).containsOnly(application);
-      assertThat(CallbackContexts.of(second)).containsOnly(other);
-      assertThat(contextOfLoss(first, "first")).isEqualTo(application);
-      assertThat(contextOfLoss(second, "second")).isEqualTo(other);
+      assertThat(CallbackContexts.of(first)).containsOnly(application.loaderOnly());
+      assertThat(CallbackContexts.of(second)).containsOnly(other.loaderOnly());
+      assertThat(contextOfLoss(first, "first")).isEqualTo(application.loaderOnly());
+      assertThat(contextOfLoss(second, "second")).isEqualTo(other.loaderOnly());
     }
-  }
-
-  @Test
-  void clientsOfOneApplicationHaveTheFirstOnesValuesUntilAllHaveClosed() throws Exception {
-    CallerContext later = new CallerContext("later", application.loader());
-    try (RemoteLeases first = application.call(client()::connect);
-        RemoteLeases second = later.call(client()::connect)) {
-      assertThat(CallbackContexts.of(second)).containsOnly(application);
-      assertThat(CallbackContexts.of(first)).containsOnly(application);
-    }
-    // A callback that is still running delays the end of the pool.
-    await()
-        .atMost(ServingCluster.LIMIT)
-        .untilAsserted(() -> {
-          try (RemoteLeases third = later.call(client()::connect)) {
-            assertThat(CallbackContexts.of(third)).containsOnly(later);
-          }
-        });
   }
 
   @Test

@@ -205,13 +205,11 @@ final class ThreadShortageIT {
       Runnable task = () -> seen.complete(CallerContext.current());
 
       limit.impose(0);
-      for (int i = 0; i < 20; i++) { // more attempts than there are spare threads
-        assertThat(context.tryStart("task", task)).isFalse();
-      }
+      assertThat(context.tryStart("task", task)).isFalse();
       limit.lift();
 
       assertThat(context.tryStart("task", task)).isTrue();
-      assertThat(seen.join()).isEqualTo(application);
+      assertThat(seen.join()).isEqualTo(application.loaderOnly());
     }
   }
 

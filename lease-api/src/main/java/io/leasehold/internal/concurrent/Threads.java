@@ -5,8 +5,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Creates the library's threads. Every thread has a name and is returned unstarted. It inherits
- * from the calling thread, so use {@link ThreadContext} for a thread that may run application code.
+ * Creates the library's threads. Every thread has a name and is returned unstarted. It has no
+ * inheritable thread-locals, which may be those of one request. It has the calling thread's context
+ * class loader, so use {@link ThreadContext} for a thread that may run application code.
  */
 public final class Threads {
 
@@ -16,12 +17,11 @@ public final class Threads {
   }
 
   /**
-   * Returns a daemon thread that may outlive the calling application, and so has neither its
-   * context class loader nor its inheritable thread-locals.
+   * Returns a daemon thread that may outlive the calling application, and so lacks its context
+   * class loader.
    */
   public static Thread sharedDaemon(String name, Runnable task) {
-    Thread thread = new Thread(null, task, name, 0, false);
-    thread.setDaemon(true);
+    Thread thread = daemon(name, task);
     thread.setContextClassLoader(Threads.class.getClassLoader());
     return thread;
   }
@@ -39,7 +39,8 @@ public final class Threads {
   /** Returns a thread in {@code group}, or in the calling thread's group if that is null. */
   public static Thread create(
       @Nullable ThreadGroup group, String name, boolean daemon, Runnable task) {
-    Thread thread = new Thread(group, task, name);
+    Thread thread = new Thread(group, task, name, 0, false);
+    thread.setContextClassLoader(Thread.currentThread().getContextClassLoader());
     thread.setDaemon(daemon);
     return thread;
   }

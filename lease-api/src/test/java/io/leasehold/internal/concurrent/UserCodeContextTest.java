@@ -51,14 +51,14 @@ final class UserCodeContextTest {
 
   @Test
   void dependentStagesHaveTheProvidersContext() throws Exception {
-    assertThat(CallbackContexts.of(leases)).containsOnly(application);
+    assertThat(CallbackContexts.of(leases)).containsOnly(application.loaderOnly());
   }
 
   @Test
   void observerHasTheProvidersContext() throws Exception {
     var _ = request.call(() -> leases.inspector().watch("context", event -> record()));
 
-    assertNextRunsHave(1, application);
+    assertNextRunsHave(1, application.loaderOnly());
   }
 
   @Test
@@ -71,7 +71,7 @@ final class UserCodeContextTest {
           return leases.inspector().revoke("context", lease.fencingToken().orElseThrow(), "test");
         });
 
-    assertNextRunsHave(1, application);
+    assertNextRunsHave(1, application.loaderOnly());
   }
 
   @Test
@@ -83,7 +83,7 @@ final class UserCodeContextTest {
                 .build(context -> recordAndChange()))) {
       request.run(job::start);
 
-      assertNextRunsHave(2, recipe);
+      assertNextRunsHave(2, recipe.loaderOnly());
     }
   }
 
@@ -103,7 +103,7 @@ final class UserCodeContextTest {
       request.run(job::start);
       var unusedRelease = request.call(other::release);
 
-      assertNextRunsHave(2, application);
+      assertNextRunsHave(2, application.loaderOnly());
     }
   }
 
@@ -161,7 +161,7 @@ final class UserCodeContextTest {
                   .join();
             }));
 
-    assertNextRunsHave(1, request);
+    assertNextRunsHave(1, request.loaderOnly());
   }
 
   @Test
@@ -192,7 +192,7 @@ final class UserCodeContextTest {
     try (ExecutorTimer timer = application.call(() -> new ExecutorTimer("context"))) {
       var _ = request.call(() -> timer.schedule(Duration.ZERO, this::record));
 
-      assertNextRunsHave(1, application);
+      assertNextRunsHave(1, application.loaderOnly());
     }
   }
 
