@@ -16,8 +16,8 @@ import io.leasehold.internal.partition.LeaseNames;
 import io.leasehold.internal.partition.Registration;
 import io.leasehold.internal.provider.RandomIds;
 import io.leasehold.internal.singleton.ShutdownGrace;
+import io.leasehold.internal.time.RecipeTimer;
 import io.leasehold.singleton.Singleton;
-import io.leasehold.time.ExecutorTimer;
 import io.leasehold.time.Timer;
 import java.time.Duration;
 import java.util.List;
@@ -97,7 +97,12 @@ public final class Partitions implements AutoCloseable {
 
   private Restartable.Run begin(Worker worker, LeaseProvider provider) {
     workers.add(worker);
-    worker.begin(provider, new Handle(this, runs));
+    try {
+      worker.begin(provider, new Handle(this, runs));
+    } catch (RuntimeException e) {
+      worker.abandon();
+      throw e;
+    }
     return worker::shutdown;
   }
 
@@ -372,8 +377,9 @@ public final class Partitions implements AutoCloseable {
     }
 
     /**
-     * Sets the timer, which the worker does not close. The default is a private real-time timer. A
-     * worker acts 10 ms after a change, so a test on virtual time must advance it.
+     * Sets the timer, which the worker does not close. The default is a real-time timer whose
+     * threads all recipes share. A worker acts 10 ms after a change, so a test on virtual time must
+     * advance it.
      */
     public Builder timer(Timer other) {
       this.timer = requireNonNull(other, "other");
@@ -455,15 +461,13 @@ public final class Partitions implements AutoCloseable {
               .random(random);
       copy.timer = timer;
       copy.grace = grace;
-      Supplier<ExecutorTimer> timers = ExecutorTimer.supplier("partitions-" + settings.name());
-      return new Partitions(copy, () -> copy.worker(startTask, timers), taskThreads);
+      ThreadContext context = ThreadContext.capture();
+      return new Partitions(copy, () -> copy.worker(startTask, context), taskThreads);
     }
 
     private Worker worker(
-        BiFunction<Integer, Singleton.Builder, Singleton> startTask,
-        Supplier<ExecutorTimer> timers) {
-      // The private timer creates its thread on first use, so a failed start leaves none behind.
-      ExecutorTimer own = timer == null ? timers.get() : null;
+        BiFunction<Integer, Singleton.Builder, Singleton> startTask, ThreadContext context) {
+      RecipeTimer own = timer == null ? RecipeTimer.open(context) : null;
       Timer used = own == null ? requireNonNull(timer) : own;
       Duration retry = retryInterval;
       SplittableRandom jitter = new SplittableRandom(random.nextLong());

@@ -203,6 +203,11 @@ final class Worker implements PartitionStatistics, RunningRecipe {
     return CompletableFuture.completedFuture(null);
   }
 
+  /** Ends a worker whose {@link #begin} has failed, which closes its timer. */
+  void abandon() {
+    closed.complete(null);
+  }
+
   CompletionStage<Void> shutdown() {
     events.execute(this::close);
     return closed();

@@ -521,8 +521,8 @@ public final class Singleton implements AutoCloseable {
     }
 
     /**
-     * Sets the timer, which the singleton does not close. The default is a private real-time timer.
-     * In a test, use {@link io.leasehold.memory.InMemoryCluster#timer}.
+     * Sets the timer, which the singleton does not close. The default is a real-time timer whose
+     * threads all recipes share. In a test, use {@link io.leasehold.memory.InMemoryCluster#timer}.
      */
     public Builder timer(Timer other) {
       this.timer = requireNonNull(other, "other");
@@ -592,8 +592,7 @@ public final class Singleton implements AutoCloseable {
 
     private Singleton build(SingletonStateMachine.Work task, BooleanSupplier onTaskThread) {
       Timer shared = timer;
-      Supplier<TimerUse> timers =
-          shared == null ? TimerUse.owned("singleton-" + settings.name()) : TimerUse.shared(shared);
+      Supplier<TimerUse> timers = shared == null ? TimerUse.inRealTime() : TimerUse.of(shared);
       SingletonListener events = listener == null ? new SingletonLog(settings.name()) : listener;
       RetryDelay retryDelay = new RetryDelay(retryInterval, random);
       return new Singleton(

@@ -4,9 +4,10 @@ import io.leasehold.Lease;
 import io.leasehold.LeaseLimits;
 import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
+import io.leasehold.internal.concurrent.ThreadContext;
 import io.leasehold.internal.singleton.ShutdownGrace;
 import io.leasehold.internal.singleton.SingletonListener;
-import io.leasehold.time.ExecutorTimer;
+import io.leasehold.internal.time.RecipeTimer;
 import io.leasehold.time.Timer;
 import java.time.Duration;
 import java.time.Instant;
@@ -33,14 +34,14 @@ record SingletonAssembly(
   /** The timer of one start, and the action that ends its use. */
   record TimerUse(Timer timer, Runnable close) {
 
-    static Supplier<TimerUse> shared(Timer timer) {
+    static Supplier<TimerUse> of(Timer timer) {
       return () -> new TimerUse(timer, () -> {});
     }
 
-    static Supplier<TimerUse> owned(String threadName) {
-      Supplier<ExecutorTimer> timers = ExecutorTimer.supplier(threadName);
+    static Supplier<TimerUse> inRealTime() {
+      ThreadContext context = ThreadContext.capture();
       return () -> {
-        ExecutorTimer timer = timers.get();
+        RecipeTimer timer = RecipeTimer.open(context);
         return new TimerUse(timer, timer::close);
       };
     }

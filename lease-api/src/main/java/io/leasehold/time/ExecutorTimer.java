@@ -2,9 +2,11 @@ package io.leasehold.time;
 
 import static java.util.Objects.requireNonNull;
 
+import io.leasehold.Internal;
 import io.leasehold.internal.concurrent.ShutdownSafeLogger;
 import io.leasehold.internal.concurrent.StackRoom;
 import io.leasehold.internal.concurrent.ThreadContext;
+import io.leasehold.internal.concurrent.Threads;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
@@ -15,7 +17,6 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 
 /**
  * A real-time timer with one daemon thread. Tasks should be short, since they delay each other;
@@ -64,14 +65,35 @@ public final class ExecutorTimer implements Timer, AutoCloseable {
   }
 
   /**
-   * Returns a supplier of timers whose threads have the context of this method's caller. For
-   * recipes, which one thread may build and another start.
+   * Returns a timer whose threads may outlive the calling application.
    *
    * @hidden
    */
-  public static Supplier<ExecutorTimer> supplier(String threadName) {
-    ThreadFactory threads = ThreadContext.capture().daemons(threadName);
-    return () -> new ExecutorTimer(threads, error -> {});
+  @Internal
+  public static ExecutorTimer shared(String threadName) {
+    return new ExecutorTimer(task -> Threads.sharedDaemon(threadName, task), error -> {});
+  }
+
+  /**
+   * Sets the number of threads, so that tasks can overlap. Only one thread may call this.
+   *
+   * @hidden
+   */
+  @Internal
+  public void resize(int threads) {
+    int before = executor.getCorePoolSize();
+    if (threads < before) {
+      executor.setCorePoolSize(threads);
+      executor.setMaximumPoolSize(threads);
+    } else if (threads > before) {
+      executor.setMaximumPoolSize(threads);
+      try {
+        executor.setCorePoolSize(threads);
+      } finally {
+        // If no thread can start, callers of schedule must not try again, and fail.
+        executor.setCorePoolSize(Math.clamp(executor.getPoolSize(), before, threads));
+      }
+    }
   }
 
   /**

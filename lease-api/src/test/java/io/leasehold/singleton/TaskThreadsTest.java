@@ -40,7 +40,10 @@ final class TaskThreadsTest {
 
   @Test
   void closeInterruptsABlockedTaskAndWaitsForIt() {
-    Singleton singleton = Singleton.builder(leases, SETTINGS).start(this::blockUntilInterrupted);
+    Singleton singleton =
+        Singleton.builder(leases, SETTINGS)
+            .shutdownGrace(Duration.ZERO)
+            .start(this::blockUntilInterrupted);
     await().until(() -> log.size() == 1);
 
     singleton.close();
@@ -52,7 +55,10 @@ final class TaskThreadsTest {
 
   @Test
   void closingTheProviderWaitsForTheTask() {
-    var _ = Singleton.builder(leases, SETTINGS).start(this::blockUntilInterrupted);
+    var _ =
+        Singleton.builder(leases, SETTINGS)
+            .shutdownGrace(Duration.ZERO)
+            .start(this::blockUntilInterrupted);
     await().until(() -> log.size() == 1);
 
     leases.close();
@@ -76,8 +82,11 @@ final class TaskThreadsTest {
   }
 
   @Test
-  void closeStopsTheTaskAndTimerThreads() {
-    Singleton singleton = Singleton.builder(leases, SETTINGS).start(this::blockUntilInterrupted);
+  void closeStopsTheTaskThread() {
+    Singleton singleton =
+        Singleton.builder(leases, SETTINGS)
+            .shutdownGrace(Duration.ZERO)
+            .start(this::blockUntilInterrupted);
     await().until(() -> log.size() == 1);
 
     singleton.close();
@@ -85,6 +94,6 @@ final class TaskThreadsTest {
     await()
         .until(() ->
             Thread.getAllStackTraces().keySet().stream()
-                .noneMatch(thread -> thread.getName().startsWith("singleton-")));
+                .noneMatch(thread -> thread.getName().equals("singleton-poller")));
   }
 }

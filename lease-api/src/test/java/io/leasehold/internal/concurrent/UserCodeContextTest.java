@@ -114,7 +114,7 @@ final class UserCodeContextTest {
             () -> Partitions.builder(leases, SETTINGS, 40).build(context -> recordAndChange()))) {
       request.run(worker::start);
 
-      assertNextRunsHave(40, recipe);
+      assertNextRunsHave(40, recipe.loaderOnly());
     }
   }
 
