@@ -23,6 +23,7 @@ public final class Restartable {
   private final String name;
   private final Supplier<Run> starter;
   private @Nullable Start last;
+  private long calls;
   private volatile boolean closed;
 
   /** Creates a stopped instance. The name appears in the log. */
@@ -39,6 +40,7 @@ public final class Restartable {
     Start previous;
     Start next = new Start();
     synchronized (lock) {
+      calls++;
       previous = last;
       if (closed || isStarted()) {
         return;
@@ -64,6 +66,7 @@ public final class Restartable {
   public CompletionStage<Void> stop() {
     Start current;
     synchronized (lock) {
+      calls++;
       current = last;
       if (current == null) {
         return CompletableFuture.completedStage(null);
@@ -78,6 +81,22 @@ public final class Restartable {
   public CompletionStage<Void> close() {
     closed = true;
     return stop();
+  }
+
+  /** Returns an action that starts a run, unless there has been a start or a stop since now. */
+  public Runnable restartUnlessUsed() {
+    long seen = calls();
+    return () -> {
+      if (calls() == seen) {
+        start();
+      }
+    };
+  }
+
+  private long calls() {
+    synchronized (lock) {
+      return calls;
+    }
   }
 
   /** Returns whether a start was accepted and no stop has followed. */

@@ -7,12 +7,14 @@ import io.leasehold.Subscription;
 import io.leasehold.internal.text.DurationFormat;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
@@ -47,7 +49,8 @@ public final class RunningWork {
   private @Nullable CompletableFuture<Void> stopped;
   private int recipesInRealTime;
   private Subscription exit = () -> {};
-  private int stops;
+  private final Set<Object> stops = new HashSet<>();
+  private final Set<Object> rejections = ConcurrentHashMap.newKeySet();
   private long stoppingSinceNanos;
   private volatile boolean awaitsHolds;
 
@@ -90,7 +93,8 @@ public final class RunningWork {
         exit = JvmExit.registerBlocking(this::finishRecipes);
       }
     }
-    if (closing || (entry.delaysExit && JvmExit.hasBegun())) {
+    boolean rejected = recipe != null && recipe.handle().isPresent() && !rejections.isEmpty();
+    if (closing || rejected || (entry.delaysExit && JvmExit.hasBegun())) {
       entry.stop();
     } else if (recipe != null) {
       for (Consumer<RunningRecipe> observer : observers) {
@@ -126,6 +130,13 @@ public final class RunningWork {
     return () -> observers.remove(observer);
   }
 
+  /** Ends each recipe that starts from now on before it runs a task, until the result is closed. */
+  public Subscription rejectRecipes() {
+    Object key = new Object();
+    rejections.add(key);
+    return () -> rejections.remove(key);
+  }
+
   /** Raises the {@link #limit()} to at least the TTL of a requested lease. */
   public void allow(Duration ttl) {
     longestTtlNanos.accumulateAndGet(ttl.toNanos(), Math::max);
@@ -136,11 +147,13 @@ public final class RunningWork {
     return Duration.ofNanos(longestTtlNanos.get());
   }
 
-  /** Records that all work is being stopped. Close the result once if the work resumes. */
+  /** Records that all work is being stopped. Close the result if the work resumes. */
   public Subscription markStopping() {
+    Object key = new Object();
     boolean first;
     synchronized (lock) {
-      first = stops++ == 0;
+      first = stops.isEmpty();
+      stops.add(key);
       if (first) {
         stoppingSinceNanos = System.nanoTime();
       }
@@ -150,7 +163,7 @@ public final class RunningWork {
     }
     return () -> {
       synchronized (lock) {
-        stops--;
+        stops.remove(key);
       }
     };
   }
@@ -163,7 +176,7 @@ public final class RunningWork {
   /** Returns whether the provider's close, the JVM's exit or a framework is stopping the work. */
   public boolean isStopping() {
     synchronized (lock) {
-      return stops > 0;
+      return !stops.isEmpty();
     }
   }
 
@@ -171,7 +184,7 @@ public final class RunningWork {
   public Duration stillNeeds() {
     long elapsedNanos;
     synchronized (lock) {
-      if (stops == 0) {
+      if (stops.isEmpty()) {
         return Duration.ZERO;
       }
       elapsedNanos = System.nanoTime() - stoppingSinceNanos;

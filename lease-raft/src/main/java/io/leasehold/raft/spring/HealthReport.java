@@ -14,6 +14,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 
@@ -21,6 +22,9 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 record HealthReport(String status, Map<String, Object> details) {
 
   static final String CHECK_FAILED = "Leasehold health check failed";
+
+  /** The most warnings about singletons, and about workers, that the details spell out. */
+  private static final int WARNINGS_MAX = 10;
 
   /** Longer than the check's own timeout; reached only if no callback thread is free. */
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
@@ -106,13 +110,20 @@ record HealthReport(String status, Map<String, Object> details) {
    * take all of them out of service.
    */
   HealthReport withTasksOf(ConfigurableListableBeanFactory beans) {
-    return with(new WorkerBeans(beans).warnings()).with(new SingletonBeans(beans).warnings());
+    return with(new WorkerReport(beans).warnings()).with(new SingletonReport(beans).warnings());
   }
 
   private HealthReport with(List<String> warnings) {
     Map<String, Object> all = new LinkedHashMap<>(details);
-    warnings.forEach(
-        warning -> all.merge("warning", warning, (earlier, next) -> earlier + "; " + next));
+    Stream<String> rest =
+        warnings.size() > WARNINGS_MAX
+            ? Stream.of(
+                "and %s more (see the endpoint leasehold)"
+                    .formatted(warnings.size() - WARNINGS_MAX))
+            : Stream.empty();
+    Stream.concat(warnings.stream().limit(WARNINGS_MAX), rest)
+        .forEach(
+            warning -> all.merge("warning", warning, (earlier, next) -> earlier + "; " + next));
     return new HealthReport(status, all);
   }
 }

@@ -37,8 +37,8 @@ final class LeaseholdEndpoint {
   private final Role role;
   private final Callable<HealthReport> health;
   private final Optional<ClusterAdmin> admin; // empty if the provider is a test double
-  private final WorkerBeans workers;
-  private final SingletonBeans singletons;
+  private final WorkerReport workers;
+  private final SingletonReport singletons;
 
   LeaseholdEndpoint(ConfigurableListableBeanFactory beans) {
     RaftLeases member = beans.getBeanProvider(RaftLeases.class).getIfUnique();
@@ -49,8 +49,8 @@ final class LeaseholdEndpoint {
             : Optional.ofNullable(beans.getBeanProvider(RemoteLeases.class).getIfUnique())
                 .map(RemoteLeases::admin);
     this.health = HealthReport.check(beans);
-    this.workers = new WorkerBeans(beans);
-    this.singletons = new SingletonBeans(beans);
+    this.workers = new WorkerReport(beans);
+    this.singletons = new SingletonReport(beans);
   }
 
   @ReadOperation

@@ -1,5 +1,6 @@
 package io.leasehold.raft.spring;
 
+import io.leasehold.internal.concurrent.RunningRecipe.Handle;
 import io.leasehold.internal.singleton.ShutdownGrace;
 import io.leasehold.partition.Partitions;
 import io.leasehold.singleton.Singleton;
@@ -27,14 +28,11 @@ record WorkBean(
     return Optional.empty();
   }
 
-  /** Skips the beans that do not exist yet, because creating one could start its tasks. */
-  static <T> List<T> existing(ConfigurableListableBeanFactory beans, Class<T> type) {
-    return Stream.of(beans.getBeanNamesForType(type, false, false))
-        .filter(beans::containsSingleton)
-        .map(beans::getBean)
-        .filter(type::isInstance) // a bean method may return null
-        .map(type::cast)
-        .toList();
+  /** Returns a running recipe, which need not be a bean, under its own name. */
+  static WorkBean of(Handle handle) {
+    Object recipe = handle.recipe();
+    return of(recipe instanceof Singleton it ? it.name() : ((Partitions) recipe).name(), recipe)
+        .orElseThrow();
   }
 
   /** Returns the existing singleton-scoped beans of this factory, without those of its parent. */

@@ -1,5 +1,7 @@
 package io.leasehold.raft.spring;
 
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import org.springframework.beans.factory.FactoryBean;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -27,6 +29,9 @@ final class WorkStarter implements SmartLifecycle, BeanPostProcessor {
 
   /** True from the beginning, because a bean may start itself. {@link WorkStopper} clears it. */
   volatile boolean workMayRun = true;
+
+  /** Undo what {@link WorkStopper} did to the providers and to the recipes that are not beans. */
+  final Queue<Runnable> resumptions = new ConcurrentLinkedQueue<>();
 
   WorkStarter(ConfigurableListableBeanFactory beans, Environment environment) {
     this.environment = environment;
@@ -67,7 +72,7 @@ final class WorkStarter implements SmartLifecycle, BeanPostProcessor {
   }
 
   private boolean hasSingletonScope(String name) {
-    return beans.containsBeanDefinition(name) && beans.getMergedBeanDefinition(name).isSingleton();
+    return ContextWork.hasSingletonScope(beans, name);
   }
 
   private void applyState(WorkBean work) {
@@ -87,6 +92,9 @@ final class WorkStarter implements SmartLifecycle, BeanPostProcessor {
     state = State.RUNNING;
     workMayRun = true;
     WorkBean.in(beans).forEach(this::applyState);
+    for (Runnable next = resumptions.poll(); next != null; next = resumptions.poll()) {
+      next.run();
+    }
   }
 
   @Override

@@ -1,13 +1,19 @@
 package io.leasehold.raft.spring;
 
+import io.leasehold.Subscription;
+import io.leasehold.internal.concurrent.RunningRecipe.Handle;
+import io.leasehold.internal.concurrent.RunningWork;
 import io.leasehold.internal.singleton.ShutdownGrace;
 import io.leasehold.internal.text.DurationText;
 import io.leasehold.store.logging.QueuedLogger;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.Collectors;
+import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.config.DestructionAwareBeanPostProcessor;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -16,21 +22,25 @@ import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.core.Ordered;
 
 /**
- * Stops the {@link WorkBean}s before all other lifecycle beans. Unlike {@link WorkStarter}, it is
- * running from its creation, so that a failed refresh also stops the beans that started themselves.
+ * Stops the beans and the running recipes of the context's providers before all other lifecycle
+ * beans. Unlike {@link WorkStarter}, it is running from its creation, so that a failed refresh also
+ * stops the beans that started themselves.
  */
 final class WorkStopper
     implements SmartLifecycle,
         ApplicationListener<ContextClosedEvent>,
         DestructionAwareBeanPostProcessor,
+        DisposableBean,
         Ordered {
 
   static final String NAME = "leaseholdWorkStopper";
 
+  private static final int NAMES_MAX = 20;
   private static final QueuedLogger LOG = QueuedLogger.of(WorkStopper.class);
 
   private final ConfigurableApplicationContext context;
   private final WorkStarter starter;
+  private final Queue<Subscription> atDestruction = new ConcurrentLinkedQueue<>();
 
   WorkStopper(ConfigurableApplicationContext context, WorkStarter starter) {
     this.context = context;
@@ -55,26 +65,74 @@ final class WorkStopper
   @Override
   public void stop() {
     starter.workMayRun = false;
-    Map<String, CompletableFuture<Void>> stopping = new LinkedHashMap<>();
-    List<ShutdownGrace> graces = new ArrayList<>();
-    for (WorkBean work : WorkBean.in(context.getBeanFactory())) {
-      graces.add(work.grace());
-      work.grace().beforeBlockingStop();
-      // A mock returns null, or a mock of a stage, which would never complete.
-      if (work.stop().get() instanceof CompletableFuture<Void> stopped) {
-        stopping.put(work.name(), stopped.toCompletableFuture());
+    List<RunningWork> providers = ContextWork.ofProviders(context.getBeanFactory());
+    for (RunningWork provider : providers) {
+      Subscription mark = provider.markStopping();
+      starter.resumptions.add(mark::close);
+      atDestruction.add(mark);
+    }
+    List<WorkBean> beans = WorkBean.in(context.getBeanFactory());
+    Set<ShutdownGrace> ofBeans = beans.stream().map(WorkBean::grace).collect(Collectors.toSet());
+    List<Handle> others =
+        providers.stream()
+            .flatMap(provider -> provider.recipes().stream())
+            .flatMap(start -> start.handle().stream())
+            .filter(handle -> !ofBeans.contains(WorkBean.of(handle).grace()))
+            .toList();
+    List<Stopping> stopping = new ArrayList<>();
+    beans.forEach(work -> stopping.add(Stopping.of(work)));
+    for (Handle handle : others) {
+      boolean wasStarted = handle.starts().isStarted();
+      stopping.add(Stopping.of(WorkBean.of(handle)));
+      if (wasStarted) {
+        starter.resumptions.add(handle.starts().restartUnlessUsed());
       }
     }
+    await(stopping);
+  }
+
+  private record Stopping(WorkBean work, CompletableFuture<Void> stopped) {
+
+    static Stopping of(WorkBean work) {
+      work.grace().beforeBlockingStop();
+      // A mock returns null, or a mock of a stage, which would never complete.
+      return new Stopping(
+          work,
+          work.stop().get() instanceof CompletableFuture<Void> stopped
+              ? stopped.toCompletableFuture()
+              : CompletableFuture.completedFuture(null));
+    }
+  }
+
+  private void await(List<Stopping> stopping) {
     ShutdownBudget budget = ShutdownBudget.of(context.getEnvironment());
-    var all = CompletableFuture.allOf(stopping.values().toArray(CompletableFuture<?>[]::new));
-    if (!budget.awaitStop(all, graces)) {
-      stopping.values().removeIf(CompletableFuture::isDone);
+    var all =
+        CompletableFuture.allOf(
+            stopping.stream().map(Stopping::stopped).toArray(CompletableFuture<?>[]::new));
+    if (!budget.awaitStop(all, stopping.stream().map(it -> it.work().grace()).toList())) {
       LOG.warn(
-          "Beans {} have not stopped their tasks and released their leases within {}, so the other beans stop now; make the tasks end on cancellation, or raise {}",
-          stopping.keySet(),
+          "The tasks of {} have not stopped and released their leases within {}, so the other beans stop now; make the tasks end on cancellation, or raise {}",
+          stopping.stream()
+              .filter(it -> !it.stopped().isDone())
+              .map(it -> it.work().name())
+              .limit(NAMES_MAX)
+              .toList(),
           DurationText.of(budget.timeout()),
           ShutdownBudget.PROPERTY);
     }
+  }
+
+  /** Stops the recipes that start during the close, as in a last request, under closing beans. */
+  private void stopLateRecipes() {
+    for (RunningWork provider : ContextWork.ofProviders(context.getBeanFactory())) {
+      atDestruction.add(provider.rejectRecipes());
+    }
+  }
+
+  /** A provider that outlives the context must serve the next one. */
+  @Override
+  public void destroy() {
+    atDestruction.forEach(Subscription::close);
   }
 
   @Override
@@ -107,6 +165,7 @@ final class WorkStopper
   public void onApplicationEvent(ContextClosedEvent event) {
     if (context.equals(event.getApplicationContext())) {
       DestructionOrder.providersAfterExecutors(context.getBeanFactory());
+      stopLateRecipes();
       if (isRunning()) {
         starter.stop();
         stop();

@@ -291,8 +291,7 @@ final class LeaseholdAutoConfigurationTest {
                       List.<Class<?>>of(
                           LockProvider.class,
                           LockRegistry.class,
-                          LeaseholdSingletonAutoConfiguration.class,
-                          LeaseholdPartitionsAutoConfiguration.class))
+                          LeaseholdWorkMetersAutoConfiguration.class))
                   .allSatisfy(
                       type -> assertThat(context.getBeansOfType(type)).hasSize(on ? 1 : 0)));
     }

@@ -30,7 +30,7 @@ final class PartitionHealthTest {
   private final InMemoryCluster cluster = InMemoryCluster.onVirtualTime(time);
   private final MeterRegistry registry = new SimpleMeterRegistry();
   private final DefaultListableBeanFactory beans = new DefaultListableBeanFactory();
-  private final WorkerBeans workers = new WorkerBeans(beans);
+  private final WorkerReport workers = new WorkerReport(beans);
   private final CompletableFuture<Void> blocked = new CompletableFuture<>();
 
   @AfterEach
@@ -166,6 +166,7 @@ final class PartitionHealthTest {
     Partitions worker =
         observe(
             builder("a")
+                .shutdownGrace(Duration.ZERO)
                 .startAsync(
                     context -> context.partition() == 3 ? blocked : untilCancelled(context)));
     time.advance(TTL);

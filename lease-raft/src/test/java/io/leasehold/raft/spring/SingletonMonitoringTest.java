@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
+import io.leasehold.internal.concurrent.RunningWork;
 import io.leasehold.memory.InMemoryCluster;
 import io.leasehold.singleton.AsyncSingletonTask;
 import io.leasehold.singleton.Singleton;
@@ -37,7 +38,7 @@ final class SingletonMonitoringTest {
   private final MeterRegistry registry = new SimpleMeterRegistry();
   private final ApplicationContextRunner runner =
       new ApplicationContextRunner()
-          .withConfiguration(AutoConfigurations.of(LeaseholdSingletonAutoConfiguration.class));
+          .withConfiguration(AutoConfigurations.of(LeaseholdWorkMetersAutoConfiguration.class));
 
   @AfterEach
   void close() {
@@ -55,7 +56,7 @@ final class SingletonMonitoringTest {
   @Test
   void bootFindsTheAutoConfiguration() {
     assertThat(ImportCandidates.load(AutoConfiguration.class, getClass().getClassLoader()))
-        .contains(LeaseholdSingletonAutoConfiguration.class.getName());
+        .contains(LeaseholdWorkMetersAutoConfiguration.class.getName());
   }
 
   @Test
@@ -98,7 +99,7 @@ final class SingletonMonitoringTest {
           assertThat(
                   registry.get("leasehold.singleton.runs").functionTimer().mean(TimeUnit.SECONDS))
               .isEqualTo(7.0);
-          assertThat(new SingletonBeans(context.getBeanFactory()).describe().get(0))
+          assertThat(new SingletonReport(context.getBeanFactory()).describe().get(0))
               .containsEntry("lastSuccess", "1970-01-01T00:00:07Z")
               .containsEntry("runningTick", "1970-01-01T00:01:00Z")
               .containsEntry("nextTick", "1970-01-01T00:02:00Z");
@@ -118,7 +119,7 @@ final class SingletonMonitoringTest {
           assertThat(health(context).details().get("warning"))
               .asString()
               .startsWith("singleton \"poller\": failing task (");
-          assertThat(new SingletonBeans(context.getBeanFactory()).describe().get(0))
+          assertThat(new SingletonReport(context.getBeanFactory()).describe().get(0))
               .containsEntry("name", "poller")
               .containsEntry("started", true)
               .containsEntry("failing", true)
@@ -134,12 +135,12 @@ final class SingletonMonitoringTest {
         .run(context -> {
           time.advance(TTL);
           var _ = context.getBean(Singleton.class).stop();
-          time.advance(TTL.plusSeconds(1));
+          time.advance(RunningWork.DEFAULT_GRACE.plus(TTL).plusSeconds(1));
 
           assertThat(health(context).details().get("warning"))
               .asString()
               .startsWith("singleton \"poller\": stuck task (");
-          assertThat(new SingletonBeans(context.getBeanFactory()).describe().get(0))
+          assertThat(new SingletonReport(context.getBeanFactory()).describe().get(0))
               .containsEntry("state", "STOPPING")
               .containsEntry("stuck", true);
           blocked.complete(null);

@@ -12,9 +12,8 @@ import io.leasehold.partition.Partitions;
 import io.leasehold.raft.RaftLeases;
 import io.leasehold.raft.RemoteLeases;
 import io.leasehold.raft.spring.LeaseholdAutoConfiguration;
-import io.leasehold.raft.spring.LeaseholdPartitionsAutoConfiguration;
 import io.leasehold.raft.spring.LeaseholdShedLockAutoConfiguration;
-import io.leasehold.raft.spring.LeaseholdSingletonAutoConfiguration;
+import io.leasehold.raft.spring.LeaseholdWorkMetersAutoConfiguration;
 import io.leasehold.singleton.Singleton;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
@@ -176,9 +175,8 @@ final class MockBeansIT {
       webEnvironment = SpringBootTest.WebEnvironment.NONE)
   @ImportAutoConfiguration({
     LeaseholdAutoConfiguration.class,
-    LeaseholdPartitionsAutoConfiguration.class,
     LeaseholdShedLockAutoConfiguration.class,
-    LeaseholdSingletonAutoConfiguration.class
+    LeaseholdWorkMetersAutoConfiguration.class
   })
   final class MockRegistry extends Shop {
     @MockitoBean MeterRegistry meters;

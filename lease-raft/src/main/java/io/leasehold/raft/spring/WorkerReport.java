@@ -10,20 +10,17 @@ import java.util.List;
 import java.util.Map;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 
-/** Reports on the application's {@link Partitions} beans, without I/O. */
-final class WorkerBeans {
+/** Reports on a context's {@link Partitions} recipes, without I/O. */
+final class WorkerReport {
 
   private final ConfigurableListableBeanFactory beans;
 
-  WorkerBeans(ConfigurableListableBeanFactory beans) {
+  WorkerReport(ConfigurableListableBeanFactory beans) {
     this.beans = beans;
   }
 
-  /** Leaves out mocks, whose methods return null. */
-  List<Partitions> existing() {
-    return WorkBean.existing(beans, Partitions.class).stream()
-        .filter(it -> it.name() != null && it.statistics() != null)
-        .toList();
+  private List<Partitions> existing() {
+    return ContextWork.all(beans, Partitions.class);
   }
 
   /** Returns one message per lasting problem. */
@@ -38,7 +35,7 @@ final class WorkerBeans {
 
   /** Returns the endpoint's fields for each worker. */
   List<Map<String, Object>> describe() {
-    return existing().stream().map(WorkerBeans::describe).toList();
+    return existing().stream().map(WorkerReport::describe).toList();
   }
 
   private static Map<String, Object> describe(Partitions worker) {

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
-final class LeaseholdPartitionsAutoConfigurationTest {
+final class PartitionBeanMetersTest {
 
   private final VirtualTime time = new VirtualTime();
   private final InMemoryCluster cluster = InMemoryCluster.onVirtualTime(time);
@@ -25,7 +25,7 @@ final class LeaseholdPartitionsAutoConfigurationTest {
   private final List<String> started = new ArrayList<>();
   private final ApplicationContextRunner runner =
       new ApplicationContextRunner()
-          .withConfiguration(AutoConfigurations.of(LeaseholdPartitionsAutoConfiguration.class))
+          .withConfiguration(AutoConfigurations.of(LeaseholdWorkMetersAutoConfiguration.class))
           .withBean(MeterRegistry.class, () -> registry)
           .withBean("orders", Partitions.class, () -> start("orders"));
 

@@ -8,20 +8,17 @@ import java.util.List;
 import java.util.Map;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 
-/** Reports on the application's {@link Singleton} beans, without I/O. */
-final class SingletonBeans {
+/** Reports on a context's {@link Singleton} recipes, without I/O. */
+final class SingletonReport {
 
   private final ConfigurableListableBeanFactory beans;
 
-  SingletonBeans(ConfigurableListableBeanFactory beans) {
+  SingletonReport(ConfigurableListableBeanFactory beans) {
     this.beans = beans;
   }
 
-  /** Leaves out mocks, whose methods return null. */
-  List<Singleton> existing() {
-    return WorkBean.existing(beans, Singleton.class).stream()
-        .filter(it -> it.name() != null && it.statistics() != null && it.state() != null)
-        .toList();
+  private List<Singleton> existing() {
+    return ContextWork.all(beans, Singleton.class);
   }
 
   /** Returns one message per lasting problem. */
@@ -42,7 +39,7 @@ final class SingletonBeans {
 
   /** Returns the endpoint's fields for each singleton. */
   List<Map<String, Object>> describe() {
-    return existing().stream().map(SingletonBeans::describe).toList();
+    return existing().stream().map(SingletonReport::describe).toList();
   }
 
   private static Map<String, Object> describe(Singleton singleton) {
