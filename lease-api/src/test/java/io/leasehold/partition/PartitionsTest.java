@@ -10,6 +10,7 @@ import io.leasehold.LeaseSettings;
 import io.leasehold.memory.InMemoryLeases;
 import io.leasehold.time.VirtualTime;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -31,7 +32,7 @@ final class PartitionsTest {
   }
 
   @Test
-  void closeInterruptsTheTasksAndWaitsForTheirLastCheckpoint() {
+  void closeCancelsTheTasksAndWaitsForTheirLastCheckpoint() {
     CountDownLatch running = new CountDownLatch(3);
     List<String> checkpoints = new CopyOnWriteArrayList<>();
     Partitions worker =
@@ -39,7 +40,7 @@ final class PartitionsTest {
             .start(context -> {
               try {
                 running.countDown();
-                new CountDownLatch(1).await();
+                context.sleep(ChronoUnit.FOREVER.getDuration());
               } finally {
                 checkpoints.add(Thread.currentThread().getName() + " " + context.isHeld());
               }
@@ -63,7 +64,7 @@ final class PartitionsTest {
             .threadFactory(task -> new Thread(task, "application"))
             .start(context -> {
               threads.add(Thread.currentThread().getName());
-              new CountDownLatch(1).await();
+              context.sleep(ChronoUnit.FOREVER.getDuration());
             });
     await().until(() -> threads.size() == 2);
     worker.close();
@@ -74,7 +75,8 @@ final class PartitionsTest {
   @Test
   void statisticsPrintTheirValues() {
     try (Partitions worker =
-        Partitions.builder(leases, SETTINGS, 3).start(context -> new CountDownLatch(1).await())) {
+        Partitions.builder(leases, SETTINGS, 3)
+            .start(context -> context.sleep(ChronoUnit.FOREVER.getDuration()))) {
       await()
           .untilAsserted(() ->
               assertThat(worker.statistics())
@@ -135,7 +137,7 @@ final class PartitionsTest {
             .timer(time)
             .priority(Integer.MIN_VALUE)
             .maxPerWorker(1)
-            .start(context -> new CountDownLatch(1).await());
+            .start(context -> context.sleep(ChronoUnit.FOREVER.getDuration()));
     await()
         .until(() -> {
           time.advance(Duration.ofSeconds(4));

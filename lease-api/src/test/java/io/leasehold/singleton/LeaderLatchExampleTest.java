@@ -4,7 +4,7 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import java.util.concurrent.CountDownLatch;
+import java.time.temporal.ChronoUnit;
 import org.junit.jupiter.api.Test;
 
 /** The replacement for Curator's latch in docs/integrations.md. */
@@ -12,7 +12,9 @@ final class LeaderLatchExampleTest extends JobTestBase {
 
   private Singleton latch(String node) {
     Singleton latch =
-        builder(node).timer(cluster.timer(node)).start(context -> new CountDownLatch(1).await());
+        builder(node)
+            .timer(cluster.timer(node))
+            .start(context -> context.sleep(ChronoUnit.FOREVER.getDuration()));
     time.runDue();
     return latch;
   }

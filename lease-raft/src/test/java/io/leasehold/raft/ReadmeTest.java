@@ -44,6 +44,7 @@ final class ReadmeTest {
       import java.time.Duration;
       import java.time.LocalTime;
       import java.time.ZoneId;
+      import java.time.temporal.ChronoUnit;
       import java.util.*;
       import java.util.concurrent.*;
       import java.util.concurrent.atomic.*;

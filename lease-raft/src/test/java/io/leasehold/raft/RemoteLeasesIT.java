@@ -26,6 +26,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -268,7 +269,7 @@ final class RemoteLeasesIT {
     Supplier<Partitions> join =
         () ->
             Partitions.builder(connect(via("n1")), settings, count)
-                .start(context -> new CountDownLatch(1).await());
+                .start(context -> context.sleep(ChronoUnit.FOREVER.getDuration()));
     try (RecordedLog log = RecordedLog.of(Partitions.class);
         Partitions first = join.get()) {
       await().atMost(LIMIT).until(() -> !log.linesWith("client-max-leases").isEmpty());

@@ -3,6 +3,7 @@ package io.leasehold.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.LeaseSettings;
+import io.leasehold.internal.concurrent.RunningWork;
 import io.leasehold.memory.InMemoryCluster;
 import io.leasehold.singleton.AsyncSingletonTask;
 import io.leasehold.singleton.Singleton;
@@ -190,7 +191,7 @@ final class SingletonMetersTest {
     Singleton a = start("a", RETRY, context -> fixed);
     start("b", RETRY, SingletonMetersTest::untilCancelled);
     var _ = a.shutdown();
-    assertRaisedFor(TTL, "a");
+    assertRaisedFor(RunningWork.DEFAULT_GRACE.plus(TTL), "a");
     assertRaisedFor(TTL, "a", "stuck");
     assertThat(raised("b")).containsExactly("started", "waiting");
 

@@ -48,6 +48,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -59,7 +60,6 @@ import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Lock;
 import java.util.stream.IntStream;
@@ -333,7 +333,7 @@ final class TwoApplicationsIT {
     }
     try (Singleton singleton =
             Singleton.builder(shop, settings("shop/poller"))
-                .start(context -> new CountDownLatch(1).await());
+                .start(context -> context.sleep(ChronoUnit.FOREVER.getDuration()));
         Partitions first = partitions(shop, "shop/orders");
         Partitions second = partitions(shop, "shop/orders")) {
       eventually(() ->
@@ -444,7 +444,7 @@ final class TwoApplicationsIT {
   private static Partitions partitions(LeaseProvider leases, String name) {
     return Partitions.builder(
             leases, LeaseSettings.of(name, UUID.randomUUID().toString(), Duration.ofSeconds(10)), 2)
-        .start(context -> new CountDownLatch(1).await());
+        .start(context -> context.sleep(ChronoUnit.FOREVER.getDuration()));
   }
 
   private static void assertDenied(CompletionStage<?> call, String... parts) {

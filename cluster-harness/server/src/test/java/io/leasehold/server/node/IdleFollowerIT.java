@@ -35,6 +35,7 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -222,14 +223,15 @@ final class IdleFollowerIT {
     LeaseProvider leases = provider(caller);
     Lease holder = holdOnTheLeader();
     try (Singleton singleton =
-        Singleton.builder(leases, settings("me")).start(context -> Thread.currentThread().join())) {
+        Singleton.builder(leases, settings("me"))
+            .start(context -> context.sleep(ChronoUnit.FOREVER.getDuration()))) {
       awaitWaiter();
       get(holder.release());
       eventually(() -> singleton.fencingToken().isPresent());
     }
     try (Partitions partitions =
         Partitions.builder(leases, settings("me"), 2)
-            .start(context -> Thread.currentThread().join())) {
+            .start(context -> context.sleep(ChronoUnit.FOREVER.getDuration()))) {
       eventually(() -> partitions.owned().size() == 2);
     }
   }

@@ -1,14 +1,12 @@
 package io.leasehold.raft;
 
-import static java.nio.file.StandardOpenOption.APPEND;
-import static java.nio.file.StandardOpenOption.CREATE;
 import static java.time.Duration.ofHours;
-import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.leasehold.Lease;
 import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
 import io.leasehold.memory.InMemoryCluster;
@@ -17,48 +15,37 @@ import io.leasehold.singleton.Singleton;
 import io.leasehold.singleton.SingletonContext;
 import io.leasehold.store.ChildJvm;
 import io.leasehold.time.VirtualTime;
-import java.io.IOException;
-import java.nio.file.Files;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.DisabledOnOs;
-import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** When the JVM's exit waits for a job's tick. */
-final class JobExitIT {
-
-  private static final Path STEPS = Path.of("steps");
+/** Where the JVM's exit must not wait, or not any longer. {@link SigtermIT} has the opposite. */
+final class ExitIT {
 
   @TempDir private Path directory;
 
-  @ParameterizedTest
-  @ValueSource(strings = {"provider with a hook", "provider without a hook"})
-  @DisabledOnOs(value = OS.WINDOWS, disabledReason = "has no SIGTERM")
-  void tickFinishesAfterSigtermByDefault(String provider) throws Exception {
-    Path steps = directory.resolve(STEPS);
-    Process child =
-        new ChildJvm(directory).start(directory.resolve("log"), Billing.class.getName(), provider);
-    try {
-      await().atMost(ofMinutes(2)).until(() -> Files.exists(steps));
-      child.destroy();
-      assertThat(child.waitFor(2, TimeUnit.MINUTES)).isTrue();
-    } finally {
-      child.destroyForcibly().waitFor();
-    }
-
-    assertThat(steps).hasContent("123456");
-  }
-
   /** Each of these has a grace of an hour, which would exceed the limit of the child JVM. */
   @ParameterizedTest
-  @ValueSource(strings = {"idle", "on virtual time", "timed out"})
+  @ValueSource(
+      strings = {
+        "idle",
+        "on virtual time",
+        "timed out",
+        "sleeping",
+        "waiting",
+        "lost",
+        "zero grace"
+      })
   void exitDoesNotWait(String job) throws Exception {
     assertThat(new ChildJvm(directory).run(Exiting.class, job)).contains("exiting");
   }
@@ -75,6 +62,40 @@ final class JobExitIT {
         .contains("started: false, leases: []");
   }
 
+  @Test
+  void providerStaysOpenForOtherHooks() throws Exception {
+    assertThat(new ChildJvm(directory).run(Exiting.class, "provider stays open"))
+        .contains("acquired: true");
+  }
+
+  @Test
+  void idleJobsAddFewThreadsWhichEndWithTheLastJob() throws Exception {
+    assertThat(new ChildJvm(directory).run(IdleJobs.class)).contains("ended");
+  }
+
+  static final class IdleJobs {
+    public static void main(String[] args) {
+      ThreadMXBean threads = ManagementFactory.getThreadMXBean();
+      LeaseProvider leases = InMemoryLeases.create();
+      int before = threads.getThreadCount();
+      List<Singleton> jobs =
+          IntStream.range(0, 2_000)
+              .mapToObj(tenant ->
+                  Singleton.builder(leases, LeaseSettings.of("job-" + tenant, "a", ofSeconds(30)))
+                      .every(ofHours(1))
+                      .clock(() -> Instant.EPOCH)
+                      .start(context -> {}))
+              .toList();
+      ConditionFactory soon = await().pollInSameThread().atMost(ofMinutes(1));
+      soon.until(() -> jobs.stream().allMatch(job -> job.statistics().finishedRuns() == 1));
+      soon.until(threads::getThreadCount, count -> count <= before + 10);
+
+      leases.close();
+      soon.until(threads::getThreadCount, count -> count <= before);
+      System.out.println("ended");
+    }
+  }
+
   private static Singleton.Builder singleton(LeaseProvider leases) {
     return Singleton.builder(leases, LeaseSettings.of("billing", "a", ofSeconds(30)));
   }
@@ -83,28 +104,11 @@ final class JobExitIT {
     return singleton(leases).every(ofHours(1)).clock(() -> Instant.EPOCH);
   }
 
-  static final class Billing {
-    public static void main(String[] args) throws Exception {
-      LeaseProvider leases =
-          args[0].equals("provider with a hook")
-              ? RaftLeases.startSingleNode(Path.of("data"))
-              : InMemoryLeases.create();
-      job(leases).start(Billing::bill);
-      new CountDownLatch(1).await();
-    }
-
-    private static void bill(SingletonContext context) throws IOException {
-      for (int step = 1; step <= 6; step++) {
-        await().dontCatchUncaughtExceptions().during(ofMillis(500)).until(context::checkAlive);
-        Files.writeString(STEPS, "" + step, CREATE, APPEND);
-      }
-    }
-  }
-
   static final class Exiting {
     private final LeaseProvider leases = InMemoryLeases.create();
     private final CompletableFuture<SingletonContext> started = new CompletableFuture<>();
     private final Singleton.Builder job = job(leases).shutdownGrace(ofHours(1));
+    private final Singleton.Builder task = singleton(leases).shutdownGrace(ofHours(1));
 
     public static void main(String[] args) {
       new Exiting().prepare(args[0]);
@@ -117,11 +121,25 @@ final class JobExitIT {
           Singleton idle = job.start(started::complete);
           await().atMost(ofMinutes(1)).until(() -> idle.statistics().finishedRuns() == 1);
         }
-        case "asynchronous" ->
-            job.startAsync(context -> {
+        case "sleeping" ->
+            task.start(context -> {
               started.complete(context);
-              return new CompletableFuture<>();
+              context.sleep(ofHours(1));
             });
+        case "waiting" -> {
+          leases
+              .lease(LeaseSettings.of("billing", "b", ofHours(1)))
+              .acquire()
+              .toCompletableFuture()
+              .join();
+          task.start(this::hang);
+          return;
+        }
+        case "lost" -> {
+          task.start(this::hang);
+          var _ = leases.inspector().revoke("billing", started.join().fencingToken(), "test");
+          await().atMost(ofMinutes(1)).until(started.join()::isCancelled);
+        }
         case "on virtual time" -> {
           VirtualTime time = new VirtualTime();
           job(InMemoryCluster.onVirtualTime(time).node("a"))
@@ -134,7 +152,14 @@ final class JobExitIT {
           job.timeout(ofSeconds(1)).start(this::hang);
           await().atMost(ofMinutes(1)).until(started.join()::isCancelled);
         }
-        case "no schedule" -> singleton(leases).shutdownGrace(ofHours(1)).start(this::hang);
+        case "zero grace" -> task.shutdownGrace(Duration.ZERO).start(this::hang);
+        case "provider stays open" ->
+            task.start(context -> {
+              started.complete(context);
+              context.sleep(ofHours(1));
+              Lease other = leases.lease(LeaseSettings.of("other", "a", ofHours(1)));
+              System.out.println("acquired: " + other.acquire().toCompletableFuture().join());
+            });
         case "outlasts its grace" -> job.shutdownGrace(ofSeconds(1)).start(this::hang);
         default -> {
           Runtime.getRuntime().addShutdownHook(new Thread(this::startDuringTheExit));
@@ -145,7 +170,6 @@ final class JobExitIT {
     }
 
     private void hang(SingletonContext context) {
-      context.onCancel(() -> {});
       started.complete(context);
       new CompletableFuture<>().join();
     }

@@ -1,0 +1,88 @@
+package io.leasehold.singleton;
+
+import static java.time.Duration.ofDays;
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofMinutes;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.leasehold.LeaseSettings;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The sleep of our context, and the default one of an application's wrapper. */
+@ParameterizedClass
+@ValueSource(booleans = {false, true})
+final class ContextSleepTest extends JobTestBase {
+
+  private final TaskRun run =
+      new TaskRun(cluster.node("a").lease(LeaseSettings.of(name, "a", ttl)), 1, null);
+  private final SingletonContext context;
+
+  ContextSleepTest(boolean wrapped) {
+    InvocationHandler wrapper =
+        (self, method, values) ->
+            method.isDefault()
+                ? InvocationHandler.invokeDefault(self, method, values)
+                : method.invoke(run, values);
+    context =
+        wrapped
+            ? (SingletonContext)
+                Proxy.newProxyInstance(
+                    getClass().getClassLoader(), new Class<?>[] {SingletonContext.class}, wrapper)
+            : run;
+  }
+
+  @Test
+  void lastsForItsDuration() throws Exception {
+    long start = System.nanoTime();
+    context.sleep(ofMillis(50));
+    context.sleep(ofDays(-1));
+
+    assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThanOrEqualTo(ofMillis(50));
+  }
+
+  @Test
+  void returnsAtTheBeginningOfTheGrace() {
+    CompletableFuture<Void> woke = new CompletableFuture<>();
+    Thread sleeper =
+        Thread.ofPlatform()
+            .daemon()
+            .start(() -> {
+              try {
+                context.sleep(Duration.ofSeconds(Long.MAX_VALUE));
+                woke.complete(null);
+              } catch (InterruptedException e) {
+                woke.completeExceptionally(e);
+              }
+            });
+    await().until(() -> sleeper.getState() == Thread.State.TIMED_WAITING);
+
+    run.requestFinish();
+
+    assertThat(woke).succeedsWithin(ofMinutes(1));
+  }
+
+  @Test
+  void keepsTheInterruptOfACancellation() throws Exception {
+    run.onInterrupt(Thread.currentThread()::interrupt);
+    run.cancel();
+
+    context.sleep(ofDays(1));
+
+    assertThat(Thread.interrupted()).isTrue();
+  }
+
+  @Test
+  void throwsForAnyOtherInterrupt() {
+    Thread.currentThread().interrupt();
+
+    assertThatThrownBy(() -> context.sleep(ofDays(1))).isInstanceOf(InterruptedException.class);
+  }
+}
