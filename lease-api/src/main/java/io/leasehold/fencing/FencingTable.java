@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.leasehold.internal.concurrent.ShutdownSafeLogger;
 import io.leasehold.internal.text.Quoted;
 import java.sql.Connection;
+import java.sql.DatabaseMetaData;
 import java.sql.SQLException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
@@ -32,6 +33,7 @@ import org.jspecify.annotations.Nullable;
 public final class FencingTable {
 
   private static final Pattern NAME = Pattern.compile("[A-Za-z_][A-Za-z0-9_]*(\\.[A-Za-z0-9_]+)*");
+  private static final Pattern REPLAY = Pattern.compile("[?&]transactionReplay=true(&|$)");
 
   private static final System.Logger LOGGER = ShutdownSafeLogger.of(FencingTable.class);
 
@@ -99,6 +101,8 @@ public final class FencingTable {
    * @throws StaleTokenException if a greater token is stored, before or after the work; nothing is
    *     committed
    * @throws IllegalArgumentException if the token is not positive
+   * @throws IllegalStateException if MariaDB's driver has {@code transactionReplay} on; the work is
+   *     not run
    * @throws SQLException if the database fails. <b>The work may have been committed</b> if the
    *     connection failed during or after the commit. Then retry only work that can detect this, by
    *     a checkpoint or a unique operation id in the same transaction. {@link #admit} lists the
@@ -116,8 +120,7 @@ public final class FencingTable {
           admit(transaction, lease, token);
           T result = work.run(transaction);
           // Fails if the work swallowed an error that aborted the transaction. PostgreSQL's driver
-          // would report the commit as successful, although it rolls back. Also finds a successor's
-          // token after a driver has replayed the transaction in a new session.
+          // would report the commit as successful, although it rolls back.
           admit(transaction, lease, token);
           return result;
         };
@@ -157,16 +160,11 @@ public final class FencingTable {
    * <p>In a JTA transaction, call {@code transaction.createStatement().close()} first, because a
    * pool such as Atomikos' enlists a connection only at its first statement.
    *
-   * <p>Leave a driver's replay off, such as MariaDB's {@code transactionReplay}, which is off by
-   * default. A replay repeats the statements of a lost session without their checks, so a former
-   * holder could overwrite its successor. A second admission before the commit is no substitute,
-   * because a framework can still write after it.
-   *
    * @param lease the name of the lease that issued the token
    * @throws StaleTokenException if a greater token is stored; roll the transaction back
    * @throws IllegalArgumentException if the token is not positive
    * @throws IllegalStateException if the connection is in auto-commit mode, and so in no
-   *     transaction
+   *     transaction, or MariaDB's driver has {@code transactionReplay} on
    * @throws SQLException if the database fails. Retry the transaction after SQLSTATE 40001 or 40P01
    *     and, on databases other than PostgreSQL, MariaDB and MySQL, after a duplicate key, which
    *     two concurrent first transactions of a lease can cause
@@ -182,6 +180,7 @@ public final class FencingTable {
               + " JTA). @Transactional begins no transaction for a call from its own class. Do not"
               + " change the pool's auto-commit, because nothing would commit");
     }
+    rejectReplay(transaction.getMetaData());
     TokenRows.Row row = new TokenRows(transaction, table).raise(lease, token);
     if (!row.lease().equals(lease) && !warnedOfCollation.getAndSet(true)) {
       LOGGER.log(
@@ -191,5 +190,20 @@ public final class FencingTable {
               .formatted(Quoted.text(lease), Quoted.text(row.lease()), table));
     }
     Tokens.refuseStale(token, row.token());
+  }
+
+  /**
+   * A replay repeats the statements of a lost session in a new one, and ignores their results. A
+   * later admission cannot make up for that, because a framework can still write after it.
+   */
+  private static void rejectReplay(DatabaseMetaData connection) throws SQLException {
+    // This driver builds the URL from its effective options, however they were set and spelled.
+    if (connection.getDriverName().startsWith("MariaDB")
+        && REPLAY.matcher(connection.getURL()).find()) {
+      throw new IllegalStateException(
+          "Cannot fence a connection with transactionReplay=true, because MariaDB's driver would"
+              + " repeat a former holder's writes after its successor's; remove transactionReplay"
+              + " from the JDBC URL and the data source's properties");
+    }
   }
 }

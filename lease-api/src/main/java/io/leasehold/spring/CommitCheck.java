@@ -13,16 +13,13 @@ import org.springframework.transaction.UnexpectedRollbackException;
 /**
  * Decides whether an admitted transaction may commit. Its last statement is a fresh admission.
  *
- * <p>The admitted transaction may have ended unnoticed, in three ways:
+ * <p>The admitted transaction may have ended unnoticed, in two ways:
  *
  * <ul>
  *   <li>PostgreSQL's driver would report the commit of an aborted transaction as successful, but
  *       the admission fails in it.
  *   <li>After a deadlock, InnoDB runs the later statements in a new transaction, and would commit
  *       only those. That transaction lacks our savepoint.
- *   <li>With {@code transactionReplay}, MariaDB's driver repeats the statements of a lost session,
- *       including the savepoint, and ignores their results. The admission finds a successor's
- *       token.
  * </ul>
  */
 record CommitCheck(

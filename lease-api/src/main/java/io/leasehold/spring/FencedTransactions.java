@@ -46,11 +46,6 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * committed, or throw with everything committed. A JPA provider other than Hibernate is flushed
  * before the last admission and again by its commit, so an entity's callback can run twice.
  *
- * <p>Leave {@code transactionReplay} off in MariaDB's driver, as it is by default, or a former
- * holder can commit. The last admission does not detect a replay during a later statement, such as
- * those above or the writes of a child session on Hibernate 6.6. Nor does it cover a second lease
- * that the work {@linkplain FencingTable#admit admits}.
- *
  * <p>Requires spring-jdbc 6.2 or later, but neither JPA nor Spring Integration. Thread-safe.
  *
  * <p>JTA is not supported; call {@link FencingTable#admit} in the JTA transaction instead. Do not
@@ -124,8 +119,8 @@ public final class FencedTransactions {
    *     committed, unless an {@code afterCommit} callback threw it
    * @throws IllegalArgumentException if the token is not positive
    * @throws IllegalStateException if a transaction or a persistence context is already open on this
-   *     thread, or the manager's transaction is JTA's, does not use the data source or has no
-   *     synchronization; the work is not run
+   *     thread, the manager's transaction is JTA's, does not use the data source or has no
+   *     synchronization, or MariaDB's driver has {@code transactionReplay} on; the work is not run
    * @throws DataAccessException if the database fails. <b>The work may have been committed</b> if
    *     the connection failed during the commit, or a callback threw after it. Then retry only work
    *     that can detect this, by a checkpoint or a unique operation id in the same transaction
@@ -246,8 +241,8 @@ public final class FencedTransactions {
             + " from the callers of inTransaction, including tests, and read inside the work. Give"
             + " an after-commit listener or a Spring Batch step the propagation NOT_SUPPORTED. For a"
             + " second lease, begin the outer work with FencingTable.admit on"
-            + " DataSourceUtils.getConnection(dataSource), and leave the driver's transactionReplay"
-            + " off (docs/troubleshooting.md, Work stops or does not start)");
+            + " DataSourceUtils.getConnection(dataSource)"
+            + " (docs/troubleshooting.md, Work stops or does not start)");
   }
 
   private static IllegalStateException cannotFence(String lease, String causeAndRemedy) {

@@ -162,7 +162,6 @@ public abstract class FencedTransactionsContract extends FencedTransactionsFixtu
     assertThat(pages()).isEmpty();
   }
 
-  /** A greater token in the transaction's own row stands for one that a replay would meet. */
   @Test
   void tokenIsAdmittedAgainAfterTheCallbacks() {
     TransactionSynchronization raise =

@@ -2,26 +2,23 @@ package com.example.billing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.example.support.MariaDb;
 import com.zaxxer.hikari.HikariDataSource;
 import io.leasehold.fencing.FencingTable;
-import io.leasehold.fencing.StaleTokenException;
 import io.leasehold.spring.FencedTransactions;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
-import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
-import org.hibernate.Interceptor;
-import org.hibernate.Transaction;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -35,11 +32,11 @@ import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.orm.jpa.JpaTransactionManager;
 import org.springframework.orm.jpa.SharedEntityManagerCreator;
-import org.springframework.transaction.support.TransactionTemplate;
 
 /**
- * MariaDB's driver can repeat the statements of a lost session in a new one. A former holder with
- * token 7 deposits 1, and pauses at each step in turn. Its successor meanwhile deposits 100.
+ * MariaDB's driver can repeat the statements of a lost session in a new one, which the fence
+ * rejects. Without that option, the driver still reconnects. A former holder with token 7 deposits
+ * 1, and pauses at each step in turn. Its successor meanwhile deposits 100.
  */
 final class TransactionReplayIT {
 
@@ -60,8 +57,7 @@ final class TransactionReplayIT {
     administrator.execute(
         "create table fencing (lease varchar(512) primary key, fencing_token bigint not null)");
     administrator.execute("create table accounts (id bigint primary key, balance bigint not null)");
-    pool.setJdbcUrl(
-        server.url().replace("mariadb://", "mariadb:sequential://") + "&transactionReplay=true");
+    pool.setJdbcUrl(server.url().replace("mariadb://", "mariadb:sequential://"));
     pool.setMaximumPoolSize(1);
   }
 
@@ -71,6 +67,21 @@ final class TransactionReplayIT {
     if (server != null) {
       server.close();
     }
+  }
+
+  @Test
+  void replayInThePoolsPropertiesIsRejected() {
+    pool.addDataSourceProperty("transactionReplay", true);
+    reset();
+    try (EntityManagerFactory factory = Persistence.on(pool, Map.of())) {
+      var fenced = new FencedTransactions(fencing, new JpaTransactionManager(factory), pool);
+
+      assertThatThrownBy(
+              () -> fenced.inTransaction(LEASE, 7, () -> deposit(new JdbcTemplate(pool), 1)))
+          .hasMessageContaining("remove transactionReplay");
+    }
+    assertThat(balance()).isZero();
+    assertThat(pool.getHikariPoolMXBean().getActiveConnections()).isZero();
   }
 
   @Test
@@ -95,41 +106,10 @@ final class TransactionReplayIT {
     }
   }
 
-  /** Envers writes at that point too. */
-  @Test
-  void writeInsideHibernatesCommit() {
-    Interceptor late =
-        new Interceptor() {
-          @Override
-          public void beforeTransactionCompletion(Transaction transaction) {
-            deposit(new JdbcTemplate(former), 1);
-          }
-        };
-    try (EntityManagerFactory factory =
-        Persistence.on(former, Map.of("hibernate.session_factory.interceptor", late))) {
-      var fenced = new FencedTransactions(fencing, new JpaTransactionManager(factory), former);
-
-      assertSuccessorsDepositSurvives(() -> fenced.inTransaction(LEASE, 7, () -> "no write"));
-    }
-  }
-
   @Test
   void plainJdbc() {
     assertSuccessorsDepositSurvives(
         () -> fencing.inTransaction(former, LEASE, 7, tx -> deposit(template(tx), 1)));
-  }
-
-  @Test
-  void admissionsAtBothEndsOfAFrameworksTransaction() {
-    var transactions = new TransactionTemplate(new JdbcTransactionManager(former));
-    var jdbc = new JdbcTemplate(former);
-
-    assertSuccessorsDepositSurvives(() ->
-        transactions.executeWithoutResult(status -> {
-          jdbc.execute(this::admit);
-          deposit(jdbc, 1);
-          jdbc.execute(this::admit);
-        }));
   }
 
   private void assertSuccessorsDepositSurvives(ThrowingCallable formerDeposit) {
@@ -140,7 +120,7 @@ final class TransactionReplayIT {
     assertThat(balance()).isOne();
     assertThat(steps).hasSizeGreaterThan(4).endsWith("commit");
 
-    // The first statement locks the lease's row. The driver replays all others, except the commit.
+    // The first statement locks the lease's row.
     for (int step = 1; step < steps.size(); step++) {
       reset();
       long session = formerSession();
@@ -154,10 +134,7 @@ final class TransactionReplayIT {
       Throwable failure = catchThrowable(formerDeposit);
 
       assertThat(balance()).as("paused at step %d of %s", step, steps).isEqualTo(100);
-      assertThat(failure)
-          .as("paused at step %d of %s", step, steps)
-          .isInstanceOf(
-              steps.get(step).equals("commit") ? Exception.class : StaleTokenException.class);
+      assertThat(failure).as("paused at step %d of %s", step, steps).isInstanceOf(Exception.class);
       assertThat(pool.getHikariPoolMXBean().getActiveConnections()).isZero();
     }
   }
@@ -176,11 +153,6 @@ final class TransactionReplayIT {
   private void reset() {
     administrator.execute("delete from fencing");
     administrator.execute("replace into accounts values (1, 0)");
-  }
-
-  private boolean admit(Connection transaction) throws SQLException {
-    fencing.admit(transaction, LEASE, 7);
-    return true;
   }
 
   private static int deposit(JdbcTemplate jdbc, long amount) {
