@@ -286,8 +286,8 @@ final class TaskRun implements SingletonContext {
   void cancel() {
     Runnable due;
     synchronized (lock) {
+      aborted = true; // First, so that a task that sees its cancellation cannot still commit.
       cancelled = true;
-      aborted = true;
       due = interrupt;
       interrupt = null;
     }
