@@ -1,12 +1,17 @@
 package io.leasehold.singleton;
 
 import io.leasehold.internal.concurrent.FullHeap;
+import io.leasehold.internal.singleton.AbortWatch;
+import io.leasehold.internal.singleton.AbortWatch.Phase;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadFactory;
 import org.jspecify.annotations.Nullable;
 
-/** Runs a task on a dedicated thread, and optionally lets its run interrupt that thread. */
+/**
+ * Runs a task on a dedicated thread. Optionally, its run interrupts that thread, and aborts its
+ * open transactions.
+ */
 final class TaskThreads implements SingletonStateMachine.Work {
 
   private final SingletonTask task;
@@ -41,11 +46,11 @@ final class TaskThreads implements SingletonStateMachine.Work {
 
   private final class ThreadBody implements Runnable {
     final CompletableFuture<Void> ended = new CompletableFuture<>();
-    private final SingletonContext context;
+    private final TaskRun context;
     private final Runnable report = FullHeap.retrying(this::complete);
     private @Nullable Throwable failure;
 
-    ThreadBody(SingletonContext context) {
+    ThreadBody(TaskRun context) {
       this.context = context;
     }
 
@@ -53,11 +58,28 @@ final class TaskThreads implements SingletonStateMachine.Work {
     public void run() {
       try {
         running = Thread.currentThread();
-        task.run(context);
+        AbortWatch.runTask(
+            this::phase,
+            () -> {
+              task.run(context);
+              return null;
+            });
       } catch (Throwable thrown) { // any throwable means that the task has stopped
         failure = thrown;
       }
       report.run();
+    }
+
+    private Phase phase() {
+      if (!interruptOnCancel) {
+        // The step must finish. A rollback would lose the record of a call that has taken effect.
+        return Phase.RUNNING;
+      }
+      // The task can notice a loss, and return early, before the loss is reported.
+      if (context.lossReason() != null || !context.isHeld()) {
+        return Phase.LOST;
+      }
+      return context.isAborted() ? Phase.OUT_OF_TIME : Phase.RUNNING;
     }
 
     private void complete() {

@@ -1,10 +1,12 @@
 package io.leasehold.spring;
 
 import io.leasehold.fencing.FencingTable;
+import io.leasehold.internal.singleton.AbortWatch;
 import io.leasehold.internal.text.Quoted;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.Optional;
 import java.util.Set;
 import org.springframework.jdbc.UncategorizedSQLException;
 import org.springframework.transaction.TransactionStatus;
@@ -28,6 +30,7 @@ record CommitCheck(
     long token,
     TransactionStatus transaction,
     SharedConnection shared,
+    Optional<AbortWatch> task,
     boolean hasSavepoint) {
 
   private static final Set<String> INNODB = Set.of("MariaDB", "MySQL");
@@ -38,13 +41,14 @@ record CommitCheck(
       String lease,
       long token,
       TransactionStatus transaction,
-      SharedConnection shared) {
+      SharedConnection shared,
+      Optional<AbortWatch> task) {
     try {
       boolean innoDb = INNODB.contains(shared.connection().getMetaData().getDatabaseProductName());
       if (innoDb) {
         execute(shared.connection(), "savepoint leasehold_fence");
       }
-      return new CommitCheck(fencing, lease, token, transaction, shared, innoDb);
+      return new CommitCheck(fencing, lease, token, transaction, shared, task, innoDb);
     } catch (SQLException failure) {
       throw new UncategorizedSQLException(
           "Cannot fence lease " + Quoted.text(lease), null, failure);
@@ -61,6 +65,7 @@ record CommitCheck(
       }
     }
     admitAgain();
+    task.ifPresent(AbortWatch::requireNoAbort); // The manager need not be a bean of Spring Boot.
   }
 
   /** Throws if the transaction has been aborted, has a stale token, or must roll back. */

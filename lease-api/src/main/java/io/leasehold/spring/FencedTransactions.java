@@ -4,9 +4,12 @@ import static java.util.Objects.requireNonNull;
 
 import io.leasehold.fencing.FencingTable;
 import io.leasehold.fencing.StaleTokenException;
+import io.leasehold.internal.singleton.AbortWatch;
 import io.leasehold.internal.text.Quoted;
 import java.sql.Connection;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CancellationException;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.dao.DataAccessException;
@@ -117,6 +120,9 @@ public final class FencedTransactions {
    * @return the work's result, once it is committed
    * @throws StaleTokenException if a greater token is stored, before or after the work. Nothing is
    *     committed, unless an {@code afterCommit} callback threw it
+   * @throws CancellationException if this thread's task lost its lease, timed out or outlasted its
+   *     grace during the transaction, unless it has {@code interruptOnCancel(false)}. Nothing is
+   *     committed
    * @throws IllegalArgumentException if the token is not positive
    * @throws IllegalStateException if a transaction or a persistence context is already open on this
    *     thread, the manager's transaction is JTA's, does not use the data source or has no
@@ -136,6 +142,7 @@ public final class FencedTransactions {
       throw transactionIsOpen(lease);
     }
     List<ResourceHolderSupport> earlierResources = resourcesOutsideTransactions();
+    Optional<AbortWatch> task = AbortWatch.start();
     TransactionStatus transaction = manager.getTransaction(TransactionDefinition.withDefaults());
     T result;
     CheckedCommit commit;
@@ -146,7 +153,7 @@ public final class FencedTransactions {
           new RollbackGuard(manager, connection));
       SharedConnection shared = SharedConnection.share(dataSource, connection);
       admit(lease, token);
-      CommitCheck check = CommitCheck.begin(fencing, lease, token, transaction, shared);
+      CommitCheck check = CommitCheck.begin(fencing, lease, token, transaction, shared, task);
       commit = new CheckedCommit(check);
       result = work.run();
       check.rejectIfMarked(shared.holder().isRollbackOnly());

@@ -5,14 +5,20 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
+import io.leasehold.LeaseProvider;
+import io.leasehold.LeaseSettings;
 import io.leasehold.fencing.StaleTokenException;
+import io.leasehold.memory.InMemoryLeases;
+import io.leasehold.singleton.Singleton;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import org.hibernate.SessionFactory;
 import org.hibernate.cfg.Configuration;
 import org.junit.jupiter.api.Test;
@@ -174,6 +180,40 @@ public abstract class FencedTransactionsContract extends FencedTransactionsFixtu
 
     assertThatThrownBy(() -> writeWith(raise)).isInstanceOf(StaleTokenException.class);
     assertThat(pages()).isEmpty();
+  }
+
+  /** The fence admits both transactions, because no successor has stored its token. */
+  @Test
+  void onlyTheTransactionDuringWhichItsTaskLostTheLeaseRollsBack() {
+    var rejection = new CompletableFuture<Throwable>();
+    try (LeaseProvider leases = InMemoryLeases.create()) {
+      var _ =
+          Singleton.builder(leases, LeaseSettings.of(LEASE, "a", Duration.ofMinutes(5)))
+              .start(context -> {
+                if (rejection.isDone()) {
+                  return;
+                }
+                long token = context.fencingToken();
+                Throwable failure =
+                    catchThrowable(() ->
+                        fenced.runInTransaction(
+                            LEASE,
+                            token,
+                            () -> {
+                              write(1);
+                              var _ = leases.inspector().revoke(LEASE, token, "test");
+                              assertThatThrownBy(new CountDownLatch(1)::await)
+                                  .isInstanceOf(InterruptedException.class);
+                            }));
+                fenced.runInTransaction(LEASE, token, () -> write(2));
+                rejection.complete(failure);
+              });
+
+      assertThat(rejection)
+          .succeedsWithin(Duration.ofMinutes(1))
+          .isInstanceOf(CancellationException.class);
+    }
+    assertThat(pages()).containsExactly(2);
   }
 
   private static void execute(Connection connection, String sql) {

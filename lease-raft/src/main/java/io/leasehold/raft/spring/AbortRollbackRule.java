@@ -1,0 +1,29 @@
+package io.leasehold.raft.spring;
+
+import io.leasehold.internal.singleton.AbortWatch;
+import org.springframework.transaction.interceptor.RollbackRuleAttribute;
+
+/**
+ * Makes {@code @Transactional} roll back after a checked exception of an aborted task. The task
+ * then gets its own exception instead of {@link AbortListener}'s, which would hide an interrupt.
+ * The rule also covers an interrupt that was still pending when the transaction began.
+ */
+final class AbortRollbackRule extends RollbackRuleAttribute {
+
+  private static final long serialVersionUID = 1;
+
+  /** The greatest depth that Spring accepts, so that the application's own rules win. */
+  private static final int LAST_RESORT = Integer.MAX_VALUE - 1;
+
+  private static final int NO_MATCH = -1;
+
+  AbortRollbackRule() {
+    // Rules with the same pattern are equal, so this one must not be an exception's name.
+    super(AbortRollbackRule.class.getName());
+  }
+
+  @Override
+  public int getDepth(Throwable exception) {
+    return AbortWatch.isTaskAborted() ? LAST_RESORT : NO_MATCH;
+  }
+}
