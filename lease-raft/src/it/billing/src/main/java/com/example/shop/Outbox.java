@@ -49,7 +49,7 @@ class Outbox {
         int status = post(next.get()); // outside any transaction
         fenced.runInTransaction(lease, token, () -> settle(next.get(), status));
       } else {
-        Thread.sleep(1_000);
+        context.sleep(Duration.ofSeconds(1));
       }
     }
   }
