@@ -3,7 +3,6 @@ package com.example.shop;
 import io.leasehold.singleton.SingletonContext;
 import io.leasehold.spring.FencedTransactions;
 import java.sql.Timestamp;
-import java.util.concurrent.CancellationException;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.stereotype.Service;
 
@@ -25,9 +24,6 @@ class ReportService {
     for (int page = 1; page <= 3; page++) {
       Thread.sleep(100); // your work
       jdbc.update("insert into reports values (?, ?)", Timestamp.from(context.tickTime()), page);
-    }
-    if (!context.checkAlive()) {
-      throw new CancellationException(); // rolls back
     }
   }
 }

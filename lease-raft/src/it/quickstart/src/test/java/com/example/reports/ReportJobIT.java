@@ -32,8 +32,8 @@ import org.springframework.test.context.DynamicPropertySource;
 
 /**
  * Runs the example against a real PostgreSQL, and cancels it while one insert waits for a lock.
- * After page 2 the task notices the interrupt, as a checked exception. After page 3 only {@code
- * checkAlive()} prevents the commit.
+ * After page 2 the task notices the interrupt, as a checked exception. After page 3 it returns
+ * normally.
  */
 final class ReportJobIT {
 

@@ -27,7 +27,6 @@ class ReportServiceTest {
     SingletonContext context = mock();
     when(context.fencingToken()).thenReturn(1L);
     when(context.tickTime()).thenReturn(Instant.EPOCH);
-    when(context.checkAlive()).thenReturn(true);
     int before = jdbc.queryForList("select * from reports").size();
     reports.write(context);
     assertThat(jdbc.queryForList("select * from reports")).hasSize(before + 3);

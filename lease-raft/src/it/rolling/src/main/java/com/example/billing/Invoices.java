@@ -6,7 +6,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.stereotype.Service;
 import org.springframework.transaction.annotation.Transactional;
 
-/** The job. Spring commits after a checked exception, so an interrupt would keep half a tick. */
+/** The job. An interrupt would roll back the invoices, but not the charges. */
 @Service
 class Invoices {
 
