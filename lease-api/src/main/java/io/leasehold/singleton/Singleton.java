@@ -494,7 +494,8 @@ public final class Singleton implements AutoCloseable {
      * Sets whether the task's thread is ever interrupted. The default is true: a loss of the lease,
      * a {@link #timeout} and the end of the {@linkplain #shutdownGrace grace} interrupt it. Pass
      * false if the task must finish its step even then, because an interrupt can abandon a call
-     * that still takes effect, or break a client's {@code close()}. See docs/tasks.md.
+     * that still takes effect, or break a client's {@code close()}. See docs/tasks.md. An open
+     * Spring transaction then commits too, instead of rolling back.
      *
      * <p>Cancellation is otherwise the same: {@link SingletonContext#checkAlive()} turns false, the
      * {@link SingletonContext#onCancel} actions run, and the lease is released only after the task
