@@ -163,7 +163,8 @@ final class OldFolderIT {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"9e6e8d9", "f9b15d6", "60ee112", "453f611", "9e58e06", "669351e"})
+  @ValueSource(
+      strings = {"9e6e8d9", "f9b15d6", "60ee112", "453f611", "9e58e06", "669351e", "0a41003"})
   void clusterWithValuesAndCombinedEntriesStartsWithoutOneMember(String release) throws Exception {
     unpack("cluster-" + release + ".zip", root);
     StoreCluster.delete(root.resolve("n2/table")); // n2 has to replay its snapshot and log
@@ -171,7 +172,7 @@ final class OldFolderIT {
 
     try (StoreNode n1 = StoreNode.start(fixtureMember("n1", members));
         StoreNode n2 = StoreNode.start(fixtureMember("n2", members))) {
-      // The directories contain node.formats, which this release ignores.
+      // The older directories contain node.formats, which this release ignores.
       assertHoldsTheValues(n1, new Client(11));
       assertHoldsTheValues(n2, new Client(12));
 
@@ -185,7 +186,8 @@ final class OldFolderIT {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"9e6e8d9", "f9b15d6", "60ee112", "453f611", "9e58e06", "669351e"})
+  @ValueSource(
+      strings = {"9e6e8d9", "f9b15d6", "60ee112", "453f611", "9e58e06", "669351e", "0a41003"})
   void flushedIndexOfAnEarlierReleaseRevealsALostLog(String release) throws Exception {
     unpack("cluster-" + release + ".zip", root);
     // Only node.flushed still knows of the entries after the snapshot.
@@ -199,7 +201,8 @@ final class OldFolderIT {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"9e6e8d9", "f9b15d6", "60ee112", "453f611", "9e58e06", "669351e"})
+  @ValueSource(
+      strings = {"9e6e8d9", "f9b15d6", "60ee112", "453f611", "9e58e06", "669351e", "0a41003"})
   void backupWithValuesIsRestored(String release) throws Exception {
     Path backup = copy("backup-" + release + ".zip");
     StoreConfig config = restoredConfig();
