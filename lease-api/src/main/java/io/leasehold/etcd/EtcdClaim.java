@@ -25,6 +25,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 
 /**
  * A claim identified by its own etcd lease, to which the key is attached. Revoking that lease
@@ -39,7 +40,7 @@ final class EtcdClaim implements Claim {
   private final ByteSequence key;
   private final LeaseSettings settings;
   private final Hedging hedging;
-  private final Runnable connected;
+  private final Supplier<CompletionStage<Void>> admission;
 
   private volatile long token = NONE;
 
@@ -50,31 +51,28 @@ final class EtcdClaim implements Claim {
   private boolean givenBack;
 
   /**
-   * @param connected runs when etcd has answered the first request
+   * @param admission called when etcd has answered the first request; its failure ends the attempt
    */
   EtcdClaim(
       Client client,
       ByteSequence key,
       LeaseSettings settings,
       Hedging hedging,
-      Runnable connected) {
+      Supplier<CompletionStage<Void>> admission) {
     this.client = client;
     this.key = key;
     this.settings = settings;
     this.hedging = hedging;
-    this.connected = connected;
+    this.admission = admission;
   }
 
   @Override
   public CompletionStage<OptionalLong> ask() {
     return read()
         .exceptionallyCompose(EtcdClaim::withoutEffect)
-        .thenCompose(found -> {
-          connected.run();
-          return found.isEmpty()
-              ? askForFreeKey()
-              : CompletableFuture.completedFuture(OptionalLong.empty());
-        });
+        .thenCompose(found -> admission.get().thenApply(admitted -> found.isEmpty()))
+        .thenCompose(free ->
+            free ? askForFreeKey() : CompletableFuture.completedFuture(OptionalLong.empty()));
   }
 
   private CompletableFuture<List<KeyValue>> read() {

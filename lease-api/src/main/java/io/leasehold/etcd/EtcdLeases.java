@@ -1,6 +1,7 @@
 package io.leasehold.etcd;
 
 import static java.util.Objects.requireNonNull;
+import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.etcd.jetcd.Client;
 import io.leasehold.LeaseProvider;
@@ -25,10 +26,12 @@ import io.leasehold.time.ExecutorTimer;
  * The local deadline is four fifths of the TTL after the last acknowledged renewal was sent,
  * measured with {@link System#nanoTime()}.
  *
- * <p>Use etcd 3.4.31, 3.5.13, 3.6 or later: with older versions, a stalled leader can give a lease
- * two holders. On first use, the provider queries each member at its advertised client URL and
- * warns about an older one. Restoring an etcd snapshot lowers the tokens unless the revision is
- * bumped; see docs/integrations.md. A member that is unreachable for 30 s stays unchecked.
+ * <p>Requires etcd 3.4.31, 3.5.13, 3.6 or later: with older versions, a stalled leader can give a
+ * lease two holders. On first use, the provider queries each member at its advertised client URL,
+ * and acquires wait up to a second for the responses. While a member is known to be older, acquires
+ * fail with a {@code LeaseUnavailableException}, and repeat the query at most every 30 s. A member
+ * whose version cannot be read within 30 s passes. Restoring an etcd snapshot lowers the tokens
+ * unless the revision is bumped; see docs/integrations.md.
  *
  * <p>An unanswered request is sent up to four times, so leases survive a silent follower. After 512
  * requests without any response, the provider holds further ones back, because jetcd keeps every
@@ -92,12 +95,34 @@ public final class EtcdLeases {
    * @param prefix processes exclude each other only if they use the same prefix
    */
   public static LeaseProvider on(Client client, String prefix) {
+    return create(client, prefix, true);
+  }
+
+  /** Like {@link #on(Client)}, but accepts versions of etcd that can give a lease two holders. */
+  public static LeaseProvider onAnyVersion(Client client) {
+    return onAnyVersion(client, PREFIX);
+  }
+
+  /**
+   * Like {@link #on(Client, String)}, but accepts versions of etcd that can give a lease two
+   * holders.
+   */
+  public static LeaseProvider onAnyVersion(Client client, String prefix) {
+    return create(client, prefix, false);
+  }
+
+  private static LeaseProvider create(Client client, String prefix, boolean checksVersion) {
     requireNonNull(client, "client");
     requireNonNull(prefix, "prefix");
     ExecutorTimer timer = new ExecutorTimer("lease-etcd");
     VersionCheck versionCheck = new VersionCheck(client, timer);
     return StoreLeases.inRealTime(
-        new EtcdStore(client, prefix, timer, new CallWindow(timer), versionCheck),
+        new EtcdStore(
+            client,
+            prefix,
+            timer,
+            new CallWindow(timer),
+            checksVersion ? versionCheck::admit : ttl -> completedFuture(null)),
         () -> {
           versionCheck.close();
           timer.close();

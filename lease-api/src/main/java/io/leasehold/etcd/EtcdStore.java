@@ -12,10 +12,21 @@ import io.leasehold.Subscription;
 import io.leasehold.internal.claims.Claim;
 import io.leasehold.internal.claims.ClaimStore;
 import io.leasehold.time.Timer;
+import java.time.Duration;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 
-/** Stores one key per held lease under a common prefix. Does not close the client. */
+/**
+ * Stores one key per held lease under a common prefix. Does not close the client.
+ *
+ * @param admission takes an acquire's TTL, and completes when that acquire may write
+ */
 record EtcdStore(
-    Client client, String prefix, Timer timer, CallWindow window, VersionCheck versionCheck)
+    Client client,
+    String prefix,
+    Timer timer,
+    CallWindow window,
+    Function<Duration, CompletionStage<Void>> admission)
     implements ClaimStore {
 
   @Override
@@ -25,7 +36,7 @@ record EtcdStore(
         key(settings.name()),
         settings,
         new Hedging(timer, window, settings.ttl()),
-        versionCheck::start);
+        () -> admission.apply(settings.ttl()));
   }
 
   /**

@@ -1,114 +1,179 @@
 package io.leasehold.etcd;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.cluster.Member;
 import io.grpc.Context;
+import io.leasehold.internal.claims.RequestRejectedException;
 import io.leasehold.internal.concurrent.ShutdownSafeLogger;
 import io.leasehold.internal.text.Quoted;
 import io.leasehold.time.Timer;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /**
- * Warns once if a member runs an etcd version in which a stalled leader revokes leases that were
- * renewed (https://github.com/etcd-io/etcd/issues/15247). Runs in the background. Thread-safe.
+ * Rejects acquires while a member is known to run an etcd version in which a stalled leader revokes
+ * leases that were renewed (https://github.com/etcd-io/etcd/issues/15247). The first acquire starts
+ * a round of queries. Rejected acquires start further ones, so that an upgrade of etcd needs no
+ * restart of the application. Thread-safe.
  */
 final class VersionCheck implements AutoCloseable {
+
+  /** The length of a round, after which its unanswered queries are cancelled. */
+  static final Duration ROUND = Duration.ofSeconds(30);
+
+  /** How long acquires wait for the first round. An advertised URL may be unreachable from here. */
+  static final Duration WAIT_MAX = Duration.ofSeconds(1);
 
   private static final System.Logger LOGGER = ShutdownSafeLogger.of(EtcdLeases.class);
 
   private static final Pattern VERSION = Pattern.compile("(\\d{1,9})\\.(\\d{1,9})\\.(\\d{1,9})");
   private static final String REQUIRED = "3.4.31, 3.5.13, 3.6 or later";
-  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private final Client client;
   private final Timer timer;
-  private final AtomicBoolean started = new AtomicBoolean();
-  private final AtomicBoolean finished = new AtomicBoolean();
+
+  /** The reason for a rejection, by member id. */
+  private final Map<Long, String> tooOld = new ConcurrentHashMap<>();
+
+  /** Completes when acquires need not wait for the first round any longer. */
+  private final CompletableFuture<Boolean> waitEnded = new CompletableFuture<>();
 
   /**
-   * The context that cancels the status calls. jetcd opens a channel per call, and keeps
+   * The parent of each round's context. jetcd opens a channel per status call, and keeps
    * reconnecting until the call is cancelled.
    */
-  private final Context.CancellableContext calls = Context.ROOT.withCancellation();
+  private final Context.CancellableContext open = Context.ROOT.withCancellation();
+
+  @GuardedBy("this")
+  private boolean started;
+
+  @GuardedBy("this")
+  private boolean inRound;
 
   VersionCheck(Client client, Timer timer) {
     this.client = client;
     this.timer = timer;
   }
 
-  /** Whether a version is known to contain the fix. */
-  static boolean isSupported(String version) {
+  /** Whether a version is known to lack the fix. */
+  static boolean isTooOld(String version) {
     Matcher matcher = VERSION.matcher(version);
     if (!matcher.lookingAt()) {
       return false;
     }
     int[] parts = IntStream.of(1, 2, 3).map(i -> Integer.parseInt(matcher.group(i))).toArray();
     int[] fixedIn = parts[1] == 4 ? new int[] {3, 4, 31} : new int[] {3, 5, 13};
-    return Arrays.compare(parts, fixedIn) >= 0;
+    return Arrays.compare(parts, fixedIn) < 0;
   }
 
-  /** Starts the check; later calls do nothing. */
-  void start() {
-    if (started.getAndSet(true)) {
-      return;
+  /**
+   * Completes when an acquire may proceed, or fails with a {@link RequestRejectedException}. The
+   * wait counts towards the lease's first TTL, so it takes at most a quarter of that.
+   */
+  CompletionStage<Void> admit(Duration ttl) {
+    if (beginRound()) {
+      queryMembers();
     }
-    Timer.Cancellable unusedTimeout = timer.schedule(TIMEOUT, calls::close);
-    CompletableFuture<Void> unusedCheck =
-        new Hedging(timer, new CallWindow(timer), TIMEOUT)
+    CompletableFuture<Boolean> waited = waitEnded.copy();
+    if (!waited.isDone()) {
+      Timer.Cancellable limit = timer.schedule(ttl.dividedBy(4), () -> waited.complete(true));
+      var _ = waited.thenRun(limit::cancel);
+    }
+    return waited.thenRun(() ->
+        tooOld.values().stream()
+            .findAny()
+            .ifPresent(reason -> {
+              throw new RequestRejectedException(reason, null);
+            }));
+  }
+
+  private synchronized boolean beginRound() {
+    if (inRound || (started && tooOld.isEmpty())) {
+      return false;
+    }
+    started = true;
+    inRound = true;
+    return true;
+  }
+
+  private synchronized void endRound() {
+    inRound = false;
+  }
+
+  private void queryMembers() {
+    Context.CancellableContext calls = open.withCancellation();
+    var _ = timer.schedule(WAIT_MAX, this::endWait);
+    var _ =
+        timer.schedule(
+            ROUND,
+            () -> {
+              endRound();
+              calls.close();
+            });
+    var _ =
+        new Hedging(timer, new CallWindow(timer), ROUND)
             .send(() -> client.getClusterClient().listMember())
-            .thenComposeAsync(
-                cluster ->
-                    CompletableFuture.allOf(
-                        cluster.getMembers().stream()
-                            .filter(member -> !member.getClientURIs().isEmpty())
-                            .map(this::check)
-                            .toArray(CompletableFuture<?>[]::new)),
-                calls::run)
-            .exceptionally(failure -> {
-              logOnce(
-                  System.Logger.Level.INFO,
-                  "Cannot read the version of every etcd member ("
-                      + Quoted.line(String.valueOf(failure.getCause()))
-                      + "); make sure that all run "
-                      + REQUIRED);
-              return null;
+            .thenComposeAsync(cluster -> query(cluster.getMembers()), calls::run)
+            .whenComplete((done, failure) -> {
+              if (failure != null && tooOld.isEmpty() && !open.isCancelled()) {
+                LOGGER.log(
+                    System.Logger.Level.INFO,
+                    "Cannot read the version of every etcd member (%s); make sure that all run %s"
+                        .formatted(Quoted.line(String.valueOf(failure.getCause())), REQUIRED));
+              }
+              endWait();
             });
   }
 
-  private CompletableFuture<Void> check(Member member) {
+  private CompletableFuture<Void> query(List<Member> members) {
+    tooOld.keySet().retainAll(members.stream().map(Member::getId).toList());
+    return CompletableFuture.allOf(
+        members.stream()
+            .filter(member -> !member.getClientURIs().isEmpty())
+            .map(this::query)
+            .toArray(CompletableFuture<?>[]::new));
+  }
+
+  private CompletableFuture<Void> query(Member member) {
     URI advertised = member.getClientURIs().get(0);
     return client
         .getMaintenanceClient()
         .statusMember("ip:///" + advertised.getRawAuthority())
-        .thenAccept(status -> warnIfUnsupported(member.getName(), status.getVersion()));
+        .thenAccept(status -> record(member, status.getVersion()));
   }
 
-  private void warnIfUnsupported(String member, String version) {
-    if (!isSupported(version)) {
-      logOnce(
-          System.Logger.Level.WARNING,
-          ("A stalled etcd leader can give a lease two holders: member %s runs version %s;"
-                  + " upgrade to %s")
-              .formatted(Quoted.text(member), Quoted.text(version), REQUIRED));
+  private void record(Member member, String version) {
+    if (!isTooOld(version)) {
+      tooOld.remove(member.getId());
+      return;
     }
+    String reason =
+        "etcd member %s runs version %s, in which a stalled leader can give a lease two holders; upgrade etcd to %s, or accept that risk with EtcdLeases.onAnyVersion"
+            .formatted(Quoted.text(member.getName()), Quoted.text(version), REQUIRED);
+    if (tooOld.put(member.getId(), reason) == null) {
+      // A holder that acquired before this response sees no failure.
+      LOGGER.log(System.Logger.Level.WARNING, "Acquires fail, because " + reason);
+    }
+    endWait();
   }
 
-  private void logOnce(System.Logger.Level level, String message) {
-    if (!finished.getAndSet(true)) {
-      LOGGER.log(level, message);
-    }
+  /** The acquires continue outside the round's context, which would cancel their calls. */
+  private void endWait() {
+    Context.ROOT.run(() -> waitEnded.complete(true));
   }
 
   @Override
   public void close() {
-    finished.set(true);
-    calls.close();
+    open.close();
   }
 }

@@ -86,7 +86,7 @@ final class EtcdClaimIT {
 
   @Test
   void grantIsStoredAsAKeyWithItsTtlRoundedUpToSeconds(TestInfo test) {
-    try (LeaseProvider leases = EtcdLeases.on(client())) {
+    try (LeaseProvider leases = EtcdLeases.onAnyVersion(client())) {
       Lease lease = leases.lease(settings(test, Duration.ofMillis(3_001)));
 
       assertThat(await(lease.acquire())).isTrue();
@@ -106,7 +106,7 @@ final class EtcdClaimIT {
 
   @Test
   void deletedKeyIsReportedAsRevoked(TestInfo test) {
-    try (LeaseProvider leases = EtcdLeases.on(client())) {
+    try (LeaseProvider leases = EtcdLeases.onAnyVersion(client())) {
       Lease lease = leases.lease(settings(test, Duration.ofSeconds(3)));
       assertThat(await(lease.acquire())).isTrue();
       long token = lease.fencingToken().orElseThrow();
@@ -121,7 +121,7 @@ final class EtcdClaimIT {
 
   @Test
   void missingEtcdLeaseIsReportedAsExpired(TestInfo test) {
-    try (LeaseProvider leases = EtcdLeases.on(client())) {
+    try (LeaseProvider leases = EtcdLeases.onAnyVersion(client())) {
       Lease lease = leases.lease(settings(test, Duration.ofSeconds(3)));
       assertThat(await(lease.acquire())).isTrue();
       long token = lease.fencingToken().orElseThrow();
@@ -138,8 +138,8 @@ final class EtcdClaimIT {
   /** The grant must come from the watch: without an event, a waiter polls only after 5 s. */
   @Test
   void waiterIsNotifiedOfARelease(TestInfo test) {
-    try (LeaseProvider leases = EtcdLeases.on(client());
-        LeaseProvider others = EtcdLeases.on(client())) {
+    try (LeaseProvider leases = EtcdLeases.onAnyVersion(client());
+        LeaseProvider others = EtcdLeases.onAnyVersion(client())) {
       Lease holder = leases.lease(settings(test, Duration.ofMinutes(1)));
       Lease waiter = others.lease(settings(test, Duration.ofMinutes(1)));
       assertThat(await(holder.acquire())).isTrue();
@@ -173,7 +173,11 @@ final class EtcdClaimIT {
     VirtualTime time = new VirtualTime();
     EtcdStore store =
         new EtcdStore(
-            client(), "leasehold/", time, new CallWindow(time), new VersionCheck(client(), time));
+            client(),
+            "leasehold/",
+            time,
+            new CallWindow(time),
+            ttl -> CompletableFuture.completedFuture(null));
     EtcdClaim claim = (EtcdClaim) store.claim(settings(test, Duration.ofSeconds(10)));
     await(claim.giveBack());
 

@@ -3,7 +3,6 @@ package io.leasehold.etcd;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.etcd.jetcd.Auth;
 import io.etcd.jetcd.ByteSequence;
@@ -22,7 +21,6 @@ import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
 import io.leasehold.LeaseUnavailableException;
 import io.leasehold.contract.Losses;
-import io.leasehold.servers.Warnings;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -36,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Failing, outdated and access-controlled etcd clusters. */
+/** Failing and access-controlled etcd clusters. */
 @EnabledIf(value = EtcdProcess.IS_ON_THE_PATH, disabledReason = EtcdProcess.IS_MISSING)
 final class EtcdFaultsIT {
 
@@ -53,7 +51,7 @@ final class EtcdFaultsIT {
     List<EtcdProcess> members = EtcdProcess.startCluster(directory, 3);
     String[] urls = members.stream().map(EtcdProcess::url).toArray(String[]::new);
     try (Client client = Client.builder().endpoints(urls).build();
-        LeaseProvider leases = EtcdLeases.on(client)) {
+        LeaseProvider leases = EtcdLeases.onAnyVersion(client)) {
       List<Lease> held =
           IntStream.range(0, 60)
               .mapToObj(i -> hold(leases, LeaseSettings.of("printer-" + i, "a", ttl)))
@@ -81,7 +79,7 @@ final class EtcdFaultsIT {
     List<EtcdProcess> members = EtcdProcess.startCluster(directory, 3);
     String[] urls = members.stream().map(EtcdProcess::url).toArray(String[]::new);
     try (Client client = Client.builder().endpoints(urls).waitForReady(false).build();
-        LeaseProvider leases = EtcdLeases.on(client)) {
+        LeaseProvider leases = EtcdLeases.onAnyVersion(client)) {
       List<Lease> held =
           IntStream.range(0, 12)
               .mapToObj(i -> LeaseSettings.of("printer-" + i, "a", Duration.ofSeconds(20)))
@@ -119,7 +117,7 @@ final class EtcdFaultsIT {
         new BeforeNextCall("Watch", new AtomicReference<>(unblocked::join));
     try (EtcdProcess etcd = EtcdProcess.start(directory);
         Client client = clientOf(etcd).interceptor(interceptor).build();
-        LeaseProvider leases = EtcdLeases.on(client)) {
+        LeaseProvider leases = EtcdLeases.onAnyVersion(client)) {
       try {
         assertThat(
                 CompletableFuture.completedFuture(leases.lease(PRINTER))
@@ -139,7 +137,7 @@ final class EtcdFaultsIT {
     try (EtcdProcess etcd = EtcdProcess.start(directory);
         Client operator = clientOf(etcd).build();
         Client client = clientOf(etcd).interceptor(interceptor).build();
-        LeaseProvider leases = EtcdLeases.on(client)) {
+        LeaseProvider leases = EtcdLeases.onAnyVersion(client)) {
       Lease lease = hold(leases, PRINTER.withRenewalInterval(Duration.ofMillis(200)));
       long token = lease.fencingToken().orElseThrow();
       Losses losses = Losses.of(lease);
@@ -149,23 +147,6 @@ final class EtcdFaultsIT {
 
       await().atMost(TIMEOUT).until(() -> losses.count() > 0);
       losses.assertOnce(lease, token, LeaseLost.Reason.EXPIRED);
-    }
-  }
-
-  @Test
-  void outdatedServerIsWarnedAboutOnce() {
-    try (EtcdProcess etcd = EtcdProcess.start(directory);
-        Warnings warnings = Warnings.about(etcd.name());
-        Client client = clientOf(etcd).build();
-        LeaseProvider leases = EtcdLeases.on(client)) {
-      String version = status(client, etcd).getVersion();
-      assumeFalse(VersionCheck.isSupported(version), "the installed etcd is not outdated");
-
-      hold(leases, PRINTER);
-      await().atMost(TIMEOUT).until(() -> !warnings.messages().isEmpty());
-      hold(leases, PRINTER.withName("scanner"));
-
-      assertThat(warnings.messages()).singleElement().asString().contains(version, "3.5.13");
     }
   }
 
@@ -192,7 +173,7 @@ final class EtcdFaultsIT {
 
   private static void assertRejected(ClientBuilder builder, String cause) {
     try (Client client = builder.build();
-        LeaseProvider leases = EtcdLeases.on(client)) {
+        LeaseProvider leases = EtcdLeases.onAnyVersion(client)) {
       assertThat(leases.lease(PRINTER).acquire(Duration.ofHours(1)))
           .failsWithin(TIMEOUT)
           .withThrowableThat()

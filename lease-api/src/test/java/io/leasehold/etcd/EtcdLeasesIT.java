@@ -52,7 +52,7 @@ final class EtcdLeasesIT extends LeaseContract {
 
     @Override
     public LeaseProvider newLeases() {
-      return EtcdLeases.on(client);
+      return EtcdLeases.onAnyVersion(client);
     }
 
     @Override

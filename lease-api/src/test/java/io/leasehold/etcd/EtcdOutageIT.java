@@ -35,7 +35,7 @@ final class EtcdOutageIT {
   void failedAcquiresKeepLittleMemory(Duration maxWait) {
     try (EtcdProcess etcd = EtcdProcess.start(directory);
         Client client = Client.builder().endpoints(etcd.url()).build();
-        LeaseProvider leases = EtcdLeases.on(client)) {
+        LeaseProvider leases = EtcdLeases.onAnyVersion(client)) {
       assertThat(acquire(leases, 1, TIMEOUT, maxWait).get(0)).succeedsWithin(TIMEOUT);
       etcd.process().close();
       long before = usedHeap();
@@ -59,7 +59,7 @@ final class EtcdOutageIT {
   void acquiresDuringAPauseSucceedAfterIt() {
     try (EtcdProcess etcd = EtcdProcess.start(directory);
         Client client = Client.builder().endpoints(etcd.url()).build();
-        LeaseProvider leases = EtcdLeases.on(client)) {
+        LeaseProvider leases = EtcdLeases.onAnyVersion(client)) {
       etcd.process().pause();
       // Each unanswered acquire is sent four times, so these use up the window.
       var sent = acquire(leases, CallWindow.CALLS_MAX / 4, TIMEOUT, Duration.ZERO);

@@ -24,8 +24,8 @@ final class PekkoOnEtcdIT {
       throws Exception {
     try (EtcdProcess etcd = EtcdProcess.start(directory);
         Client client = Client.builder().endpoints("http://127.0.0.1:" + etcd.port()).build();
-        LeaseProvider other = EtcdLeases.on(client)) {
-      LeaseProvider leases = EtcdLeases.on(client);
+        LeaseProvider other = EtcdLeases.onAnyVersion(client)) {
+      LeaseProvider leases = EtcdLeases.onAnyVersion(client);
       try (PekkoNode node = PekkoNode.start(leases, "leasehold.pekko.reclaim = on")) {
         try (leases) {
           assertThat(node.lease("printer", "a").acquire()).succeedsWithin(LIMIT).isEqualTo(true);

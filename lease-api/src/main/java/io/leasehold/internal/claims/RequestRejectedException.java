@@ -1,5 +1,7 @@
 package io.leasehold.internal.claims;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * Thrown by a {@link Claim} when the store rejected a request for a reason that an operator has to
  * fix, such as missing permissions. The request had no effect. An acquire, even a waiting one,
@@ -12,9 +14,9 @@ public final class RequestRejectedException extends RuntimeException {
 
   /**
    * @param message the reason and the remedy
-   * @param cause the exception of the store's client
+   * @param cause the exception of the store's client, if any
    */
-  public RequestRejectedException(String message, Throwable cause) {
+  public RequestRejectedException(String message, @Nullable Throwable cause) {
     super(message, cause);
   }
 }

@@ -1,0 +1,163 @@
+package io.leasehold.etcd;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.etcd.jetcd.Client;
+import io.etcd.jetcd.api.StatusResponse;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
+import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.leasehold.LeaseProvider;
+import io.leasehold.LeaseSettings;
+import io.leasehold.LeaseUnavailableException;
+import io.leasehold.time.VirtualTime;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIf;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+@EnabledIf(value = EtcdProcess.IS_ON_THE_PATH, disabledReason = EtcdProcess.IS_MISSING)
+final class EtcdVersionIT {
+
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration TTL = Duration.ofMinutes(5);
+  private static final LeaseSettings PRINTER = LeaseSettings.of("printer", "a", TTL);
+
+  private final VirtualTime time = new VirtualTime();
+  private final AtomicReference<String> version = new AtomicReference<>("3.5.12");
+  private EtcdProcess etcd;
+
+  @BeforeEach
+  void start(@TempDir Path directory) {
+    etcd = EtcdProcess.start(directory);
+  }
+
+  @AfterEach
+  void stop() {
+    etcd.close();
+  }
+
+  @Test
+  void outdatedServerFailsAcquiresUnlessItIsAllowed() {
+    try (Client client = Client.builder().endpoints(etcd.url()).build();
+        LeaseProvider leases = EtcdLeases.on(client)) {
+      String installed = client.getMaintenanceClient().statusMember(etcd.url()).join().getVersion();
+      assumeTrue(VersionCheck.isTooOld(installed), "the installed etcd is not outdated");
+
+      // On a slow machine, the first acquires can pass before the version is known.
+      AtomicInteger attempts = new AtomicInteger();
+      await()
+          .atMost(TIMEOUT)
+          .until(() ->
+              fails(leases.lease(PRINTER.withName("" + attempts.incrementAndGet())).acquire()));
+
+      assertThat(leases.lease(PRINTER).acquire(Duration.ofHours(1)))
+          .failsWithin(TIMEOUT)
+          .withThrowableThat()
+          .havingCause()
+          .isInstanceOf(LeaseUnavailableException.class)
+          .withMessageContainingAll(etcd.name(), installed, "upgrade etcd", "onAnyVersion");
+      try (LeaseProvider allowed = EtcdLeases.onAnyVersion(client)) {
+        assertThat(allowed.lease(PRINTER).acquire()).succeedsWithin(TIMEOUT).isEqualTo(true);
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"3.6.0", "unknown"})
+  void fixedOrUnreadableVersionGrantsLeases(String reported) {
+    version.set(reported);
+    try (Client client = reportingClient();
+        LeaseProvider leases = EtcdLeases.on(client);
+        VersionCheck check = new VersionCheck(client, time)) {
+      assertThat(check.admit(TTL)).succeedsWithin(TIMEOUT);
+      assertThat(leases.lease(PRINTER).acquire()).succeedsWithin(TIMEOUT).isEqualTo(true);
+    }
+  }
+
+  @Test
+  void firstAcquireIsRejectedAndALaterOneNoticesTheUpgrade() {
+    try (Client client = reportingClient();
+        VersionCheck check = new VersionCheck(client, time)) {
+      assertThat(check.admit(TTL))
+          .failsWithin(TIMEOUT)
+          .withThrowableThat()
+          .withMessageContaining("3.5.12");
+
+      version.set("3.5.13");
+      assertThat(fails(check.admit(TTL))).isTrue();
+      time.advance(VersionCheck.ROUND);
+
+      await().atMost(TIMEOUT).until(() -> !fails(check.admit(TTL)));
+    }
+  }
+
+  @Test
+  void silentMemberDelaysOnlyTheFirstAcquiresAndShortLeasesLess() {
+    etcd.process().pause();
+    try (Client client = reportingClient();
+        VersionCheck check = new VersionCheck(client, time)) {
+      CompletionStage<Void> shortLease = check.admit(VersionCheck.WAIT_MAX);
+      CompletionStage<Void> longLease = check.admit(TTL);
+
+      time.advance(VersionCheck.WAIT_MAX.dividedBy(4));
+      assertThat(shortLease).isCompleted();
+      assertThat(longLease).isNotDone();
+
+      time.advance(VersionCheck.WAIT_MAX);
+      assertThat(longLease).isCompleted();
+      assertThat(check.admit(TTL)).isCompleted();
+    } finally {
+      etcd.process().resume();
+    }
+  }
+
+  private static boolean fails(CompletionStage<?> stage) {
+    return stage.handle((value, failure) -> failure != null).toCompletableFuture().join();
+  }
+
+  private Client reportingClient() {
+    return Client.builder().endpoints(etcd.url()).interceptor(new Reporting(version)).build();
+  }
+
+  /** Replaces the version in the server's status, because only one etcd is installed. */
+  private record Reporting(AtomicReference<String> version) implements ClientInterceptor {
+
+    @Override
+    public <Q, R> ClientCall<Q, R> interceptCall(
+        MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
+      return new SimpleForwardingClientCall<>(next.newCall(method, options)) {
+        @Override
+        public void start(Listener<R> listener, Metadata headers) {
+          super.start(
+              new SimpleForwardingClientCallListener<>(listener) {
+                @Override
+                @SuppressWarnings("unchecked") // the copy has the type of the message
+                public void onMessage(R message) {
+                  super.onMessage(
+                      message instanceof StatusResponse status
+                          ? (R) status.toBuilder().setVersion(version.get()).build()
+                          : message);
+                }
+              },
+              headers);
+        }
+      };
+    }
+  }
+}
