@@ -8,7 +8,7 @@ info:
     Later versions may add fields to responses, so ignore those that you do not know.
 
 
-    An optional field of a request may be null. Fencing tokens stay below 2^53 until about the year 2240 unless you
+    An optional field of a request may be null, except a revocation's token. Fencing tokens stay below 2^53 until about the year 2240 unless you
     raise `fencing-token-floor`, so JavaScript reads them exactly.
 servers:
   - url: "{scheme}://{address}"
@@ -175,7 +175,7 @@ paths:
 
 
         The token and the reason may also be in a JSON or URL-encoded body, as `token` or `fencingToken`, and `reason`.
-        A null in JSON counts as absent. Any other body or field gets 400 and changes nothing, and so do values that disagree.
+        Any other body or field gets 400 and changes nothing, and so do a null or empty token, and values that disagree.
       parameters:
         - {$ref: "#/components/parameters/reason"}
         - {$ref: "#/components/parameters/token"}

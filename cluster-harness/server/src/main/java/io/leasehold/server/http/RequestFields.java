@@ -79,9 +79,12 @@ public final class RequestFields {
     return this;
   }
 
-  /** Returns an optional field of any type, such as a number that may be in quotes. */
+  /**
+   * Returns an optional field of any type, such as a number that may be in quotes. Unlike the other
+   * methods, it does not take a null as absent, but as the text "null".
+   */
   Optional<String> asText(String field) {
-    return has(field) ? Optional.of(object.get(field).asText()) : Optional.empty();
+    return Optional.ofNullable(object.get(field)).map(JsonNode::asText);
   }
 
   boolean has(String field) {

@@ -44,7 +44,9 @@ record Revocation(Optional<Long> token, String reason, boolean unsafe) {
 
   private static long checkedToken(String field, String text) {
     if (!text.matches("[0-9]{1,18}") || Long.parseLong(text) == 0) {
-      throw Refusal.invalid(field, field + " must be a positive number");
+      throw Refusal.invalid(
+          field,
+          field + " must be a positive number; to revoke the current holder, omit the field");
     }
     return Long.parseLong(text);
   }

@@ -54,6 +54,16 @@ final class RevokeCommandTest {
   }
 
   @Test
+  void emptyFencingTokenSparesTheHolder() {
+    NodeClient.await(nodes.client("n2").acquire("printer", "b", TTL, Duration.ZERO));
+
+    assertThat(Run.of("revoke", "printer", http, "--token=").code()).isEqualTo(2);
+    assertThat(Run.of("revoke", "printer", http, "--token", "").code()).isEqualTo(2);
+    assertThat(Run.of("revoke", "printer", http, "--token").code()).isEqualTo(2);
+    assertThat(NodeClient.await(nodes.client("n2").find("printer", "b")).alive()).isTrue();
+  }
+
+  @Test
   void bearerTokenGivenAsFencingTokenIsRejectedWithoutPrintingIt() {
     Run run = Run.of("revoke", "printer", http, "--token", "0123456789abcdef");
 

@@ -112,6 +112,28 @@ final class RevocationTest {
     assertThat(NodeClient.await(n1.find("printer", "a")).alive()).isTrue();
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"null", "\"\"", "\" \"", "[]", "{}"})
+  void revocationWithANullOrEmptyTokenSparesTheHolder(String token) {
+    acquired(n1, "a");
+
+    for (String field : List.of("token", "fencingToken")) {
+      assertThat(revoke("?unsafe=true", "{\"%s\":%s}".formatted(field, token)))
+          .startsWith("400 ")
+          .contains("\"field\":\"" + field + "\"", "omit the field");
+    }
+    assertThat(NodeClient.await(n1.find("printer", "a")).alive()).isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"?token", "?token=", "?token=null", "?unsafe", "?unsafe=", "/"})
+  void revocationWithAnEmptyPartInItsUrlSparesTheHolder(String suffix) {
+    acquired(n1, "a");
+
+    assertThat(revoke(suffix, "")).matches("40[04] .*");
+    assertThat(NodeClient.await(n1.find("printer", "a")).alive()).isTrue();
+  }
+
   @Test
   void revocationWithTokensThatDisagreeIsRejected() {
     assertThat(acquired(n1, "a")).isEqualTo(1);
@@ -189,14 +211,7 @@ final class RevocationTest {
   }
 
   @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "{}",
-        "\n",
-        "{\"token\":null}",
-        "{\"fencingToken\":null}",
-        "{\"reason\":\"a, token: 7\"}"
-      })
+  @ValueSource(strings = {"{}", "\n", "{\"reason\":null}", "{\"reason\":\"a, token: 7\"}"})
   void bodyWithoutATokenTargetsTheCurrentHold(String body) {
     long token = acquired(n1, "a");
 
