@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.leasehold.harness.process.FreePorts;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -72,7 +73,59 @@ final class RunStopIT extends RunTestBase {
     tree.get(2).destroy();
 
     assertThat(survivors.join()).isEmpty();
+    assertThat(run.join()).isEqualTo(124);
+    assertThat(runs.err()).contains("stopped background jobs", "200ms", "add `wait`");
+  }
+
+  @Test
+  void backgroundJobsFinishUnderTheLease() throws Exception {
+    String script =
+        """
+        cd "$0"
+        job() {
+          while kill -0 $$ 2> /dev/null; do sleep 0.01; done
+          sleep 1; : > $1.started
+          until [ -e go ]; do sleep 0.01; done
+          : > $1.done
+        }
+        job a & job b &
+        """;
+    var run = runs.run("--kill-after=1m", "--", "sh", "-c", script, directory.toString());
+    await().until(() -> run.isDone() || Files.exists(directory.resolve("a.started")));
+    assertThat(member.status(runs.lease())).isPresent();
+
+    Files.createFile(directory.resolve("go"));
+
     assertThat(run.join()).isZero();
+    assertThat(directory.resolve("a.done")).exists();
+    assertThat(directory.resolve("b.done")).exists();
+    assertThat(runs.err()).isEmpty();
+  }
+
+  @Test
+  void failedCommandKeepsItsExitCodeWhenItsBackgroundJobIsStopped() {
+    var run = runs.run("--kill-after=100ms", "--", "sh", "-c", "sleep 120 & exit 3");
+
+    assertThat(run.join()).isEqualTo(3);
+    assertThat(runs.err()).contains("stopped background jobs");
+  }
+
+  @Test
+  void daemonIsStoppedWithoutAWaitOrAFailure() throws Exception {
+    String script =
+        """
+        cd "$0"
+        setsid sh -c 'echo $$ > pid; exec sleep 600' &
+        until [ -s pid ]; do sleep 0.01; done
+        """;
+
+    assertThat(runs.run("--kill-after=1h", "--", "sh", "-c", script, directory.toString()))
+        .succeedsWithin(Runs.WAIT_LIMIT)
+        .isEqualTo(0);
+
+    long daemon = Long.parseLong(Files.readString(directory.resolve("pid")).strip());
+    assertThat(ProcessHandle.of(daemon).filter(ProcFs::isRunning)).isEmpty();
+    assertThat(runs.err()).isEmpty();
   }
 
   @Test

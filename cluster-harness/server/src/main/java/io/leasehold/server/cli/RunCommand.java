@@ -34,8 +34,8 @@ import picocli.CommandLine.Spec;
     },
     footer = {
       "",
-      "Exit codes: the command's own; 75 not acquired, 76 lease lost, 126 command not"
-          + " executable, 127 command not found."
+      "Exit codes: the command's own; 75 not acquired, 76 lease lost, 124 background jobs"
+          + " stopped, 126 command not executable, 127 command not found."
     })
 final class RunCommand implements Callable<Integer> {
 
@@ -102,7 +102,8 @@ final class RunCommand implements Callable<Integer> {
       paramLabel = "DURATION",
       description =
           "Time between a request to stop and SIGKILL while the lease is held (default:"
-              + " ${DEFAULT-VALUE}). After a loss it is at most a tenth of the TTL.")
+              + " ${DEFAULT-VALUE}). After a loss it is at most a tenth of the TTL. Background jobs"
+              + " also get this long to finish after the command exits.")
   private Duration killAfter;
 
   @Option(

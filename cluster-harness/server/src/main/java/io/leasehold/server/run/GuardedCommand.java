@@ -6,6 +6,7 @@ import io.leasehold.LeaseLost;
 import io.leasehold.LeaseSettings;
 import io.leasehold.Subscription;
 import io.leasehold.internal.concurrent.Futures;
+import io.leasehold.internal.text.DurationFormat;
 import io.leasehold.internal.text.Quoted;
 import io.leasehold.raft.RemoteLeases;
 import io.leasehold.raft.RemoteLeasesConfig;
@@ -34,6 +35,7 @@ public final class GuardedCommand {
 
   private static final int NOT_ACQUIRED = 75;
   private static final int LOST = 76;
+  private static final int CUT_SHORT = 124; // as in timeout(1)
   private static final int NOT_EXECUTABLE = 126;
   private static final int NOT_FOUND = 127;
 
@@ -58,7 +60,8 @@ public final class GuardedCommand {
   /**
    * Creates a command that exits 75 whenever the lease is not acquired.
    *
-   * @param killAfter the time between the first signal and SIGKILL while the lease is held
+   * @param killAfter the time for background jobs after the command's exit, and the time between
+   *     the first signal and SIGKILL while the lease is held
    * @param messages receives one line for each problem
    */
   public GuardedCommand(List<String> command, Duration killAfter, Consumer<String> messages) {
@@ -333,9 +336,11 @@ public final class GuardedCommand {
                 builder, wrapper.prefix(), () -> Supervisor.timeLeft(lease), messages)) {
       onStart.accept(loss);
       relay.catchSuspension();
-      if (supervise(lease, tree, relay, loss) == Supervisor.State.FINISHED
-          && !tree.wasKilledByWatchdog()) {
-        return tree.exitCode();
+      Supervisor.State end = supervise(lease, tree, relay, loss);
+      if (end != Supervisor.State.LOST && !tree.wasKilledByWatchdog()) {
+        return end == Supervisor.State.CUT_SHORT
+            ? reportCutShort(tree.exitCode())
+            : tree.exitCode();
       }
       // Reported last, because a write to a full stderr pipe blocks.
       String reason =
@@ -350,6 +355,13 @@ public final class GuardedCommand {
       messages.accept("cannot start " + Quoted.text(command.get(0)) + ": " + causeOf(e));
       return ENOENT.matcher(causeOf(e)).find() ? NOT_FOUND : NOT_EXECUTABLE;
     }
+  }
+
+  private int reportCutShort(int exitCode) {
+    messages.accept(
+        "stopped background jobs that were still running %s after the command exited; add `wait` to the script, or raise --kill-after"
+            .formatted(DurationFormat.compact(killAfter)));
+    return exitCode == 0 ? CUT_SHORT : exitCode;
   }
 
   private int reportLossBeforeStart(Claim claim) {

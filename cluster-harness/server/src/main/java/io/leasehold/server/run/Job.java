@@ -9,6 +9,9 @@ interface Job {
   /** Whether every process has exited. */
   boolean isGone();
 
+  /** Whether a process is running in the command's session. A daemon has left that session. */
+  boolean hasBackgroundJobs();
+
   /** Whether a process that was asked to shut down is still running and may be cleaning up. */
   boolean isShuttingDown();
 

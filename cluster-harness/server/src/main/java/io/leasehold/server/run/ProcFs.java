@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 final class ProcFs {
 
   private static final int GROUP_FIELD = 5;
+  private static final int SESSION_FIELD = 6;
   private static final int START_TIME_FIELD = 22;
 
   private ProcFs() {}
@@ -55,6 +56,10 @@ final class ProcFs {
 
   static String group(ProcessHandle process) {
     return stat(process, GROUP_FIELD);
+  }
+
+  static String session(ProcessHandle process) {
+    return stat(process, SESSION_FIELD);
   }
 
   static String startTime(ProcessHandle process) {

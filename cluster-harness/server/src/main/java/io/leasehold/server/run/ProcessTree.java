@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -219,13 +220,26 @@ final class ProcessTree implements Job, AutoCloseable {
     return shuttingDown.stream().anyMatch(ProcFs::isRunning);
   }
 
-  /** Scans twice, because a scan misses a process that forks and exits while it runs. */
+  /** The command shares this process's session, unless it has started its own. */
+  @Override
+  public boolean hasBackgroundJobs() {
+    List<String> sessions =
+        List.of(ProcFs.session(ProcessHandle.current()), Long.toString(root.pid()));
+    return isAnyRunning(process -> sessions.contains(ProcFs.session(process)));
+  }
+
   @Override
   public boolean isGone() {
-    if (!hasExited() || known.stream().anyMatch(ProcFs::isRunning) || !findAll().isEmpty()) {
-      return false;
+    return hasExited() && !isAnyRunning(process -> true);
+  }
+
+  /** Scans twice, because a scan misses a process that forks and exits while it runs. */
+  private boolean isAnyRunning(Predicate<ProcessHandle> filter) {
+    if (known.stream().filter(ProcFs::isRunning).anyMatch(filter)
+        || findAll().stream().anyMatch(filter)) {
+      return true;
     }
-    return findAll().isEmpty();
+    return findAll().stream().anyMatch(filter);
   }
 
   @Override

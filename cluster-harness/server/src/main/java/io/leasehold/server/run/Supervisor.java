@@ -16,6 +16,8 @@ final class Supervisor {
     RUNNING,
     /** The job is gone, and the lease was held throughout. */
     FINISHED,
+    /** As {@link #FINISHED}, but background jobs outlasted their time and were stopped. */
+    CUT_SHORT,
     /** The job is gone, but the lease was lost first. */
     LOST
   }
@@ -28,12 +30,16 @@ final class Supervisor {
 
   private volatile boolean alreadyFree;
   private long lastHeldNanos;
+  private boolean exited;
+  private long exitedNanos;
+  private boolean cutShort;
   private boolean terminated;
   private boolean stopping;
   private long stoppingNanos;
 
   /**
-   * @param killAfter the time between the first signal and SIGKILL while the lease is held
+   * @param killAfter the time for background jobs after the command's exit, and the time between
+   *     the first signal and SIGKILL while the lease is held
    */
   Supervisor(Lease lease, Job job, Ticker ticker, Duration killAfter) {
     this.lease = lease;
@@ -69,8 +75,15 @@ final class Supervisor {
     if (held) {
       lastHeldNanos = nowNanos;
     }
-    if (held && !stopRequested && !job.hasExited()) {
-      return State.RUNNING;
+    if (!exited && job.hasExited()) {
+      exited = true;
+      exitedNanos = nowNanos;
+    }
+    if (held && !stopRequested && !stopping && (!exited || job.hasBackgroundJobs())) {
+      if (!exited || nowNanos - exitedNanos < killAfterNanos) {
+        return State.RUNNING;
+      }
+      cutShort = true;
     }
     // Counted from the last successful check, so that a pause of this process uses up the grace.
     boolean overdue = !held && (alreadyFree || nowNanos - lastHeldNanos >= lossGraceNanos);
@@ -87,6 +100,9 @@ final class Supervisor {
     if (!job.isGone()) {
       return State.RUNNING;
     }
-    return lease.checkAlive() ? State.FINISHED : State.LOST;
+    if (!lease.checkAlive()) {
+      return State.LOST;
+    }
+    return cutShort ? State.CUT_SHORT : State.FINISHED;
   }
 }

@@ -34,13 +34,64 @@ final class SupervisorTest {
   }
 
   @Test
-  void leftoverProcessesAreStoppedBeforeTheJobFinishes() {
+  void daemonsAreStoppedAsSoonAsTheCommandExits() {
     job.exited = true;
     assertThat(supervisor.poll(false)).isEqualTo(State.RUNNING);
     assertKilledAfter(KILL_AFTER, false);
 
     job.gone = true;
     assertThat(supervisor.poll(false)).isEqualTo(State.FINISHED);
+  }
+
+  @Test
+  void backgroundJobsThatFinishInTimeGetNoSignal() {
+    leaveBackgroundJobs();
+    time.advance(KILL_AFTER.minusNanos(1));
+    assertThat(supervisor.poll(false)).isEqualTo(State.RUNNING);
+    assertThat(job.signals).isEmpty();
+
+    job.background = false;
+    job.gone = true;
+    assertThat(supervisor.poll(false)).isEqualTo(State.FINISHED);
+  }
+
+  @Test
+  void backgroundJobsThatOutlastTheirTimeAreCutShort() {
+    leaveBackgroundJobs();
+    time.advance(KILL_AFTER);
+    supervisor.poll(false);
+    assertKilledAfter(KILL_AFTER, false);
+
+    job.background = false;
+    job.gone = true;
+    assertThat(supervisor.poll(false)).isEqualTo(State.CUT_SHORT);
+  }
+
+  @Test
+  void leaseLossEndsTheWaitForBackgroundJobs() {
+    leaveBackgroundJobs();
+    var _ = lease.release();
+    supervisor.poll(false);
+
+    assertKilledAfter(TTL.dividedBy(10), false);
+  }
+
+  @Test
+  void stopRequestEndsTheWaitForBackgroundJobs() {
+    leaveBackgroundJobs();
+    supervisor.poll(true);
+    assertKilledAfter(KILL_AFTER, true);
+
+    job.gone = true;
+    assertThat(supervisor.poll(true)).isEqualTo(State.FINISHED);
+  }
+
+  /** The command runs for a while first, because the jobs' time counts from its exit. */
+  private void leaveBackgroundJobs() {
+    time.advance(KILL_AFTER);
+    job.exited = true;
+    job.background = true;
+    assertThat(supervisor.poll(false)).isEqualTo(State.RUNNING);
   }
 
   @Test
@@ -110,6 +161,12 @@ final class SupervisorTest {
     boolean exited;
     boolean gone;
     boolean shuttingDown;
+    boolean background;
+
+    @Override
+    public boolean hasBackgroundJobs() {
+      return background;
+    }
 
     @Override
     public boolean isShuttingDown() {
