@@ -39,8 +39,10 @@ final class UpProcess implements AutoCloseable {
             List.of("-XX:TieredStopAtLevel=1", "-Djava.io.tmpdir=" + temporary), Main.class);
     command.add("up");
     command.addAll(List.of(options));
-    Process process =
-        new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
+    ProcessBuilder builder = new ProcessBuilder(command);
+    // As in an administrator's shell. The plaintext nodes would reject it.
+    builder.environment().put("LEASEHOLD_TLS_KEY", "admin.key");
+    Process process = builder.redirectError(ProcessBuilder.Redirect.INHERIT).start();
     BufferedReader lines = process.inputReader(StandardCharsets.UTF_8);
     List<Long> nodes = new ArrayList<>();
     for (String line = lines.readLine(); line != null; line = lines.readLine()) {

@@ -11,6 +11,7 @@ import io.leasehold.raft.internal.config.ConfigReader;
 import io.leasehold.raft.internal.config.ElectionTimeouts;
 import io.leasehold.raft.internal.config.Setting;
 import io.leasehold.raft.internal.config.Setting.Scope;
+import io.leasehold.raft.internal.config.SettingNames;
 import io.leasehold.raft.internal.config.SettingSource.Value;
 import io.leasehold.raft.internal.config.SettingValues;
 import io.leasehold.raft.internal.config.TextSource;
@@ -85,15 +86,19 @@ final class NodeSources {
     }
     if (fromEnvironment) {
       explicit.override(SettingFlags.variables(environment, name -> true));
-    } else {
+    }
+    TextSource given =
+        flags.given((setting, text) -> setting.syntax().isPath() ? text : InputText.strip(text));
+    explicit.override(given);
+    if (!fromEnvironment) {
+      if (explicit.all().stream().noneMatch(it -> it.setting().name().startsWith("TLS_"))) {
+        rejectTlsVariables();
+      }
       // Client variables cause only a warning, even in strict mode, because they may be set for
       // other commands in the same shell.
       unreadVariables(ClientOptions.VARIABLES.asMatchPredicate()).ifPresent(warnings);
       unreadVariables(ClientOptions.VARIABLES.asMatchPredicate().negate()).ifPresent(ignored::add);
     }
-    TextSource given =
-        flags.given((setting, text) -> setting.syntax().isPath() ? text : InputText.strip(text));
-    explicit.override(given);
     Optional<Value> blankCluster = explicit.findBlank(CLUSTER);
     if (blankCluster.isPresent()) {
       throw new IllegalArgumentException(
@@ -142,6 +147,22 @@ final class NodeSources {
         DurationFormat.compact(value),
         SettingFlags.ORIGIN,
         text -> text);
+  }
+
+  /** No TLS setting may leave TLS off, even if strict is off. */
+  private void rejectTlsVariables() {
+    List<String> names =
+        environment.entrySet().stream()
+            .filter(it -> it.getKey().startsWith("LEASEHOLD_TLS_") && !it.getValue().isBlank())
+            .filter(it -> !SettingNames.isServiceLink(it.getKey(), it.getValue()))
+            .map(Map.Entry::getKey)
+            .sorted()
+            .toList();
+    if (!names.isEmpty()) {
+      throw new IllegalArgumentException(
+          "node would run without TLS, because it does not read %s from the environment; pass --from-environment, or unset them for a trial without TLS"
+              .formatted(Quoted.line(String.join(", ", names))));
+    }
   }
 
   private Optional<String> unreadVariables(Predicate<String> group) {

@@ -7,6 +7,7 @@ import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -129,6 +130,37 @@ final class NodeCheckTest {
     assertThat(lenient.err()).contains("LEASEHOLD_CLIENT_PREFIXES", "--from-environment");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"KEY", "TRUSTED", "CLIENT_KEY", "CERT"})
+  void unreadTlsVariableFailsANodeWithoutTlsEvenIfStrictIsOff(String suffix) throws IOException {
+    save(CLEAN);
+    String variable = "LEASEHOLD_TLS_" + suffix;
+
+    for (String flag : List.of("--strict=true", "--strict=false", "--insecure-network")) {
+      Run run = check(Map.of(variable, "hunter2"), flag);
+      assertThat(run.code()).isEqualTo(2);
+      assertThat(run.err())
+          .contains("without TLS", variable, "--from-environment", "unset")
+          .doesNotContain("hunter2");
+    }
+    assertThat(check(Map.of(variable, "")).code()).isZero();
+  }
+
+  @Test
+  void nodeWithItsOwnTlsIgnoresAnAdministratorsVariables() throws IOException {
+    save(CLEAN + "leasehold.cluster=test\nleasehold.tls.password=changeit");
+
+    Run run =
+        check(
+            Map.of("LEASEHOLD_TLS_KEY", "admin.key", "LEASEHOLD_TLS_TRUSTED", "ca.crt"),
+            "--id=n2",
+            "--tls-key=" + TLS.resolve("ec.p12"),
+            "--tls-trusted=" + TLS.resolve("ca.crt"));
+
+    assertThat(run.code()).as(run.err()).isZero();
+    assertThat(run.out()).contains("ec.p12").doesNotContain("admin.key");
+  }
+
   @Test
   void variablesOfOtherCommandsAndOfKubernetesDoNotFail() throws IOException {
     save(CLEAN);
@@ -137,7 +169,7 @@ final class NodeCheckTest {
             "LEASEHOLD_PORT", "tcp://10.0.0.1:1",
             "LEASEHOLD_CLIENT_PORT", "tcp://10.0.0.1:1",
             "LEASEHOLD_SERVICE_HOST", "10.0.0.1",
-            "LEASEHOLD_SERVICE_PORT", "1",
+            "LEASEHOLD_TLS_SERVICE_PORT", "1",
             "LEASEHOLD_PORT_1_TCP_PROTO", "tcp",
             "LEASEHOLD_FENCING_TOKEN", "7",
             "LEASEHOLD_LOCKS_SLOT", "0",
