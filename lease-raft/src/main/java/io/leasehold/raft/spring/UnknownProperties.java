@@ -19,8 +19,9 @@ import org.springframework.context.ApplicationListener;
 import org.springframework.core.env.Environment;
 
 /**
- * Reports {@code leasehold.*} properties that nothing reads. It runs before any bean is created,
- * because a mistyped key can also be the reason for a failed start.
+ * Reports {@code leasehold.*} properties that nothing reads, and variables that are near misses of
+ * a setting. It runs before any bean is created, because a mistyped key can also be the reason for
+ * a failed start.
  */
 final class UnknownProperties implements ApplicationListener<ApplicationPreparedEvent> {
 
@@ -63,7 +64,9 @@ final class UnknownProperties implements ApplicationListener<ApplicationPrepared
         for (ConfigurationPropertyName name : names) {
           if (SpringSource.PREFIX.isAncestorOf(name)
               && filter.test(name)
-              && !isRead(name, source)) {
+              && !isRead(name, source)
+              && (!SpringSource.hasVariables(source)
+                  || SettingNames.isNearMiss(name.subName(1).toString()))) {
             unknown.add(
                 SettingNames.describeUnknown(
                     name.toString(),

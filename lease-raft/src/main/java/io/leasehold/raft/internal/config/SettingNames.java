@@ -2,8 +2,10 @@ package io.leasehold.raft.internal.config;
 
 import io.leasehold.internal.text.Quoted;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -30,6 +32,8 @@ public final class SettingNames {
    */
   private static final Pattern ASSIGNMENT =
       Pattern.compile("(?i)(?=((?:leasehold[._]|(?<=\\s)--)([\\w.-]+))(?:\\[\\d+])?\\s*=)");
+
+  private static final Pattern WORD = Pattern.compile("[a-z0-9]+");
 
   private SettingNames() {}
 
@@ -62,6 +66,40 @@ public final class SettingNames {
     return SERVICE_LINK.matcher(variable + "=" + value).lookingAt();
   }
 
+  /**
+   * Whether an unknown variable was probably meant as a setting. The others, such as an image's
+   * {@code LEASEHOLD_VERSION}, are harmless.
+   *
+   * @param name without the prefix
+   */
+  public static boolean isNearMiss(String name) {
+    List<String> words = words(name);
+    // Any attempt to configure TLS counts, because ignoring it could leave TLS off.
+    return words.stream().limit(1).anyMatch(List.of("tls", "ssl")::contains)
+        || Stream.of(Setting.values()).anyMatch(setting -> resembles(words, setting));
+  }
+
+  private static boolean resembles(List<String> words, Setting setting) {
+    return startsLike(words, setting.name())
+        || setting.alias().filter(alias -> startsLike(words, alias)).isPresent()
+        // A list of rights without its first word, such as PREFIXES.
+        || (setting.syntax().isList() && startsLike(words, setting.name().replace("CLIENT_", "")))
+        // Missing or reordered words, as in ELECTION_TIMEOUT and MAX_CALLS.
+        || (words.size() > 1 && words(setting.name()).containsAll(words));
+  }
+
+  /** Whether the first words spell a name. A longer name allows more typos; ID allows none. */
+  private static boolean startsLike(List<String> words, String name) {
+    String wanted = letters(name);
+    int typosMax = wanted.length() < 3 ? 0 : wanted.length() < 8 ? 1 : 2;
+    return IntStream.rangeClosed(1, words.size())
+        .anyMatch(count -> distance(String.join("", words.subList(0, count)), wanted) <= typosMax);
+  }
+
+  private static List<String> words(String name) {
+    return WORD.matcher(name.toLowerCase(Locale.ROOT)).results().map(MatchResult::group).toList();
+  }
+
   /** Describes an unknown key. It omits the value, which may be a password. */
   public static String describeUnknown(String key, String origin, Stream<String> known) {
     String nearest =
@@ -74,17 +112,25 @@ public final class SettingNames {
     return name.toLowerCase(Locale.ROOT).replace(".", "").replace("_", "").replace("-", "");
   }
 
-  /** Returns the Levenshtein distance. */
+  /** Returns the edit distance, in which swapping two adjacent letters is one edit. */
   private static int distance(String from, String to) {
-    int[] row = IntStream.rangeClosed(0, to.length()).toArray();
-    for (int i = 0; i < from.length(); i++) {
-      int diagonal = row[0]++;
-      for (int j = 0; j < to.length(); j++) {
-        int replaced = diagonal + (from.charAt(i) == to.charAt(j) ? 0 : 1);
-        diagonal = row[j + 1];
-        row[j + 1] = Math.min(replaced, Math.min(row[j], diagonal) + 1);
+    int[][] edits = new int[from.length() + 1][to.length() + 1];
+    for (int i = 0; i <= from.length(); i++) {
+      for (int j = 0; j <= to.length(); j++) {
+        if (i == 0 || j == 0) {
+          edits[i][j] = i + j;
+          continue;
+        }
+        int replaced = edits[i - 1][j - 1] + (from.charAt(i - 1) == to.charAt(j - 1) ? 0 : 1);
+        edits[i][j] = Math.min(replaced, Math.min(edits[i - 1][j], edits[i][j - 1]) + 1);
+        if (i > 1
+            && j > 1
+            && from.charAt(i - 1) == to.charAt(j - 2)
+            && from.charAt(i - 2) == to.charAt(j - 1)) {
+          edits[i][j] = Math.min(edits[i][j], edits[i - 2][j - 2] + 1);
+        }
       }
     }
-    return row[to.length()];
+    return edits[from.length()][to.length()];
   }
 }

@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.Properties;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -39,6 +40,7 @@ public final class TextSource implements SettingSource {
   private final Function<Setting, String> spelling;
   private final Map<Setting, Value> values = new EnumMap<>(Setting.class);
   private final Map<Setting, Value> blanks = new EnumMap<>(Setting.class);
+  private final Predicate<String> reportsUnknown;
   private final List<String> unknown = new ArrayList<>();
 
   /**
@@ -47,11 +49,18 @@ public final class TextSource implements SettingSource {
    * @param spelling gives the name under which an error message reports a missing setting
    */
   public TextSource(Function<Setting, String> spelling) {
-    this.spelling = spelling;
+    this(spelling, name -> true);
   }
 
+  private TextSource(Function<Setting, String> spelling, Predicate<String> reportsUnknown) {
+    this.spelling = spelling;
+    this.reportsUnknown = reportsUnknown;
+  }
+
+  /** Only a near miss of a setting counts as unknown, because other programs set variables too. */
   public static TextSource ofVariables(Map<String, String> variables) {
-    return of(variables, Setting::variable, key -> "the environment");
+    return new TextSource(Setting::variable, SettingNames::isNearMiss)
+        .addAll(variables, key -> "the environment");
   }
 
   public static TextSource ofProperties(Map<String, String> properties) {
@@ -63,13 +72,15 @@ public final class TextSource implements SettingSource {
       Map<String, String> entries,
       Function<Setting, String> spelling,
       UnaryOperator<String> originOfKey) {
-    TextSource source = new TextSource(spelling);
+    return new TextSource(spelling).addAll(entries, originOfKey);
+  }
+
+  private TextSource addAll(Map<String, String> entries, UnaryOperator<String> originOfKey) {
     Map<Setting, Value> lists = new EnumMap<>(Setting.class);
     new TreeMap<>(entries)
-        .forEach((key, text) ->
-            source.add(key, text == null ? "" : text, originOfKey.apply(key), lists));
-    lists.values().forEach(source::addOnce);
-    return source;
+        .forEach((key, text) -> add(key, text == null ? "" : text, originOfKey.apply(key), lists));
+    lists.values().forEach(this::addOnce);
+    return this;
   }
 
   /** Converts properties to a map, including their defaults and values that are not strings. */
@@ -98,6 +109,9 @@ public final class TextSource implements SettingSource {
             .filter(it -> !isElement || it.syntax().isList() || it == Setting.MEMBERS)
             .orElse(null);
     if (setting == null) {
+      if (!reportsUnknown.test(name)) {
+        return;
+      }
       Stream<String> known = Setting.where(it -> it.scope() != Scope.SPRING).stream().map(spelling);
       unknown.add(SettingNames.describeUnknown(prefixed.group("key"), origin, known));
     } else if (isElement) {

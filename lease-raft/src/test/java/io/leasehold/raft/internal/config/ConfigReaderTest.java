@@ -141,7 +141,7 @@ final class ConfigReaderTest {
         Map.of(
             "LEASEHOLD_CLUSTER",
             "shop",
-            "LEASEHOLD_PORT",
+            "LEASEHOLD_BIND_PROT",
             "7101",
             "LEASEHOLD_TLS_PASWORD",
             "hunter2");
@@ -150,7 +150,7 @@ final class ConfigReaderTest {
         .isThrownBy(() -> MemberConfig.fromEnvironment(variables))
         .withMessageContainingAll(
             "missing required settings: LEASEHOLD_ID, LEASEHOLD_MEMBERS, LEASEHOLD_DIR;",
-            "unknown settings: LEASEHOLD_PORT (",
+            "unknown settings: LEASEHOLD_BIND_PROT (",
             "LEASEHOLD_TLS_PASWORD (from the environment; did you mean LEASEHOLD_TLS_PASSWORD?)")
         .withMessageNotContaining("hunter2");
   }
