@@ -1,11 +1,13 @@
 package io.leasehold.store.member;
 
+import io.leasehold.store.member.peers.WorkState;
 import io.leasehold.store.member.port.admin.BackupSender;
 import io.leasehold.store.member.port.admission.Accounts;
 import io.leasehold.store.member.port.admission.UsageReport;
 import io.leasehold.store.member.storage.ReleasesFile;
 import io.leasehold.store.protocol.AuditLog;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** The parts of a store that the server's HTTP port shares with the client port. */
 public record StoreInternals(StoreNode store) {
@@ -51,6 +53,20 @@ public record StoreInternals(StoreNode store) {
   /** Passes the usage to a listener every second. The listener must not block or throw. */
   public void onUsage(Consumer<UsageReport> listener) {
     store.replica().onUsage(listener);
+  }
+
+  /** Sets the source of what the other members learn about this one's work. It must not block. */
+  public void reportWork(Supplier<WorkState> work) {
+    store.replica().reportWork(work);
+  }
+
+  /**
+   * Tells the other members that this one has finished its work, and blocks while the work of
+   * another stopping member needs its vote, for up to that work's grace. The member keeps serving,
+   * also as the leader, so call this before the close.
+   */
+  public void linger() {
+    store.replica().linger();
   }
 
   /** Returns a view of the store whose administrative requests are logged for a caller. */

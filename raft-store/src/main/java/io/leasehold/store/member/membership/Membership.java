@@ -77,6 +77,7 @@ public final class Membership implements AutoCloseable {
   private final ReplacementAdvice advice;
   private final PeerPolls polls;
   private final PlannedStops stops;
+  private final Linger linger;
   private final LostData lostData = new LostData();
   private String loggedMembers = "";
   private Optional<String> loggedDataLoss = Optional.empty();
@@ -146,6 +147,7 @@ public final class Membership implements AutoCloseable {
     this.background = new BackgroundTasks("leasehold-" + config.nodeId() + "-members", timer);
     this.search = new PeerDiscovery(config, directory.identity(), callers, roster, timer);
     this.stops = new PlannedStops(ticker);
+    this.linger = new Linger(config.nodeId(), roster, watch, timers, ticker);
     this.polls =
         new PeerPolls(
             config,
@@ -165,6 +167,10 @@ public final class Membership implements AutoCloseable {
 
   public PeerPolls polls() {
     return polls;
+  }
+
+  public Linger linger() {
+    return linger;
   }
 
   public Callers callers() {
@@ -264,7 +270,8 @@ public final class Membership implements AutoCloseable {
         new PeerInfo.Run(
             runId,
             Duration.ofNanos(ticker.nanos() - startNanos),
-            group.isPresent() ? local.flushedIndex() : -1));
+            group.isPresent() ? local.flushedIndex() : -1,
+            linger.work()));
   }
 
   /**

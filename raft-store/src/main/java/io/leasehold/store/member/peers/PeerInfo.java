@@ -44,7 +44,7 @@ public record PeerInfo(
    * @param id chosen at random at the start
    * @param flushedIndex the last entry that the node's log has on disk
    */
-  public record Run(long id, Duration uptime, long flushedIndex) {}
+  public record Run(long id, Duration uptime, long flushedIndex, WorkState work) {}
 
   public Optional<RaftGroupId> groupId() {
     return group.map(RaftGroup::getGroupId);

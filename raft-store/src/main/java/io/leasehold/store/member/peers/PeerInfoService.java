@@ -2,6 +2,7 @@ package io.leasehold.store.member.peers;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.leasehold.LeaseLimits;
 import io.leasehold.internal.text.Quoted;
 import io.leasehold.store.Member;
 import io.leasehold.store.member.port.connections.CallerGuard;
@@ -273,12 +274,20 @@ public final class PeerInfoService {
         .setId(run.id())
         .setUptimeMillis(run.uptime().toMillis())
         .setFlushedIndex(run.flushedIndex())
+        .setStopping(run.work().stopping())
+        .setWorkNeedsMillis(run.work().needs().toMillis())
         .build();
   }
 
   private static PeerInfo.Run run(RunProto proto) {
     return new PeerInfo.Run(
-        proto.getId(), Duration.ofMillis(proto.getUptimeMillis()), proto.getFlushedIndex());
+        proto.getId(),
+        Duration.ofMillis(proto.getUptimeMillis()),
+        proto.getFlushedIndex(),
+        new WorkState(
+            proto.getStopping(),
+            Duration.ofMillis(
+                Math.clamp(proto.getWorkNeedsMillis(), 0, LeaseLimits.TTL_MAX.toMillis()))));
   }
 
   private static ConnectionsProto proto(Map<Member, InetAddress> connected) {

@@ -15,6 +15,7 @@ import io.leasehold.store.core.BatchReply;
 import io.leasehold.store.core.Limits;
 import io.leasehold.store.logging.QueuedLogger;
 import io.leasehold.store.member.health.StartChecks;
+import io.leasehold.store.member.peers.WorkState;
 import io.leasehold.store.member.port.admin.AdminService;
 import io.leasehold.store.member.port.admin.Administration;
 import io.leasehold.store.member.port.admin.BackupSender;
@@ -395,6 +396,16 @@ public final class Replica implements LeaseStore, AutoCloseable {
   @Override
   public StoreFigures figures() {
     return callOnPlatform(parts.report::figures);
+  }
+
+  /** See {@link io.leasehold.store.member.StoreInternals#reportWork}. */
+  public void reportWork(Supplier<WorkState> work) {
+    parts.membership.linger().report(work);
+  }
+
+  /** See {@link io.leasehold.store.member.StoreInternals#linger}. */
+  public void linger() {
+    parts.membership.linger().await(parts.report::isOver);
   }
 
   /** Transfers leadership if possible, then stops. Bounded in time and idempotent. */

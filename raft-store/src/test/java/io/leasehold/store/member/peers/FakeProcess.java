@@ -39,6 +39,6 @@ final class FakeProcess {
         new ReplicaCondition(
             index, Optional.empty(), Optional.empty(), Duration.ZERO, false, Optional.empty()),
         Map.of(),
-        new PeerInfo.Run(run, uptime, index));
+        new PeerInfo.Run(run, uptime, index, WorkState.IDLE));
   }
 }
