@@ -42,6 +42,7 @@ final class ClientProvider implements LeaseProvider {
   private final RunningWork work = new RunningWork();
   private final AtomicReference<@Nullable Thread> closer = new AtomicReference<>();
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
+  private volatile @Nullable CompletableFuture<Void> longStep;
 
   /**
    * @param closedLast the provider's resources, in closing order
@@ -154,8 +155,28 @@ final class ClientProvider implements LeaseProvider {
     }
   }
 
+  /** Wraps the one step of the close that limits itself. A concurrent close waits beyond it. */
+  AutoCloseable longStep(Runnable step) {
+    return () -> {
+      CompletableFuture<Void> done = new CompletableFuture<>();
+      longStep = done;
+      try {
+        step.run();
+      } finally {
+        done.complete(null);
+      }
+    };
+  }
+
   private void awaitConcurrentClose() {
-    if (!Futures.awaitUninterruptibly(ended, work.limit().plusNanos(2 * closeWaitNanos))) {
+    Duration rest = Duration.ofNanos(2 * closeWaitNanos);
+    boolean inTime = Futures.awaitUninterruptibly(ended, work.limit().plus(rest));
+    CompletableFuture<Void> step = longStep;
+    if (!inTime && step != null) {
+      step.join();
+      inTime = Futures.awaitUninterruptibly(ended, rest);
+    }
+    if (!inTime) {
       LOG.warn("Timed out waiting for another thread to close this provider");
     }
   }

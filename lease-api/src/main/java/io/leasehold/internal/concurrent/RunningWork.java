@@ -52,6 +52,7 @@ public final class RunningWork {
   private final Set<Object> stops = new HashSet<>();
   private final Set<Object> rejections = ConcurrentHashMap.newKeySet();
   private long stoppingSinceNanos;
+  private volatile boolean closesAtExit;
   private volatile boolean awaitsHolds;
 
   /**
@@ -195,6 +196,29 @@ public final class RunningWork {
             .map(grace -> grace.minusNanos(elapsedNanos)));
   }
 
+  /** Returns for how long the running work could need its leases if the JVM began to exit now. */
+  public Duration wouldNeed() {
+    return longest(
+        Stream.concat(
+            Stream.of(closesAtExit && hasOpenHold() ? DEFAULT_GRACE : Duration.ZERO),
+            entries().stream()
+                .filter(entry -> entry.recipe != null && entry.recipe.runsTask())
+                .map(Entry::neededGrace)));
+  }
+
+  /** Runs a blocking action at the JVM's exit, once the recipes no longer need their leases. */
+  public Subscription afterRecipesAtExit(Runnable action) {
+    return JvmExit.registerBlocking(() -> {
+      var _ = markStopping();
+      waitWhile(() -> stillNeeds().isPositive(), stillNeeds());
+      action.run();
+    });
+  }
+
+  private boolean hasOpenHold() {
+    return holds.stream().anyMatch(BooleanSupplier::getAsBoolean);
+  }
+
   private static Duration longest(Stream<Duration> durations) {
     return durations
         .filter(Duration::isPositive)
@@ -209,11 +233,11 @@ public final class RunningWork {
 
   /** Closes the provider at the JVM's exit, once no hold is open or the default grace has ended. */
   public Subscription closeAtExit(Runnable close) {
+    closesAtExit = true;
     return JvmExit.registerBlocking(() -> {
-      BooleanSupplier open = () -> holds.stream().anyMatch(BooleanSupplier::getAsBoolean);
-      awaitsHolds = open.getAsBoolean();
+      awaitsHolds = hasOpenHold();
       var _ = markStopping();
-      waitWhile(open, DEFAULT_GRACE);
+      waitWhile(this::hasOpenHold, DEFAULT_GRACE);
       awaitsHolds = false;
       close.run();
     });
@@ -323,7 +347,7 @@ public final class RunningWork {
 
     Duration neededGrace() {
       if (recipe != null) {
-        return recipe.neededGrace();
+        return delaysExit ? recipe.neededGrace() : Duration.ZERO;
       }
       return stopping && !ended.isDone() ? DEFAULT_GRACE : Duration.ZERO;
     }
