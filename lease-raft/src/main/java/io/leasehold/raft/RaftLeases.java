@@ -12,6 +12,7 @@ import io.leasehold.LeaseSettings;
 import io.leasehold.LeaseUnavailableException;
 import io.leasehold.Subscription;
 import io.leasehold.TimedLease;
+import io.leasehold.internal.concurrent.RunningWork;
 import io.leasehold.internal.concurrent.VirtualThreads;
 import io.leasehold.internal.provider.RandomIds;
 import io.leasehold.raft.internal.admin.EndpointAdmin;
@@ -37,6 +38,7 @@ import io.leasehold.store.StoreStatus;
 import io.leasehold.store.core.SessionId;
 import io.leasehold.store.member.StoreInternals;
 import io.leasehold.store.member.StoreNode;
+import io.leasehold.store.member.peers.WorkState;
 import io.leasehold.store.member.storage.ReleasesFile;
 import io.leasehold.store.protocol.LeaseStore;
 import io.leasehold.store.protocol.ProposeException;
@@ -67,7 +69,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <h2>JVM-wide effects</h2>
  *
- * <p>Until it closes, a member keeps the JVM running, has an MBean under {@code
+ * <p>Until it closes, a member keeps the JVM running, has a shutdown hook and an MBean under {@code
  * Ratis:service=RaftServer}, and has its {@code ratis.*} meters in Micrometer's global registry. It
  * also filters the stack traces of malformed requests from two {@code java.util.logging} loggers of
  * Ratis' gRPC; your own filters still apply. Providers share some threads, which end after the last
@@ -337,6 +339,13 @@ public final class RaftLeases implements LeaseProvider {
     return provider.isClosed();
   }
 
+  /**
+   * {@inheritDoc}
+   *
+   * <p>If other members are stopping too and their work needs this member's vote, the close waits
+   * for up to the grace of that work. So does the JVM's exit. If this member's stop would end the
+   * quorum while another member runs work, it allows 2 s for that member's stop to begin.
+   */
   @Override
   public void close() {
     provider.close();
@@ -436,12 +445,27 @@ public final class RaftLeases implements LeaseProvider {
               config.clientSettings(),
               metrics,
               shutdownHook);
+      lingerForOthers(internals, provider, assembly);
       ReleasesFile record = internals.releasesFile();
       PendingReleases pending = PendingReleases.start(runtime, transport, record.read());
       assembly.closeFirst(() -> record.save(pending.with(provider.client().unfinishedBatches())));
       // The warm-up uses the time in which the replica is still looking for a leader.
       WarmUp.run();
       return new RaftLeases(store, provider, Optional.of(holds));
+    }
+
+    /** Keeps the member voting, in a close or at the JVM's exit, while others finish their work. */
+    private void lingerForOthers(
+        StoreInternals store, ClientProvider provider, ProviderAssembly assembly) {
+      RunningWork work = provider.work();
+      store.reportWork(() ->
+          work.isStopping()
+              ? new WorkState(true, work.stillNeeds())
+              : new WorkState(false, work.wouldNeed()));
+      assembly.closeFirst(provider.longStep(store::linger));
+      if (!shutdownHook) {
+        assembly.closeLast(work.afterRecipesAtExit(store::linger));
+      }
     }
 
     private ClientMetrics measure(StoreNode store, ProviderAssembly assembly) {

@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -40,6 +41,7 @@ public final class Linger {
   private final PeerTimers timers;
   private final Ticker ticker;
   private final AtomicReference<@Nullable Long> finishedNanos = new AtomicReference<>();
+  private final AtomicBoolean logged = new AtomicBoolean();
   private volatile Supplier<WorkState> work = () -> WorkState.IDLE;
 
   Linger(String self, Roster roster, MemberWatch watch, PeerTimers timers, Ticker ticker) {
@@ -89,7 +91,6 @@ public final class Linger {
     private final BlockingQueue<Response> responses = new LinkedBlockingQueue<>();
     private final Set<String> inFlight = new HashSet<>();
     private final Set<String> responded = new HashSet<>();
-    private boolean logged;
 
     Polls(LingerPolicy policy) {
       this.policy = policy;
@@ -138,8 +139,7 @@ public final class Linger {
 
     private void logOnce() {
       List<String> finishing = policy.finishing(ticker.nanos());
-      if (!logged && !finishing.isEmpty()) {
-        logged = true;
+      if (!finishing.isEmpty() && !logged.getAndSet(true)) {
         LOG.info("node {} keeps voting until the work on {} has stopped", self, finishing);
       }
     }
