@@ -110,41 +110,13 @@ public interface Lease {
    * <p>Tokens are large, have gaps and fit in 53 bits. They start at the cluster's creation time in
    * seconds, shifted left by 20 bits, so that a recreated cluster continues above the old one.
    *
-   * <p><b>A decorator must always forward this call</b> to exactly one lease of a built-in
-   * provider, on the calling thread, even before an acquire. Locks, Spring's lock registries and
-   * singletons with the same provider, name and owner share a grant, and find each other through
-   * this call. If it reaches no such lease or several when a lock is created, a warning names the
-   * decorator's class once.
+   * <p>Locks, Spring's lock registries and singletons with the same provider, name and owner share
+   * a grant. Behind a decorator, they find each other through this call or {@link #remaining()}. If
+   * neither reaches a built-in provider on the calling thread, they exclude all others on such
+   * leases with the same name and owner, even those of another store. They do not exclude those on
+   * a built-in provider's own handles, so give these another owner.
    *
-   * <table class="striped">
-   *   <caption>Decorators that need a remedy</caption>
-   *   <tr><th>Decorator</th><th>Effect</th><th>Remedy</th></tr>
-   *   <tr>
-   *     <td>Acquires one lease, but does not always forward this call, or uses its own store</td>
-   *     <td>Two locks can be held at once.</td>
-   *     <td>Share one lock or registry, or give each its own owner.</td>
-   *   </tr>
-   *   <tr>
-   *     <td>Acquires one lease, but also reads other leases' tokens here</td>
-   *     <td>Locks exclude each other by the lease that {@link #settings()} names. If none matches,
-   *       they use the first lease read, so unrelated locks can block each other, and two locks of
-   *       one name can both be held.</td>
-   *     <td>Use {@link #checkAlive()} on the other leases, and always forward this call to the
-   *       decorator's own.</td>
-   *   </tr>
-   *   <tr>
-   *     <td>Acquires several leases</td>
-   *     <td>Locks exclude each other by at most one of those leases, and share the grants of the
-   *       others, possibly without a warning.</td>
-   *     <td>Give each lock or singleton its own owner on all of them. A registry's keys share its
-   *       owner, so also append the requested lease name, or a hash of a long one, to that owner in
-   *       your provider.</td>
-   *   </tr>
-   * </table>
-   *
-   * <p>Unless a decorator forwards this call as required, give every singleton its own owner, also
-   * across stores. Otherwise a singleton may release the lease while another's task runs, or never
-   * release its own. No warning reports that.
+   * <p>If a decorator acquires further leases, they share their grants like any other handles.
    */
   OptionalLong fencingToken();
 

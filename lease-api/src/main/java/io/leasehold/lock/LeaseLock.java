@@ -21,7 +21,6 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,12 +29,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Threads of this process queue locally in FIFO order, and the first one acquires the lease.
  * Share one instance, or create one per request: locks with the same provider, name and owner
- * exclude each other. That includes a decorated lease, if it forwards {@link Lease#fencingToken()}
- * on the calling thread, even before an acquire, and to no other lease. Otherwise, as with a
- * third-party provider or a mock, share one instance or give each its own owner; a warning usually
- * says so once per class of lease. If a decorator acquires several leases, give each lock its own
- * owner on all of them. Do not acquire or release the lease directly, because its handles share the
- * lock's grant.
+ * exclude each other, also on {@linkplain Lease#fencingToken() decorated leases}. Do not acquire or
+ * release the lease directly, because its handles share the lock's grant.
  *
  * <p>The lock has no owning thread, so any thread may unlock it. It is <b>not reentrant</b>: a
  * thread that locks one instance twice deadlocks. A waiting virtual thread does not pin its
@@ -79,18 +74,9 @@ public final class LeaseLock implements Lock {
    * @param lease must be used only through locks from now on
    */
   public LeaseLock(Lease lease) {
-    this(lease, Lockable::gateOf);
-  }
-
-  private LeaseLock(Lease lease, Function<Lease, LockGate> gates) {
     this.lease = requireNonNull(lease, "lease");
     lease.expireOnClose();
-    this.gate = gates.apply(lease);
-  }
-
-  /** Creates the only lock of a lease whose owner was generated for it. */
-  static LeaseLock ofUniqueOwner(Lease lease) {
-    return new LeaseLock(lease, Lockable::gateOfUniqueOwner);
+    this.gate = Lockable.gateOf(lease);
   }
 
   /**

@@ -67,7 +67,7 @@ public final class LeaseScope extends HeldLease {
     Lease lease = newHandle(leases, name, ttl);
     // Use LeaseLock because, unlike acquireAll, it works even if all callback threads are busy.
     boolean granted =
-        LeaseLock.ofUniqueOwner(lease).tryLock(NANOSECONDS.convert(maxWait), NANOSECONDS);
+        new LeaseLock(lease).tryLock(NANOSECONDS.convert(maxWait), NANOSECONDS);
     Optional<LeaseScope> scope = granted ? open(leases, lease) : Optional.empty();
     return scope.orElseThrow(() ->
         Acquisition.timeout(
@@ -124,7 +124,7 @@ public final class LeaseScope extends HeldLease {
    */
   public static Optional<LeaseScope> tryAcquire(LeaseProvider leases, String name, Duration ttl) {
     Lease lease = newHandle(leases, name, ttl);
-    return LeaseLock.ofUniqueOwner(lease).tryLock() ? open(leases, lease) : Optional.empty();
+    return new LeaseLock(lease).tryLock() ? open(leases, lease) : Optional.empty();
   }
 
   /**

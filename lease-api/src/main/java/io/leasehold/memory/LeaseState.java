@@ -5,7 +5,6 @@ import io.leasehold.LeaseLost;
 import io.leasehold.LeaseSettings;
 import io.leasehold.LeaseUnavailableException;
 import io.leasehold.Subscription;
-import io.leasehold.internal.provider.Lockable;
 import io.leasehold.internal.provider.LossMessages;
 import io.leasehold.internal.provider.Registration;
 import io.leasehold.internal.provider.SharedHold;
@@ -23,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * The client's state for one lease name and owner. The {@link SharedHold} methods are thread-safe;
  * the others require the store's lock unless marked otherwise.
  */
-final class LeaseState extends Lockable implements SharedHold {
+final class LeaseState extends SharedHold {
 
   private final LeaseClient client;
   private final String name;
@@ -74,7 +73,6 @@ final class LeaseState extends Lockable implements SharedHold {
 
   @Override
   public OptionalLong token() {
-    identify();
     Grant alive = aliveGrant();
     return alive == null ? OptionalLong.empty() : OptionalLong.of(alive.token());
   }

@@ -14,7 +14,6 @@ import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,30 +29,27 @@ final class StartedSingletons {
    */
   private static final Map<Key, WeakReference<Group>> GROUPS = new WeakHashMap<>();
 
+  /** The source of leases that cannot be identified: different providers may wrap the same one. */
+  private static final Object ANY_PROVIDER = new Object();
+
   private StartedSingletons() {}
 
   /** Counts a singleton as started until {@link Registration#stopRequested}. */
   static Registration register(LeaseProvider provider, Lease lease) {
-    List<Lockable> states = Lockable.allBehind(lease);
-    Lockable own = Lockable.choose(lease, states);
+    Lockable state = Lockable.behind(lease);
     LeaseSettings settings = lease.settings();
-    List<Object> sources = own == null ? List.of(provider) : List.of(states.get(0), own);
+    Object unknown = Lockable.settingsOf(lease) == null ? provider : ANY_PROVIDER;
+    Key key = new Key(state == null ? unknown : state, settings);
     synchronized (GROUPS) {
-      // A decorator may have hidden its own state from an earlier singleton, before the acquire.
-      Group group =
-          Stream.of(sources, states, List.of(provider))
-              .flatMap(List::stream)
-              .map(source -> new Key(source, settings))
-              .flatMap(key -> Stream.ofNullable(groupOf(key)))
-              .findFirst()
-              .orElseGet(Group::new);
-      for (Object source : sources) {
-        Key key = new Key(source, settings);
-        if (groupOf(key) == null) {
-          GROUPS.remove(key); // put() would keep an equal key that is about to be collected
-          GROUPS.put(key, new WeakReference<>(group));
-          group.keys.add(key);
-        }
+      Group group = groupOf(key);
+      if (group == null) {
+        // A decorator that forwards only while it is held has hidden its state from earlier ones.
+        Group earlier =
+            lease instanceof Lockable.Handle ? null : groupOf(new Key(unknown, settings));
+        group = earlier == null ? new Group() : earlier;
+        GROUPS.remove(key); // put() would keep an equal key that is about to be collected
+        GROUPS.put(key, new WeakReference<>(group));
+        group.keys.add(key);
       }
       Registration registration = new Registration(group, group.started > 0 && !group.reported);
       group.reported |= registration.isFirstDuplicate;
@@ -196,7 +192,7 @@ final class StartedSingletons {
     private boolean reported;
   }
 
-  /** Identifies a grant by a state behind its handle, or else by its provider. */
+  /** Identifies a grant. The source is the state behind its handle, if that is known. */
   private record Key(Object source, String name, String owner) {
 
     Key(Object source, LeaseSettings settings) {

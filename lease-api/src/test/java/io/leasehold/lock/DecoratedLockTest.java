@@ -2,6 +2,7 @@ package io.leasehold.lock;
 
 import static io.leasehold.lock.SharedPrinter.TTL;
 import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.supplyAsync;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.Lease;
@@ -14,15 +15,18 @@ import io.leasehold.spring.LeaseLockRegistry;
 import io.leasehold.time.VirtualTime;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Locks on decorators that do more than forward {@link Lease#fencingToken()}. */
@@ -30,52 +34,93 @@ final class DecoratedLockTest {
 
   private final VirtualTime time = new VirtualTime();
   private final LeaseProvider leases = InMemoryCluster.onVirtualTime(time).node("n1");
+
+  /** Unique, because a lock that cannot be identified also excludes those of other tests. */
+  private final String owner = UUID.randomUUID().toString();
+
   private final Lease leader = lease("leader");
-  private final List<String> calls = new ArrayList<>();
 
-  /** Gives each test its own class of decorator, since a class gets only one warning. */
-  private final ClassLoader loader = new ClassLoader(Lease.class.getClassLoader()) {};
+  /** What a decorator hides of its lease. */
+  enum Hides {
+    TOKEN_UNLESS_HELD,
+    TOKEN_AND_DEADLINE_UNLESS_HELD,
+    EVERYTHING
+  }
 
-  private final Warnings log = Warnings.about(guarded(leader).getClass().getName() + " ");
+  @ParameterizedTest
+  @EnumSource
+  void locksExcludeEachOtherWithoutAWarning(Hides hides) {
+    try (Warnings log = Warnings.about("fencingToken()")) {
+      LeaseLock first = new LeaseLock(hiding(hides, lease("order")));
+      LeaseLock early = new LeaseLock(hiding(hides, lease("order")));
+      assertThat(first.tryLock()).isTrue();
+      LeaseLock late = new LeaseLock(hiding(hides, lease("order")));
 
-  @AfterEach
-  void closeLog() {
-    log.close();
+      assertThat(early.tryLock()).isFalse();
+      assertThat(late.tryLock()).isFalse();
+      first.unlock();
+      assertThat(late.tryLock()).isTrue();
+      assertThat(early.tryLock()).isFalse();
+      assertThat(log.messages()).isEmpty();
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void registriesOnTwoDecoratorsExcludeEachOther(Hides hides) {
+    LeaseSettings settings = lease("locks/").settings();
+
+    assertThat(new LeaseLockRegistry(provider(hides), settings).obtain("1").tryLock()).isTrue();
+    assertThat(new LeaseLockRegistry(provider(hides), settings).obtain("1").tryLock()).isFalse();
+    assertThat(new LeaseLockRegistry(provider(hides), settings).obtain("2").tryLock()).isTrue();
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void lockThatIsNoLongerReachableExcludesOthersUntilItIsLost(Hides hides) {
+    assertThat(tryLock(hiding(hides, lease("order")))).isTrue();
+    System.gc();
+    assertThat(tryLock(hiding(hides, lease("order")))).isFalse();
+
+    var _ = lease("order").release();
+
+    assertThat(tryLock(hiding(hides, lease("order")))).isTrue();
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void scopesExcludeEachOther(Hides hides) {
+    assertThat(LeaseScope.tryAcquire(provider(hides), "order", TTL)).isPresent();
+    assertThat(LeaseScope.tryAcquire(provider(hides), "order", TTL)).isEmpty();
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void builtInLeaseOfAnotherStoreIsNotExcluded(Hides hides) {
+    assertThat(tryLock(hiding(hides, lease("order")))).isTrue();
+
+    assertThat(tryLock(inAnotherStore("order"))).isTrue();
   }
 
   @Test
-  void decoratorThatDoesNotForwardGetsOneWarningAndNoFurtherCall() {
-    var unusedFirst = new LeaseLock(guarded(lease("order")));
-    assertThat(calls).containsExactly("expireOnClose", "fencingToken");
-    var unusedSecond = new LeaseLock(guarded(lease("order")));
+  void decoratorThatHidesOnlyItsTokenStillShowsItsStore() {
+    assertThat(tryLock(lease("order"))).isTrue();
 
-    assertThat(log.messages())
-        .singleElement()
-        .asString()
-        .contains("forward that call", "share one lock", "its own owner");
+    assertThat(tryLock(hiding(Hides.TOKEN_UNLESS_HELD, inAnotherStore("order")))).isTrue();
+    assertThat(tryLock(hiding(Hides.TOKEN_UNLESS_HELD, lease("invoice")))).isTrue();
+    assertThat(tryLock(lease("invoice"))).isFalse();
   }
 
   @Test
-  void sharedLockOrSeparateOwnersRestoreTheExclusion() {
-    LeaseLock shared = new LeaseLock(guarded(lease("order")));
-    Lease other = leases.lease(lease("order").settings().withOwner("other"));
-
-    assertThat(shared.tryLock()).isTrue();
-    assertThat(shared.tryLock()).isFalse();
-    assertThat(tryLock(guarded(other))).isFalse();
-  }
-
-  @Test
-  void decoratorThatThrowsBeforeForwardingGetsOneWarning() {
+  void decoratorThatThrowsBeforeForwardingExcludes() {
     Function<Lease, OptionalLong> strict =
         lease -> {
-          assertThat(lease.remaining()).isPositive();
+          assertThat(lease.checkAlive()).isTrue();
           return lease.fencingToken();
         };
 
-    assertThat(tryLock(decorate(lease("order-1"), strict))).isTrue();
-    assertThat(tryLock(decorate(lease("order-2"), strict))).isTrue();
-    assertThat(log.messages()).singleElement().asString().contains("share one lock");
+    assertThat(tryLock(decorate(lease("order"), strict))).isTrue();
+    assertThat(tryLock(decorate(lease("order"), strict))).isFalse();
   }
 
   @Test
@@ -89,27 +134,6 @@ final class DecoratedLockTest {
 
     assertThat(tryLock(decorate(lease("order"), busy))).isTrue();
     assertThat(tryLock(lease("order"))).isFalse();
-    assertThat(calls).doesNotContain("settings");
-    assertThat(log.messages()).isEmpty();
-  }
-
-  @Test
-  void scopesAndSingletonsGetNoWarningAboutLocks() {
-    LeaseProvider provider =
-        proxy(
-            LeaseProvider.class,
-            (proxy, method, arguments) -> {
-              Object result = method.invoke(leases, arguments);
-              return result instanceof Lease lease ? guarded(lease) : result;
-            });
-
-    assertThat(LeaseScope.tryAcquire(provider, "order", TTL)).isPresent();
-    assertThat(LeaseScope.tryAcquire(provider, "order", TTL)).isEmpty();
-    Singleton.builder(provider, leader.settings())
-        .timer(time)
-        .startAsync(context -> new CompletableFuture<>());
-
-    assertThat(log.messages()).isEmpty();
   }
 
   @ParameterizedTest
@@ -122,7 +146,6 @@ final class DecoratedLockTest {
     assertThat(tryLock(leader)).isTrue();
     assertThat(tryLock(decorate(lease("order-1"), token))).isFalse();
     assertThat(tryLock(lease("order-1"))).isFalse();
-    assertThat(log.messages()).singleElement().asString().contains("several leases");
   }
 
   @ParameterizedTest
@@ -141,7 +164,7 @@ final class DecoratedLockTest {
   }
 
   @Test
-  void decoratorThatReadsAnotherTokenAndForwardsOnlyWhileHeldWarnsAtTheSecondLock() {
+  void decoratorThatReadsAnotherTokenAndForwardsOnlyWhileHeldExcludes() {
     Function<Lease, OptionalLong> token =
         lease -> {
           var _ = leader.fencingToken();
@@ -149,20 +172,14 @@ final class DecoratedLockTest {
         };
     assertThat(tryLock(decorate(lease("order"), token))).isTrue();
 
-    var unusedSecond = new LeaseLock(decorate(lease("order"), token));
-
-    assertThat(log.messages()).singleElement().asString().contains("its own owner");
+    assertThat(tryLock(decorate(lease("order"), token))).isFalse();
   }
 
   @Test
-  void locksThatAcquireACommonLeaseExcludeEachOtherWithTheOwnersThatTheWarningAdvises() {
+  void locksThatAcquireACommonLeaseExcludeEachOtherWithAnOwnerEach() {
     assertThat(tryLock(withAccount("order-1", "first"))).isTrue();
 
     assertThat(tryLock(withAccount("order-2", "second"))).isFalse();
-    assertThat(log.messages())
-        .singleElement()
-        .asString()
-        .contains("its own owner, on every lease that it acquires");
   }
 
   @Test
@@ -178,10 +195,6 @@ final class DecoratedLockTest {
 
     assertThat(registry.obtain("1").tryLock()).isTrue();
     assertThat(registry.obtain("2").tryLock()).isFalse();
-    assertThat(log.messages())
-        .singleElement()
-        .asString()
-        .contains("each key of each lock registry");
   }
 
   /** Returns a handle that acquires the lease "account" before its own. */
@@ -220,12 +233,42 @@ final class DecoratedLockTest {
   }
 
   private Lease lease(String name) {
-    return leases.lease(LeaseSettings.of(name, "n1", TTL).withAcquireRetries(1));
+    return leases.lease(LeaseSettings.of(name, owner, TTL).withAcquireRetries(1));
   }
 
-  private Lease guarded(Lease inner) {
-    return decorate(
-        inner, lease -> lease.checkAlive() ? lease.fencingToken() : OptionalLong.empty());
+  private Lease inAnotherStore(String name) {
+    return InMemoryCluster.onVirtualTime(time).node("n1").lease(lease(name).settings());
+  }
+
+  private LeaseProvider provider(Hides hides) {
+    return proxy(
+        LeaseProvider.class,
+        (proxy, method, arguments) -> {
+          Object result = method.invoke(leases, arguments);
+          return result instanceof Lease lease ? hiding(hides, lease) : result;
+        });
+  }
+
+  private static Lease hiding(Hides hides, Lease inner) {
+    return proxy(
+        Lease.class,
+        (proxy, method, arguments) ->
+            switch (method.getName()) {
+              case "fencingToken" -> {
+                if (hides == Hides.EVERYTHING) {
+                  yield supplyAsync(inner::fencingToken, Thread::startVirtualThread).join();
+                }
+                yield inner.checkAlive() ? inner.fencingToken() : OptionalLong.empty();
+              }
+              case "remaining" ->
+                  switch (hides) {
+                    case TOKEN_UNLESS_HELD -> inner.remaining();
+                    case TOKEN_AND_DEADLINE_UNLESS_HELD ->
+                        inner.checkAlive() ? inner.remaining() : Duration.ZERO;
+                    case EVERYTHING -> inner.checkAlive() ? TTL : Duration.ZERO;
+                  };
+              default -> method.invoke(inner, arguments);
+            });
   }
 
   private Lease decorate(Lease inner, Function<Lease, OptionalLong> token) {
@@ -236,17 +279,14 @@ final class DecoratedLockTest {
       Lease inner, Function<Lease, OptionalLong> token, Supplier<LeaseSettings> settings) {
     return proxy(
         Lease.class,
-        (proxy, method, arguments) -> {
-          calls.add(method.getName());
-          return switch (method.getName()) {
+        (proxy, method, arguments) -> switch (method.getName()) {
             case "fencingToken" -> token.apply(inner);
             case "settings" -> settings.get();
             default -> method.invoke(inner, arguments);
-          };
-        });
+          });
   }
 
-  private <T> T proxy(Class<T> type, InvocationHandler handler) {
-    return type.cast(Proxy.newProxyInstance(loader, new Class<?>[] {type}, handler));
+  private static <T> T proxy(Class<T> type, InvocationHandler handler) {
+    return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
   }
 }

@@ -5,7 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.leasehold.Lease;
 import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
+import io.leasehold.memory.InMemoryCluster;
+import java.time.Duration;
 import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -17,7 +21,9 @@ final class DecoratedGrantTest extends JobTestBase {
     FORWARDS_WHILE_HELD,
     READS_LEADER_FIRST,
     BOTH,
-    FORWARDS_WHILE_HELD_AND_READS_LEADER_LAST
+    FORWARDS_WHILE_HELD_AND_READS_LEADER_LAST,
+    FORWARDS_TOKEN_AND_DEADLINE_WHILE_HELD,
+    FORWARDS_ON_ANOTHER_THREAD
   }
 
   private final Job otherNode = new Job();
@@ -28,6 +34,22 @@ final class DecoratedGrantTest extends JobTestBase {
     LeaseProvider provider = decorated(kind);
 
     assertReplacementWaits(startOn(provider, name), provider);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void replacementBehindAnotherDecoratorWaitsForTheOldTask(Decorator kind) {
+    assertReplacementWaits(startOn(decorated(kind), name), decorated(kind));
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void singletonOfAnotherStoreDoesNotWait(Decorator kind) {
+    var _ = startOn(decorated(kind), name);
+
+    var _ = startOn(InMemoryCluster.onVirtualTime(time).node("a"), name);
+
+    assertThat(job.started()).isEqualTo(2);
   }
 
   @Test
@@ -91,6 +113,16 @@ final class DecoratedGrantTest extends JobTestBase {
     return proxy(
         Lease.class,
         (proxy, method, arguments) -> {
+          if (kind == Decorator.FORWARDS_ON_ANOTHER_THREAD
+              && Set.of("fencingToken", "remaining").contains(method.getName())) {
+            var call = new FutureTask<>(() -> method.invoke(lease, arguments));
+            Thread.startVirtualThread(call);
+            return call.get();
+          }
+          if (kind == Decorator.FORWARDS_TOKEN_AND_DEADLINE_WHILE_HELD
+              && method.getName().equals("remaining")) {
+            return lease.checkAlive() ? lease.remaining() : Duration.ZERO;
+          }
           if (!method.getName().equals("fencingToken")) {
             return method.invoke(lease, arguments);
           }

@@ -4,7 +4,6 @@ import io.leasehold.LeaseLost;
 import io.leasehold.LeaseSettings;
 import io.leasehold.LeaseUnavailableException;
 import io.leasehold.Subscription;
-import io.leasehold.internal.provider.Lockable;
 import io.leasehold.internal.provider.LossMessages;
 import io.leasehold.internal.provider.Registration;
 import io.leasehold.internal.provider.SharedHold;
@@ -26,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * releases in call order. The {@link SharedHold} methods are thread-safe; the others require the
  * client's lock.
  */
-final class LeaseState extends Lockable implements SharedHold {
+final class LeaseState extends SharedHold {
 
   private final LeaseClient client;
   private final String name;
@@ -66,7 +65,6 @@ final class LeaseState extends Lockable implements SharedHold {
 
   @Override
   public OptionalLong token() {
-    identify();
     Grant seen = grant;
     return seen != null && seen.isValid() ? OptionalLong.of(seen.token()) : OptionalLong.empty();
   }

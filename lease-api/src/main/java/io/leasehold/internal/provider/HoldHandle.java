@@ -11,7 +11,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 /** A lease handle that validates arguments and delegates to shared state. Thread-safe. */
-public final class HoldHandle implements Lease {
+public final class HoldHandle implements Lease, Lockable.Handle {
 
   private final LeaseSettings settings;
   private final SharedHold hold;
@@ -20,6 +20,11 @@ public final class HoldHandle implements Lease {
   public HoldHandle(LeaseSettings settings, SharedHold hold) {
     this.settings = settings;
     this.hold = hold;
+  }
+
+  @Override
+  public Lockable state() {
+    return hold;
   }
 
   @Override
@@ -50,11 +55,13 @@ public final class HoldHandle implements Lease {
 
   @Override
   public Duration remaining() {
+    hold.identify();
     return hold.remaining();
   }
 
   @Override
   public OptionalLong fencingToken() {
+    hold.identify();
     return hold.token();
   }
 

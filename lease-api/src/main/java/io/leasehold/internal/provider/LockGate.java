@@ -8,6 +8,7 @@ import io.leasehold.LeaseSettings;
 import io.leasehold.internal.text.DurationText;
 import io.leasehold.internal.text.Quoted;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +31,8 @@ public final class LockGate {
   @SuppressWarnings("UnusedVariable") // A collected state would be recreated with a second gate.
   private final Object state;
 
+  private final @Nullable Set<LockGate> keeper;
+
   private final Semaphore firstWaiter = new Semaphore(1, true);
   private final Semaphore permit = new Semaphore(1);
 
@@ -45,8 +48,12 @@ public final class LockGate {
     }
   }
 
-  LockGate(Object state) {
+  /**
+   * @param keeper contains this gate while its lock is held; null if the state keeps it
+   */
+  LockGate(Object state, @Nullable Set<LockGate> keeper) {
     this.state = state;
+    this.keeper = keeper;
   }
 
   /** Enters if that is possible without waiting. */
@@ -79,6 +86,9 @@ public final class LockGate {
 
   /** Records the grant of the lock that has entered, or undoes {@link #pin}. */
   public void hold(Hold hold) {
+    if (keeper != null) {
+      keeper.add(this);
+    }
     evictable.set(hold);
   }
 
@@ -93,6 +103,9 @@ public final class LockGate {
 
   /** Admits the next lock. The caller has entered without a grant, or has pinned its grant. */
   public void leave() {
+    if (keeper != null) {
+      keeper.remove(this);
+    }
     permit.release();
   }
 

@@ -2,12 +2,9 @@ package io.leasehold.internal.provider;
 
 import io.leasehold.Lease;
 import io.leasehold.LeaseSettings;
-import io.leasehold.internal.concurrent.ShutdownSafeLogger;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
-import java.util.Set;
-import java.util.WeakHashMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,17 +13,20 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A lock has only a {@link Lease}, which may be an application's decorator. A decorator hides
  * the handle's type, need not forward new methods, and may replace any argument or result. So the
- * state identifies itself through a thread-local, during a call of {@link Lease#fencingToken()}.
+ * state identifies itself through a thread-local, during a call of {@link Lease#fencingToken()} or
+ * {@link Lease#remaining()}. If neither call reaches it, locks use {@link NamedGates}.
  */
 public abstract class Lockable {
 
   private static final ThreadLocal<@Nullable List<Lockable>> LOOKUP = new ThreadLocal<>();
 
-  /** The classes of lease that have had their warning. Weak, so that they can be unloaded. */
-  private static final Set<Class<?>> WARNED =
-      Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
-
   private @Nullable LockGate gate;
+
+  /** A built-in provider's own handle, which needs no lookup. */
+  public interface Handle {
+    /** Returns the state that this handle shares with the others of its name and owner. */
+    Lockable state();
+  }
 
   /** Creates a state without a gate, because most leases are never used as locks. */
   protected Lockable() {}
@@ -34,88 +34,83 @@ public abstract class Lockable {
   /** Returns whether this state has the name and owner of the given settings. */
   protected abstract boolean matches(LeaseSettings settings);
 
-  /**
-   * Returns the gate of the state behind a handle, or a new one if there is none. Warns once per
-   * class unless the handle leads to exactly one state.
-   */
+  /** Returns the gate of all locks that may share a grant with a lock on this lease. */
   public static LockGate gateOf(Lease lease) {
-    return gateOf(lease, choose(lease, find(lease, true)));
-  }
-
-  private static LockGate gateOf(Lease lease, @Nullable Lockable state) {
-    return state == null ? new LockGate(lease) : state.gate();
-  }
-
-  /** Like {@link #gateOf(Lease)}, but does not warn, since no other lock has this owner. */
-  public static LockGate gateOfUniqueOwner(Lease lease) {
-    return gateOf(lease, behind(lease));
-  }
-
-  /** Returns the state behind a handle, or null for a third-party provider or a mock. */
-  public static @Nullable Lockable behind(Lease lease) {
-    return choose(lease, allBehind(lease));
-  }
-
-  /**
-   * Returns the states that a handle reads, in order. A decorator may read its own only while the
-   * lease is held.
-   */
-  public static List<Lockable> allBehind(Lease lease) {
-    return find(lease, false);
-  }
-
-  private static List<Lockable> find(Lease lease, boolean warns) {
-    if (lease.getClass().getName().contains("$MockitoMock$")) {
-      return List.of(); // The call would consume a result that a user's test has stubbed.
+    if (lease instanceof Handle handle) {
+      return handle.state().gate(null);
     }
+    Lockable state = behind(lease);
+    LeaseSettings settings = settingsOf(lease);
+    if (state == null) {
+      return settings == null ? new LockGate(lease, null) : NamedGates.of(settings);
+    }
+    // A decorator that forwards only while it is held has hidden this state from earlier locks.
+    return state.gate(settings == null ? null : NamedGates.find(settings));
+  }
+
+  /** Returns the state behind a handle, or null if the handle cannot be identified. */
+  public static @Nullable Lockable behind(Lease lease) {
+    if (lease instanceof Handle handle) {
+      return handle.state();
+    }
+    if (isMock(lease)) {
+      return null;
+    }
+    LeaseSettings settings = settingsOf(lease);
+    List<Lockable> ofToken = readBy(lease::fencingToken);
+    Lockable own = matching(settings, ofToken);
+    if (own != null) {
+      return own;
+    }
+    List<Lockable> ofDeadline = readBy(lease::remaining);
+    own = matching(settings, ofDeadline);
+    if (own != null) {
+      return own;
+    }
+    if (ofDeadline.isEmpty()) {
+      return settings == null && !ofToken.isEmpty() ? ofToken.getFirst() : null;
+    }
+    // The decorator shows another name or owner than its lease has.
+    return ofToken.stream().filter(ofDeadline::contains).findFirst().orElse(ofDeadline.getFirst());
+  }
+
+  private static @Nullable Lockable matching(
+      @Nullable LeaseSettings settings, List<Lockable> states) {
+    return settings == null
+        ? null
+        : states.stream().filter(state -> state.matches(settings)).findFirst().orElse(null);
+  }
+
+  private static List<Lockable> readBy(Supplier<?> call) {
     List<Lockable> states = new ArrayList<>(1);
-    Throwable failure = null;
     LOOKUP.set(states);
     try {
-      var _ = lease.fencingToken();
-    } catch (RuntimeException | AssertionError e) {
-      failure = e; // A fake or a decorator may reject this call before an acquire.
+      var _ = tryCall(call);
     } finally {
       LOOKUP.remove();
     }
-    if (warns && states.size() != 1 && WARNED.add(lease.getClass())) {
-      warn(lease, states.size(), failure);
-    }
-    return List.copyOf(states);
+    return states;
   }
 
-  /**
-   * Chooses by the handle's settings, if a decorator reads other leases too. Without a match, as
-   * when it also changes the name, the first state is safer than none: a wrong gate makes unrelated
-   * locks wait, but private gates would let two locks share a grant.
-   */
-  public static @Nullable Lockable choose(Lease lease, List<Lockable> states) {
-    if (states.size() <= 1) {
-      return states.isEmpty() ? null : states.get(0);
-    }
-    Lockable first = states.get(0);
+  /** Returns null for a mock, and for a fake without settings. */
+  public static @Nullable LeaseSettings settingsOf(Lease lease) {
+    return isMock(lease) ? null : tryCall(lease::settings);
+  }
+
+  private static <T> @Nullable T tryCall(Supplier<T> call) {
     try {
-      LeaseSettings settings = lease.settings();
-      return states.stream().filter(state -> state.matches(settings)).findFirst().orElse(first);
-    } catch (RuntimeException | AssertionError fakeWithoutSettings) {
-      return first;
+      return call.get();
+    } catch (RuntimeException | AssertionError _) {
+      return null; // A fake or a decorator may reject a call, especially before an acquire.
     }
   }
 
-  private static void warn(Lease lease, int states, @Nullable Throwable failure) {
-    String problem =
-        states == 0
-            ? "did not reach a built-in provider before an acquire, so locks of the same name and owner may not exclude each other"
-            : "reads several leases, so unrelated locks may block each other, and locks of the same name and owner may not exclude each other";
-    ShutdownSafeLogger.of(Lease.class)
-        .log(
-            System.Logger.Level.WARNING,
-            "fencingToken() of %s %s. Give each lock, and each key of each lock registry, its own owner, on every lease that it acquires. If the class acquires only one lease, you can instead share one lock or registry, or always forward that call to that lease alone, on the calling thread"
-                .formatted(lease.getClass().getName(), problem),
-            failure);
+  /** A call of a mock would consume a result that a user's test has stubbed. */
+  private static boolean isMock(Lease lease) {
+    return lease.getClass().getName().contains("$MockitoMock$");
   }
 
-  /** Must be called by the provider's {@link Lease#fencingToken()}. */
+  /** Must be called by the provider's {@link Lease#fencingToken()} and {@link Lease#remaining()}. */
   public final void identify() {
     List<Lockable> states = LOOKUP.get();
     if (states != null && !states.contains(this)) {
@@ -123,9 +118,9 @@ public abstract class Lockable {
     }
   }
 
-  private synchronized LockGate gate() {
+  private synchronized LockGate gate(@Nullable LockGate ofEarlierLocks) {
     if (gate == null) {
-      gate = new LockGate(this);
+      gate = ofEarlierLocks == null ? new LockGate(this, null) : ofEarlierLocks;
     }
     return gate;
   }

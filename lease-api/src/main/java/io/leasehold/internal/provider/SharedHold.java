@@ -12,23 +12,26 @@ import java.util.function.Consumer;
  * The state shared by a provider's handles for one lease name and owner. The methods match those of
  * {@link io.leasehold.Lease} and receive validated arguments. Thread-safe.
  */
-public interface SharedHold {
+public abstract class SharedHold extends Lockable {
+
+  /** Creates a state without a grant. */
+  protected SharedHold() {}
 
   /** As {@link io.leasehold.Lease#acquire(Duration)}, with the settings of the handle. */
-  CompletionStage<Boolean> acquire(LeaseSettings settings, Duration maxWait);
+  public abstract CompletionStage<Boolean> acquire(LeaseSettings settings, Duration maxWait);
 
-  CompletionStage<Void> release();
+  public abstract CompletionStage<Void> release();
 
   /** As {@link io.leasehold.Lease#checkAlive()}. */
-  boolean isAlive();
+  public abstract boolean isAlive();
 
-  Duration remaining();
+  public abstract Duration remaining();
 
   /** As {@link io.leasehold.Lease#fencingToken()}. */
-  OptionalLong token();
+  public abstract OptionalLong token();
 
-  Subscription onLost(Consumer<LeaseLost> handler);
+  public abstract Subscription onLost(Consumer<LeaseLost> handler);
 
   /** Sets whether closing the provider releases the grant, instead of leaving it to expire. */
-  void setReleasesOnClose(boolean releases);
+  public abstract void setReleasesOnClose(boolean releases);
 }

@@ -8,6 +8,7 @@ import io.leasehold.LeaseUnavailableException;
 import io.leasehold.Subscription;
 import io.leasehold.internal.concurrent.StackRoom;
 import io.leasehold.internal.provider.Arguments;
+import io.leasehold.internal.provider.Lockable;
 import io.leasehold.internal.provider.WaitMeters;
 import io.leasehold.raft.internal.meters.ClientMetrics.AcquireOutcome;
 import io.leasehold.raft.internal.runtime.Completion;
@@ -19,7 +20,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /** A handle: a shared {@link LeaseState} and the settings for acquiring it. Thread-safe. */
-final class RaftLease implements Lease, WaitMeters {
+final class RaftLease implements Lease, Lockable.Handle, WaitMeters {
 
   /** Caps waits so that nanosecond arithmetic cannot overflow. */
   private static final Duration WAIT_MAX = Duration.ofDays(3650);
@@ -134,7 +135,8 @@ final class RaftLease implements Lease, WaitMeters {
     return client == context;
   }
 
-  LeaseState state() {
+  @Override
+  public LeaseState state() {
     return state;
   }
 
@@ -146,6 +148,7 @@ final class RaftLease implements Lease, WaitMeters {
 
   @Override
   public Duration remaining() {
+    state.identify();
     Grant grant = state.grant();
     if (grant == null || !grant.isAliveAt(client.nowNanos())) {
       return Duration.ZERO;
