@@ -54,7 +54,8 @@ public interface Lease {
    *
    * <p>Cancelling the returned stage's {@linkplain CompletionStage#toCompletableFuture() future}
    * leaves the queue, and releases the lease if it was already granted. An attempt shared by
-   * several calls is withdrawn when the last of them is cancelled.
+   * several calls is withdrawn when the last of them is cancelled. Cancelling or timing out a
+   * derived stage cancels a pending acquire too, unless another stage or thread waits for it.
    *
    * @param maxWait the maximum time in the queue; zero is the same as {@link #acquire()}
    * @return the same results as {@link #acquire()}; {@code false} once {@code maxWait} has elapsed

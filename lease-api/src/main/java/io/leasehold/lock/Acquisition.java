@@ -61,7 +61,7 @@ final class Acquisition<T extends HeldLease> {
   private final String subject;
   private final Function<LocalHolds, Optional<String>> localConflict;
   private final Duration maxWait;
-  private final CompletableFuture<T> result = new Result<>();
+  private final HeldFuture<T> result = new HeldFuture<>();
   private volatile Timer.Cancellable deadline = () -> {};
 
   /** The leases that are held or awaited, newest first. Guarded by this, like the next fields. */
@@ -74,9 +74,6 @@ final class Acquisition<T extends HeldLease> {
   private final CompletableFuture<Void> decided = new CompletableFuture<>();
 
   private final List<Thread> sharedThreads = new CopyOnWriteArrayList<>();
-
-  /** Marks the future whose cancellation withdraws the call. Derived stages have another class. */
-  static final class Result<T> extends CompletableFuture<T> {}
 
   private Acquisition(
       Contender contender,
@@ -138,8 +135,7 @@ final class Acquisition<T extends HeldLease> {
     if (waits() && maxWait.compareTo(ENDLESS) < 0) {
       deadline = timer.schedule(maxWait, () -> fail(timeout()));
     }
-    var unusedWithdrawal =
-        result.whenComplete((held, failure) -> fail(new CancellationException()));
+    result.whenEnded(() -> fail(new CancellationException()));
     var unusedSteps =
         completedFuture(this)
             .thenCompose(recipe)

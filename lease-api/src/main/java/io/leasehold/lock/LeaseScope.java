@@ -149,8 +149,10 @@ public final class LeaseScope extends HeldLease {
 
   /**
    * Like {@link #acquireAll}, but does not block. The stage fails with the same exceptions.
-   * Cancelling its {@linkplain CompletionStage#toCompletableFuture() future} withdraws the request,
-   * but does not release a grant that has already arrived; pass the stage to {@link #use} instead.
+   * Cancelling or timing out its {@linkplain CompletionStage#toCompletableFuture() future} withdraws
+   * the request. So does ending a derived stage, unless another stage or thread waits for the grant.
+   * Neither releases a grant that has arrived: the action that receives it runs, and must release
+   * it. {@link #use} does that for you.
    */
   public static CompletionStage<LeaseScope> acquireAllAsync(
       LeaseProvider leases, Collection<String> names, Duration ttl, Duration maxWait) {
@@ -192,8 +194,7 @@ public final class LeaseScope extends HeldLease {
    * started is not cancelled, and keeps the lease until its stage completes.
    *
    * @param acquisition the stage of {@link #acquireAllAsync}, {@link LeaseSemaphore} or {@link
-   *     ReadWriteLease}. A stage that is derived from one cannot be withdrawn, so its grant is
-   *     released on arrival
+   *     ReadWriteLease}. The grant of any other stage is released on arrival
    * @param work runs on the thread that completes the acquisition. Its stage must not complete
    *     while the work is still running, as it would with {@code orTimeout}
    * @return completes after the release. Fails with the first of the acquisition's, the work's and

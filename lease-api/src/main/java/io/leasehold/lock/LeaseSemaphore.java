@@ -142,8 +142,7 @@ public final class LeaseSemaphore {
   }
 
   /**
-   * Like {@link #acquire}, but does not block. The stage fails with the same exceptions. Cancelling
-   * its {@linkplain CompletionStage#toCompletableFuture() future} withdraws the request.
+   * Like {@link #acquire}, but does not block. The stage fails with the same exceptions. It is withdrawn like that of {@link LeaseScope#acquireAllAsync}.
    */
   public CompletionStage<Permit> acquireAsync(Duration maxWait) {
     return Acquisition.start(

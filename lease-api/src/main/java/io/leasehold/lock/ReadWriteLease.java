@@ -149,7 +149,7 @@ public final class ReadWriteLease {
 
   /**
    * Like {@link #acquireRead}, but does not block. The stage fails with the same exceptions.
-   * Cancelling its {@linkplain CompletionStage#toCompletableFuture() future} withdraws the request.
+   * It is withdrawn like that of {@link LeaseScope#acquireAllAsync}.
    */
   public CompletionStage<LeaseScope> acquireReadAsync(Duration maxWait) {
     return Acquisition.start(
@@ -162,7 +162,7 @@ public final class ReadWriteLease {
 
   /**
    * Like {@link #acquireWrite}, but does not block. The stage fails with the same exceptions.
-   * Cancelling its {@linkplain CompletionStage#toCompletableFuture() future} withdraws the request.
+   * It is withdrawn like that of {@link LeaseScope#acquireAllAsync}.
    */
   public CompletionStage<LeaseScope> acquireWriteAsync(Duration maxWait) {
     return Acquisition.start(

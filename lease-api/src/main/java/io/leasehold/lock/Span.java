@@ -23,8 +23,8 @@ final class Span {
       CompletionStage<H> acquisition, Function<? super H, ? extends CompletionStage<T>> work) {
     Arguments.checkNotNull("acquisition", acquisition);
     CompletableFuture<T> result = new CompletableFuture<>();
-    // Cancelling a derived stage would not reach the recipe, and would drop its later grant.
-    if (acquisition instanceof Acquisition.Result<H> request) {
+    // Any other stage might not reach the recipe, and cancelling it would drop its later grant.
+    if (acquisition instanceof HeldFuture<H> request) {
       var unusedWithdrawal = result.whenComplete((value, failure) -> request.cancel(false));
     }
     try {

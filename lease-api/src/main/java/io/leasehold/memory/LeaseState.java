@@ -5,6 +5,7 @@ import io.leasehold.LeaseLost;
 import io.leasehold.LeaseSettings;
 import io.leasehold.LeaseUnavailableException;
 import io.leasehold.Subscription;
+import io.leasehold.internal.provider.GrantFuture;
 import io.leasehold.internal.provider.LossMessages;
 import io.leasehold.internal.provider.Registration;
 import io.leasehold.internal.provider.SharedHold;
@@ -79,9 +80,8 @@ final class LeaseState extends SharedHold {
 
   @Override
   public CompletableFuture<Boolean> acquire(LeaseSettings settings, Duration maxWait) {
-    CompletableFuture<Boolean> result = new CompletableFuture<>();
-    CompletableFuture<Boolean> unusedDependent =
-        result.whenComplete((held, failure) -> client.store().run(() -> forget(result)));
+    GrantFuture<Boolean> result = new GrantFuture<>();
+    result.whenEnded(() -> client.store().run(() -> forget(result)));
     client.store().run(() -> acquire(settings, maxWait, result));
     return result;
   }

@@ -7,6 +7,7 @@ import io.leasehold.LeaseIndeterminateException;
 import io.leasehold.LeaseUnavailableException;
 import io.leasehold.TimedLease;
 import io.leasehold.internal.concurrent.Futures;
+import io.leasehold.internal.provider.GrantFuture;
 import io.leasehold.internal.provider.TimedOwner;
 import io.leasehold.internal.text.DurationText;
 import java.time.Duration;
@@ -109,7 +110,7 @@ final class PekkoLease extends org.apache.pekko.coordination.lease.javadsl.Lease
       return completedFuture(false);
     }
     system.use(this);
-    CompletableFuture<Boolean> outcome = new CompletableFuture<>();
+    GrantFuture<Boolean> outcome = new GrantFuture<>();
     CompletableFuture<Void> resultDelivered = new CompletableFuture<>();
     boolean timed = decisions.isPresent() && !lease.checkAlive();
     // The timeout completes the acquire's own future, which withdraws the request.
@@ -127,6 +128,7 @@ final class PekkoLease extends org.apache.pekko.coordination.lease.javadsl.Lease
           }
           resultDelivered.complete(null);
         });
+    outcome.whenEnded(() -> acquired.cancel(false));
     return outcome;
   }
 

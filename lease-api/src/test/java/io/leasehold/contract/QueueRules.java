@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
@@ -120,6 +121,26 @@ public interface QueueRules {
     assertThat(scene.isHeld(N1)).isFalse();
     assertThat(waiter.checkAlive()).isFalse();
     assertThat(scene.acquired(waiter)).as("the handle is reusable").isTrue();
+  }
+
+  @Test
+  @DisplayName("R125 A wait is cancelled once all the stages derived from it have ended")
+  default void endingTheDerivedStagesLeavesTheQueue() {
+    Scene scene = scene();
+    Lease holder = scene.held(N1);
+    Lease waiter = scene.lease(N2);
+    CompletableFuture<Boolean> result = scene.queued(waiter, 1);
+    CompletableFuture<Void> first = result.thenRun(() -> {});
+    CompletableFuture<Void> second = result.thenApply(held -> held).thenRun(() -> {});
+
+    first.cancel(true);
+    assertThat(result).isNotDone();
+    second.completeExceptionally(new TimeoutException());
+    scene.until("the queue is empty", () -> scene.waiters() == 0);
+    scene.release(holder);
+
+    assertThat(scene.isHeld(N1)).isFalse();
+    assertThat(waiter.checkAlive()).isFalse();
   }
 
   /** cases.md, 41, 57: the grant and the cancellation may occur in either order. */

@@ -320,6 +320,18 @@ final class PekkoLeaseTest {
   }
 
   @Test
+  void endingADerivedStageWithdrawsTheAcquire() {
+    Lease lease = nodes.start("n1", "").lease("printer", A);
+    cluster.disconnect("n1");
+
+    lease.acquire().thenRun(() -> {}).toCompletableFuture().cancel(false);
+    cluster.reconnect("n1");
+
+    assertThat(lease.checkLease()).isFalse();
+    assertThat(nodes.stored("printer")).isEmpty();
+  }
+
+  @Test
   void releaseWithoutAResponseTimesOutAndTakesEffectLater() {
     Lease lease = nodes.start("n1", SHORT_TIMEOUTS).lease("printer", A);
     assertThat(acquire(lease)).isCompletedWithValue(true);

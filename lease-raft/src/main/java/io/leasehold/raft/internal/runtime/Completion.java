@@ -1,5 +1,6 @@
 package io.leasehold.raft.internal.runtime;
 
+import io.leasehold.internal.provider.GrantFuture;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
@@ -21,18 +22,22 @@ import org.jspecify.annotations.Nullable;
  * <p>The future's owner, which is the calling application, may cancel or complete it first.
  * Thread-safe.
  */
-public final class Completion<T> extends CompletableFuture<T> {
+public final class Completion<T> extends GrantFuture<T> {
 
   private final Executor callbacks;
   private final Runnable whenAnswered;
   private final Runnable ifEndedByOwner;
   private final Measure<T> measure;
+  private final boolean carriesGrant;
 
   /** Released once there is a result or the owner has completed the future. */
   private final CountDownLatch known = new CountDownLatch(1);
 
   private final AtomicInteger waiting = new AtomicInteger();
   private final AtomicReference<@Nullable Runnable> unpublished = new AtomicReference<>();
+
+  /** Whether a blocked caller has been woken, and is about to take the result. */
+  private volatile boolean wokeCaller;
 
   /**
    * Creates a pending future.
@@ -43,6 +48,17 @@ public final class Completion<T> extends CompletableFuture<T> {
    */
   public Completion(
       Executor callbacks, Runnable whenAnswered, Runnable ifEndedByOwner, Measure<T> measure) {
+    this(callbacks, whenAnswered, ifEndedByOwner, measure, false);
+  }
+
+  /**
+   * Creates a pending future.
+   *
+   * @param carriesGrant whether ending all derived stages cancels it, as {@link GrantFuture} does
+   */
+  public Completion(
+      Executor callbacks, Runnable whenAnswered, Runnable ifEndedByOwner, Measure<T> measure, boolean carriesGrant) {
+    this.carriesGrant = carriesGrant;
     this.callbacks = callbacks;
     this.whenAnswered = whenAnswered;
     this.ifEndedByOwner = ifEndedByOwner;
@@ -156,6 +172,16 @@ public final class Completion<T> extends CompletableFuture<T> {
     return super.join();
   }
 
+  @Override
+  public <U> CompletableFuture<U> newIncompleteFuture() {
+    return carriesGrant ? super.newIncompleteFuture() : new CompletableFuture<>();
+  }
+
+  @Override
+  protected boolean isAwaited() {
+    return waiting.get() > 0 || wokeCaller;
+  }
+
   private boolean isKnown() {
     return known.getCount() == 0;
   }
@@ -169,6 +195,9 @@ public final class Completion<T> extends CompletableFuture<T> {
     try {
       ForkJoinPool.managedBlock(wait);
     } finally {
+      if (isKnown()) {
+        wokeCaller = true;
+      }
       waiting.decrementAndGet();
       if (getNumberOfDependents() == 0) {
         publish();

@@ -350,4 +350,32 @@ final class CompletionTest {
       due.run();
     }
   }
+
+  @Test
+  void endingADerivedStageEndsOnlyACallForAGrant() {
+    Completion<String> grant =
+        new Completion<>(callbacks::add, () -> {}, ended::incrementAndGet, measured, true);
+
+    completion.thenRun(() -> {}).cancel(false);
+    grant.thenRun(() -> {}).cancel(false);
+
+    assertThat(completion).isNotDone();
+    assertThat(grant).isCancelled();
+    assertThat(ended).hasValue(1);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void blockedCallerKeepsACallForAGrant(Waiting waiting) {
+    Completion<String> grant =
+        new Completion<>(Runnable::run, () -> {}, ended::incrementAndGet, measured, true);
+    var caller = new FutureTask<>(() -> waiting.forResult(grant));
+    Thread thread = Thread.ofPlatform().start(caller);
+    await().until(() -> thread.getState() == Thread.State.TIMED_WAITING);
+
+    grant.thenRun(() -> {}).cancel(false);
+    grant.answer("granted");
+
+    assertThat(caller).succeedsWithin(LIMIT).isEqualTo("granted");
+  }
 }
