@@ -78,6 +78,8 @@ final class TidinessTest {
     classes()
         .that()
         .resideOutsideOfPackages(adapters)
+        .and()
+        .doNotHaveSimpleName("TransactionCheck") // LocksWithoutSpringTest runs it without Spring
         .should()
         .onlyDependOnClassesThat(inJavaOrLeasehold().and(resideOutsideOfPackages(adapters)))
         .because("the API must not add dependencies to an application")

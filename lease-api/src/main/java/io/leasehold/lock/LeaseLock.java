@@ -9,6 +9,7 @@ import io.leasehold.internal.provider.LockGate;
 import io.leasehold.internal.provider.LockGate.Hold;
 import io.leasehold.internal.provider.Lockable;
 import io.leasehold.internal.provider.ReleaseAfterWork;
+import io.leasehold.internal.provider.TransactionCheck;
 import java.time.Duration;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -36,6 +37,9 @@ import org.jspecify.annotations.Nullable;
  * thread that locks one instance twice deadlocks. A waiting virtual thread does not pin its
  * carrier.
  *
+ * <p>Inside a writing Spring transaction, the locking methods throw {@link IllegalStateException},
+ * because the unlock would come before the commit.
+ *
  * <p>If the store is unavailable, the locking methods throw the lease's {@link LeaseException} and
  * the lock is not acquired. The caller decides how long to retry, since a lost quorum or a closed
  * provider could otherwise block a thread forever. An interrupt or timeout withdraws the request,
@@ -59,6 +63,7 @@ public final class LeaseLock implements Lock {
   private static final Duration LONG_WAIT = Duration.ofDays(365);
 
   private final Lease lease;
+  private final Runnable transactionCheck;
 
   /** Taken while a thread acquires or holds this instance, even after a loss. */
   private final Semaphore localPermit = new Semaphore(1, true);
@@ -74,7 +79,13 @@ public final class LeaseLock implements Lock {
    * @param lease must be used only through locks from now on
    */
   public LeaseLock(Lease lease) {
+    this(lease, () -> TransactionCheck.beforeLocking(lease));
+  }
+
+  /** Creates a lock for a caller that knows the lease's provider, and so checks more exactly. */
+  LeaseLock(Lease lease, Runnable transactionCheck) {
     this.lease = requireNonNull(lease, "lease");
+    this.transactionCheck = transactionCheck;
     lease.expireOnClose();
     this.gate = Lockable.gateOf(lease);
   }
@@ -88,6 +99,7 @@ public final class LeaseLock implements Lock {
    */
   @Override
   public void lock() {
+    transactionCheck.run();
     localPermit.acquireUninterruptibly();
     boolean entered = false;
     boolean locked = false;
@@ -113,6 +125,7 @@ public final class LeaseLock implements Lock {
    */
   @Override
   public void lockInterruptibly() throws InterruptedException {
+    transactionCheck.run();
     localPermit.acquire();
     boolean entered = false;
     boolean locked = false;
@@ -138,6 +151,7 @@ public final class LeaseLock implements Lock {
    */
   @Override
   public boolean tryLock() {
+    transactionCheck.run();
     if (!localPermit.tryAcquire()) {
       return false;
     }
@@ -170,6 +184,7 @@ public final class LeaseLock implements Lock {
     if (time <= 0) {
       return tryLock();
     }
+    transactionCheck.run();
     long startNanos = System.nanoTime();
     if (!localPermit.tryAcquire(time, unit)) {
       return false;

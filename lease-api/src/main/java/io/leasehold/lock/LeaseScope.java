@@ -11,6 +11,7 @@ import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
 import io.leasehold.internal.provider.Arguments;
 import io.leasehold.internal.provider.RandomIds;
+import io.leasehold.internal.provider.TransactionCheck;
 import io.leasehold.internal.text.Quoted;
 import io.leasehold.time.Timer;
 import java.time.Duration;
@@ -40,6 +41,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Each scope has its own generated owner, so scopes exclude each other within one process too,
  * and are not reentrant. A timeout's message says so if another scope of the same provider holds
  * the lease. If the provider closes while a scope is open, the lease is left to expire.
+ *
+ * <p>Inside a writing Spring transaction, a scope would end before the commit. Every method that
+ * acquires one, even asynchronously, throws {@link IllegalStateException} there.
  */
 public final class LeaseScope extends HeldLease {
 
@@ -67,7 +71,7 @@ public final class LeaseScope extends HeldLease {
     Lease lease = newHandle(leases, name, ttl);
     // Use LeaseLock because, unlike acquireAll, it works even if all callback threads are busy.
     boolean granted =
-        new LeaseLock(lease).tryLock(NANOSECONDS.convert(maxWait), NANOSECONDS);
+        lockOf(leases, name, lease).tryLock(NANOSECONDS.convert(maxWait), NANOSECONDS);
     Optional<LeaseScope> scope = granted ? open(leases, lease) : Optional.empty();
     return scope.orElseThrow(() ->
         Acquisition.timeout(
@@ -124,7 +128,7 @@ public final class LeaseScope extends HeldLease {
    */
   public static Optional<LeaseScope> tryAcquire(LeaseProvider leases, String name, Duration ttl) {
     Lease lease = newHandle(leases, name, ttl);
-    return new LeaseLock(lease).tryLock() ? open(leases, lease) : Optional.empty();
+    return lockOf(leases, name, lease).tryLock() ? open(leases, lease) : Optional.empty();
   }
 
   /**
@@ -177,8 +181,10 @@ public final class LeaseScope extends HeldLease {
     List<String> sorted = sorted(names);
     String first = sorted.get(0);
     String others = sorted.size() > 1 ? " with " + (sorted.size() - 1) + " more" : "";
+    Contender contender = new Contender(leases, LeaseSettings.of(first, "scope", ttl), timer, random);
+    TransactionCheck.beforeLocking(leases, first);
     return Acquisition.start(
-        new Contender(leases, LeaseSettings.of(first, "scope", ttl), timer, random),
+        contender,
         "Lease " + Quoted.text(first) + others,
         holds -> sorted.stream().flatMap(name -> holds.named(name).stream()).findFirst(),
         maxWait,
@@ -232,6 +238,10 @@ public final class LeaseScope extends HeldLease {
   private static Lease newHandle(LeaseProvider leases, String name, Duration ttl) {
     return leases.lease(
         LeaseSettings.of(name, "scope-" + UUID.randomUUID(), ttl).withAcquireRetries(1));
+  }
+
+  private static LeaseLock lockOf(LeaseProvider leases, String name, Lease lease) {
+    return new LeaseLock(lease, () -> TransactionCheck.beforeLocking(leases, name));
   }
 
   /** Returns the scope of a granted lease, or empty if the lease is already lost. */

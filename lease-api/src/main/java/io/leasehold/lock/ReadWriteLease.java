@@ -15,6 +15,7 @@ import io.leasehold.Subscription;
 import io.leasehold.internal.provider.AcquireAndList;
 import io.leasehold.internal.provider.DenialObserver;
 import io.leasehold.internal.provider.RandomIds;
+import io.leasehold.internal.provider.TransactionCheck;
 import io.leasehold.internal.provider.WaitMeters;
 import io.leasehold.internal.text.Quoted;
 import io.leasehold.time.Timer;
@@ -42,7 +43,7 @@ import java.util.random.RandomGenerator;
  *
  * <p>There is no upgrade, downgrade or reentrancy. Every acquire is a separate contender, so a
  * reader that asks to write waits for itself until the timeout. A writer's fencing token is greater
- * than those of all earlier readers and writers.
+ * than those of all earlier readers and writers. Acquiring write access inside a writing Spring transaction fails, as for a {@link LeaseScope}.
  *
  * <p>A writer holds the lease {@code <name>/writer}, and each reader holds its own {@code
  * <name>/readers/<id>}. Each side acquires its lease, and then waits for the other side's leases
@@ -165,6 +166,7 @@ public final class ReadWriteLease {
    * It is withdrawn like that of {@link LeaseScope#acquireAllAsync}.
    */
   public CompletionStage<LeaseScope> acquireWriteAsync(Duration maxWait) {
+    TransactionCheck.beforeLocking(contender.provider(), name);
     return Acquisition.start(
         contender,
         "Write access to " + Quoted.text(name),

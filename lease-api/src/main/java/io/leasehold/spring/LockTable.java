@@ -5,10 +5,9 @@ import static java.util.Objects.requireNonNull;
 import io.leasehold.InvalidLeaseArgumentException;
 import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
-import io.leasehold.internal.text.Quoted;
+import io.leasehold.internal.provider.TransactionCheck;
 import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
-import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /** The locks of one registry, independent of the Spring Integration version. Thread-safe. */
 final class LockTable {
@@ -34,8 +33,8 @@ final class LockTable {
     LocalLock local = enter(settings.name());
     boolean taken = false;
     try {
-      if (!allowInTransaction && !local.isHeldByThisThread() && isInWritingTransaction()) {
-        throw transactionIsOpen(settings.name());
+      if (!allowInTransaction && !local.isHeldByThisThread()) {
+        TransactionCheck.beforeLocking(leases, settings.name());
       }
       taken = local.take(leases, settings, waitNanos);
       return taken;
@@ -44,23 +43,6 @@ final class LockTable {
         leave(settings.name());
       }
     }
-  }
-
-  /**
-   * A transaction still counts as active in an after-commit listener, but its synchronization has
-   * ended by then.
-   */
-  private static boolean isInWritingTransaction() {
-    return TransactionSynchronizationManager.isActualTransactionActive()
-        && TransactionSynchronizationManager.isSynchronizationActive()
-        && !TransactionSynchronizationManager.isCurrentTransactionReadOnly();
-  }
-
-  /** Deferring the unlock to the commit instead could deadlock with the transaction's row locks. */
-  private static IllegalStateException transactionIsOpen(String name) {
-    return new IllegalStateException(
-        "A lock inside a writing transaction is released before the commit, so the next holder could overwrite the update: %s; take the lock around the transaction, outside @Transactional, or after it in a @TransactionalEventListener. If the lock guards none of the transaction's data, set leasehold.locks.allow-in-transaction=true, or pass allowInTransaction to the registry's constructor (docs/spring.md, Lock registry)"
-            .formatted(Quoted.text(name)));
   }
 
   void unlock(String name) {

@@ -6,15 +6,25 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.leasehold.LeaseSettings;
+import io.leasehold.lock.LeaseSemaphore;
+import io.leasehold.lock.ReadWriteLease;
 import io.leasehold.memory.InMemoryCluster;
 import io.leasehold.memory.InMemoryLeases;
+import io.leasehold.shedlock.LeaseLockProvider;
+import io.leasehold.singleton.Singleton;
+import io.leasehold.testing.ExclusiveLock;
 import io.leasehold.time.VirtualTime;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.Lock;
+import net.javacrumbs.shedlock.core.LockConfiguration;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.springframework.integration.aggregator.AggregatingMessageHandler;
 import org.springframework.integration.channel.QueueChannel;
 import org.springframework.integration.support.MessageBuilder;
@@ -27,13 +37,14 @@ import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** Where a registry rejects a lock because of a transaction, and where it must not. */
+/** Where a lock is rejected because of a transaction, and where it must not. */
 final class LockInTransactionTest {
 
   private static final Duration TTL = Duration.ofSeconds(10);
   private static final LeaseSettings SETTINGS = LeaseSettings.of("locks/", "a", TTL);
 
-  private final InMemoryLeases leases = InMemoryCluster.onVirtualTime(new VirtualTime()).node("n1");
+  private final VirtualTime time = new VirtualTime();
+  private final InMemoryLeases leases = InMemoryCluster.onVirtualTime(time).node("n1");
   private final LeaseLockRegistry registry = new LeaseLockRegistry(leases, SETTINGS);
   private final FencedLock lock = registry.obtain("printer");
   private final JdbcTransactionManager manager =
@@ -67,6 +78,57 @@ final class LockInTransactionTest {
 
     assertThat(registry.table.locals).isEmpty();
     assertThat(leases.inspector().find("locks/printer").toCompletableFuture().join()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void exclusiveLockFailsAndLeavesNothingHeld(ExclusiveLock kind) {
+    inTransaction(() ->
+        assertThatIllegalStateException()
+            .isThrownBy(() -> kind.run(leases, () -> {}))
+            .withMessageContainingAll(
+                "account", "take the lock around the transaction", "allow-in-transaction=true"));
+
+    assertThat(leases.inspector().list().toCompletableFuture().join()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void exclusiveLockWorksAroundAWritingAndInsideAReadOnlyTransaction(ExclusiveLock kind) {
+    TransactionTemplate reading = new TransactionTemplate(manager);
+    reading.setReadOnly(true);
+    TransactionTemplate outside = new TransactionTemplate(manager);
+    outside.setPropagationBehavior(TransactionDefinition.PROPAGATION_NOT_SUPPORTED);
+    List<String> ran = new ArrayList<>();
+
+    kind.run(leases, () -> inTransaction(() -> ran.add("around")));
+    reading.executeWithoutResult(status -> kind.run(leases, () -> ran.add("reading")));
+    inTransaction(() ->
+        outside.executeWithoutResult(status -> kind.run(leases, () -> ran.add("suspended"))));
+
+    assertThat(ran).containsExactly("around", "reading", "suspended");
+  }
+
+  @Test
+  void sharedAccessPlainLeasesShedLockAndRecipesWorkInATransaction() {
+    List<String> ran = new ArrayList<>();
+
+    inTransaction(() -> {
+      assertThat(ReadWriteLease.of(leases, SETTINGS).acquireReadAsync(TTL)).isCompleted();
+      assertThat(LeaseSemaphore.of(leases, SETTINGS, 2).acquireAsync(TTL)).isCompleted();
+      assertThat(leases.lease(SETTINGS.withName("plain")).acquire()).isCompletedWithValue(true);
+      var shedLock = new LockConfiguration(Instant.now(), "report", TTL, Duration.ZERO);
+      new LeaseLockProvider(leases, "a").lock(shedLock).orElseThrow().unlock();
+      Singleton.builder(leases, SETTINGS.withName("leader"))
+          .timer(time)
+          .startAsync(context -> {
+            ran.add("task");
+            return new CompletableFuture<>();
+          });
+      time.runDue();
+    });
+
+    assertThat(ran).containsExactly("task");
   }
 
   @Test

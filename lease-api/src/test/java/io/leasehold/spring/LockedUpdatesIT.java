@@ -2,22 +2,27 @@ package io.leasehold.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
 import io.leasehold.fencing.DatabaseServer;
 import io.leasehold.memory.InMemoryLeases;
 import io.leasehold.servers.Programs;
+import io.leasehold.testing.ExclusiveLock;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.Lock;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.support.JdbcTransactionManager;
@@ -26,7 +31,7 @@ import org.springframework.transaction.annotation.AnnotationTransactionAttribute
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.interceptor.TransactionInterceptor;
 
-/** Two deposits on PostgreSQL, each with a lock of a registry and a transactional method. */
+/** Two deposits on PostgreSQL, each with a lock and a transactional method. */
 @EnabledIf(value = "isInstalled", disabledReason = "PostgreSQL is not installed")
 final class LockedUpdatesIT {
 
@@ -40,6 +45,10 @@ final class LockedUpdatesIT {
   private final DataSource database = DatabaseServer.postgresDataSource(server.url());
   private final JdbcTemplate jdbc = new JdbcTemplate(database);
   private final Service service = transactionalService();
+
+  interface Guard {
+    void run(LeaseProvider leases, Runnable work);
+  }
 
   interface Service {
     @Transactional
@@ -61,10 +70,9 @@ final class LockedUpdatesIT {
   }
 
   /** The second deposit reads between the first one's unlock and its commit. */
-  @ParameterizedTest(name = "basic registry: {0}")
-  @ValueSource(booleans = {false, true})
-  void lockInsideTheTransactionFailsInsteadOfLosingAnUpdate(boolean basic) throws Exception {
-    Lock lock = lock(basic);
+  @ParameterizedTest
+  @MethodSource("locks")
+  void lockInsideTheTransactionFailsInsteadOfLosingAnUpdate(Guard lock) throws Exception {
     CompletableFuture<Void> unlocked = new CompletableFuture<>();
     CompletableFuture<Void> readAgain = new CompletableFuture<>();
 
@@ -87,14 +95,13 @@ final class LockedUpdatesIT {
     assertThat(server.number(BALANCE)).isZero();
   }
 
-  @ParameterizedTest(name = "basic registry: {0}")
-  @ValueSource(booleans = {false, true})
-  void lockAroundTheTransactionLosesNoUpdate(boolean basic) throws Exception {
-    Lock lock = lock(basic);
+  @ParameterizedTest
+  @MethodSource("locks")
+  void lockAroundTheTransactionLosesNoUpdate(Guard lock) throws Exception {
     Runnable deposits =
         () -> {
           for (int i = 0; i < 10; i++) {
-            locked(lock, () -> service.run(() -> locked(lock, () -> deposit(Thread::yield))));
+            locked(lock, () -> service.run(() -> deposit(Thread::yield)));
           }
         };
 
@@ -130,19 +137,28 @@ final class LockedUpdatesIT {
     jdbc.update("update account set balance = ?", balance + 1);
   }
 
-  private static void locked(Lock lock, Runnable work) {
-    lock.lock();
-    try {
-      work.run();
-    } finally {
-      lock.unlock();
-    }
+  private void locked(Guard lock, Runnable work) {
+    lock.run(leases, work);
   }
 
-  private Lock lock(boolean basic) {
-    return basic
-        ? new BasicLeaseLockRegistry(leases, SETTINGS).obtain("account")
-        : new LeaseLockRegistry(leases, SETTINGS).obtain("account");
+  static Stream<Named<Guard>> locks() {
+    return Stream.concat(
+        Stream.of(ExclusiveLock.values()).map(kind -> Named.<Guard>of(kind.name(), kind::run)),
+        Stream.of(
+            registry("registry", leases -> new LeaseLockRegistry(leases, SETTINGS).obtain("account")),
+            registry("basic registry", leases -> new BasicLeaseLockRegistry(leases, SETTINGS).obtain("account"))));
+  }
+
+  private static Named<Guard> registry(String name, Function<LeaseProvider, Lock> locks) {
+    return Named.of(name, (leases, work) -> {
+      Lock lock = locks.apply(leases);
+      lock.lock();
+      try {
+        work.run();
+      } finally {
+        lock.unlock();
+      }
+    });
   }
 
   private Service transactionalService() {

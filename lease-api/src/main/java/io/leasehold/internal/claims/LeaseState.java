@@ -46,6 +46,11 @@ final class LeaseState extends SharedHold {
   }
 
   @Override
+  protected Object client() {
+    return client;
+  }
+
+  @Override
   protected boolean matches(LeaseSettings settings) {
     return name.equals(settings.name()) && owner.equals(settings.owner());
   }

@@ -34,6 +34,9 @@ public abstract class Lockable {
   /** Returns whether this state has the name and owner of the given settings. */
   protected abstract boolean matches(LeaseSettings settings);
 
+  /** Returns an object that all states of one provider share, and no others. */
+  protected abstract Object client();
+
   /** Returns the gate of all locks that may share a grant with a lock on this lease. */
   public static LockGate gateOf(Lease lease) {
     if (lease instanceof Handle handle) {

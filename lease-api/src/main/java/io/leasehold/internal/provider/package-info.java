@@ -12,7 +12,7 @@
  * successor's grant.
  *
  * <p>The Raft client has its own handles and state, but also uses {@code AcquireAndList}, {@code
- * Arguments}, {@code DenialObserver}, {@code Lockable}, {@code NameFilter}, {@code TimedOwner} and
+ * Arguments}, {@code DenialObserver}, {@code Lockable}, {@code NameFilter}, {@code GrantFuture}, {@code TimedOwner} and
  * {@code WaitMeters}.
  */
 @NullMarked

@@ -45,6 +45,11 @@ final class LeaseState extends Lockable implements AcquireOperation.Owner {
   }
 
   @Override
+  protected Object client() {
+    return client;
+  }
+
+  @Override
   protected boolean matches(LeaseSettings settings) {
     return name.equals(settings.name()) && owner.equals(settings.owner());
   }
