@@ -280,7 +280,7 @@ public enum Setting {
       SPRING,
       BOOLEAN,
       "false",
-      "Allow registry locks inside a writing transaction, whose data they do not protect."),
+      "Allow locks inside a writing transaction, whose data they do not protect."),
   SHEDLOCK_TTL(SPRING, DURATION, "", "How long a ShedLock lock outlives a crashed holder."),
   TLS_BUNDLE(SPRING, NAME, "", "SSL bundle with the key and trusted CAs, instead of TLS files."),
   TLS_CLIENT_BUNDLE(SPRING, NAME, "", "SSL bundle to use instead in the client role.");
