@@ -6,6 +6,7 @@ import io.leasehold.Subscription;
 import io.leasehold.internal.concurrent.Futures;
 import io.leasehold.internal.concurrent.ShutdownSafeLogger;
 import io.leasehold.internal.provider.Arguments;
+import io.leasehold.internal.provider.Lockable;
 import io.leasehold.internal.provider.ReleaseAfterWork;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -54,6 +55,7 @@ public abstract sealed class HeldLease implements AutoCloseable permits LeaseSco
   HeldLease(List<Lease> leases) {
     for (Lease lease : leases) {
       lease.expireOnClose();
+      Lockable.reportLocked(lease);
       grants.add(new Grant(lease, lease.fencingToken().orElse(0), lease.onLost(loss::complete)));
     }
     var _ = loss.thenRun(this::reportLoss);

@@ -272,6 +272,7 @@ public final class LeaseLock implements Lock {
       return false;
     }
     Hold hold = new Hold(lease, token.getAsLong(), Thread.currentThread());
+    Lockable.reportLocked(lease);
     gate.hold(hold);
     held.set(hold);
     return true;

@@ -134,6 +134,7 @@ final class LocalLock {
                 new CannotAcquireLockException(
                     "Lock '" + name + "' was lost immediately after it was granted"));
     Hold hold = new Hold(lease, token, Thread.currentThread());
+    Lockable.reportLocked(lease);
     grant = new Grant(gate, hold);
     gate.hold(hold);
     return true;

@@ -3,6 +3,7 @@ package io.leasehold.vertx;
 import io.leasehold.Lease;
 import io.leasehold.LeaseLost;
 import io.leasehold.Subscription;
+import io.leasehold.internal.provider.Lockable;
 import io.leasehold.internal.provider.ReleaseAfterWork;
 import io.vertx.core.shareddata.Lock;
 import java.util.function.Consumer;
@@ -16,6 +17,7 @@ public final class LeasedLock implements Lock {
   LeasedLock(Lease lease, long fencingToken) {
     this.lease = lease;
     this.fencingToken = fencingToken;
+    Lockable.reportLocked(lease);
   }
 
   /**

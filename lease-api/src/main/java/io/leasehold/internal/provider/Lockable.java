@@ -37,6 +37,20 @@ public abstract class Lockable {
   /** Returns an object that all states of one provider share, and no others. */
   protected abstract Object client();
 
+  /**
+   * Records that a scope, lock or permit has the current grant, if the provider's exit waits for
+   * those. The record ends with the grant.
+   */
+  protected void locked() {}
+
+  /** Tells a handle's provider that a scope, lock or permit has just taken over its grant. */
+  public static void reportLocked(Lease lease) {
+    Lockable state = behind(lease);
+    if (state != null) {
+      state.locked();
+    }
+  }
+
   /** Returns the gate of all locks that may share a grant with a lock on this lease. */
   public static LockGate gateOf(Lease lease) {
     if (lease instanceof Handle handle) {

@@ -27,6 +27,7 @@ record ClientContext(
     AcquireCounters counters,
     LossLog lossLog,
     LossNotifier losses,
+    LockUse locks,
     Timeouts requestTimeouts) {
 
   long nowNanos() {

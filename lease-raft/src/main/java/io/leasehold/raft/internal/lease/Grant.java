@@ -45,6 +45,9 @@ final class Grant {
   /** Whether the gauge of held leases includes this grant. Confined to the strand. */
   boolean counted;
 
+  /** Whether a scope, lock or permit has this grant. */
+  volatile boolean locked;
+
   /**
    * @param grantedIndex a log index at or after the grant
    * @param validityNanos the time from a renewal to the deadline: the TTL minus the margin

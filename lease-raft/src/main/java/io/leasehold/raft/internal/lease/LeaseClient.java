@@ -97,6 +97,7 @@ public final class LeaseClient {
             new AcquireCounters(meters),
             lossLog,
             losses,
+            new LockUse(runtime::nowNanos),
             new Timeouts(runtime, config.requestTimeout()));
     registry = new LeaseRegistry(context);
     inspector = new RaftInspector(context, transport);
@@ -131,6 +132,11 @@ public final class LeaseClient {
   /** Reads a lease without the callback executor. Dependent stages must not block. */
   public CompletionStage<?> probe(String name) {
     return inspector.read(view -> view.find(name), Stream::findFirst);
+  }
+
+  /** Returns whether the application is using scopes, locks or permits. Visits every lease. */
+  public boolean usesLocks() {
+    return context.locks().continues(registry.anyMatch(LeaseState::isLocked));
   }
 
   public AdminClient admin() {

@@ -49,6 +49,22 @@ final class LeaseState extends Lockable implements AcquireOperation.Owner {
     return client;
   }
 
+  /** Safe on any thread. */
+  @Override
+  protected void locked() {
+    Grant current = grant;
+    if (current != null) {
+      current.locked = true;
+      client.locks().noteUse();
+    }
+  }
+
+  /** Returns whether a scope, lock or permit has a grant that is still valid. Safe on any thread. */
+  boolean isLocked() {
+    Grant current = grant;
+    return current != null && current.locked && current.isAliveAt(client.nowNanos());
+  }
+
   @Override
   protected boolean matches(LeaseSettings settings) {
     return name.equals(settings.name()) && owner.equals(settings.owner());
