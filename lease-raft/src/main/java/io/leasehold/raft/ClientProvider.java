@@ -59,6 +59,7 @@ final class ClientProvider implements LeaseProvider {
     this.requestTimeout = settings.requestTimeout();
     this.closeWaitNanos = settings.closeTimeout().plusMillis(500).toNanos();
     this.closedLast = closedLast;
+    work.awaitAtExit(client::usesLocks);
   }
 
   ClientRuntime runtime() {
