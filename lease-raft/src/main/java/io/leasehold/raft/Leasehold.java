@@ -118,7 +118,7 @@ public final class Leasehold {
       return this;
     }
 
-    /** Closes the provider from a JVM shutdown hook. */
+    /** See {@link RaftLeases.Builder#closeOnJvmShutdown}. */
     public Builder closeOnJvmShutdown() {
       this.shutdownHook = true;
       return this;

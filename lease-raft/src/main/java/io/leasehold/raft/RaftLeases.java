@@ -398,7 +398,10 @@ public final class RaftLeases implements LeaseProvider {
       return this;
     }
 
-    /** Closes the provider from a JVM shutdown hook. */
+    /**
+     * Closes the provider from a JVM shutdown hook. The hook first waits up to 20 s for open
+     * scopes, locks and permits (docs/locks.md, Shutdown).
+     */
     public Builder closeOnJvmShutdown() {
       this.shutdownHook = true;
       return this;

@@ -194,7 +194,7 @@ public final class RemoteLeases implements LeaseProvider {
       return this;
     }
 
-    /** Closes the provider from a JVM shutdown hook. */
+    /** See {@link RaftLeases.Builder#closeOnJvmShutdown}. */
     public Builder closeOnJvmShutdown() {
       this.shutdownHook = true;
       return this;
