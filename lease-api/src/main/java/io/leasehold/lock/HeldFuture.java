@@ -16,7 +16,9 @@ import java.util.function.Function;
  */
 final class HeldFuture<T extends HeldLease> extends GrantFuture<T> {
 
-  /** Returns a copy of an action's stage. Ending the copy skips the action only before the grant. */
+  /**
+   * Returns a copy of an action's stage. Ending the copy skips the action only before the grant.
+   */
   private <U> CompletableFuture<U> shielded(CompletableFuture<U> stage) {
     CompletableFuture<U> copy = stage.copy();
     if (copy instanceof GrantFuture<U> early) {
@@ -41,7 +43,8 @@ final class HeldFuture<T extends HeldLease> extends GrantFuture<T> {
   }
 
   @Override
-  public <U> CompletableFuture<U> thenApplyAsync(Function<? super T, ? extends U> action, Executor executor) {
+  public <U> CompletableFuture<U> thenApplyAsync(
+      Function<? super T, ? extends U> action, Executor executor) {
     return shielded(super.thenApplyAsync(action, executor));
   }
 
@@ -61,17 +64,20 @@ final class HeldFuture<T extends HeldLease> extends GrantFuture<T> {
   }
 
   @Override
-  public <U> CompletableFuture<U> thenCompose(Function<? super T, ? extends CompletionStage<U>> action) {
+  public <U> CompletableFuture<U> thenCompose(
+      Function<? super T, ? extends CompletionStage<U>> action) {
     return shielded(super.thenCompose(action));
   }
 
   @Override
-  public <U> CompletableFuture<U> thenComposeAsync(Function<? super T, ? extends CompletionStage<U>> action) {
+  public <U> CompletableFuture<U> thenComposeAsync(
+      Function<? super T, ? extends CompletionStage<U>> action) {
     return shielded(super.thenComposeAsync(action));
   }
 
   @Override
-  public <U> CompletableFuture<U> thenComposeAsync(Function<? super T, ? extends CompletionStage<U>> action, Executor executor) {
+  public <U> CompletableFuture<U> thenComposeAsync(
+      Function<? super T, ? extends CompletionStage<U>> action, Executor executor) {
     return shielded(super.thenComposeAsync(action, executor));
   }
 
@@ -81,12 +87,14 @@ final class HeldFuture<T extends HeldLease> extends GrantFuture<T> {
   }
 
   @Override
-  public <U> CompletableFuture<U> handleAsync(BiFunction<? super T, Throwable, ? extends U> action) {
+  public <U> CompletableFuture<U> handleAsync(
+      BiFunction<? super T, Throwable, ? extends U> action) {
     return shielded(super.handleAsync(action));
   }
 
   @Override
-  public <U> CompletableFuture<U> handleAsync(BiFunction<? super T, Throwable, ? extends U> action, Executor executor) {
+  public <U> CompletableFuture<U> handleAsync(
+      BiFunction<? super T, Throwable, ? extends U> action, Executor executor) {
     return shielded(super.handleAsync(action, executor));
   }
 
@@ -101,7 +109,8 @@ final class HeldFuture<T extends HeldLease> extends GrantFuture<T> {
   }
 
   @Override
-  public CompletableFuture<T> whenCompleteAsync(BiConsumer<? super T, ? super Throwable> action, Executor executor) {
+  public CompletableFuture<T> whenCompleteAsync(
+      BiConsumer<? super T, ? super Throwable> action, Executor executor) {
     return shielded(super.whenCompleteAsync(action, executor));
   }
 }

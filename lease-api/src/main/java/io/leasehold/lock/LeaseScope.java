@@ -153,10 +153,10 @@ public final class LeaseScope extends HeldLease {
 
   /**
    * Like {@link #acquireAll}, but does not block. The stage fails with the same exceptions.
-   * Cancelling or timing out its {@linkplain CompletionStage#toCompletableFuture() future} withdraws
-   * the request. So does ending a derived stage, unless another stage or thread waits for the grant.
-   * Neither releases a grant that has arrived: the action that receives it runs, and must release
-   * it. {@link #use} does that for you.
+   * Cancelling or timing out its {@linkplain CompletionStage#toCompletableFuture() future}
+   * withdraws the request. So does ending a derived stage, unless another stage or thread waits for
+   * the grant. Neither releases a grant that has arrived: the action that receives it runs, and
+   * must release it. {@link #use} does that for you.
    */
   public static CompletionStage<LeaseScope> acquireAllAsync(
       LeaseProvider leases, Collection<String> names, Duration ttl, Duration maxWait) {
@@ -181,7 +181,8 @@ public final class LeaseScope extends HeldLease {
     List<String> sorted = sorted(names);
     String first = sorted.get(0);
     String others = sorted.size() > 1 ? " with " + (sorted.size() - 1) + " more" : "";
-    Contender contender = new Contender(leases, LeaseSettings.of(first, "scope", ttl), timer, random);
+    Contender contender =
+        new Contender(leases, LeaseSettings.of(first, "scope", ttl), timer, random);
     TransactionCheck.beforeLocking(leases, first);
     return Acquisition.start(
         contender,

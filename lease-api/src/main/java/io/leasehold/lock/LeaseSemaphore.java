@@ -46,7 +46,8 @@ import java.util.stream.IntStream;
  * <p>Every acquire needs a permit of its own, even on the same thread. The count is not stored: if
  * callers disagree, the greatest count in use is the bound, so a rolling deployment can change it.
  *
- * <p>With one permit, acquiring inside a writing Spring transaction fails, as for a {@link LeaseScope}.
+ * <p>With one permit, acquiring inside a writing Spring transaction fails, as for a {@link
+ * LeaseScope}.
  *
  * <p>Each permit is a lease, {@code <name>/permits/<slot>}. A waiter also holds a ticket, {@code
  * <name>/permits#<id>}, and as many waiters proceed at once as there are free permits. A waiter
@@ -145,7 +146,8 @@ public final class LeaseSemaphore {
   }
 
   /**
-   * Like {@link #acquire}, but does not block. The stage fails with the same exceptions. It is withdrawn like that of {@link LeaseScope#acquireAllAsync}.
+   * Like {@link #acquire}, but does not block. The stage fails with the same exceptions. It is
+   * withdrawn like that of {@link LeaseScope#acquireAllAsync}.
    */
   public CompletionStage<Permit> acquireAsync(Duration maxWait) {
     if (permits == 1) {

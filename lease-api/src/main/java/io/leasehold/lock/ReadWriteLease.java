@@ -43,7 +43,8 @@ import java.util.random.RandomGenerator;
  *
  * <p>There is no upgrade, downgrade or reentrancy. Every acquire is a separate contender, so a
  * reader that asks to write waits for itself until the timeout. A writer's fencing token is greater
- * than those of all earlier readers and writers. Acquiring write access inside a writing Spring transaction fails, as for a {@link LeaseScope}.
+ * than those of all earlier readers and writers. Acquiring write access inside a writing Spring
+ * transaction fails, as for a {@link LeaseScope}.
  *
  * <p>A writer holds the lease {@code <name>/writer}, and each reader holds its own {@code
  * <name>/readers/<id>}. Each side acquires its lease, and then waits for the other side's leases
@@ -149,8 +150,8 @@ public final class ReadWriteLease {
   }
 
   /**
-   * Like {@link #acquireRead}, but does not block. The stage fails with the same exceptions.
-   * It is withdrawn like that of {@link LeaseScope#acquireAllAsync}.
+   * Like {@link #acquireRead}, but does not block. The stage fails with the same exceptions. It is
+   * withdrawn like that of {@link LeaseScope#acquireAllAsync}.
    */
   public CompletionStage<LeaseScope> acquireReadAsync(Duration maxWait) {
     return Acquisition.start(
@@ -162,8 +163,8 @@ public final class ReadWriteLease {
   }
 
   /**
-   * Like {@link #acquireWrite}, but does not block. The stage fails with the same exceptions.
-   * It is withdrawn like that of {@link LeaseScope#acquireAllAsync}.
+   * Like {@link #acquireWrite}, but does not block. The stage fails with the same exceptions. It is
+   * withdrawn like that of {@link LeaseScope#acquireAllAsync}.
    */
   public CompletionStage<LeaseScope> acquireWriteAsync(Duration maxWait) {
     TransactionCheck.beforeLocking(contender.provider(), name);

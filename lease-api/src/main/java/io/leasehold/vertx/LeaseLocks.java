@@ -55,7 +55,8 @@ public final class LeaseLocks {
    * Acquires a lock, waiting in the lease's queue.
    *
    * @param name the name of the lock and its lease
-   * @param timeoutMillis the maximum wait; zero or less does not wait. Use it instead of {@code Future.timeout}, which cannot withdraw a request
+   * @param timeoutMillis the maximum wait; zero or less does not wait. Use it instead of {@code
+   *     Future.timeout}, which cannot withdraw a request
    * @return the lock. Fails on timeout, or with an {@link io.leasehold.LeaseException} if the store
    *     is unavailable
    * @throws IllegalArgumentException if the name is not a valid lease name

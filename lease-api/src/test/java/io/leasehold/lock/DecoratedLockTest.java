@@ -10,20 +10,15 @@ import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
 import io.leasehold.memory.InMemoryCluster;
 import io.leasehold.servers.Warnings;
-import io.leasehold.singleton.Singleton;
 import io.leasehold.spring.LeaseLockRegistry;
 import io.leasehold.time.VirtualTime;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.OptionalLong;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -279,11 +274,12 @@ final class DecoratedLockTest {
       Lease inner, Function<Lease, OptionalLong> token, Supplier<LeaseSettings> settings) {
     return proxy(
         Lease.class,
-        (proxy, method, arguments) -> switch (method.getName()) {
-            case "fencingToken" -> token.apply(inner);
-            case "settings" -> settings.get();
-            default -> method.invoke(inner, arguments);
-          });
+        (proxy, method, arguments) ->
+            switch (method.getName()) {
+              case "fencingToken" -> token.apply(inner);
+              case "settings" -> settings.get();
+              default -> method.invoke(inner, arguments);
+            });
   }
 
   private static <T> T proxy(Class<T> type, InvocationHandler handler) {

@@ -22,7 +22,8 @@ final class LocksWithoutSpringTest {
           loader.loadClass(Locking.class.getName()).asSubclass(IntSupplier.class).getConstructor();
 
       assertThat(locking.newInstance().getAsInt()).isEqualTo(ExclusiveLock.values().length);
-      assertThatThrownBy(() -> loader.loadClass("org.springframework.transaction.TransactionManager"))
+      assertThatThrownBy(
+              () -> loader.loadClass("org.springframework.transaction.TransactionManager"))
           .isInstanceOf(ClassNotFoundException.class);
     }
   }

@@ -103,8 +103,8 @@ final class LockInTransactionTest {
 
     kind.run(leases, () -> inTransaction(() -> ran.add("around")));
     reading.executeWithoutResult(status -> kind.run(leases, () -> ran.add("reading")));
-    inTransaction(() ->
-        outside.executeWithoutResult(status -> kind.run(leases, () -> ran.add("suspended"))));
+    inTransaction(
+        () -> outside.executeWithoutResult(status -> kind.run(leases, () -> ran.add("suspended"))));
 
     assertThat(ran).containsExactly("around", "reading", "suspended");
   }

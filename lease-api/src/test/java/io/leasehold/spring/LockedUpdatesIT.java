@@ -145,20 +145,25 @@ final class LockedUpdatesIT {
     return Stream.concat(
         Stream.of(ExclusiveLock.values()).map(kind -> Named.<Guard>of(kind.name(), kind::run)),
         Stream.of(
-            registry("registry", leases -> new LeaseLockRegistry(leases, SETTINGS).obtain("account")),
-            registry("basic registry", leases -> new BasicLeaseLockRegistry(leases, SETTINGS).obtain("account"))));
+            registry(
+                "registry", leases -> new LeaseLockRegistry(leases, SETTINGS).obtain("account")),
+            registry(
+                "basic registry",
+                leases -> new BasicLeaseLockRegistry(leases, SETTINGS).obtain("account"))));
   }
 
   private static Named<Guard> registry(String name, Function<LeaseProvider, Lock> locks) {
-    return Named.of(name, (leases, work) -> {
-      Lock lock = locks.apply(leases);
-      lock.lock();
-      try {
-        work.run();
-      } finally {
-        lock.unlock();
-      }
-    });
+    return Named.of(
+        name,
+        (leases, work) -> {
+          Lock lock = locks.apply(leases);
+          lock.lock();
+          try {
+            work.run();
+          } finally {
+            lock.unlock();
+          }
+        });
   }
 
   private Service transactionalService() {

@@ -52,9 +52,13 @@ public enum ExclusiveLock {
         }
         yield scope.get()::close;
       }
-      case SEVERAL_NAMES -> LeaseScope.acquireAll(leases, List.of("account", "b"), MINUTE, MINUTE)::close;
+      case SEVERAL_NAMES ->
+          LeaseScope.acquireAll(leases, List.of("account", "b"), MINUTE, MINUTE)::close;
       case ASYNC_SCOPE ->
-          LeaseScope.acquireAllAsync(leases, List.of("account"), MINUTE, MINUTE).toCompletableFuture().join()::close;
+          LeaseScope.acquireAllAsync(leases, List.of("account"), MINUTE, MINUTE)
+                  .toCompletableFuture()
+                  .join()
+              ::close;
       case ONLY_PERMIT -> LeaseSemaphore.of(leases, SETTINGS, 1).acquire(MINUTE)::close;
       case WRITE_LEASE -> ReadWriteLease.of(leases, SETTINGS).acquireWrite(MINUTE)::close;
       case LOCK, LOCK_INTERRUPTIBLY, TRY_LOCK, TIMED_TRY_LOCK -> {
@@ -64,7 +68,7 @@ public enum ExclusiveLock {
           case LOCK_INTERRUPTIBLY -> lock.lockInterruptibly();
           default -> {
             while (!(this == TRY_LOCK ? lock.tryLock() : lock.tryLock(1, MINUTES))) {
-              Thread.yield();
+              Thread.onSpinWait();
             }
           }
         }

@@ -90,13 +90,20 @@ final class LocksAtExitIT {
       String role, Path directory, String raftPort, String clientPort) {
     return Leasehold.builder(
         Map.of(
-            "leasehold.role", role,
-            "leasehold.id", role,
-            "leasehold.cluster", "shop",
-            "leasehold.members", "member=127.0.0.1:" + raftPort,
-            "leasehold.client-port", clientPort,
-            "leasehold.dir", directory.resolve(role).toString(),
-            "leasehold.request-timeout", LIMIT.toString()));
+            "leasehold.role",
+            role,
+            "leasehold.id",
+            role,
+            "leasehold.cluster",
+            "shop",
+            "leasehold.members",
+            "member=127.0.0.1:" + raftPort,
+            "leasehold.client-port",
+            clientPort,
+            "leasehold.dir",
+            directory.resolve(role).toString(),
+            "leasehold.request-timeout",
+            LIMIT.toString()));
   }
 
   private record Held(BooleanSupplier alive, Runnable unlock) {}
@@ -145,7 +152,9 @@ final class LocksAtExitIT {
               new Thread(() -> {
                 hook.run();
                 System.out.println(
-                    hook.state() == FutureTask.State.SUCCESS ? hook.resultNow() : hook.exceptionNow());
+                    hook.state() == FutureTask.State.SUCCESS
+                        ? hook.resultNow()
+                        : hook.exceptionNow());
               }));
       System.out.println("<ready>");
       new CompletableFuture<>().get(10, MINUTES);

@@ -127,7 +127,9 @@ public abstract class Lockable {
     return lease.getClass().getName().contains("$MockitoMock$");
   }
 
-  /** Must be called by the provider's {@link Lease#fencingToken()} and {@link Lease#remaining()}. */
+  /**
+   * Must be called by the provider's {@link Lease#fencingToken()} and {@link Lease#remaining()}.
+   */
   public final void identify() {
     List<Lockable> states = LOOKUP.get();
     if (states != null && !states.contains(this)) {

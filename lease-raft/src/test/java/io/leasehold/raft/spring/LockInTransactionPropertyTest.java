@@ -57,7 +57,8 @@ final class LockInTransactionPropertyTest {
           assertThat(isAllowed(kind, leases)).isTrue();
           assertThat(isAllowed(kind, decorated(leases))).isTrue();
           withProvider(InMemoryLeases.create())
-              .run(other -> assertThat(isAllowed(kind, other.getBean(LeaseProvider.class))).isFalse());
+              .run(other ->
+                  assertThat(isAllowed(kind, other.getBean(LeaseProvider.class))).isFalse());
         });
   }
 

@@ -59,7 +59,9 @@ final class LeaseState extends Lockable implements AcquireOperation.Owner {
     }
   }
 
-  /** Returns whether a scope, lock or permit has a grant that is still valid. Safe on any thread. */
+  /**
+   * Returns whether a scope, lock or permit has a grant that is still valid. Safe on any thread.
+   */
   boolean isLocked() {
     Grant current = grant;
     return current != null && current.locked && current.isAliveAt(client.nowNanos());

@@ -67,7 +67,8 @@ final class RaftLease implements Lease, Lockable.Handle, WaitMeters {
           new LeaseUnavailableException(
               "The provider is closed; lease '%s' was not requested".formatted(settings.name())));
     }
-    Completion<Boolean> future = completion(() -> client.runtime().run(state::callerGone), measure, true);
+    Completion<Boolean> future =
+        completion(() -> client.runtime().run(state::callerGone), measure, true);
     long waitNanos = (maxWait.compareTo(WAIT_MAX) < 0 ? maxWait : WAIT_MAX).toNanos();
     AcquireCaller caller = new AcquireCaller(future, waits, calledNanos + waitNanos);
     strand.execute(() -> state.acquire(settings, caller));
@@ -81,7 +82,8 @@ final class RaftLease implements Lease, Lockable.Handle, WaitMeters {
         completion(
             () -> {},
             new CallMetrics.OfRelease(
-                client, settings.name(), grant != null && grant.loss() == null, client.nowNanos()), false);
+                client, settings.name(), grant != null && grant.loss() == null, client.nowNanos()),
+            false);
     StackRoom.requireForExecutor(); // or the grant could end here, and still be renewed
     // Queue the release before the grant visibly ends. It then undoes every earlier acquire, and
     // none by a thread that has seen the end, however long this thread pauses.
@@ -176,11 +178,13 @@ final class RaftLease implements Lease, Lockable.Handle, WaitMeters {
     return "RaftLease[" + settings.name() + ", " + settings.owner() + "]";
   }
 
-  private <T> Completion<T> completion(Runnable onCancel, Completion.Measure<T> measure, boolean carriesGrant) {
+  private <T> Completion<T> completion(
+      Runnable onCancel, Completion.Measure<T> measure, boolean carriesGrant) {
     return new Completion<>(
         client.runtime()::callback,
         client.session()::callerAnswered,
         onCancel,
-        state.isMetered() ? measure : new CallMetrics.Omitted<>(), carriesGrant);
+        state.isMetered() ? measure : new CallMetrics.Omitted<>(),
+        carriesGrant);
   }
 }

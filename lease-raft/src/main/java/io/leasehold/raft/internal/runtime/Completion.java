@@ -57,7 +57,11 @@ public final class Completion<T> extends GrantFuture<T> {
    * @param carriesGrant whether ending all derived stages cancels it, as {@link GrantFuture} does
    */
   public Completion(
-      Executor callbacks, Runnable whenAnswered, Runnable ifEndedByOwner, Measure<T> measure, boolean carriesGrant) {
+      Executor callbacks,
+      Runnable whenAnswered,
+      Runnable ifEndedByOwner,
+      Measure<T> measure,
+      boolean carriesGrant) {
     this.carriesGrant = carriesGrant;
     this.callbacks = callbacks;
     this.whenAnswered = whenAnswered;
