@@ -59,7 +59,6 @@ final class TidinessTest {
         MAIN,
         "concurrent.FullHeap",
         "concurrent.ShutdownSafeLogger",
-        "concurrent.ThreadContext",
         "concurrent.Threads",
         "concurrent.VirtualThreads",
         "provider.Callbacks",

@@ -465,8 +465,7 @@ public final class Singleton implements AutoCloseable {
      *   <li>A lost lease and a {@link #timeout} interrupt immediately, also during the grace.
      * </ul>
      *
-     * <p>A grace needs a quorum to renew the lease. If all members stop together, the task is
-     * interrupted within a TTL.
+     * <p>A grace needs a quorum to renew the lease. Embedded members that stop together keep it.
      *
      * <p>From the singleton's start on, the provider's {@linkplain LeaseProvider#beforeClose limit
      * for stopping work} is at least the TTL plus the grace, or 24 h if that is less. On {@link

@@ -18,7 +18,7 @@ final class TaskRun implements SingletonContext {
   private static final System.Logger LOGGER = ShutdownSafeLogger.of(Singleton.class);
   private static final String NOT_HELD = "the lease is no longer held";
   private static final String QUORUM_ADVICE =
-      "; a grace needs a quorum, so stop the members one at a time, or raise the TTL";
+      "; a grace needs a quorum, so stop servers after their clients, and embedded members together or one at a time";
 
   private final Object lock = new Object();
   private final Lease lease;
@@ -200,8 +200,8 @@ final class TaskRun implements SingletonContext {
   }
 
   /**
-   * Explains a loss of this grant. During a grace, the usual cause is that all members are
-   * stopping.
+   * Explains a loss of this grant. During a grace, the usual cause is that the members have
+   * stopped.
    */
   String explain(LeaseLost lost) {
     return finishing && lost.reason() == LeaseLost.Reason.UNREACHABLE

@@ -5,6 +5,7 @@ import io.leasehold.partition.PartitionContext;
 import io.leasehold.partition.PartitionTask;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import javax.sql.DataSource;
 
 public class OrderConsumer implements PartitionTask {
@@ -26,7 +27,7 @@ public class OrderConsumer implements PartitionTask {
               context.fencingToken(),
               tx -> writeBatch(tx, part, loadCheckpoint(tx, part)));
       if (!found) {
-        Thread.sleep(1_000);
+        context.sleep(Duration.ofSeconds(1));
       }
     }
   }

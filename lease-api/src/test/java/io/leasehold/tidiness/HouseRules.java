@@ -24,6 +24,8 @@ public final class HouseRules {
   @ArchTest
   public static final ArchRule nobodySleeps =
       noClasses()
+          .that()
+          .doNotHaveSimpleName("SingletonContext") // offers a sleep to the application
           .should()
           .accessTargetWhere(anyOf(Thread.class, "sleep").or(anyOf(TimeUnit.class, "sleep")))
           .because(

@@ -46,7 +46,7 @@ final class AbortedTransactionTest {
   @AutoClose private final LeaseProvider leases = InMemoryLeases.create();
   private final Singleton.Builder builder =
       Singleton.builder(leases, SETTINGS).shutdownGrace(Duration.ZERO);
-  private final RecordingManager manager = new RecordingManager();
+  private final RecordedTransactions manager = new RecordedTransactions();
   private final ApplicationContextRunner runner =
       new ApplicationContextRunner()
           .withConfiguration(AutoConfigurations.of(LeaseholdTransactionAutoConfiguration.class));
@@ -266,7 +266,7 @@ final class AbortedTransactionTest {
     }
   }
 
-  private static final class RecordingManager extends AbstractPlatformTransactionManager {
+  private static final class RecordedTransactions extends AbstractPlatformTransactionManager {
     final List<String> ends = new CopyOnWriteArrayList<>();
     Runnable onBegin = () -> {};
 

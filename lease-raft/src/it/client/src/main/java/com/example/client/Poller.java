@@ -24,7 +24,7 @@ public final class Poller {
   private static void poll(SingletonContext context) throws InterruptedException {
     while (context.checkAlive()) {
       System.out.println("Polled with token " + context.fencingToken() + ".");
-      Thread.sleep(1_000);
+      context.sleep(Duration.ofSeconds(1));
     }
   }
 }

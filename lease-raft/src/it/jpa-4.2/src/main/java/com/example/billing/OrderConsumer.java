@@ -2,6 +2,7 @@ package com.example.billing;
 
 import io.leasehold.partition.*;
 import io.leasehold.spring.FencedTransactions;
+import java.time.Duration;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.stereotype.Component;
 
@@ -24,7 +25,7 @@ class OrderConsumer implements PartitionTask {
           fenced.inTransaction(
               context.leaseName(), context.fencingToken(), () -> writeBatch(context.partition()));
       if (!found) {
-        Thread.sleep(1_000);
+        context.sleep(Duration.ofSeconds(1));
       }
     }
   }

@@ -5,6 +5,7 @@ import io.leasehold.partition.PartitionContext;
 import io.leasehold.partition.PartitionTask;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import javax.sql.DataSource;
 import org.springframework.context.annotation.Primary;
 import org.springframework.context.annotation.Profile;
@@ -34,7 +35,7 @@ class UnfencedConsumer implements PartitionTask {
     while (context.checkAlive()) {
       long token = context.fencingToken();
       if (!fencing.inTransaction(database, context.leaseName(), token, tx -> write(tx, part))) {
-        Thread.sleep(1_000);
+        context.sleep(Duration.ofSeconds(1));
       }
     }
   }

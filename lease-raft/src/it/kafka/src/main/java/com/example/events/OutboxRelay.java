@@ -54,7 +54,7 @@ public class OutboxRelay implements SingletonTask {
         producer.sendOffsetsToTransaction(offsets, group.groupMetadata());
         producer.commitTransaction(); // also when idle, or the position would expire
         if (last == position) {
-          Thread.sleep(1_000);
+          context.sleep(Duration.ofSeconds(1));
         }
         position = last;
       }

@@ -4,6 +4,7 @@ import io.leasehold.singleton.SingletonContext;
 import io.leasehold.singleton.SingletonTask;
 import io.lettuce.core.ScriptOutputType;
 import io.lettuce.core.api.sync.RedisCommands;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.function.LongFunction;
 
@@ -25,7 +26,7 @@ record EventAppender(
       if (next.isPresent()) {
         position = call(token, Long.toString(next.get().number()), next.get().text(), position);
       } else {
-        Thread.sleep(1_000);
+        context.sleep(Duration.ofSeconds(1));
         position = call(token); // also when idle, or lost events would go unnoticed
       }
     }
