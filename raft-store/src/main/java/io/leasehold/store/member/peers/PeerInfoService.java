@@ -229,6 +229,7 @@ public final class PeerInfoService {
             .setAppliedIndex(condition.appliedIndex())
             .setMedianSyncNanos(condition.medianSyncTime().toNanos())
             .setAvoidsLeadership(condition.avoidsLeadership())
+            .setDamagedTable(condition.damagedTable())
             .setConnections(proto(peerInfo.connected()))
             .setRun(proto(peerInfo.run()));
     peerInfo
@@ -371,6 +372,7 @@ public final class PeerInfoService {
             : Optional.empty(),
         Duration.ofNanos(proto.getMedianSyncNanos()),
         proto.getAvoidsLeadership(),
+        proto.getDamagedTable(),
         proto.hasLeaderWait() ? Optional.of(leaderWait(proto.getLeaderWait())) : Optional.empty());
   }
 

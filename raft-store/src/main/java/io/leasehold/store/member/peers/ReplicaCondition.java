@@ -10,6 +10,8 @@ import java.util.Optional;
  * @param syncTime the slowest of its latest log syncs; empty before the first
  * @param medianSyncTime the median of those syncs; zero before the first
  * @param avoidsLeadership whether it would be likely to give leadership away again
+ * @param damagedTable whether it knows of corruption in its table. It serves until an entry needs a
+ *     corrupt block
  * @param leaderWait empty unless it is a fit follower that waits
  */
 public record ReplicaCondition(
@@ -18,4 +20,5 @@ public record ReplicaCondition(
     Optional<Duration> syncTime,
     Duration medianSyncTime,
     boolean avoidsLeadership,
+    boolean damagedTable,
     Optional<LeaderWait> leaderWait) {}

@@ -313,9 +313,16 @@ final class SlowDiskPolicyTest {
               syncs.slowest(),
               syncs.median(),
               detector.avoidsLeadership(),
+              false,
               Optional.empty())
           : new ReplicaCondition(
-              flushed, Optional.empty(), Optional.empty(), Duration.ZERO, false, Optional.empty());
+              flushed,
+              Optional.empty(),
+              Optional.empty(),
+              Duration.ZERO,
+              false,
+              false,
+              Optional.empty());
     }
 
     private Stream<Node> others() {

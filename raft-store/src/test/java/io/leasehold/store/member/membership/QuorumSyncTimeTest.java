@@ -80,6 +80,7 @@ final class QuorumSyncTimeTest {
             Optional.of(Duration.ofSeconds(9)), // one stalled sync, which must not count
             state.endsWith("unreported") ? Duration.ZERO : syncTime(state),
             false,
+            false,
             Optional.empty());
     watch.answered(
         member,

@@ -37,7 +37,13 @@ final class FakeProcess {
         Map.of(),
         "",
         new ReplicaCondition(
-            index, Optional.empty(), Optional.empty(), Duration.ZERO, false, Optional.empty()),
+            index,
+            Optional.empty(),
+            Optional.empty(),
+            Duration.ZERO,
+            false,
+            false,
+            Optional.empty()),
         Map.of(),
         new PeerInfo.Run(run, uptime, index, WorkState.IDLE));
   }

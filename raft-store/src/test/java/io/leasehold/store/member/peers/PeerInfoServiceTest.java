@@ -45,6 +45,7 @@ final class PeerInfoServiceTest {
             Optional.of(Duration.ofMillis(3)),
             Duration.ofMillis(2),
             true,
+            true,
             Optional.of(new LeaderWait(4, Duration.ofMillis(1_600), 2, true))),
         Map.of(new Member("n2", "host", 1), InetAddress.getLoopbackAddress()),
         new PeerInfo.Run(5, Duration.ofSeconds(3), 8, new WorkState(true, Duration.ofSeconds(15))));

@@ -49,6 +49,6 @@ public final class PeerInfos {
 
   public static ReplicaCondition condition(long appliedIndex, Optional<String> problem) {
     return new ReplicaCondition(
-        appliedIndex, problem, Optional.empty(), Duration.ZERO, false, Optional.empty());
+        appliedIndex, problem, Optional.empty(), Duration.ZERO, false, false, Optional.empty());
   }
 }
