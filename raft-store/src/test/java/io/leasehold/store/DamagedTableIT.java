@@ -85,6 +85,41 @@ final class DamagedTableIT {
     long index = grant();
     assertThat(get(node.snapshot(), LIMIT)).isGreaterThanOrEqualTo(index);
     assertThat(node.status().warning().orElse("")).doesNotContain("damaged");
+    assertThat(node.failureTolerance()).isZero();
+  }
+
+  @Test
+  void noMemberCountsAVoterWithADamagedTableUntilItIsRebuilt() throws Exception {
+    try (StoreCluster cluster = StoreCluster.start(root.resolve("three"))) {
+      StoreNode voter = cluster.follower();
+      Client own = new Client(2);
+      own.open(voter, TTL);
+      get(voter.readAt(own.call(voter, acquire("saved", TTL, 1)).index()), LIMIT);
+      get(voter.backupConfirmed(root.resolve("first.zip")), LIMIT); // writes a table file
+      get(voter.readAt(own.call(voter, acquire("later", TTL, 2)).index()), LIMIT);
+      awaitTolerance(cluster, 1);
+      Path table = cluster.folder(voter.node()).resolve("table");
+
+      damageNewestFileIn(table);
+      assertThatThrownBy(() -> get(voter.digestAt(voter.appliedIndex()), LIMIT))
+          .hasMessageContaining("checksum mismatch");
+
+      awaitTolerance(cluster, 0);
+      assertThat(voter.status().failure()).isEmpty();
+      cluster.stop(voter.node());
+      Files.move(table, table.resolveSibling("table.damaged"));
+      cluster.start(voter.node());
+      awaitTolerance(cluster, 1);
+    }
+  }
+
+  private static void awaitTolerance(StoreCluster cluster, int expected) {
+    await()
+        .atMost(LIMIT)
+        .untilAsserted(() ->
+            assertThat(cluster.nodes())
+                .extracting(StoreNode::failureTolerance)
+                .containsOnly(expected));
   }
 
   private long grant() {
@@ -98,7 +133,11 @@ final class DamagedTableIT {
 
   private void damageNewestFile() throws Exception {
     grant(); // so that opening a view needs no row from the file
-    Path file = new FileTree(root.resolve("n1/table")).find(".*\\.sst");
+    damageNewestFileIn(root.resolve("n1/table"));
+  }
+
+  private static void damageNewestFileIn(Path table) throws Exception {
+    Path file = new FileTree(table).find(".*\\.sst");
     byte[] bytes = Files.readAllBytes(file);
     bytes[3] ^= 1;
     Files.write(file, bytes, StandardOpenOption.WRITE);

@@ -90,10 +90,12 @@ public final class MemberWatch {
       Optional<Problem> problem,
       boolean responds,
       Optional<String> obstacle,
-      Duration syncTime) {
+      Duration syncTime,
+      boolean damagedTable) {
 
     LastResponse failed(Optional<String> newObstacle) {
-      return new LastResponse(nanos, expected, wrong, problem, false, newObstacle, syncTime);
+      return new LastResponse(
+          nanos, expected, wrong, problem, false, newObstacle, syncTime, damagedTable);
     }
 
     Optional<String> warning() {
@@ -153,7 +155,8 @@ public final class MemberWatch {
               Optional.empty(),
               false,
               Optional.empty(),
-              Duration.ZERO));
+              Duration.ZERO,
+              false));
     }
   }
 
@@ -175,7 +178,8 @@ public final class MemberWatch {
               problem.map(text -> new Problem(text, since)),
               true,
               Optional.empty(),
-              answer.condition().medianSyncTime());
+              answer.condition().medianSyncTime(),
+              answer.condition().damagedTable());
         });
   }
 
@@ -220,6 +224,12 @@ public final class MemberWatch {
         && last.expected().equals(peers.apply(member))
         && last.wrong().isEmpty()
         && last.problem().isEmpty();
+  }
+
+  /** Whether a member's latest response reported corruption in its table. */
+  public boolean hasDamagedTable(String member) {
+    LastResponse last = lastResponses.get(member);
+    return last != null && last.damagedTable();
   }
 
   /**

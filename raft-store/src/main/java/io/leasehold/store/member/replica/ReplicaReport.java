@@ -159,8 +159,13 @@ record ReplicaReport(
                 missingFiles.warning().map(why -> "has lost files that it needs for a restart")),
         syncTimes.slowest(),
         syncTimes.median(),
-        diskStalls.avoidsLeadership() || snapshots.warning().isPresent(),
+        diskStalls.avoidsLeadership() || hasDamagedTable(),
+        hasDamagedTable(),
         slowLeader.report());
+  }
+
+  private boolean hasDamagedTable() {
+    return snapshots.warning().isPresent();
   }
 
   private Optional<String> problem() {
@@ -242,7 +247,10 @@ record ReplicaReport(
 
   private Set<String> counted(QuorumView view) {
     Set<String> counted = new HashSet<>(view.healthy());
-    missingFiles.warning().ifPresent(why -> counted.remove(config.nodeId()));
+    counted.removeIf(membership.watch()::hasDamagedTable);
+    if (missingFiles.warning().isPresent() || hasDamagedTable()) {
+      counted.remove(config.nodeId());
+    }
     return counted;
   }
 
