@@ -9,10 +9,15 @@ import static org.awaitility.Awaitility.await;
 import io.leasehold.store.StoreCluster.Client;
 import io.leasehold.store.config.StoreConfig;
 import io.leasehold.store.core.BatchReply;
+import io.leasehold.store.member.StoreInternals;
 import io.leasehold.store.member.StoreNode;
+import io.leasehold.store.member.storage.FolderLock;
+import io.leasehold.store.member.storage.LockHeartbeat;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -29,28 +34,111 @@ final class SharedVolumeIT {
 
   @TempDir Path root;
 
-  @Test
-  void secondProcessIsRefusedUntilTheFirstHasDied() throws Exception {
-    Files.createDirectory(root.resolve("share"));
-    Files.createDirectory(root.resolve("mount"));
-    ProcessBuilder trial = new ProcessBuilder("sh", "-c", UNSHARE + " " + MOUNT);
-    assumeThat(trial.directory(root.toFile()).start().waitFor())
-        .as("needs root, /dev/fuse and bindfs")
-        .isZero();
+  private Path log;
+  private Process owner;
 
-    Path log = root.resolve("owner.log");
-    Process owner = onOwnMount().start(log, Owner.class.getName());
-    try {
-      await()
-          .atMost(LIMIT.multipliedBy(4))
-          .untilAsserted(() -> assertThat(log).content().contains("The owner serves"));
-
-      onOwnMount().run(Intruder.class);
-    } finally {
+  @AfterEach
+  void killOwner() throws Exception {
+    if (owner != null) {
+      Files.deleteIfExists(root.resolve("partition"));
       owner.destroyForcibly().waitFor();
     }
+  }
 
+  @Test
+  void secondProcessIsRefusedUntilTheFirstHasDied() throws Exception {
+    startOwner();
+
+    onOwnMount().run(Intruder.class);
+
+    killOwner();
     onOwnMount().run(Successor.class);
+  }
+
+  @Test
+  void ownerWhoseLockWasLostTakesItAgain() throws Exception {
+    startOwner();
+    partition();
+
+    Files.delete(root.resolve("partition"));
+
+    awaitLog("Input/output error");
+    onOwnMount().run(Intruder.class);
+    assertThat(askOwner()).contains("The owner still serves");
+  }
+
+  @Test
+  void ownerStopsIfAnotherProcessCameWhileItsLockWasLost() throws Exception {
+    startOwner();
+    partition();
+    onOwnMount().run(Visitor.class);
+
+    Files.delete(root.resolve("partition"));
+
+    awaitLog("another process has taken node.lock");
+    assertThat(askOwner()).contains("The owner has stopped, and can restart: false");
+  }
+
+  @Test
+  void pausedOwnerStopsOnlyIfAnotherProcessCameMeanwhile() throws Exception {
+    startOwner();
+    signalOwner("STOP");
+    assertThat(LockHeartbeat.isSilent(root.resolve("share/n1/node.lock"))).isTrue();
+    signalOwner("CONT");
+    assertThat(LockHeartbeat.isSilent(root.resolve("share/n1/node.lock"))).isFalse();
+    assertThat(askOwner()).contains("The owner still serves");
+
+    signalOwner("STOP");
+    onOwnMount().run(Visitor.class);
+    signalOwner("CONT");
+
+    awaitLog("another process has taken node.lock");
+  }
+
+  private void startOwner() throws Exception {
+    Files.createDirectory(root.resolve("share"));
+    Files.createDirectory(root.resolve("mount"));
+    assumeThat(shell(UNSHARE + " " + MOUNT + " && command -v gcc"))
+        .as("needs root, /dev/fuse, bindfs and gcc")
+        .isZero();
+    try (InputStream source = SharedVolumeIT.class.getResourceAsStream("lost-lock.c")) {
+      Files.copy(source, root.resolve("lost-lock.c"));
+    }
+    assertThat(shell("gcc -shared -fPIC -o lost-lock.so lost-lock.c")).isZero();
+    log = root.resolve("owner.log");
+    owner =
+        new ChildJvm(root)
+            .after("PARTITION=$PWD/partition LD_PRELOAD=$PWD/lost-lock.so " + MOUNT)
+            .through(UNSHARE.split(" "))
+            .start(log, Owner.class.getName());
+    awaitLog("The owner serves");
+  }
+
+  private void partition() throws Exception {
+    Path file = Files.createFile(root.resolve("partition"));
+    await().atMost(LIMIT).until(() -> Files.size(file) > 0);
+  }
+
+  private void signalOwner(String signal) throws Exception {
+    long jvm = owner.children().findFirst().orElseThrow().pid();
+    assertThat(shell("kill -" + signal + " " + jvm)).isZero();
+  }
+
+  private String askOwner() throws Exception {
+    owner.getOutputStream().write('?');
+    owner.getOutputStream().flush();
+    awaitLog("The owner has responded");
+    return Files.readString(log);
+  }
+
+  private void awaitLog(String text) {
+    await()
+        .atMost(LIMIT.multipliedBy(4))
+        .untilAsserted(() -> assertThat(log).content().contains(text));
+  }
+
+  private int shell(String command) throws Exception {
+    return new ProcessBuilder("sh", "-c", command).directory(root.toFile()).start().waitFor();
   }
 
   @Test
@@ -73,7 +161,16 @@ final class SharedVolumeIT {
         assertServes(node);
         heartbeats().forEach(Thread::interrupt); // as an application may do to its thread group
         System.out.println("The owner serves");
-        var _ = System.in.read();
+        while (System.in.read() >= 0) {
+          if (node.status().failure().isPresent()) {
+            System.out.println(
+                "The owner has stopped, and can restart: " + new StoreInternals(node).canRestart());
+          } else {
+            assertServes(node);
+            System.out.println("The owner still serves");
+          }
+          System.out.println("The owner has responded");
+        }
       }
     }
   }
@@ -84,6 +181,13 @@ final class SharedVolumeIT {
           .hasMessageContaining("is in use by another node");
       assertThatThrownBy(() -> StoreNode.recover(Path.of("mount/n1"), config("new", Path.of("n1"))))
           .hasMessageContaining("the source is in use");
+    }
+  }
+
+  /** Takes the directory and leaves it, without disturbing the owner's other files. */
+  static final class Visitor {
+    public static void main(String[] args) throws Exception {
+      FolderLock.take(Path.of("mount/n1")).orElseThrow().close();
     }
   }
 

@@ -129,7 +129,8 @@ public final class ReplicaMonitor {
             .fatalErrors()
             .failPermanently(
                 "this member cannot keep its data directory locked",
-                new IOException("node.lock was deleted, and another process has locked a new one"));
+                new IOException(
+                    "another process has taken node.lock after it was deleted or its share was interrupted; run only one process on this directory"));
       }
     } catch (IOException e) {
       stateMachine.fatalErrors().fail("this member cannot keep its data directory locked", e);

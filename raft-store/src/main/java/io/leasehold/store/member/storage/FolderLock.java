@@ -1,5 +1,9 @@
 package io.leasehold.store.member.storage;
 
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.READ;
+import static java.nio.file.StandardOpenOption.WRITE;
+
 import io.leasehold.store.logging.QueuedLogger;
 import io.leasehold.store.member.storage.files.Layout;
 import java.io.IOException;
@@ -8,7 +12,6 @@ import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,65 +43,49 @@ public final class FolderLock implements AutoCloseable {
   private static final Set<Path> TAKEN = ConcurrentHashMap.newKeySet();
 
   private final Path folder;
-  private final LockHeartbeat heartbeat;
+  private final @Nullable LockHeartbeat heartbeat;
   private final AtomicBoolean closed = new AtomicBoolean();
-  private volatile FileChannel channel;
+  private volatile @Nullable FileChannel channel;
   private @Nullable Object fileKey;
 
-  private FolderLock(Path folder, FileChannel channel) throws IOException {
+  /** Permanent, because the other process may have changed any file. */
+  private boolean lost;
+
+  private FolderLock(Path folder) {
     this.folder = folder;
-    this.channel = channel;
-    this.fileKey = fileKey(folder);
-    this.heartbeat = new LockHeartbeat(folder.resolve(FILE), this::keptChannel);
+    this.heartbeat =
+        Volume.isShare(folder) ? new LockHeartbeat(folder.resolve(FILE), this::keptChannel) : null;
   }
 
   /** Locks a directory; empty if it is in use. Takes 3 s on a share. */
   public static Optional<FolderLock> take(Path root) throws IOException {
-    Path folder = root.toRealPath();
-    if (!TAKEN.add(folder)) {
+    FolderLock lock = new FolderLock(root.toRealPath());
+    if (!TAKEN.add(lock.folder)) {
       return Optional.empty();
     }
-    FolderLock taken = null;
+    boolean taken = false;
     try {
-      taken = Volume.isShare(folder) ? takeOnShare(folder) : takeFiles(folder);
+      taken = lock.take();
     } finally {
-      if (taken == null) {
-        TAKEN.remove(folder);
+      if (!taken) {
+        lock.close();
       }
     }
-    return Optional.ofNullable(taken);
+    return taken ? Optional.of(lock) : Optional.empty();
   }
 
-  private static @Nullable FolderLock takeFiles(Path folder) throws IOException {
-    FileChannel own = lock(folder.resolve(FILE));
-    FolderLock taken = null;
-    try {
-      if (own != null && !isLockedBelow(folder)) {
-        taken = new FolderLock(folder, own);
-      }
-      return taken;
-    } finally {
-      if (own != null && taken == null) {
-        own.close();
-      }
-    }
-  }
-
-  private static @Nullable FolderLock takeOnShare(Path folder) throws IOException {
+  private synchronized boolean take() throws IOException {
     // Try the lock first: SMB rejects a write to a file that another process has locked.
-    if (isLocked(folder.resolve(FILE)) || !LockHeartbeat.claim(folder.resolve(FILE))) {
-      return null;
+    if (heartbeat != null && (isLocked(folder.resolve(FILE)) || !heartbeat.claim())) {
+      return false;
     }
-    FolderLock taken = takeFiles(folder);
-    if (taken != null) {
-      try {
-        taken.heartbeat.start();
-      } catch (IOException e) {
-        taken.channel.close();
-        throw e;
-      }
+    if (!lockAgain() || isLockedBelow(folder)) {
+      return false;
     }
-    return taken;
+    if (heartbeat != null) {
+      heartbeat.start();
+    }
+    return true;
   }
 
   private static boolean isLocked(Path file) throws IOException {
@@ -108,8 +95,7 @@ public final class FolderLock implements AutoCloseable {
   }
 
   private static @Nullable FileChannel lock(Path file) throws IOException {
-    FileChannel channel =
-        FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+    FileChannel channel = FileChannel.open(file, CREATE, READ, WRITE);
     FileLock lock = null;
     try {
       lock = channel.tryLock();
@@ -144,38 +130,63 @@ public final class FolderLock implements AutoCloseable {
   }
 
   /**
-   * Recreates a deleted lock file, and locks again if an interrupt has closed the channel.
+   * Recreates a deleted lock file, and locks again if the channel has been closed, as by an
+   * interrupt.
    *
-   * @return false if another process has locked the directory in the meantime
+   * @return false if another process has taken the directory in the meantime
    */
   synchronized boolean keep() throws IOException {
+    if (lost || closed.get()) {
+      return !lost;
+    }
     boolean deleted = fileKey != null && !fileKey.equals(fileKey(folder));
-    if (closed.get() || (!deleted && channel.isOpen())) {
-      return true;
+    if (deleted || channel == null || !channel.isOpen()) {
+      lost = !lockAgain();
     }
-    FileChannel again = lock(folder.resolve(FILE));
-    if (again == null) {
-      return false;
-    }
-    channel.close();
-    channel = again;
-    if (closed.get()) { // close() does not wait for this method, which a share can stall.
-      again.close();
-    } else if (deleted) {
-      fileKey = fileKey(folder);
+    if (deleted && !lost) {
       LOG.warn(
           "{} was deleted while its node was running and has been recreated; it never needs removing, because the lock ends with the process",
           folder.resolve(FILE));
     }
-    return true;
+    return !lost;
+  }
+
+  /** Opens and locks the file; false if another process has locked it or left its heartbeat. */
+  private boolean lockAgain() throws IOException {
+    dropChannel(); // first, because closing it would release the new lock
+    FileChannel opened = lock(folder.resolve(FILE));
+    if (opened == null) {
+      return false;
+    }
+    channel = opened;
+    boolean own = false;
+    try {
+      fileKey = fileKey(folder);
+      own = heartbeat == null || !heartbeat.isOverwritten(opened);
+      return own;
+    } finally {
+      if (!own || closed.get()) { // close() does not wait for this method, which a share can stall.
+        dropChannel();
+      }
+    }
+  }
+
+  private void dropChannel() {
+    try {
+      if (channel != null) {
+        channel.close();
+      }
+    } catch (IOException e) {
+      LOG.debug("Closing {} failed, as it may after a lost lock", folder.resolve(FILE), e);
+    }
   }
 
   /** The node's own check of the lock does not run during a start. */
-  private FileChannel keptChannel() throws IOException {
-    if (!keep()) {
-      throw new IOException("another process has locked it");
+  private synchronized Optional<FileChannel> keptChannel(boolean reopen) throws IOException {
+    if (reopen) {
+      dropChannel();
     }
-    return channel;
+    return keep() ? Optional.ofNullable(channel) : Optional.empty();
   }
 
   /** Returns the lock file's identity, such as its inode; null if unavailable. */
@@ -189,16 +200,13 @@ public final class FolderLock implements AutoCloseable {
   /** Releases the lock; idempotent. */
   @Override
   public void close() {
-    heartbeat.close();
+    if (heartbeat != null) {
+      heartbeat.close();
+    }
     if (closed.getAndSet(true)) {
       return;
     }
-    try {
-      channel.close();
-    } catch (IOException e) {
-      throw new IllegalStateException("cannot release the data directory lock", e);
-    } finally {
-      TAKEN.remove(folder);
-    }
+    dropChannel();
+    TAKEN.remove(folder);
   }
 }

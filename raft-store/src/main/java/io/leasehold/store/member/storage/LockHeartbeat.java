@@ -9,18 +9,25 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.Arrays;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Shows that a lock file is in use to a process that does not see its lock, as through an NFS mount
  * with {@code nolock}. The owner keeps changing a number in the file, and a starter watches it. An
  * owner that is paused for the whole watch is missed.
+ *
+ * <p>After a failed or late beat, the owner therefore opens and locks the file again, and gives the
+ * directory up unless the number is still its own. Reopening also ends the errors of a file whose
+ * lock an NFSv4 server has dropped; see fcntl(2), "Lost locks".
  */
 public final class LockHeartbeat implements AutoCloseable {
 
@@ -28,13 +35,27 @@ public final class LockHeartbeat implements AutoCloseable {
   private static final long INTERVAL_MILLIS = 250;
   private static final long WATCH_MILLIS = 3_000;
 
+  /** After this time between two beats, a starter's watch may be about to end. */
+  private static final long LATE_NANOS = TimeUnit.MILLISECONDS.toNanos(WATCH_MILLIS * 2 / 3);
+
   private final Path file;
   private final Locked locked;
+  private final long first = new SecureRandom().nextLong();
+
+  /** The latest number that may have reached the file. The numbers count up from the first. */
+  private final AtomicLong last = new AtomicLong(first);
+
   private final CountDownLatch closed = new CountDownLatch(1);
 
   /** Supplies the channel that holds the lock, because closing any other one would release it. */
   interface Locked {
-    FileChannel channel() throws IOException;
+
+    /**
+     * Returns the channel; empty if another process has taken the directory.
+     *
+     * @param reopen whether to open and lock the file again first
+     */
+    Optional<FileChannel> channel(boolean reopen) throws IOException;
   }
 
   LockHeartbeat(Path file, Locked locked) {
@@ -46,12 +67,18 @@ public final class LockHeartbeat implements AutoCloseable {
    * Writes a number, and returns whether it is still there after the watch. Of two processes that
    * start together, the earlier one therefore gives up. This process must not have the file locked.
    */
-  static boolean claim(Path file) throws IOException {
-    long number = new SecureRandom().nextLong();
+  boolean claim() throws IOException {
     try (FileChannel channel = FileChannel.open(file, CREATE, WRITE)) {
-      write(channel, number);
+      write(channel, first);
     }
-    return remains(file, bytes(number).array());
+    return remains(file, bytes(first).array());
+  }
+
+  /** Whether another process has written its number into the newly opened file. */
+  boolean isOverwritten(FileChannel channel) throws IOException {
+    byte[] found = Channels.newInputStream(channel).readNBytes(Long.BYTES);
+    return found.length == Long.BYTES // A recreated file is empty.
+        && Long.compareUnsigned(ByteBuffer.wrap(found).getLong() - first, last.get() - first) > 0;
   }
 
   /** Like {@link #claim}, for a file that this process cannot write. */
@@ -96,16 +123,23 @@ public final class LockHeartbeat implements AutoCloseable {
   }
 
   private void run() {
-    long number = new SecureRandom().nextLong();
     boolean failing = false;
+    long previousNanos = System.nanoTime();
     do {
+      long nanos = System.nanoTime();
+      boolean late = nanos - previousNanos >= LATE_NANOS;
+      previousNanos = nanos;
       try {
-        write(locked.channel(), number++);
+        Optional<FileChannel> channel = locked.channel(failing || late);
+        if (channel.isEmpty()) {
+          return;
+        }
+        write(channel.get(), last.incrementAndGet());
         failing = false;
       } catch (IOException e) {
         if (closed.getCount() > 0 && !failing) {
           LOG.warn(
-              "{} cannot be written ({}), so a second process could start on this data directory; check the share",
+              "{} cannot be written ({}), and is opened and locked again; check the share",
               file,
               e.toString());
           failing = true;
