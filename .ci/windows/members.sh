@@ -102,7 +102,7 @@ crash_all() {
 
 start_alone_from() { # cluster, command that fills its data directory
   local one=n1=127.0.0.1:24611
-  windows "${@:2}" --cluster "$1" --id n1 --members $one --dir "$1"
+  windows "${@:2}" --cluster "$1" --id n1 --members $one --dir "$1" --wait 0
   start windows 1 "$1" $one "$1"
   has_every_lease 1
   crash 1

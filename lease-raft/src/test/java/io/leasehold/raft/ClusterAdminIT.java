@@ -260,7 +260,7 @@ final class ClusterAdminIT {
     MemberConfig restored =
         MemberConfig.of("next", "r1", List.of(FreeMembers.named("r1")), directory.resolve("r1"))
             .withEphemeralPort();
-    RaftLeases.restore(file, restored);
+    RaftLeases.restore(file, restored, Duration.ZERO);
     try (RaftLeases next = RaftLeases.start(restored)) {
       assertThat(join(next.inspector().find("lease-999"))).isPresent();
     }

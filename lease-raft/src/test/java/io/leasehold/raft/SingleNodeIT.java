@@ -51,7 +51,7 @@ final class SingleNodeIT {
         MemberConfig.of("shop", "n1", FreeMembers.three().subList(0, 1), root.resolve("new"))
             .withRequestTimeout(MINUTE);
 
-    RaftLeases.restore(backup, config);
+    RaftLeases.restore(backup, config, Duration.ZERO);
 
     try (RaftLeases leases = RaftLeases.start(config)) {
       assertThat(leases.inspector().find("printer").toCompletableFuture().join())

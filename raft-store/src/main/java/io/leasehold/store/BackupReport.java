@@ -12,7 +12,8 @@ import java.time.Duration;
  * @param majorityConfirmed whether a majority confirmed that the backup has everything acknowledged
  *     before it was requested. Otherwise it has one member's table and log, which may lack
  *     acknowledged changes and include uncommitted ones
- * @param longestTtl the longest TTL found in the data; missing leases may have a longer one
+ * @param longestTtl the longest TTL found in the data, apart from the claims of scheduled jobs;
+ *     missing leases may have a longer one
  */
 public record BackupReport(
     long index, long leases, boolean majorityConfirmed, Duration longestTtl) {

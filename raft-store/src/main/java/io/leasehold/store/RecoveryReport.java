@@ -14,7 +14,8 @@ import java.util.List;
  *     node.properties}
  * @param index the last recovered log entry
  * @param leases the number of recovered leases
- * @param longestTtl the longest TTL found in the data; missing leases may have a longer one
+ * @param longestTtl the longest TTL found in the data, apart from the claims of scheduled jobs. By
+ *     default, the new cluster waits that long; missing leases may have a longer one
  * @param warnings the damaged or missing parts of the survivor's data directory; empty if none
  */
 public record RecoveryReport(
@@ -26,15 +27,15 @@ public record RecoveryReport(
     warnings = List.copyOf(warnings);
   }
 
-  /** Tells the operator which changes may be missing and how long to wait for old holders. */
+  /** Tells the operator which changes may be missing, and how long their holders may work. */
   public String advice() {
     return "Grants and releases after index "
         + index
         + " may be missing, and the last entries may never have been committed."
-        + " Stop every node of "
+        + " Keep every node of "
         + (cluster.isEmpty() ? "the old cluster" : "cluster " + cluster)
-        + ", then wait for the longest TTL that your applications use"
+        + " stopped. Its holders may work for the longest TTL that your applications use"
         + (longestTtl.isZero() ? "" : " (at least " + DurationFormat.roundedUp(longestTtl) + ")")
-        + " before you start the new cluster: until then, old holders may still be working.";
+        + ", so the new cluster must wait that long.";
   }
 }

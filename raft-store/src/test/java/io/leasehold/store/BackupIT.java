@@ -66,7 +66,7 @@ final class BackupIT {
 
   @Test
   void restoredClusterKeepsTheLeasesAndIssuesGreaterTokens() throws Exception {
-    members.forEach(member -> StoreNode.restore(file, config(member.id())));
+    members.forEach(member -> WithoutWait.restore(file, config(member.id())));
 
     try (StoreCluster cluster = StoreCluster.start("new", root.resolve("new"), members)) {
       StoreNode leader = cluster.leader();
@@ -96,13 +96,13 @@ final class BackupIT {
     Path other = root.resolve("other.zip");
     StoreConfig alone =
         StoreConfig.of("single", "n1", members.subList(0, 1), root.resolve("single"));
-    StoreNode.restore(file, alone);
+    WithoutWait.restore(file, alone);
     try (StoreNode node = SingleNodes.start(alone)) {
       get(node.backup(other), LIMIT);
     }
-    StoreNode.restore(file, config("n1"));
-    StoreNode.restore(file, config("n2"));
-    StoreNode.restore(other, config("n3"));
+    WithoutWait.restore(file, config("n1"));
+    WithoutWait.restore(file, config("n2"));
+    WithoutWait.restore(other, config("n3"));
 
     try (StoreCluster cluster = StoreCluster.start("new", root.resolve("new"), members)) {
       await("the members report the backup mismatch")
@@ -121,7 +121,7 @@ final class BackupIT {
   /** The second restore discards the entries that the member has acknowledged since the first. */
   @Test
   void memberRestoredTwiceMustBeAddedAgain() throws Exception {
-    members.forEach(member -> StoreNode.restore(file, config(member.id())));
+    members.forEach(member -> WithoutWait.restore(file, config(member.id())));
     try (StoreCluster cluster = StoreCluster.start("new", root.resolve("new"), members)) {
       Client client = new Client(7);
       client.open(cluster.leader(), TTL);
@@ -130,7 +130,7 @@ final class BackupIT {
       cluster.stop(again);
       client.call(leader, acquire("new", TTL, 1));
       StoreCluster.delete(config(again).folder());
-      StoreNode.restore(file, config(again));
+      WithoutWait.restore(file, config(again));
 
       StoreNode node = cluster.start(again);
 
@@ -145,7 +145,7 @@ final class BackupIT {
   @Test
   void restoreUnderTheOriginalClusterNameIsRejected() {
     assertThatThrownBy(() ->
-            StoreNode.restore(file, StoreConfig.of("test", "n1", members, root.resolve("again"))))
+            WithoutWait.restore(file, StoreConfig.of("test", "n1", members, root.resolve("again"))))
         .isInstanceOf(StoreStartException.class)
         .hasMessageContaining("is a backup of cluster test")
         .hasMessageContaining("give the new cluster another name");
@@ -153,8 +153,8 @@ final class BackupIT {
 
   @Test
   void restoreIntoANonEmptyDirectoryIsRejected() throws IOException {
-    StoreNode.restore(file, config("n1"));
-    assertThatThrownBy(() -> StoreNode.restore(file, config("n1")))
+    WithoutWait.restore(file, config("n1"));
+    assertThatThrownBy(() -> WithoutWait.restore(file, config("n1")))
         .isInstanceOf(StoreStartException.class)
         .hasMessageContaining("is not empty");
   }
@@ -174,7 +174,7 @@ final class BackupIT {
   @Test
   void corruptBackupIsRejectedAndLeavesTheTargetEmpty() throws IOException {
     Path undamaged = root.resolve("undamaged");
-    StoreNode.restore(file, StoreConfig.of("new", "n1", members, undamaged));
+    WithoutWait.restore(file, StoreConfig.of("new", "n1", members, undamaged));
     byte[] whole = Files.readAllBytes(file);
     int refused = 0;
     for (int at = 0; at < whole.length; at += 97) {
@@ -183,14 +183,14 @@ final class BackupIT {
       Path copy = Files.write(root.resolve("damaged.zip"), damaged);
       Path folder = root.resolve("damaged-" + at);
       try {
-        StoreNode.restore(copy, StoreConfig.of("new", "n1", members, folder));
+        WithoutWait.restore(copy, StoreConfig.of("new", "n1", members, folder));
         assertThat(digest(folder)).isEqualTo(digest(undamaged));
       } catch (StoreStartException e) {
         refused++;
         assertThat(e).hasMessageNotContaining("null");
         assertThat(folder.resolve("node.properties")).doesNotExist();
         // Succeeds only if the failed restore left the directory empty.
-        StoreNode.restore(file, StoreConfig.of("new", "n1", members, folder));
+        WithoutWait.restore(file, StoreConfig.of("new", "n1", members, folder));
       }
     }
     // Only unused bytes, such as the timestamp of a zip entry, have no checksum.

@@ -198,11 +198,11 @@ final class DamagedFilesIT {
   /** A recovery may fail only if the member's message has said that a backup may be needed. */
   private void recover(Path damaged, StoreConfig next, String message) {
     try {
-      StoreNode.recover(damaged, next);
+      WithoutWait.recover(damaged, next);
     } catch (StoreStartException e) {
       assertThat(message).as("before %s", e).contains("has no intact snapshot", "restore a backup");
       assertThat(procedureFor(e.getMessage())).hasValue(RESTORE);
-      StoreNode.restore(original.backup(), next);
+      WithoutWait.restore(original.backup(), next);
     }
   }
 

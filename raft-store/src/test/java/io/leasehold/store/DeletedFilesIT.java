@@ -136,9 +136,9 @@ final class DeletedFilesIT {
       cluster.stopAll();
       StoreConfig next = StoreConfig.of("next", "n1", cluster.members(), root.resolve("next"));
       if (canSnapshot) {
-        StoreNode.restore(backup, next);
+        WithoutWait.restore(backup, next);
       } else {
-        StoreNode.recover(cluster.folder("n1"), next);
+        WithoutWait.recover(cluster.folder("n1"), next);
       }
       try (StoreNode successor = SingleNodes.start(next)) {
         assertHeldOn(successor);
@@ -272,7 +272,7 @@ final class DeletedFilesIT {
       get(node.backup(backup), LIMIT);
       cluster.stopAll();
       StoreConfig next = StoreConfig.of("next", "n1", cluster.members(), root.resolve("next"));
-      StoreNode.restore(backup, next);
+      WithoutWait.restore(backup, next);
       try (StoreNode successor = SingleNodes.start(next)) {
         assertHeldOn(successor);
       }

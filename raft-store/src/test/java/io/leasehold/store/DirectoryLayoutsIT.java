@@ -103,7 +103,7 @@ final class DirectoryLayoutsIT {
     for (String path : List.of("dir", "dir/store")) {
       assertRejected(() -> leasesAfterStart("shop", path), "two separate clusters named 'shop'");
       assertRejected(
-          () -> StoreNode.recover(root.resolve(path), config("new", root.resolve("new"))),
+          () -> WithoutWait.recover(root.resolve(path), config("new", root.resolve("new"))),
           "two separate clusters named 'shop'");
       assertRejected(
           () -> leasesAfterStart("shop", path),
@@ -116,7 +116,7 @@ final class DirectoryLayoutsIT {
   @Test
   void clustersWithDifferentNamesKeepTheirOwnStores() throws Exception {
     place("nightly", "dir");
-    StoreNode.restore(samples.resolve("second.zip"), config("new", root.resolve("restored")));
+    WithoutWait.restore(samples.resolve("second.zip"), config("new", root.resolve("restored")));
     Files.move(root.resolve("restored"), root.resolve("dir/store"));
 
     assertThat(leasesAfterStart("shop", "dir/store")).containsExactly("nightly");
@@ -146,9 +146,10 @@ final class DirectoryLayoutsIT {
     place("nightly", data);
     StoreConfig beside = config("new", root.resolve(configured));
 
-    assertRejected(() -> StoreNode.restore(samples.resolve("second.zip"), beside), "is not empty");
-    assertRejected(() -> StoreNode.recover(samples.resolve("second"), beside), "is not empty");
-    assertThat(StoreNode.recover(beside.folder(), config("new", root.resolve("new"))).leases())
+    assertRejected(
+        () -> WithoutWait.restore(samples.resolve("second.zip"), beside), "is not empty");
+    assertRejected(() -> WithoutWait.recover(samples.resolve("second"), beside), "is not empty");
+    assertThat(WithoutWait.recover(beside.folder(), config("new", root.resolve("new"))).leases())
         .isOne();
   }
 

@@ -100,13 +100,13 @@ final class LiteralOperator {
     for (Member member : members) {
       StoreConfig config = StoreConfig.of("new", member.id(), members, target.resolve(member.id()));
       if (best.getValue() > 0) {
-        RecoveryReport report = StoreNode.recover(root.resolve(best.getKey()), config);
+        RecoveryReport report = WithoutWait.recover(root.resolve(best.getKey()), config);
         if (report.warnings().toString().contains("still held may be missing")) {
           completeUpTo = report.index();
         }
         waited = report.longestTtl();
       } else {
-        StoreNode.restore(backup, config);
+        WithoutWait.restore(backup, config);
         BackupReport report = BackupFile.report(backup).orElseThrow();
         completeUpTo = report.index();
         waited = report.longestTtl();
@@ -119,7 +119,7 @@ final class LiteralOperator {
   long recoverableIndex(String id) {
     Path scratch = root.resolve("scratch-" + ++trials);
     try {
-      return StoreNode.recover(root.resolve(id), StoreConfig.of("new", id, members, scratch))
+      return WithoutWait.recover(root.resolve(id), StoreConfig.of("new", id, members, scratch))
           .index();
     } catch (StoreStartException e) {
       return 0;

@@ -102,7 +102,7 @@ final class RecoveryIT {
     Map<Path, Integer> before = survivor.hashes();
 
     for (Member member : members) {
-      RecoveryReport report = StoreNode.recover(survivor.root(), config(member.id()));
+      RecoveryReport report = WithoutWait.recover(survivor.root(), config(member.id()));
       assertThat(report.leases()).isEqualTo(LEASES);
       assertThat(report.longestTtl()).isEqualTo(TTL);
       assertThat(report.warnings()).isEmpty();
@@ -116,9 +116,9 @@ final class RecoveryIT {
 
   @Test
   void membersRecoveredFromDifferentDataDoNotFormACluster() {
-    StoreNode.recover(survivor.root(), config("n1"));
-    StoreNode.recover(survivor.root(), config("n2"));
-    StoreNode.recover(old.resolve("n3"), config("n3"));
+    WithoutWait.recover(survivor.root(), config("n1"));
+    WithoutWait.recover(survivor.root(), config("n2"));
+    WithoutWait.recover(old.resolve("n3"), config("n3"));
 
     try (StoreCluster cluster = StoreCluster.start("new", root, members)) {
       await()
@@ -137,7 +137,7 @@ final class RecoveryIT {
     }
 
     StoreConfig config = alone("new", root.resolve("n1"));
-    StoreNode.restore(file, config);
+    WithoutWait.restore(file, config);
     try (StoreNode node = SingleNodes.start(config)) {
       assertAllLeasesAndGreaterTokens(node);
     }
@@ -151,7 +151,7 @@ final class RecoveryIT {
       get(node.backup(file), LIMIT);
     }
     StoreConfig first = alone("new", root.resolve("n1"));
-    StoreNode.restore(file, first);
+    WithoutWait.restore(file, first);
 
     try (StoreNode n1 = StoreNode.start(first);
         StoreNode n2 =
@@ -174,7 +174,7 @@ final class RecoveryIT {
   void tableWithADamagedCurrentFileIsReadThroughItsManifest() throws IOException {
     Files.writeString(survivor.root().resolve("table/CURRENT"), "garbage");
 
-    RecoveryReport report = StoreNode.recover(survivor.root(), config("n1"));
+    RecoveryReport report = WithoutWait.recover(survivor.root(), config("n1"));
 
     assertThat(report.leases()).isEqualTo(LEASES);
     assertThat(report.warnings()).singleElement().asString().contains("table is unreadable");
@@ -184,7 +184,7 @@ final class RecoveryIT {
   void corruptTableIsRebuiltFromTheSnapshotAndLog() throws IOException {
     Files.delete(new FileTree(survivor.find("table")).find("MANIFEST.*"));
 
-    RecoveryReport report = StoreNode.recover(survivor.root(), config("n1"));
+    RecoveryReport report = WithoutWait.recover(survivor.root(), config("n1"));
 
     assertThat(report.leases()).isEqualTo(LEASES);
     assertThat(report.warnings()).singleElement().asString().contains("was skipped");
@@ -196,11 +196,11 @@ final class RecoveryIT {
     Map<Path, Integer> before = survivor.hashes();
     StoreConfig config = alone("new", root.resolve("n1"));
 
-    RecoveryReport report = StoreNode.recover(survivor.root(), config);
+    RecoveryReport report = WithoutWait.recover(survivor.root(), config);
 
     assertThat(survivor.hashes()).isEqualTo(before);
     assertThat(report.leases()).isEqualTo(LEASES);
-    assertThat(report.advice()).contains("Stop every node of the old cluster,");
+    assertThat(report.advice()).contains("Keep every node of the old cluster stopped");
     try (StoreNode node = SingleNodes.start(config)) {
       Client client = new Client(2);
       client.open(node, TTL);
@@ -223,7 +223,7 @@ final class RecoveryIT {
     Path identity = survivor.find("node.properties");
     Files.writeString(identity, Files.readString(identity).replace("cluster=test", "cluster=tesu"));
 
-    RecoveryReport report = StoreNode.recover(survivor.root(), config("n1"));
+    RecoveryReport report = WithoutWait.recover(survivor.root(), config("n1"));
 
     assertThat(report.cluster()).isEmpty();
     assertThat(report.warnings()).singleElement().asString().contains("is damaged", "another name");
@@ -234,7 +234,7 @@ final class RecoveryIT {
     Path identity = survivor.find("node.properties");
     Files.writeString(identity, Files.readString(identity).replaceAll("group=\\w+", "group=0"));
 
-    assertThat(StoreNode.recover(survivor.root(), config("n1")).leases()).isEqualTo(LEASES);
+    assertThat(WithoutWait.recover(survivor.root(), config("n1")).leases()).isEqualTo(LEASES);
 
     Files.createDirectory(survivor.find("raft").resolve("other"));
     assertRejected(survivor.root(), config("n2"), "several Raft groups");
@@ -258,7 +258,7 @@ final class RecoveryIT {
   }
 
   private void assertAllLeasesAreRecovered() {
-    RecoveryReport report = StoreNode.recover(survivor.root(), config("n1"));
+    RecoveryReport report = WithoutWait.recover(survivor.root(), config("n1"));
 
     assertThat(report.leases()).isEqualTo(LEASES);
     assertThat(report.warnings()).noneMatch(warning -> warning.contains("another Raft group"));
@@ -282,7 +282,7 @@ final class RecoveryIT {
     StoreCluster.delete(raft);
     new FileTree(other.folder().resolve("raft")).copyTo(raft);
 
-    RecoveryReport report = StoreNode.recover(survivor.root(), config("n1"));
+    RecoveryReport report = WithoutWait.recover(survivor.root(), config("n1"));
 
     assertThat(report.leases()).isEqualTo(IN_SNAPSHOT);
     assertThat(report.warnings())
@@ -291,7 +291,7 @@ final class RecoveryIT {
         .contains("names another Raft group", "may be missing", "fencing-token-floor");
 
     Files.createDirectory(raft.resolve("third"));
-    assertThat(StoreNode.recover(survivor.root(), config("n2")).leases()).isEqualTo(IN_SNAPSHOT);
+    assertThat(WithoutWait.recover(survivor.root(), config("n2")).leases()).isEqualTo(IN_SNAPSHOT);
 
     StoreCluster.delete(survivor.root().resolve("table"));
     assertRejected(survivor.root(), config("n3"), "names another Raft group");
@@ -301,7 +301,7 @@ final class RecoveryIT {
   void logThatAForeignIdentityHidesIsRecoveredWithoutThatFile() throws IOException {
     Path identity = survivor.find("node.properties");
     Files.writeString(identity, "group=" + new UUID(1, 1), StandardOpenOption.APPEND);
-    assertThat(StoreNode.recover(survivor.root(), config("n2")).warnings())
+    assertThat(WithoutWait.recover(survivor.root(), config("n2")).warnings())
         .anyMatch(warning -> warning.contains("recover from a copy without node.properties"));
 
     Files.delete(identity);
@@ -321,14 +321,14 @@ final class RecoveryIT {
   void damagedEntryThatTheTableContainsLosesNothing() throws IOException {
     damageTheGrantOf("held-5");
 
-    assertThat(StoreNode.recover(survivor.root(), config("n1")).leases()).isEqualTo(LEASES);
+    assertThat(WithoutWait.recover(survivor.root(), config("n1")).leases()).isEqualTo(LEASES);
   }
 
   @Test
   void damagedEntryThatTheTableLacksEndsTheReplayWithAWarning() throws IOException {
     damageTheGrantOf("held-30");
 
-    RecoveryReport report = StoreNode.recover(survivor.root(), config("n1"));
+    RecoveryReport report = WithoutWait.recover(survivor.root(), config("n1"));
 
     assertThat(report.leases()).isEqualTo(29);
     assertThat(report.warnings())
@@ -342,7 +342,7 @@ final class RecoveryIT {
     long floor = 4_000_000_000_000_000L;
     Duration longer = TTL.multipliedBy(2);
     StoreConfig second = alone("second", root.resolve("second"));
-    StoreNode.recover(survivor.root(), second);
+    WithoutWait.recover(survivor.root(), second);
     try (StoreNode node = SingleNodes.start(second)) {
       new Client(2).open(node, TTL);
     }
@@ -355,7 +355,7 @@ final class RecoveryIT {
     Files.delete(new FileTree(second.folder()).find("log_\\d+-\\d+"));
     StoreConfig third = alone("third", root.resolve("third"));
 
-    assertThat(StoreNode.recover(second.folder(), third).longestTtl()).isEqualTo(longer);
+    assertThat(WithoutWait.recover(second.folder(), third).longestTtl()).isEqualTo(longer);
 
     try (StoreNode node = SingleNodes.start(third)) {
       Client client = new Client(4);
@@ -378,14 +378,14 @@ final class RecoveryIT {
     StoreCluster.delete(survivor.find("table"));
     StoreCluster.delete(survivor.find("sm"));
 
-    assertThat(StoreNode.recover(survivor.root(), config("n1")).leases()).isEqualTo(LEASES);
+    assertThat(WithoutWait.recover(survivor.root(), config("n1")).leases()).isEqualTo(LEASES);
   }
 
   @Test
   void lostLogIsReported() throws IOException {
     StoreCluster.delete(survivor.find("current"));
 
-    RecoveryReport report = StoreNode.recover(survivor.root(), config("n1"));
+    RecoveryReport report = WithoutWait.recover(survivor.root(), config("n1"));
 
     assertThat(report.leases()).isEqualTo(IN_SNAPSHOT);
     assertThat(report.warnings()).singleElement().asString().contains("but once reached entry");
@@ -403,7 +403,7 @@ final class RecoveryIT {
     assertRejected(survivor.root(), config("n1"), "no readable lease data");
 
     assertThat(new FileTree(target).hashes()).isEqualTo(before);
-    assertThat(StoreNode.recover(old.resolve("n1"), config("n1")).leases()).isEqualTo(LEASES);
+    assertThat(WithoutWait.recover(old.resolve("n1"), config("n1")).leases()).isEqualTo(LEASES);
   }
 
   @Test
@@ -430,7 +430,7 @@ final class RecoveryIT {
   }
 
   private static void assertRejected(Path source, StoreConfig config, String message) {
-    assertThatThrownBy(() -> StoreNode.recover(source, config))
+    assertThatThrownBy(() -> WithoutWait.recover(source, config))
         .isInstanceOf(StoreStartException.class)
         .hasMessageContaining(message);
   }

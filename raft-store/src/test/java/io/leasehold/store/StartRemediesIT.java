@@ -120,18 +120,18 @@ final class StartRemediesIT {
   void interruptedRestoreSaysWhatToMove() throws Exception {
     Path backup = original.resolve("leases.zip");
     StoreConfig target = alone("new", root.resolve("new"));
-    StoreNode.restore(backup, target);
+    WithoutWait.restore(backup, target);
     Files.delete(target.folder().resolve("node.properties")); // It is written last.
     String remedy = "after an interrupted restore or recovery, move table out of it";
 
     assertThatStartError(target).contains(remedy);
-    assertThatThrownBy(() -> StoreNode.restore(backup, target)).hasMessageContaining(remedy);
-    assertThatThrownBy(() -> StoreNode.restore(backup, alone("new", data.root())))
+    assertThatThrownBy(() -> WithoutWait.restore(backup, target)).hasMessageContaining(remedy);
+    assertThatThrownBy(() -> WithoutWait.restore(backup, alone("new", data.root())))
         .hasMessageContaining("keep its contents")
         .hasMessageNotContaining("interrupted");
 
     Files.move(target.folder().resolve("table"), root.resolve("aside"));
-    StoreNode.restore(backup, target);
+    WithoutWait.restore(backup, target);
     assertHasTheLease(target);
   }
 

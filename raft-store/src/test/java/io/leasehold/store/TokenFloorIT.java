@@ -29,9 +29,9 @@ final class TokenFloorIT {
 
   @Test
   void floorLetsANewClusterExceedTheTokensOfARestoredAndRecoveredCluster() throws Exception {
-    StoreNode.restore(backup(0), alone("restored", "b"));
+    WithoutWait.restore(backup(0), alone("restored", "b"));
     startAndGrant(alone("restored", "b"), 0);
-    StoreNode.recover(root.resolve("b"), alone("shop", "c"));
+    WithoutWait.recover(root.resolve("b"), alone("shop", "c"));
     long greatest = startAndGrant(alone("shop", "c"), 0);
 
     assertThat(startAndGrant(alone("shop", "d"), 1))
@@ -44,14 +44,14 @@ final class TokenFloorIT {
 
   @Test
   void configuredFloorOverridesTheLowerFloorOfARestore() throws Exception {
-    StoreNode.restore(backup(0), alone("restored", "b"));
+    WithoutWait.restore(backup(0), alone("restored", "b"));
 
     assertThat(startAndGrant(alone("restored", "b"), FLOOR)).isEqualTo(FLOOR + 1);
   }
 
   @Test
   void restoreOfAClusterAtTheMaximumFloorStillRaisesTheTokens() throws Exception {
-    StoreNode.restore(backup(FLOOR), alone("restored", "b"));
+    WithoutWait.restore(backup(FLOOR), alone("restored", "b"));
 
     assertThat(startAndGrant(alone("restored", "b"), FLOOR)).isGreaterThan(FLOOR + (1L << 30));
   }

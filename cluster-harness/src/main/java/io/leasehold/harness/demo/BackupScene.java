@@ -10,6 +10,7 @@ import io.leasehold.store.member.StoreNode;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -90,7 +91,10 @@ final class BackupScene {
         .orElseThrow(() -> new SceneFailedException("no holder for lease " + lease));
   }
 
-  /** Plans three nodes of a new cluster, and restores each one's data from the backup file. */
+  /**
+   * Plans three nodes of a new cluster, and restores each one's data from the backup file. The old
+   * holders died with their nodes, so the cluster need not wait for them.
+   */
   private List<NodePlan> plans(Path file) {
     List<NodePlan> plans =
         LocalCluster.plan(folder.resolve("restored"), 3, NodePlan.SMALL_JVM).stream()
@@ -98,7 +102,9 @@ final class BackupScene {
             .toList();
     for (NodePlan plan : plans) {
       StoreNode.restore(
-          file, StoreConfig.of(plan.cluster(), plan.id(), plan.members(), plan.store()));
+          file,
+          StoreConfig.of(plan.cluster(), plan.id(), plan.members(), plan.store()),
+          Optional.of(Duration.ZERO));
     }
     return plans;
   }

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** Two of three members are lost permanently, and a new cluster is recovered from the third. */
 final class RecoveryScene {
@@ -83,10 +84,10 @@ final class RecoveryScene {
     List<RecoveryReport> reports =
         plans.stream()
             .map(plan -> StoreConfig.of(plan.cluster(), plan.id(), plan.members(), plan.store()))
-            .map(config -> StoreNode.recover(survivor, config))
+            .map(config -> StoreNode.recover(survivor, config, Optional.of(Duration.ZERO)))
             .toList();
     stage.say("recover creates three data directories and says: " + reports.get(0).advice());
-    stage.say("This drill has killed every old holder, so it does not need to wait.");
+    stage.say("This drill has killed every old holder, so it skips the wait, as --wait 0 does.");
     return LocalCluster.of(plans);
   }
 

@@ -9,6 +9,7 @@ import io.leasehold.store.member.storage.files.SnapshotNames;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -107,12 +108,12 @@ final class DataProcedures {
         latest != null && latest.anchorToken() == anchorToken()
             ? latest
             : save(cluster.nodes().get(0), false, () -> {});
-    replaceCluster(config -> RaftLeases.restore(backup.file(), config), fault);
+    replaceCluster(config -> RaftLeases.restore(backup.file(), config, Duration.ZERO), fault);
   }
 
   void recover(Step step, Injection fault) {
     Path survivor = cluster.node(step.target()).directory();
-    replaceCluster(config -> RaftLeases.recover(survivor, config), fault);
+    replaceCluster(config -> RaftLeases.recover(survivor, config, Duration.ZERO), fault);
   }
 
   /**

@@ -95,6 +95,7 @@ final class EmbeddedDirectoryIT {
         "recover",
         plan.folder().toString(),
         "--cluster=new",
+        "--wait=0",
         "--id=n1",
         members(),
         "--dir=" + into);

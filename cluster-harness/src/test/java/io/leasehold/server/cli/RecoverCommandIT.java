@@ -47,6 +47,7 @@ final class RecoverCommandIT {
               "Leases: 2, index: ",
               "may be missing",
               "(at least 7m)",
+              "grants nothing for 7m from now",
               "Remote clients need the new cluster name")
           .doesNotContain("Warning");
     }
@@ -64,8 +65,29 @@ final class RecoverCommandIT {
         .contains(
             "Leases: 1, index: ",
             "A majority confirmed",
-            "(at least 2m)",
+            "grants nothing for 2m from now",
             "Remote clients need the new cluster name");
+    assertThat(restore(backup, "0").out()).contains("does not wait for old holders.");
+    assertThat(restore(backup, "1h").out()).contains("grants nothing for 1h from now");
+    assertThat(root.resolve("1h/store/node.properties"))
+        .content()
+        .contains("holderWaitMillis=3600000");
+    Run tooLong = restore(backup, "25h");
+    assertThat(tooLong.code()).isEqualTo(2);
+    assertThat(tooLong.err()).contains("must be between 0 and 24 h: 25 h");
+  }
+
+  private Run restore(Path backup, String wait) {
+    String dir = "--dir=" + root.resolve(wait);
+    return Run.of(
+        "snapshot",
+        "restore",
+        backup.toString(),
+        "--cluster=new",
+        "--id=n1",
+        MEMBERS,
+        dir,
+        "--wait=" + wait);
   }
 
   @Test

@@ -20,6 +20,7 @@ import io.leasehold.store.member.replica.Replica;
 import io.leasehold.store.member.storage.StartFailures;
 import io.leasehold.store.member.storage.StoreLocation;
 import io.leasehold.store.member.storage.backup.BackupFile;
+import io.leasehold.store.member.storage.backup.HolderWait;
 import io.leasehold.store.member.storage.backup.Recovery;
 import io.leasehold.store.protocol.AdminEndpoint;
 import io.leasehold.store.protocol.AuditLog;
@@ -235,15 +236,35 @@ public final class StoreNode implements LeaseStore, AutoCloseable {
     replica.abort(cause);
   }
 
-  /** Implements {@code RaftLeases.restore}, which lists the guarantees. */
+  /** Restores with the default wait. */
   public static BackupContents restore(Path backup, StoreConfig config) {
-    StoreConfig prepared = prepare(config);
-    return new BackupFile(backup).restore(prepared, Clock.systemUTC());
+    return restore(backup, config, Optional.empty()).contents();
   }
 
-  /** Implements {@code RaftLeases.recover}, which lists the guarantees. */
+  /**
+   * Implements {@code RaftLeases.restore}, which lists the guarantees.
+   *
+   * @param wait the wait for old holders; empty for the longest TTL in the data
+   */
+  public static BackupFile.Restored restore(
+      Path backup, StoreConfig config, Optional<Duration> wait) {
+    wait.ifPresent(HolderWait::requireValid);
+    return new BackupFile(backup).restore(prepare(config), wait, Clock.systemUTC());
+  }
+
+  /** Recovers with the default wait. */
   public static RecoveryReport recover(Path survivor, StoreConfig config) {
-    return Recovery.run(survivor, prepare(config), Clock.systemUTC());
+    return recover(survivor, config, Optional.empty());
+  }
+
+  /**
+   * Implements {@code RaftLeases.recover}, which lists the guarantees.
+   *
+   * @param wait the wait for old holders; empty for the longest TTL in the data
+   */
+  public static RecoveryReport recover(Path survivor, StoreConfig config, Optional<Duration> wait) {
+    wait.ifPresent(HolderWait::requireValid);
+    return Recovery.run(survivor, prepare(config), wait, Clock.systemUTC());
   }
 
   /**

@@ -1,6 +1,5 @@
 package io.leasehold.server.cli;
 
-import io.leasehold.internal.text.DurationFormat;
 import io.leasehold.store.BackupReport;
 import io.leasehold.store.member.storage.backup.BackupFile;
 import java.io.UncheckedIOException;
@@ -39,15 +38,5 @@ record BackupText(Optional<BackupReport> report) {
         ? "A majority confirmed this backup."
         : "Warning: no majority confirmed this backup. It has one node's table and log, and may"
             + " lack acknowledged changes or include uncommitted ones.";
-  }
-
-  String restoreAdvice() {
-    return "Later grants are missing. Stop every old node, then wait for the longest TTL that your applications use"
-        + report
-            .map(BackupReport::longestTtl)
-            .filter(ttl -> !ttl.isZero())
-            .map(ttl -> " (at least " + DurationFormat.roundedUp(ttl) + ")")
-            .orElse("")
-        + " before you start the new cluster.";
   }
 }

@@ -1,9 +1,14 @@
 package io.leasehold.server.cli;
 
+import io.leasehold.internal.text.DurationFormat;
 import io.leasehold.store.config.StoreConfig;
 import io.leasehold.store.member.storage.StoreLocation;
+import io.leasehold.store.member.storage.backup.HolderWait;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -39,8 +44,36 @@ final class NewMemberOptions {
       description = "The new cluster's name, which must differ from the old one.")
   private String cluster;
 
+  @Option(
+      names = "--wait",
+      paramLabel = "DURATION",
+      description =
+          "How long from now the new cluster grants nothing, because old holders may still be working."
+              + " Give the longest TTL that your applications use, or 0 if all holders have exited."
+              + " Default: the longest TTL in the data.")
+  private @Nullable Duration wait;
+
   @SuppressWarnings("NullAway.Init") // picocli fills the fields
   NewMemberOptions() {}
+
+  /** Returns the wait for old holders; empty for the default. */
+  Optional<Duration> holderWait() {
+    return Optional.ofNullable(wait);
+  }
+
+  /** Says how long the new cluster waits, given the longest TTL in its data. */
+  String waitAdvice(Duration longestTtl) {
+    Duration chosen = holderWait().orElse(longestTtl);
+    String effect =
+        chosen.isZero()
+            ? "The new cluster does not wait for old holders"
+            : "The new cluster grants nothing for %s from now, even if you start it earlier"
+                .formatted(DurationFormat.roundedUp(chosen));
+    return wait != null
+        ? effect + "."
+        : effect
+            + ". If an application uses a longer TTL than the data shows, start the cluster only after that time, or repeat this command with --wait and an empty --dir.";
+  }
 
   /** Returns a reminder to update the cluster name in the clients' settings and in certificates. */
   String clientAdvice() {
@@ -58,6 +91,7 @@ final class NewMemberOptions {
         .ifPresent(warning -> err.printf("warning: %s%n", warning).flush());
     DirOption.requireNotOfUp(spec, dir);
     try {
+      holderWait().ifPresent(HolderWait::requireValid);
       return StoreConfig.of(cluster, id, members.list(), StoreLocation.storeIn(dir));
     } catch (IllegalArgumentException e) {
       throw new ParameterException(spec.commandLine(), e.getMessage(), e);

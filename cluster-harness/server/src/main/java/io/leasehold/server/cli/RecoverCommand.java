@@ -24,7 +24,7 @@ import picocli.CommandLine.Spec;
     description = {
       "Create a new cluster from a surviving node's data directory after a majority is lost.",
       "Stop all old nodes first. Run this for each new member, with the same survivor or a copy of"
-          + " it. Wait as the output says, then start the nodes with the same --cluster, --members"
+          + " it. Then start the nodes with the same --cluster, --members"
           + " and --dir. The survivor may be damaged; read the warnings about its leases and tokens."
     })
 final class RecoverCommand implements Callable<Integer> {
@@ -48,7 +48,9 @@ final class RecoverCommand implements Callable<Integer> {
     Path store = StoreLocation.storeIn(survivor);
     RecoveryReport report;
     try {
-      report = StoreNode.recover(Files.isDirectory(store) ? store : survivor, config);
+      report =
+          StoreNode.recover(
+              Files.isDirectory(store) ? store : survivor, config, member.holderWait());
     } catch (StoreStartException e) {
       throw new CommandFailedException(String.valueOf(e.getMessage()));
     }
@@ -60,6 +62,7 @@ final class RecoverCommand implements Callable<Integer> {
     out.println("Leases: %s, index: %s".formatted(report.leases(), report.index()));
     report.warnings().forEach(warning -> out.println("Warning: " + escaped(warning)));
     out.println(report.advice());
+    out.println(member.waitAdvice(report.longestTtl()));
     out.println(member.clientAdvice());
     out.flush();
     return 0;

@@ -4,6 +4,7 @@ import io.leasehold.store.BackupContents;
 import io.leasehold.store.StoreStartException;
 import io.leasehold.store.config.StoreConfig;
 import io.leasehold.store.member.StoreNode;
+import io.leasehold.store.member.storage.backup.BackupFile;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
@@ -40,7 +41,8 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
     ParentOptions.rejectIgnored(spec);
     StoreConfig config = member.store(spec);
     try {
-      BackupContents backup = StoreNode.restore(file, config);
+      BackupFile.Restored restored = StoreNode.restore(file, config, member.holderWait());
+      BackupContents backup = restored.contents();
       PrintWriter out = spec.commandLine().getOut();
       out.println(
           "Restored node %s of cluster %s from a backup of cluster %s at index %s, saved %s"
@@ -50,9 +52,9 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
                   backup.cluster(),
                   backup.index(),
                   backup.savedAt()));
-      BackupText text = BackupText.of(file);
-      text.summary().forEach(out::println);
-      out.println(text.restoreAdvice());
+      BackupText.of(file).summary().forEach(out::println);
+      out.println("Later grants are missing. Keep every node of the old cluster stopped.");
+      out.println(member.waitAdvice(restored.longestTtl()));
       out.println(member.clientAdvice());
       out.flush();
       return 0;

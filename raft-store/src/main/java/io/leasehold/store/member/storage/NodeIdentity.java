@@ -13,6 +13,7 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
@@ -65,6 +66,7 @@ public final class NodeIdentity {
   private static final String TOKEN_FLOOR = "tokenFloor";
   private static final String RESTORED_AT = "restoredAtSeconds";
   private static final String RESTORED_TOKEN = "restoredToken";
+  private static final String HOLDER_WAIT = "holderWaitMillis";
 
   private static final String USE_THAT_NAME =
       "check that the right volume is mounted; if it is, use that name, or keep this directory and configure the member's own";
@@ -99,10 +101,13 @@ public final class NodeIdentity {
    * @param tokenFloor the value that fencing tokens must exceed; 0 for a fresh cluster
    * @param restoredAtSeconds the epoch second of the restore or recovery; 0 if unknown
    * @param lastToken the greatest token known of the replaced cluster; 0 if unknown
+   * @param holderWait how long after the restore or recovery the replaced cluster's holders may
+   *     still be working
    */
-  public record Origin(String backup, long tokenFloor, long restoredAtSeconds, long lastToken) {
+  public record Origin(
+      String backup, long tokenFloor, long restoredAtSeconds, long lastToken, Duration holderWait) {
 
-    static final Origin NOTHING = new Origin("", 0, 0, 0);
+    static final Origin NOTHING = new Origin("", 0, 0, 0, Duration.ZERO);
   }
 
   private RaftPeerId newPeer(String backup) {
@@ -431,11 +436,18 @@ public final class NodeIdentity {
     }
     String restoredAt = identity.getProperty(RESTORED_AT, "0");
     String token = identity.getProperty(RESTORED_TOKEN, "0");
-    if (!restoredAt.matches("[0-9]{1,16}") || !token.matches("[0-9]{1,16}")) {
-      throw new IllegalArgumentException("invalid restore time or token");
+    String wait = identity.getProperty(HOLDER_WAIT, "0");
+    if (!restoredAt.matches("[0-9]{1,16}")
+        || !token.matches("[0-9]{1,16}")
+        || !wait.matches("[0-9]{1,8}")) {
+      throw new IllegalArgumentException("invalid restore time, token or wait");
     }
     return new Origin(
-        backup, Long.parseLong(floor), Long.parseLong(restoredAt), Long.parseLong(token));
+        backup,
+        Long.parseLong(floor),
+        Long.parseLong(restoredAt),
+        Long.parseLong(token),
+        Duration.ofMillis(Long.parseLong(wait)));
   }
 
   /** Reads node identity 1. */
@@ -560,6 +572,7 @@ public final class NodeIdentity {
             TOKEN_FLOOR + "=" + origin.tokenFloor(),
             RESTORED_AT + "=" + origin.restoredAtSeconds(),
             RESTORED_TOKEN + "=" + origin.lastToken(),
+            HOLDER_WAIT + "=" + origin.holderWait().plusNanos(999_999).toMillis(),
             "joined=" + joined,
             ""));
   }

@@ -80,7 +80,7 @@ enum FuzzTarget {
       PlatformFiles.CURRENT.deleteTree(target);
       try {
         new BackupFile(Files.write(dir.resolve("backup.zip"), input))
-            .restore(config(target), CLOCK);
+            .restore(config(target), Optional.empty(), CLOCK);
       } catch (StoreStartException e) {
         assertClear(e);
         assertThat(new FileTree(target).hashes()).isEmpty();

@@ -31,7 +31,8 @@ import org.jspecify.annotations.Nullable;
  * Saves the table to a file, and restores that file into the data directories of a new cluster.
  *
  * <p>A backup lacks later grants and renewals. A restore therefore raises the fencing tokens above
- * any that the old cluster can have granted since, and gives every session its full TTL.
+ * any that the old cluster can have granted since, gives every session its full TTL, and records
+ * how long the new cluster must wait for the holders of the missing grants.
  */
 public final class BackupFile {
 
@@ -158,7 +159,7 @@ public final class BackupFile {
           return new Verified(
               manifest.contents(),
               copy.table().state().leases(),
-              manifest.summary().map(BackupReport::longestTtl).orElseGet(copy::longestTtl),
+              longestTtl(manifest, copy.longestTtl()),
               manifest.summary().map(BackupReport::majorityConfirmed));
         }
       } catch (TableException e) {
@@ -169,6 +170,18 @@ public final class BackupFile {
     }
   }
 
+  /**
+   * Prefers the table's figure, because the manifests of release 15 and earlier count the claims of
+   * ticks. Only an unconfirmed backup's manifest knows more: the TTLs in the replayed log.
+   */
+  private static Duration longestTtl(BackupManifest manifest, Duration inTable) {
+    return manifest
+        .summary()
+        .filter(report -> !report.majorityConfirmed())
+        .map(BackupReport::longestTtl)
+        .orElse(inTable);
+  }
+
   private static Path createScratch(Path parent) throws IOException {
     try {
       return Files.createTempDirectory(parent, "leasehold-verify-");
@@ -177,8 +190,11 @@ public final class BackupFile {
     }
   }
 
+  /** The description of a restored backup. */
+  public record Restored(BackupContents contents, Duration longestTtl) {}
+
   /** See {@link io.leasehold.store.member.StoreNode#restore}. */
-  public BackupContents restore(StoreConfig config, Clock wallClock) {
+  public Restored restore(StoreConfig config, Optional<Duration> wait, Clock wallClock) {
     if (!Files.isRegularFile(file)) {
       throw new StoreStartException("there is no file " + file, null);
     }
@@ -188,10 +204,15 @@ public final class BackupFile {
       requireRestorable(manifest, config, age);
       try (RestoreTarget target = new RestoreTarget(config)) {
         archive.unpack(target.table());
-        long lastToken = Math.max(manifest.tokenFloor(), renew(target.table(), manifest.at()));
-        target.commit(manifest.name(), lastToken, age, wallClock);
+        verifyTable(target.table(), manifest.at());
+        try (LogReplay copy = new LogReplay(target.table())) {
+          copy.table().renewAll();
+          long lastToken = Math.max(manifest.tokenFloor(), copy.lastToken());
+          Duration longestTtl = longestTtl(manifest, copy.longestTtl());
+          target.commit(manifest.name(), lastToken, age, wait.orElse(longestTtl), wallClock);
+          return new Restored(manifest.contents(), longestTtl);
+        }
       }
-      return manifest.contents();
     } catch (TableException | IOException e) {
       throw new StoreStartException(
           "%s cannot be restored into %s (%s): fix the cause, or use another backup"
@@ -212,15 +233,6 @@ public final class BackupFile {
           "this machine's clock is before the time at which %s was saved (%s): correct the clock, which determines the new fencing tokens"
               .formatted(file, manifest.savedAt()),
           null);
-    }
-  }
-
-  /** Verifies the table, renews its sessions and returns its last token. */
-  private static long renew(Path unpacked, TermIndex at) throws IOException {
-    verifyTable(unpacked, at);
-    try (RocksLeaseTable table = RocksLeaseTable.open(unpacked)) {
-      table.renewAll();
-      return table.state().lastToken();
     }
   }
 

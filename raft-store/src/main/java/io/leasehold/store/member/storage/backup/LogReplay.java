@@ -2,7 +2,6 @@ package io.leasehold.store.member.storage.backup;
 
 import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.Command;
-import io.leasehold.store.core.CommandKind;
 import io.leasehold.store.core.EntryOutcome;
 import io.leasehold.store.core.LeaseMachine;
 import io.leasehold.store.core.Limits;
@@ -92,9 +91,9 @@ final class LogReplay implements AutoCloseable {
     tokenFloor = Math.max(tokenFloor, stamped.stamp().tokenFloor());
     for (Batch batch : stamped.batches()) {
       for (Command command : batch.commands()) {
-        CommandKind<?> kind = CommandKind.of(command);
-        if (kind.usage() == CommandKind.Usage.ADDS_CLAIM) {
-          longestTtlNanos = Math.max(longestTtlNanos, kind.ttlNanos(command));
+        if (command instanceof Command.Acquire acquire
+            && TtlScan.counts(acquire.name(), acquire.owner(), acquire.ttlNanos())) {
+          longestTtlNanos = Math.max(longestTtlNanos, acquire.ttlNanos());
         }
       }
     }

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 
 /** Creates a member of a new cluster from a surviving member of a cluster that lost its quorum. */
@@ -29,7 +30,8 @@ public final class Recovery {
   private Recovery() {}
 
   /** See {@link io.leasehold.store.member.StoreNode#recover}. */
-  public static RecoveryReport run(Path directory, StoreConfig config, Clock wallClock) {
+  public static RecoveryReport run(
+      Path directory, StoreConfig config, Optional<Duration> wait, Clock wallClock) {
     Path source = StoreLocation.findAny(directory);
     try (Survivor survivor = Survivor.open(source)) {
       if (survivor.identity().cluster().equals(config.cluster())) {
@@ -39,7 +41,7 @@ public final class Recovery {
       }
       requireOutside(source, config.folder());
       try (RestoreTarget target = new RestoreTarget(config)) {
-        return recover(survivor, target, wallClock);
+        return recover(survivor, target, wait, wallClock);
       }
     } catch (IOException | TableException | UnreadableEntryException e) {
       throw new StoreStartException(
@@ -58,7 +60,8 @@ public final class Recovery {
     }
   }
 
-  private static RecoveryReport recover(Survivor survivor, RestoreTarget target, Clock wallClock)
+  private static RecoveryReport recover(
+      Survivor survivor, RestoreTarget target, Optional<Duration> wait, Clock wallClock)
       throws IOException {
     survivor.copyTable(target.table());
     try (LogReplay replay = new LogReplay(target.table())) {
@@ -74,7 +77,9 @@ public final class Recovery {
       NodeIdentity.Summary old = survivor.identity();
       long lastToken = Math.max(old.tokenFloor(), replay.lastToken());
       Duration age = Duration.between(old.since(), wallClock.instant());
-      long tokenFloor = target.commit(originName(table), lastToken, age, wallClock);
+      long tokenFloor =
+          target.commit(
+              originName(table), lastToken, age, wait.orElse(replay.longestTtl()), wallClock);
       return new RecoveryReport(
           old.cluster(),
           table.appliedIndex(),

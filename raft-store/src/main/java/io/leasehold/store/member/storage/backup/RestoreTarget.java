@@ -1,5 +1,6 @@
 package io.leasehold.store.member.storage.backup;
 
+import io.leasehold.LeaseLimits;
 import io.leasehold.store.config.StoreConfig;
 import io.leasehold.store.member.storage.DataDirectory;
 import io.leasehold.store.member.storage.FolderLock;
@@ -27,16 +28,21 @@ final class RestoreTarget implements AutoCloseable {
   /**
    * Writes the identity file, without which no node starts on this directory.
    *
+   * @param wait see {@link NodeIdentity.Origin#holderWait}
    * @return the token floor; see {@link TokenBase#above}
    */
-  long commit(String originName, long lastToken, Duration age, Clock wallClock) throws IOException {
+  long commit(String originName, long lastToken, Duration age, Duration wait, Clock wallClock)
+      throws IOException {
     long tokenFloor = TokenBase.above(lastToken, age, wallClock);
     if (tokenFloor < 0 || tokenFloor > NodeIdentity.TOKEN_FLOOR_MAX) {
       throw new IOException("fencing token " + tokenFloor + " is out of range");
     }
+    if (wait.compareTo(LeaseLimits.TTL_MAX) > 0) {
+      throw new IOException("TTL " + wait + " is out of range");
+    }
     directory.begin(
         new NodeIdentity.Origin(
-            originName, tokenFloor, wallClock.instant().getEpochSecond(), lastToken));
+            originName, tokenFloor, wallClock.instant().getEpochSecond(), lastToken, wait));
     committed = true;
     return tokenFloor;
   }

@@ -3,16 +3,20 @@ package io.leasehold.store.member.storage.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.leasehold.internal.time.Ticks;
 import io.leasehold.store.Member;
 import io.leasehold.store.StoreStartException;
 import io.leasehold.store.config.StoreConfig;
 import io.leasehold.store.core.Change;
+import io.leasehold.store.core.HeldLease;
+import io.leasehold.store.core.Holder;
+import io.leasehold.store.core.SessionId;
 import io.leasehold.store.core.StoreState;
 import io.leasehold.store.member.storage.DataDirectory;
 import io.leasehold.store.member.storage.NodeIdentity;
 import io.leasehold.store.member.storage.table.RocksLeaseTable;
+import io.leasehold.time.VirtualTime;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
@@ -25,6 +29,7 @@ import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.stream.Stream;
@@ -33,6 +38,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -88,8 +94,8 @@ final class BackupFileTest {
     assertThat(write(file)).isEqualTo(12);
     Duration later = Duration.ofHours(3);
 
-    new BackupFile(file).restore(config("n1"), at(BACKUP.plus(later)));
-    new BackupFile(file).restore(config("n2"), at(BACKUP));
+    new BackupFile(file).restore(config("n1"), Optional.empty(), at(BACKUP.plus(later)));
+    new BackupFile(file).restore(config("n2"), Optional.empty(), at(BACKUP));
 
     assertThat(floorOf("n1")).isGreaterThan(LAST_TOKEN + (later.toSeconds() << 20));
     assertThat(floorOf("n2")).as("by a clock that is behind").isGreaterThan(LAST_TOKEN);
@@ -103,7 +109,7 @@ final class BackupFileTest {
         root.resolve("scratch"),
         at(BACKUP));
 
-    file.restore(config("n1"), at(BACKUP));
+    file.restore(config("n1"), Optional.empty(), at(BACKUP));
 
     assertThat(floorOf("n1")).isGreaterThan(2 * LAST_TOKEN);
   }
@@ -114,7 +120,7 @@ final class BackupFileTest {
     BackupFile file = new BackupFile(root.resolve("leases.zip"));
     file.write(source(table), root.resolve("scratch"), yearLater);
 
-    file.restore(config("n1"), yearLater);
+    file.restore(config("n1"), Optional.empty(), yearLater);
 
     assertThat(floorOf("n1")).isGreaterThan(TokenBase.at(yearLater));
   }
@@ -127,15 +133,18 @@ final class BackupFileTest {
     write(file);
     Path survivor = root.resolve("survivor");
     new BackupFile(file)
-        .restore(StoreConfig.of("restored", "n1", Member.parseAll("n1=h:1"), survivor), at(BACKUP));
+        .restore(
+            StoreConfig.of("restored", "n1", Member.parseAll("n1=h:1"), survivor),
+            Optional.empty(),
+            at(BACKUP));
     if (!restoreTimeIsRecorded) {
       Path identity = survivor.resolve(NodeIdentity.FILE);
       Files.writeString(identity, Files.readString(identity).replaceFirst("restoredAt.*\n", ""));
       Files.setLastModifiedTime(identity, FileTime.from(BACKUP));
     }
 
-    Recovery.run(survivor, config("n1"), at(BACKUP.plusSeconds(60)));
-    Recovery.run(survivor, config("n2"), at(BACKUP.plusSeconds(160)));
+    Recovery.run(survivor, config("n1"), Optional.empty(), at(BACKUP.plusSeconds(60)));
+    Recovery.run(survivor, config("n2"), Optional.empty(), at(BACKUP.plusSeconds(160)));
 
     assertThat(floorOf("n2") - floorOf("n1")).isEqualTo(100L << 20);
   }
@@ -147,9 +156,117 @@ final class BackupFileTest {
     Path lostAndFound = Files.createDirectories(root.resolve("n1/lost+found"));
     Path gitkeep = Files.createFile(root.resolve("n1/.gitkeep"));
 
-    assertThat(new BackupFile(file).restore(config("n1"), at(BACKUP)).index()).isEqualTo(12);
+    assertThat(
+            new BackupFile(file)
+                .restore(config("n1"), Optional.empty(), at(BACKUP))
+                .contents()
+                .index())
+        .isEqualTo(12);
 
     assertThat(List.of(lostAndFound, gitkeep)).allMatch(Files::exists);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "0, 120000", // the restore's time is rounded up to a second
+    "31, 90000",
+    "121, 0",
+    "100000, 0",
+    "-100000, 120000" // the clock was set back, or is another machine's
+  })
+  void waitIsWhatRemainsOfTheLongestTtlAtTheStart(long startSeconds, long waitMillis)
+      throws IOException {
+    hold("report", "a", Duration.ofMinutes(2));
+    hold("other", "a", Duration.ofSeconds(10));
+    Path file = root.resolve("leases.zip");
+    write(file);
+    Instant restored = BACKUP.plus(Duration.ofDays(3)).plusMillis(999);
+
+    new BackupFile(file).restore(config("n1"), Optional.empty(), at(restored));
+
+    assertWaits(
+        "n1", restored.plusSeconds(startSeconds).minusMillis(999), Duration.ofMillis(waitMillis));
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {0, 5, 600})
+  void chosenWaitReplacesTheLongestTtl(long seconds) throws IOException {
+    hold("report", "a", Duration.ofMinutes(2));
+    Path file = root.resolve("leases.zip");
+    write(file);
+
+    new BackupFile(file)
+        .restore(config("n1"), Optional.of(Duration.ofSeconds(seconds)), at(BACKUP));
+
+    assertWaits("n1", BACKUP, Duration.ofSeconds(seconds));
+  }
+
+  @Test
+  void claimOfATickCausesNoWaitEvenIfAnOldManifestCountsIt() throws IOException {
+    hold("nightly/tick/20000", Ticks.claimOwner("a"), Duration.ofHours(24));
+    hold("own/tick/1", "a", Duration.ofSeconds(10));
+    Path file = root.resolve("leases.zip");
+    write(file);
+    assertThat(BackupFile.report(file).orElseThrow().longestTtl()).hasSeconds(10);
+    editManifest(file, "longestTtlMillis=10000", "longestTtlMillis=86400000");
+
+    new BackupFile(file).restore(config("n1"), Optional.empty(), at(BACKUP));
+
+    assertWaits("n1", BACKUP, Duration.ofSeconds(10));
+  }
+
+  @Test
+  void waitAfterAnUnconfirmedBackupCoversTheLeasesThatItsLogEnded() throws IOException {
+    Path file = root.resolve("leases.zip");
+    write(file);
+    editManifest(file, "true\nlongestTtlMillis=0", "false\nlongestTtlMillis=70000");
+
+    new BackupFile(file).restore(config("n1"), Optional.empty(), at(BACKUP));
+
+    assertWaits("n1", BACKUP, Duration.ofSeconds(70));
+  }
+
+  @Test
+  void directoryThatRelease15RestoredDoesNotWait() throws IOException {
+    hold("report", "a", Duration.ofMinutes(2));
+    Path file = root.resolve("leases.zip");
+    write(file);
+    new BackupFile(file).restore(config("n1"), Optional.empty(), at(BACKUP));
+    Path identity = root.resolve("n1").resolve(NodeIdentity.FILE);
+
+    Files.writeString(identity, Files.readString(identity).replaceFirst("holderWait.*\n", ""));
+
+    assertWaits("n1", BACKUP, Duration.ZERO);
+  }
+
+  private void hold(String name, String owner, Duration ttl) {
+    Holder holder = new Holder(new SessionId(1, 1), "n", owner);
+    long index = table.appliedIndex() + 1;
+    HeldLease lease =
+        new HeldLease(
+            name, holder, index, ttl.toNanos(), index, OptionalLong.empty(), List.of(), "");
+    table.write(List.of(new Change.PutLease(lease)), 3, index);
+  }
+
+  private static void editManifest(Path backup, String from, String to) throws IOException {
+    try (FileSystem zip = FileSystems.newFileSystem(backup)) {
+      Path properties = zip.getPath("backup.properties");
+      assertThat(Files.readString(properties)).contains(from);
+      Files.writeString(properties, Files.readString(properties).replace(from, to));
+    }
+  }
+
+  private void assertWaits(String id, Instant start, Duration expected) {
+    VirtualTime time = new VirtualTime();
+    try (DataDirectory directory = DataDirectory.open(config(id))) {
+      HolderWait wait = new HolderWait(directory.identity().origin(), at(start), time);
+      if (expected.isPositive()) {
+        time.advance(expected.minusNanos(1));
+        assertThat(wait.reason()).get().asString().contains("before " + start.plus(expected));
+        time.advance(Duration.ofNanos(1));
+      }
+      assertThat(wait.reason()).isEmpty();
+    }
   }
 
   @Test
@@ -174,7 +291,9 @@ final class BackupFileTest {
     Path file = root.resolve("leases.zip");
     write(file);
 
-    assertThatThrownBy(() -> new BackupFile(file).restore(config("n1"), at(BACKUP.minusSeconds(1))))
+    assertThatThrownBy(() ->
+            new BackupFile(file)
+                .restore(config("n1"), Optional.empty(), at(BACKUP.minusSeconds(1))))
         .isInstanceOf(StoreStartException.class)
         .hasMessageContaining("this machine's clock is before the time");
   }
@@ -183,13 +302,10 @@ final class BackupFileTest {
   void backupWithAWrongTermInItsManifestIsRejected() throws IOException {
     Path file = root.resolve("leases.zip");
     write(file);
-    try (FileSystem zip = FileSystems.newFileSystem(file)) {
-      Path properties = zip.getPath("backup.properties");
-      String text = Files.readString(properties, StandardCharsets.UTF_8);
-      Files.writeString(properties, text.replace("term=3", "term=77"), StandardCharsets.UTF_8);
-    }
+    editManifest(file, "term=3", "term=77");
 
-    assertThatThrownBy(() -> new BackupFile(file).restore(config("n1"), at(BACKUP)))
+    assertThatThrownBy(
+            () -> new BackupFile(file).restore(config("n1"), Optional.empty(), at(BACKUP)))
         .isInstanceOf(StoreStartException.class)
         .hasMessageContaining("does not end at the entry in the manifest");
   }
@@ -217,7 +333,7 @@ final class BackupFileTest {
             .count();
 
     assertThat(done).isEqualTo(1);
-    new BackupFile(file).restore(config("n1"), at(BACKUP));
+    new BackupFile(file).restore(config("n1"), Optional.empty(), at(BACKUP));
     assertThat(floorOf("n1")).isGreaterThan(LAST_TOKEN);
     try (Stream<Path> left = Files.list(root)) {
       assertThat(left.map(Path::toString)).noneMatch(name -> name.endsWith(".unfinished"));

@@ -2,6 +2,7 @@ package io.leasehold.store.member.storage.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leasehold.internal.time.Ticks;
 import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.Command;
 import io.leasehold.store.core.Limits;
@@ -34,6 +35,17 @@ final class LogReplayTest {
 
       assertThat(replay.table().state().leases()).isEqualTo(2);
       assertThat(replay.longestTtl()).hasSeconds(99);
+    }
+  }
+
+  @Test
+  void claimOfATickAndARejectedTtlAreNotTheLongestTtl(@TempDir Path folder) {
+    long day = Duration.ofDays(1).toNanos();
+    Command claim = new Command.Acquire("job/tick/7", Ticks.claimOwner("o"), day, 1, false, false);
+    try (LogReplay replay = new LogReplay(folder.resolve("table"))) {
+      replay.offer(entry(1, claim, acquire("rejected", 86_401), acquire("a", 10)));
+
+      assertThat(replay.longestTtl()).hasSeconds(10);
     }
   }
 
