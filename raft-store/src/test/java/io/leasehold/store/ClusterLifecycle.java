@@ -61,7 +61,7 @@ record ClusterLifecycle(Path root, List<Member> members, UnaryOperator<StoreConf
       assertHasLeases(n3, 4);
     }
     StoreConfig restored = StoreConfig.of("new", "n1", members.subList(0, 1), root.resolve("new"));
-    StoreNode.restore(backup, restored);
+    WithoutWait.restore(backup, restored);
     try (StoreNode node = SingleNodes.start(restored)) {
       assertHasLeases(node, 5);
     }

@@ -67,7 +67,7 @@ final class DefaultBootstrapIT {
         StoreCluster.get(old.leader().backup(backup), LIMIT);
       }
       try (StoreCluster restored = cluster("shop2", "n1")) {
-        StoreNode.restore(backup, restored.config("n1"));
+        WithoutWait.restore(backup, restored.config("n1"));
         assertHeld(restored.start("n1"), index);
         empty(restored);
 

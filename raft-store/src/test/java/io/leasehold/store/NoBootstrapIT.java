@@ -90,11 +90,11 @@ final class NoBootstrapIT {
     }
     List<Member> three = FreeMembers.three();
     for (Member member : three) {
-      StoreNode.restore(
+      WithoutWait.restore(
           backup, StoreConfig.of("test", member.id(), three, root.resolve(member.id())));
     }
     List<Member> one = List.of(FreeMembers.named("alone"));
-    StoreNode.recover(
+    WithoutWait.recover(
         root.resolve("old"), StoreConfig.of("test", "alone", one, root.resolve("alone")));
 
     for (List<Member> members : List.of(three, one)) {

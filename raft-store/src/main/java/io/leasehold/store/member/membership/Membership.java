@@ -25,6 +25,7 @@ import io.leasehold.store.member.ratis.patches.replication.PeerTimers;
 import io.leasehold.store.member.storage.DataDirectory;
 import io.leasehold.store.member.storage.PeerIdentity;
 import io.leasehold.store.member.storage.Peers;
+import io.leasehold.store.member.storage.backup.HolderWait;
 import io.leasehold.time.Ticker;
 import io.leasehold.time.Timer;
 import java.io.IOException;
@@ -124,6 +125,7 @@ public final class Membership implements AutoCloseable {
       Routes routes,
       PeerTimers timers,
       PauseDetector pauses,
+      HolderWait holderWait,
       Ticker ticker,
       Timer timer,
       Supplier<ReplicaCondition> condition,
@@ -145,7 +147,8 @@ public final class Membership implements AutoCloseable {
     this.ticker = ticker;
     this.startNanos = ticker.nanos();
     this.background = new BackgroundTasks("leasehold-" + config.nodeId() + "-members", timer);
-    this.search = new PeerDiscovery(config, directory.identity(), callers, roster, timer);
+    this.search =
+        new PeerDiscovery(config, directory.identity(), holderWait, callers, roster, timer);
     this.stops = new PlannedStops(ticker);
     this.linger = new Linger(config.nodeId(), roster, watch, timers, ticker);
     this.polls =

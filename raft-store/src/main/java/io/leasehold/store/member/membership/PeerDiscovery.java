@@ -8,10 +8,12 @@ import io.leasehold.store.member.peers.PeerQuestion;
 import io.leasehold.store.member.peers.Roster;
 import io.leasehold.store.member.port.connections.MemberFailures;
 import io.leasehold.store.member.storage.NodeIdentity;
+import io.leasehold.store.member.storage.backup.HolderWait;
 import io.leasehold.time.Timer;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -48,6 +50,7 @@ final class PeerDiscovery implements AutoCloseable {
 
   private final StoreConfig config;
   private final NodeIdentity identity;
+  private final HolderWait holderWait;
   private final boolean mayBootstrap;
   private final boolean listens;
   private final boolean restarted;
@@ -86,9 +89,15 @@ final class PeerDiscovery implements AutoCloseable {
   }
 
   PeerDiscovery(
-      StoreConfig config, NodeIdentity identity, Callers callers, Roster roster, Timer timer) {
+      StoreConfig config,
+      NodeIdentity identity,
+      HolderWait holderWait,
+      Callers callers,
+      Roster roster,
+      Timer timer) {
     this.config = config;
     this.identity = identity;
+    this.holderWait = holderWait;
     // A restore or recovery explicitly requests a new cluster, so it needs no bootstrap=true.
     this.mayBootstrap = config.mayBootstrap() || !identity.origin().backup().isEmpty();
     this.listens = !config.ephemeralPort();
@@ -168,6 +177,11 @@ final class PeerDiscovery implements AutoCloseable {
     boolean founds =
         step instanceof ClusterBootstrap.Propose
             || (step instanceof ClusterBootstrap.Enter enter && enter.founds());
+    Optional<String> oldHolders = holderWait.reason();
+    // A saved proposal shows that the wait ended in an earlier run.
+    if (founds && !restarted && oldHolders.isPresent()) {
+      return ClusterBootstrap.Wait.forPeers(oldHolders.get());
+    }
     return config.listener() && founds
         ? ClusterBootstrap.Wait.forPeers(
             "a listener cannot bootstrap a cluster: start the voters first")

@@ -61,6 +61,7 @@ import io.leasehold.store.member.storage.NodeIdentity;
 import io.leasehold.store.member.storage.PeerIdentity;
 import io.leasehold.store.member.storage.SnapshotSchedule;
 import io.leasehold.store.member.storage.SnapshotTaker;
+import io.leasehold.store.member.storage.backup.HolderWait;
 import io.leasehold.store.protocol.LeaseStore;
 import io.leasehold.store.protocol.codec.BatchCodec;
 import io.leasehold.store.protocol.proto.AdminProtos.ClusterReport;
@@ -207,6 +208,7 @@ final class ReplicaParts {
             routes,
             timers,
             pauses,
+            new HolderWait(directory.identity().origin(), wallClock, ticker),
             ticker,
             timer,
             this::condition,
