@@ -187,6 +187,10 @@ public final class RaftLeases implements LeaseProvider {
    * not notified. A member that is restored again after bootstrap has a new identity and must be
    * added.
    *
+   * <p>Grants after the backup are missing, and their holders may still be working. The new cluster
+   * therefore does not serve until the longest TTL in the backup has passed since this call, and
+   * its members' {@linkplain #health health} says so.
+   *
    * @param config the new member, with a new cluster name and an empty data directory
    * @return a description of the restored backup
    * @throws StoreStartException if the restore fails; the data directory is left empty
@@ -197,14 +201,25 @@ public final class RaftLeases implements LeaseProvider {
   }
 
   /**
+   * Like {@link #restore(Path, MemberConfig)}, with another wait for the old cluster's holders.
+   *
+   * @param wait the longest TTL that any application uses, or zero if all holders have exited
+   * @throws IllegalArgumentException if the wait is negative or exceeds 24 h
+   */
+  public static BackupContents restore(Path backup, MemberConfig config, Duration wait) {
+    requireServerLibraries();
+    return StoreNode.restore(backup, config.store(), Optional.of(wait)).contents();
+  }
+
+  /**
    * Creates the data directory of one member of a new cluster from the table and log of a surviving
    * member, after the permanent loss of a majority. Call it for every new member, with the same
    * survivor or a copy of it, before starting any of them.
    *
    * <p>Recovered leases get their full TTL, and new fencing tokens are greater than the old
    * cluster's, unless a token floor took effect after the recovered data. Grants that the survivor
-   * never received are missing, so follow {@link RecoveryReport#advice} before starting the new
-   * cluster.
+   * never received are missing, so the new cluster does not serve until {@link
+   * RecoveryReport#longestTtl} has passed since this call. Stop the old cluster first.
    *
    * <p>The survivor may be too damaged to start. Recovery needs only an intact table or snapshot,
    * or a log that was never compacted. {@link RecoveryReport#warnings} names damage that may have
@@ -217,6 +232,17 @@ public final class RaftLeases implements LeaseProvider {
   public static RecoveryReport recover(Path survivor, MemberConfig config) {
     requireServerLibraries();
     return StoreNode.recover(survivor, config.store());
+  }
+
+  /**
+   * Like {@link #recover(Path, MemberConfig)}, with another wait for the old cluster's holders.
+   *
+   * @param wait the longest TTL that any application uses, or zero if all holders have exited
+   * @throws IllegalArgumentException if the wait is negative or exceeds 24 h
+   */
+  public static RecoveryReport recover(Path survivor, MemberConfig config, Duration wait) {
+    requireServerLibraries();
+    return StoreNode.recover(survivor, config.store(), Optional.of(wait));
   }
 
   private static void requireServerLibraries() {
