@@ -145,7 +145,7 @@ final class OldFolderIT {
   void backupIsRestoredByThisVersion() throws Exception {
     StoreConfig config = restoredConfig();
 
-    assertThat(StoreNode.restore(copy("backup-1.zip"), config).cluster()).isEqualTo("fixture");
+    assertThat(WithoutWait.restore(copy("backup-1.zip"), config).cluster()).isEqualTo("fixture");
     assertHoldsTheFixture(config);
   }
 
@@ -207,7 +207,7 @@ final class OldFolderIT {
     Path backup = copy("backup-" + release + ".zip");
     StoreConfig config = restoredConfig();
 
-    BackupContents contents = StoreNode.restore(backup, config);
+    BackupContents contents = WithoutWait.restore(backup, config);
 
     assertThat(BackupFile.report(backup))
         .contains(new BackupReport(contents.index(), 3, true, TTL));
