@@ -11,11 +11,14 @@ import io.leasehold.raft.internal.session.ClientSettings;
 import io.leasehold.store.Member;
 import io.leasehold.store.TlsFiles;
 import io.leasehold.store.TlsIdentity;
+import io.leasehold.store.config.BootstrapSetting;
 import io.leasehold.store.config.ClientPortConfig;
 import io.leasehold.store.config.Quotas;
 import io.leasehold.store.config.StoreConfig;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -243,20 +246,39 @@ public final class MemberConfig {
   }
 
   /**
-   * Returns whether this member may take part in forming a new cluster. By default it may only if
-   * every member's host is written as {@code localhost} or as a loopback IP address.
+   * Returns whether this member, if its data directory is empty, may now take part in forming a new
+   * cluster. Without a {@link #bootstrapDate()}, it may only if every member's host is written as
+   * {@code localhost} or as a loopback IP address.
    */
   public boolean bootstrap() {
-    return store.mayBootstrap();
+    return store.bootstrapRefusal(Instant.now()).isEmpty();
   }
 
   /**
-   * Returns a copy with the given {@link #bootstrap()}. Turn it on only for a new cluster's first
-   * start. With it, members that have all lost their data form a second cluster, which grants
-   * leases that are still held.
+   * Returns a copy without a {@link #bootstrapDate()}. True, the default, lets empty members form a
+   * cluster only on loopback; false never does.
    */
   public MemberConfig withBootstrap(boolean allow) {
     return with(store.withBootstrap(allow));
+  }
+
+  /**
+   * Returns a copy with the given {@link #bootstrapDate()}, which can stay after the first start.
+   * Pass a fixed date: {@code LocalDate.now()} would renew the permission at every start, so that
+   * members that have all lost their data would grant leases that are still held.
+   */
+  public MemberConfig withBootstrap(LocalDate lastDay) {
+    return with(store.withBootstrap(lastDay));
+  }
+
+  /**
+   * Returns the date of a new cluster's first start. Empty members may form a cluster from seven
+   * days before it until it has ended in every time zone. A member with data ignores it.
+   */
+  public Optional<LocalDate> bootstrapDate() {
+    return store.bootstrap() instanceof BootstrapSetting.Until(LocalDate lastDay)
+        ? Optional.of(lastDay)
+        : Optional.empty();
   }
 
   /** Returns the value that new fencing tokens must exceed; 0, the default, for none. */

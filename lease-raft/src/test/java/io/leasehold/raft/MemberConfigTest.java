@@ -9,6 +9,8 @@ import io.leasehold.store.TlsIdentity;
 import io.leasehold.store.TlsPassword;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -48,7 +50,7 @@ final class MemberConfigTest {
           plain(MemberConfig::withBindPort, MemberConfig::bindPort, 17),
           plain(MemberConfig::withSnapshotLogBytes, MemberConfig::snapshotLogBytes, 8192L),
           plain(MemberConfig::withAllowUnsupportedRatis, MemberConfig::allowUnsupportedRatis, true),
-          plain(MemberConfig::withBootstrap, MemberConfig::bootstrap, true),
+          optional(MemberConfig::withBootstrap, MemberConfig::bootstrapDate, LocalDate.EPOCH),
           plain(MemberConfig::withFencingTokenFloor, MemberConfig::fencingTokenFloor, 22L),
           plain(MemberConfig::withClientRevokers, MemberConfig::clientRevokers, Set.of("r")),
           plain(MemberConfig::withClientAdmins, MemberConfig::clientAdmins, Set.of("a")),
@@ -127,6 +129,11 @@ final class MemberConfigTest {
     "client-admins,a b",
     "auto-replace-after,10ms",
     "bootstrap,flase",
+    "bootstrap,2026-02-30",
+    "bootstrap,20260331",
+    "bootstrap,31.03.2026",
+    "bootstrap,2026-03-31T10:00",
+    "bootstrap,today",
     "fencing-token-floor,-1",
     "fencing-token-floor,2e15",
     "fencing-token-floor,4503599627370497"
@@ -135,6 +142,17 @@ final class MemberConfigTest {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> MemberConfig.fromProperties(properties(key, value)))
         .withMessageStartingWith("invalid leasehold." + key);
+  }
+
+  @Test
+  void onlyACurrentDatePermitsABootstrapBeyondLoopback() {
+    LocalDate today = LocalDate.now(ZoneOffset.UTC);
+
+    assertThat(MemberConfig.fromProperties(properties("bootstrap", "true")).bootstrap()).isFalse();
+    assertThat(MemberConfig.fromProperties(properties("bootstrap", "" + today)).bootstrap())
+        .isTrue();
+    assertThat(DEFAULTS.withBootstrap(today.minusDays(2)).bootstrap()).isFalse();
+    assertThat(DEFAULTS.withBootstrap(today).withBootstrap(true)).isEqualTo(DEFAULTS);
   }
 
   @Test

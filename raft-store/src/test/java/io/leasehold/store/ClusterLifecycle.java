@@ -11,6 +11,8 @@ import io.leasehold.store.member.StoreNode;
 import java.io.File;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.UnaryOperator;
@@ -103,6 +105,9 @@ record ClusterLifecycle(Path root, List<Member> members, UnaryOperator<StoreConf
 
   private StoreNode start(String id, int listed) {
     StoreConfig config = StoreConfig.of("test", id, members.subList(0, listed), root.resolve(id));
-    return StoreNode.start(settings.apply(config.withSnapshotLogBytes(4_096)).withBootstrap(true));
+    return StoreNode.start(
+        settings
+            .apply(config.withSnapshotLogBytes(4_096))
+            .withBootstrap(LocalDate.now(ZoneOffset.UTC)));
   }
 }

@@ -6,23 +6,26 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.leasehold.store.StoreCluster.Client;
+import io.leasehold.store.config.StoreConfig;
 import io.leasehold.store.member.StoreNode;
 import io.leasehold.testing.FreePorts;
 import io.leasehold.testing.RecordedLog;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Members with host names, which resolve to loopback here, form no cluster by default. */
+/** Members with host names, which resolve to loopback here, form a cluster only by a date. */
 @NullMarked
 final class DefaultBootstrapIT {
 
   private static final Duration TTL = Duration.ofMinutes(5);
-  private static final String LEFT_ON = "bootstrap=true is set";
 
   @TempDir Path root;
 
@@ -77,7 +80,27 @@ final class DefaultBootstrapIT {
   }
 
   @Test
-  void memberWarnsOnlyIfItRestartsWithBootstrapOn() throws Exception {
+  void trueFormsNoClusterButTheAdvisedDateDoes() throws Exception {
+    run(True.class);
+  }
+
+  static final class True {
+    public static void main(String[] args) {
+      try (StoreCluster cluster = cluster("shop", "n1")) {
+        StoreNode node = cluster.start("n1", own -> own.withBootstrap(true));
+        assertKeepsWaiting(node);
+        String why = node.status().waitsFor().orElseThrow();
+        LocalDate advised = LocalDate.parse(why.replaceFirst(".*bootstrap=(\\S+) .*", "$1"));
+        cluster.stopAll();
+
+        assertThat(cluster.start("n1", own -> own.withBootstrap(advised)).status().waitsFor())
+            .isEmpty();
+      }
+    }
+  }
+
+  @Test
+  void memberWithDataAcceptsAnyValueWithoutAWarning() throws Exception {
     run(LeftOn.class);
   }
 
@@ -85,15 +108,18 @@ final class DefaultBootstrapIT {
     public static void main(String[] args) throws Exception {
       try (RecordedLog log = RecordedLog.of("io.leasehold.store.member.membership");
           StoreCluster cluster = cluster("shop", "n1")) {
-        bootstrapAndAcquire(cluster);
-        cluster.stopAll();
-        cluster.startAll();
-        cluster.stopAll();
-        assertThat(log.warningsWith(LEFT_ON)).isEmpty();
+        long index = bootstrapAndAcquire(cluster);
+        for (UnaryOperator<StoreConfig> value :
+            List.<UnaryOperator<StoreConfig>>of(
+                own -> own.withBootstrap(true),
+                own -> own.withBootstrap(false),
+                own -> own.withBootstrap(LocalDate.EPOCH),
+                own -> own.withBootstrap(LocalDate.MAX))) {
+          cluster.stopAll();
+          assertHeld(cluster.start("n1", value), index);
+        }
 
-        cluster.start("n1", own -> own.withBootstrap(true));
-
-        assertThat(log.warningsWith(LEFT_ON)).hasSize(1);
+        assertThat(log.warningsWith("bootstrap")).isEmpty();
       }
     }
   }
@@ -106,7 +132,10 @@ final class DefaultBootstrapIT {
 
   @CanIgnoreReturnValue
   private static long bootstrapAndAcquire(StoreCluster cluster) throws Exception {
-    cluster.members().forEach(member -> cluster.start(member.id(), own -> own.withBootstrap(true)));
+    LocalDate today = LocalDate.now(ZoneOffset.UTC);
+    cluster
+        .members()
+        .forEach(member -> cluster.start(member.id(), own -> own.withBootstrap(today)));
     await()
         .atMost(LIMIT)
         .until(() -> cluster.nodes().stream().allMatch(node -> node.status().leader().isPresent()));
@@ -133,7 +162,7 @@ final class DefaultBootstrapIT {
         .untilAsserted(() ->
             assertThat(node.status().waitsFor().orElse("it has formed a cluster"))
                 .containsSubsequence(
-                    "never served", "bootstrap=true", "otherwise", "restore a backup"));
+                    "never served", "bootstrap=2", "otherwise", "restore a backup"));
     assertThat(node.status().leader()).isEmpty();
   }
 }

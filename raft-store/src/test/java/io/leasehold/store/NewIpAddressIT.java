@@ -18,6 +18,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -76,7 +78,8 @@ final class NewIpAddressIT {
                       .withBindHost(ips.get(config.nodeId()))
                       .withCloseTimeout(LIMIT)
                       .withElectionTimeout(Duration.ofSeconds(2), Duration.ofSeconds(4)))) {
-        members.forEach(member -> cluster.start(member.id(), own -> own.withBootstrap(true)));
+        members.forEach(member ->
+            cluster.start(member.id(), own -> own.withBootstrap(LocalDate.now(ZoneOffset.UTC))));
         Client client = new Client(1);
         client.open(cluster.leader(), Duration.ofMinutes(5));
         for (String leader : List.of("n1", "n2")) {

@@ -41,8 +41,8 @@ final class NoBootstrapIT {
         cluster.stop(id);
         cluster.start(id, own -> own.withBootstrap(true));
       }
-      assertKeepsWaiting(cluster.node("n1"), "it is off on n3");
-      assertKeepsWaiting(cluster.node("n2"), "it is off on n3");
+      assertKeepsWaiting(cluster.node("n1"), "n3 may not bootstrap");
+      assertKeepsWaiting(cluster.node("n2"), "n3 may not bootstrap");
 
       cluster.stop("n3");
       cluster.start("n3", own -> own.withBootstrap(true));

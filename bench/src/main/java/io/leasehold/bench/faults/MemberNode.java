@@ -13,6 +13,8 @@ import io.leasehold.store.Member;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -42,14 +44,21 @@ final class MemberNode implements NodeCommands.Store {
     Commands.haltWithParent();
     String id = args[0];
     BenchLog.toFile(Path.of(args[2], id + ".log"));
-    RaftLeases leases =
-        RaftLeases.start(
-            MemberConfig.of("faults", id, Member.parseAll(args[1]), Path.of(args[2], id))
-                .withInsecureNetwork()
-                .withBootstrap(true));
+    MemberConfig config =
+        MemberConfig.of("faults", id, Member.parseAll(args[1]), Path.of(args[2], id));
+    RaftLeases leases = RaftLeases.start(withBootstrap(config.withInsecureNetwork()));
     Runtime.getRuntime().addShutdownHook(new Thread(leases::close));
     Commands.serve(new MemberNode(leases, id)::run);
     Runtime.getRuntime().halt(0);
+  }
+
+  private static MemberConfig withBootstrap(MemberConfig config) {
+    try {
+      return config.withBootstrap(LocalDate.now(ZoneOffset.UTC));
+    } catch (NoSuchMethodError earlierBuild) {
+      // The benchmark also compares builds that take no date.
+      return config.withBootstrap(true);
+    }
   }
 
   private long run(String[] words) {

@@ -12,6 +12,8 @@ import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -33,7 +35,7 @@ final class PodMemberMain {
             MemberConfig.of(
                     DuplicateMain.CLUSTER, id, Member.parseAll(arguments[1]), Path.of(arguments[2]))
                 .withInsecureNetwork()
-                .withBootstrap(true)
+                .withBootstrap(LocalDate.now(ZoneOffset.UTC))
                 .withAutoReplaceAfter(AUTO_REPLACE_AFTER));
     BufferedReader requests =
         new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));

@@ -98,8 +98,17 @@ final class InstancesIT {
     assertStays("n1", ACCEPTING_TRAFFIC);
 
     stop("n1");
-    start("n1", directory);
+    start("n1", directory, "leasehold.bootstrap=false");
     awaitState("n1", ACCEPTING_TRAFFIC);
+  }
+
+  @Test
+  void emptyMemberThatMayNotBootstrapIsNotReadyWhileItsPeersAreDown() {
+    start("n1", root, "leasehold.bootstrap=false");
+    waiting()
+        .until(() -> member("n1").status().waitsFor().orElseThrow().contains("not yet reachable"));
+
+    assertStays("n1", REFUSING_TRAFFIC);
   }
 
   @Test

@@ -7,6 +7,8 @@ import io.leasehold.store.Member;
 import io.leasehold.store.TlsFiles;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -26,7 +28,6 @@ import org.jspecify.annotations.Nullable;
  *     this size, but no fewer than 16,384 entries. The log is compacted up to the previous
  *     snapshot, so it occupies up to three times this size
  * @param closeTimeout how long closing waits for a leadership transfer
- * @param bootstrap empty for the default of {@link #mayBootstrap}
  * @param ephemeralPort whether the port was chosen at random, so that no existing cluster can call
  *     this node
  */
@@ -48,7 +49,7 @@ public record StoreConfig(
     boolean allowUnsupportedRatis,
     ClientPortConfig clients,
     Optional<Duration> autoReplaceAfter,
-    Optional<Boolean> bootstrap,
+    BootstrapSetting bootstrap,
     long fencingTokenFloor,
     boolean ephemeralPort) {
 
@@ -126,7 +127,7 @@ public record StoreConfig(
         false,
         ClientPortConfig.CLOSED,
         Optional.empty(),
-        Optional.empty(),
+        new BootstrapSetting.Flag(true),
         0,
         false);
   }
@@ -136,17 +137,9 @@ public record StoreConfig(
     return Optional.of(clients).filter(ClientPortConfig::isOpen);
   }
 
-  /**
-   * Whether a node with an empty data directory may form a new cluster. Members that have lost
-   * their disks look like a new cluster, so by default only a trial on loopback forms one.
-   */
-  public boolean mayBootstrap() {
-    return bootstrap.orElseGet(this::isOnLoopback);
-  }
-
-  /** Whether every member's host is written as a loopback host. */
-  public boolean isOnLoopback() {
-    return LoopbackHosts.includeAll(members);
+  /** Returns why a node with an empty data directory may not form a cluster; empty if it may. */
+  public Optional<String> bootstrapRefusal(Instant now) {
+    return bootstrap.refusal(LoopbackHosts.includeAll(members), now);
   }
 
   public StoreConfig withElectionTimeout(Duration min, Duration max) {
@@ -202,7 +195,12 @@ public record StoreConfig(
   }
 
   public StoreConfig withBootstrap(boolean allow) {
-    return with(copy -> copy.bootstrap = Optional.of(allow));
+    return with(copy -> copy.bootstrap = new BootstrapSetting.Flag(allow));
+  }
+
+  public StoreConfig withBootstrap(LocalDate lastDay) {
+    require("bootstrap", lastDay);
+    return with(copy -> copy.bootstrap = new BootstrapSetting.Until(lastDay));
   }
 
   public StoreConfig withFencingTokenFloor(long floor) {
@@ -258,7 +256,7 @@ public record StoreConfig(
     boolean allowUnsupportedRatis = allowUnsupportedRatis();
     ClientPortConfig clients = clients();
     Optional<Duration> autoReplaceAfter = autoReplaceAfter();
-    Optional<Boolean> bootstrap = bootstrap();
+    BootstrapSetting bootstrap = bootstrap();
     long fencingTokenFloor = fencingTokenFloor();
     boolean ephemeralPort = ephemeralPort();
   }

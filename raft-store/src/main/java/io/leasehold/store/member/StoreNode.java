@@ -59,9 +59,8 @@ public final class StoreNode implements LeaseStore, AutoCloseable {
 
   /**
    * Starts this node's replica, without waiting for a leader. A new cluster bootstraps once all
-   * configured members are running at the same time, and beyond loopback only with {@code
-   * bootstrap=true}; afterwards a majority is enough. {@link #status} reports why a node is
-   * waiting.
+   * configured members are running at the same time, and beyond loopback only with a bootstrap
+   * date; afterwards a majority is enough. {@link #status} reports why a node is waiting.
    *
    * @throws StoreStartException if the node cannot start; the message gives the cause and remedy
    */

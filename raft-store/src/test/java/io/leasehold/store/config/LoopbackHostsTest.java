@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.store.Member;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,11 +29,12 @@ final class LoopbackHostsTest {
     "localhost.example, false",
     "127.0.0.1.example, false"
   })
-  void bootstrapIsOnByDefaultOnlyIfEveryHostIsWrittenAsLoopback(String host, boolean on) {
+  void bootstrapWithoutADateIsOnOnlyIfEveryHostIsWrittenAsLoopback(String host, boolean on) {
     List<Member> members = List.of(new Member("n1", "127.0.0.1", 1), new Member("n2", host, 2));
     StoreConfig config = StoreConfig.of("test", "n1", members, Path.of("unused"));
 
-    assertThat(config.mayBootstrap()).isEqualTo(on);
-    assertThat(config.withBootstrap(!on).mayBootstrap()).isEqualTo(!on);
+    assertThat(config.bootstrapRefusal(Instant.EPOCH).isEmpty()).isEqualTo(on);
+    assertThat(config.withBootstrap(true).bootstrapRefusal(Instant.EPOCH).isEmpty()).isEqualTo(on);
+    assertThat(config.withBootstrap(false).bootstrapRefusal(Instant.EPOCH)).isPresent();
   }
 }

@@ -9,6 +9,7 @@ import io.leasehold.store.TlsFiles;
 import io.leasehold.store.TlsIdentity;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.LocalDate;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -31,7 +32,7 @@ final class NodeCommandTest {
     NodeCommand node =
         parse(
             "--auto-replace-after=1m",
-            "--bootstrap=false",
+            "--bootstrap=2026-03-31",
             "--fencing-token-floor=3000000000000000",
             "--listener",
             "--insecure",
@@ -44,7 +45,7 @@ final class NodeCommandTest {
         .isEqualTo(
             DEFAULTS
                 .withAutoReplaceAfter(Duration.ofMinutes(1))
-                .withBootstrap(false)
+                .withBootstrap(LocalDate.of(2026, 3, 31))
                 .withFencingTokenFloor(3_000_000_000_000_000L)
                 .asListener()
                 .withInsecureNetwork()
@@ -133,7 +134,7 @@ final class NodeCommandTest {
     "--connect=127.0.0.1:7201, --role",
     "--role=member --tls-client-key=k, --tls-key",
     "--bootstrap=flase, --bootstrap",
-    "--bootstrap= --check, must be true or false",
+    "--bootstrap= --check, must be a date",
     "--fencing-token-floor=2e15, --fencing-token-floor",
     "--auto-replace-after=soon, --auto-replace-after",
     "--log-to=syslog, --log-to"

@@ -77,6 +77,7 @@ final class SettingsTableTest {
     int n = 1 + random.nextInt(50);
     return switch (setting.syntax().label()) {
       case "BOOLEAN" -> String.valueOf(random.nextBoolean());
+      case "DATE" -> List.of("true", "false", "2026-03-31").get(random.nextInt(3));
       case "DURATION" ->
           List.of("%ss", "%s s", "PT%sS", "%s.5s", "%s000ms").get(random.nextInt(5)).formatted(n);
       case "FRACTION" -> "0." + n;

@@ -18,6 +18,8 @@ import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -141,9 +143,11 @@ public final class WorkloadCommand implements Callable<Integer> {
 
   private Role startMember(List<Member> all, Path directory, Recorder recorder) throws IOException {
     MemberConfig config =
-        MemberConfig.of(CLUSTER, id, all, directory)
-            .withSnapshotLogBytes(snapshotLogBytes)
-            .withBootstrap(run == 1);
+        MemberConfig.of(CLUSTER, id, all, directory).withSnapshotLogBytes(snapshotLogBytes);
+    config =
+        run == 1
+            ? config.withBootstrap(LocalDate.now(ZoneOffset.UTC))
+            : config.withBootstrap(false);
     config = tls().map(config::withTls).orElseGet(config::withInsecureNetwork);
     if (clientPort != 0) {
       config =

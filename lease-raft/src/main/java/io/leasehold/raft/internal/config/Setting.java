@@ -26,6 +26,8 @@ import static io.leasehold.raft.internal.config.Syntax.SEEDS;
 import io.leasehold.raft.MemberConfig;
 import io.leasehold.raft.RemoteLeasesConfig;
 import io.leasehold.raft.Role;
+import io.leasehold.store.config.BootstrapSetting;
+import java.time.LocalDate;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -81,10 +83,14 @@ public enum Setting {
       (member, on) -> on ? member.asListener() : member),
   BOOTSTRAP(
       MEMBER,
-      BOOLEAN,
+      Syntax.BOOTSTRAP,
       "",
-      "Let empty members form a new cluster. Set it for the first start only. On by default only if all members are on loopback.",
-      MemberConfig::withBootstrap),
+      "Date of a new cluster's first start, as YYYY-MM-DD: empty members may form a cluster until that day has ended. On loopback they need no date; false forbids it there too.",
+      (member, value) ->
+          switch (value) {
+            case BootstrapSetting.Flag(boolean on) -> member.withBootstrap(on);
+            case BootstrapSetting.Until(LocalDate lastDay) -> member.withBootstrap(lastDay);
+          }),
   FENCING_TOKEN_FLOOR(
       MEMBER,
       LONG,

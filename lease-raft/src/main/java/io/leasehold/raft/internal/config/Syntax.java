@@ -6,9 +6,12 @@ import io.leasehold.raft.Role;
 import io.leasehold.store.Member;
 import io.leasehold.store.TlsIdentity;
 import io.leasehold.store.TlsPassword;
+import io.leasehold.store.config.BootstrapSetting;
 import io.leasehold.store.config.Quotas;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.LocalDate;
+import java.time.format.DateTimeParseException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -39,6 +42,8 @@ public record Syntax<V>(String label, Class<?> type, Function<String, V> parser)
   public static final Syntax<Role> ROLE = new Syntax<>("ROLE", Role.class, Role::parse);
   public static final Syntax<Boolean> BOOLEAN =
       new Syntax<>("BOOLEAN", Boolean.class, Syntax::flag);
+  public static final Syntax<BootstrapSetting> BOOTSTRAP =
+      new Syntax<>("DATE", String.class, Syntax::bootstrap);
   public static final Syntax<Integer> PORT = number("PORT", Integer.class, Integer::valueOf);
   public static final Syntax<Integer> COUNT = number("N", Integer.class, Syntax::count);
   public static final Syntax<Long> LONG = number("N", Long.class, Long::valueOf);
@@ -88,6 +93,16 @@ public record Syntax<V>(String label, Class<?> type, Function<String, V> parser)
       case "false", "no", "off", "0" -> false;
       default -> throw new IllegalArgumentException("must be true or false");
     };
+  }
+
+  private static BootstrapSetting bootstrap(String text) {
+    try {
+      return text.contains("-")
+          ? new BootstrapSetting.Until(LocalDate.parse(text))
+          : new BootstrapSetting.Flag(flag(text));
+    } catch (DateTimeParseException | IllegalArgumentException e) {
+      throw new IllegalArgumentException("must be a date as YYYY-MM-DD, true or false", e);
+    }
   }
 
   private static int count(String text) {

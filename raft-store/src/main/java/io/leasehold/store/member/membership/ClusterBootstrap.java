@@ -8,6 +8,7 @@ import io.leasehold.store.member.storage.PeerIdentity;
 import io.leasehold.store.member.storage.Peers;
 import io.leasehold.store.protocol.Release;
 import java.nio.charset.StandardCharsets;
+import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -39,14 +40,6 @@ final class ClusterBootstrap {
   private static final String AFTER_DATA_LOSS =
       "choose a remedy (docs/operations.md, Lost or damaged data): unless its replacement has begun, reattach each original directory, or else recover or restore a backup";
 
-  private static final String FIRST_START =
-      "if the cluster has never served, start all members once with bootstrap=true (in Java, MemberConfig.withBootstrap)";
-
-  static final Wait NO_BOOTSTRAP =
-      Wait.rejected(
-          "its data directory is empty, no listed member has the cluster's data, and bootstrap is off: %s; otherwise list all members, and %s"
-              .formatted(FIRST_START, AFTER_DATA_LOSS));
-
   static final Wait UNCONFIRMED =
       Wait.forPeers(
           "not all members have confirmed the new cluster yet: if this persists, see their status for the reason");
@@ -59,9 +52,34 @@ final class ClusterBootstrap {
   private ClusterBootstrap() {}
 
   /**
+   * Whether a node may help to form a new cluster at this moment.
+   *
+   * @param refusal why it may not
+   * @param today the value of {@code bootstrap} that would permit it
+   */
+  record Permission(Optional<String> refusal, LocalDate today) {
+
+    boolean isGiven() {
+      return refusal.isEmpty();
+    }
+
+    private String advice(String members) {
+      return "if the cluster has never served, start %s with bootstrap=%s (in Java, MemberConfig.withBootstrap)"
+          .formatted(members, today);
+    }
+
+    /** Returns the wait of a node without permission whose peers have all reported no data. */
+    Optional<Wait> withoutData() {
+      return refusal.map(why ->
+          Wait.rejected(
+              "its data directory is empty, no listed member has the cluster's data, and %s: %s; otherwise list all members, and %s"
+                  .formatted(why, advice("all members"), AFTER_DATA_LOSS)));
+    }
+  }
+
+  /**
    * The local node.
    *
-   * @param mayBootstrap whether it may help to form a new cluster
    * @param proposed the group that it has agreed to bootstrap
    * @param restarted whether its peer id comes from an earlier start
    * @param caller a node that has called it and whose group has a member of its name
@@ -69,7 +87,7 @@ final class ClusterBootstrap {
    */
   record Self(
       RaftPeerId peer,
-      boolean mayBootstrap,
+      Permission permission,
       Optional<RaftGroupId> proposed,
       boolean restarted,
       Optional<PeerInfo> caller,
@@ -111,7 +129,6 @@ final class ClusterBootstrap {
    */
   static Step next(Self self, List<Member> members, Map<String, PeerInfo> answers) {
     PeerIdentity own = PeerIdentity.of(self.peer());
-    boolean mayBootstrap = self.mayBootstrap();
     List<Member> others = members.stream().filter(each -> !each.id().equals(own.name())).toList();
     for (Member other : others) {
       PeerInfo answer = answers.get(other.id());
@@ -147,27 +164,36 @@ final class ClusterBootstrap {
             .map(other -> other.id() + " (" + other.address() + ")")
             .collect(joining(", "));
     String refusing = namesOf(answers, answer -> !answer.mayBootstrap());
-    if (mayBootstrap && refusing.isEmpty()) {
+    Permission permission = self.permission();
+    if (permission.isGiven() && refusing.isEmpty()) {
       return found(self, members, missing, answers);
     }
+    // Rejected even while its peers are down, or a rollout would go on to empty the next member.
+    return new Wait(whyNoBootstrap(self, missing, refusing, answers), !permission.isGiven());
+  }
+
+  private static String whyNoBootstrap(
+      Self self, String missing, String refusing, Map<String, PeerInfo> answers) {
+    Permission permission = self.permission();
+    String cause = permission.refusal().orElse(refusing + " may not bootstrap");
     // An unreachable member may have the data, so it is too early for a recovery.
     if (!missing.isEmpty()) {
-      return Wait.forPeers(
-          "its data directory is empty, and bootstrap is off on %s: %s; otherwise start the others on their data directories (docs/operations.md, Lost or damaged data); not yet reachable: %s"
-              .formatted(mayBootstrap ? refusing : "this node", FIRST_START, missing));
+      return "its data directory is empty, and %s: %s; otherwise start the others on their data directories (docs/operations.md, Lost or damaged data); not yet reachable: %s"
+          .formatted(cause, permission.advice("all members"), missing);
     }
-    // Turning bootstrap on would not help a member that was left out of a restore.
-    if (mayBootstrap || answers.values().stream().anyMatch(PeerInfo::mayBootstrap)) {
-      Optional<Wait> mismatch = mismatch(own, answers);
+    // A permission would not help a member that was left out of a restore.
+    if (permission.isGiven() || answers.values().stream().anyMatch(PeerInfo::mayBootstrap)) {
+      Optional<Wait> mismatch = mismatch(PeerIdentity.of(self.peer()), answers);
       if (mismatch.isPresent()) {
-        return mismatch.get();
+        return mismatch.get().why();
       }
     }
-    return mayBootstrap
-        ? Wait.forPeers(
-            "bootstrapping a new cluster needs bootstrap=true on every member, and it is off on %s: if the cluster has never served, change the setting; otherwise %s"
-                .formatted(refusing, AFTER_DATA_LOSS))
-        : NO_BOOTSTRAP;
+    return permission
+        .withoutData()
+        .map(Wait::why)
+        .orElse(
+            "its data directory is empty, and %s: %s; otherwise %s"
+                .formatted(cause, permission.advice("all members"), AFTER_DATA_LOSS));
   }
 
   /** Prefers the addresses at which peers have just responded to those that they report. */
@@ -197,9 +223,11 @@ final class ClusterBootstrap {
       return Wait.rejected(
           "its data directory is a copy from before the cluster was bootstrapped: if a majority runs without this member, move the directory aside and start it with an empty directory; if not, keep the directory and recover (docs/operations.md, A lost disk)");
     }
-    if (!naming.isEmpty() && self.restarted() && !self.mayBootstrap()) {
+    Optional<String> refusal = self.permission().refusal();
+    if (!naming.isEmpty() && self.restarted() && refusal.isPresent()) {
       return Wait.rejected(
-          "its data directory is from an interrupted bootstrap, and bootstrap is off: if the cluster has never served, start it once with bootstrap=true; otherwise, if a majority runs without this member, move the directory aside and start it with an empty directory; if not, keep the directory and recover (docs/operations.md, A lost disk)");
+          "its data directory is from an interrupted bootstrap, and %s: %s; otherwise, if a majority runs without this member, move the directory aside and start it with an empty directory; if not, keep the directory and recover (docs/operations.md, A lost disk)"
+              .formatted(refusal.get(), self.permission().advice("it")));
     }
     return new Enter(choice.get(0), !naming.isEmpty());
   }

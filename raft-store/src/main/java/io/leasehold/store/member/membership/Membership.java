@@ -31,6 +31,7 @@ import io.leasehold.time.Timer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -73,7 +74,7 @@ public final class Membership implements AutoCloseable {
   private final BackgroundTasks background;
   private final MemberWatch watch;
   private final Supplier<ReplicaCondition> condition;
-  private final boolean bootstrap;
+  private final InstantSource wallClock;
   private final ReplacementLimit replacementLimit;
   private final ReplacementAdvice advice;
   private final PeerPolls polls;
@@ -128,6 +129,7 @@ public final class Membership implements AutoCloseable {
       HolderWait holderWait,
       Ticker ticker,
       Timer timer,
+      InstantSource wallClock,
       Supplier<ReplicaCondition> condition,
       Listener listener) {
     this.config = config;
@@ -137,7 +139,7 @@ public final class Membership implements AutoCloseable {
     this.routes = routes;
     this.condition = condition;
     this.listener = listener;
-    this.bootstrap = config.mayBootstrap();
+    this.wallClock = wallClock;
     this.replacementLimit =
         new ReplacementLimit(ticker, name -> roster.configured(name).isPresent());
     this.advice = new ReplacementAdvice(config.autoReplaceAfter(), replacementLimit);
@@ -148,7 +150,8 @@ public final class Membership implements AutoCloseable {
     this.startNanos = ticker.nanos();
     this.background = new BackgroundTasks("leasehold-" + config.nodeId() + "-members", timer);
     this.search =
-        new PeerDiscovery(config, directory.identity(), holderWait, callers, roster, timer);
+        new PeerDiscovery(
+            config, directory.identity(), holderWait, callers, roster, timer, wallClock);
     this.stops = new PlannedStops(ticker);
     this.linger = new Linger(config.nodeId(), roster, watch, timers, ticker);
     this.polls =
@@ -350,10 +353,6 @@ public final class Membership implements AutoCloseable {
   public void start(RaftServer server) throws IOException {
     if (!directory.identity().hasGroup()) {
       search.start(new GroupEntry(server));
-    } else if (bootstrap && !config.isOnLoopback()) {
-      LOG.warn(
-          "node {} already has a cluster, but bootstrap=true is set, so members that lose their disks could form a second one: remove the setting",
-          config.nodeId());
     }
   }
 
@@ -449,7 +448,8 @@ public final class Membership implements AutoCloseable {
     List<String> listed = config.members().stream().map(Member::id).toList();
     List<String> unlisted =
         roster.voters().stream().map(Member::id).filter(id -> !listed.contains(id)).toList();
-    if (bootstrap && !config.listener() && !unlisted.isEmpty()) {
+    boolean mayBootstrap = config.bootstrapRefusal(wallClock.instant()).isEmpty();
+    if (mayBootstrap && !config.listener() && !unlisted.isEmpty()) {
       LOG.warn(
           "node {}: its member list omits the voters {} and bootstrap is on, so it could form a second cluster after losing its data: set bootstrap=false, or list all members",
           config.nodeId(),

@@ -1,5 +1,6 @@
 package io.leasehold.store.member.membership;
 
+import io.leasehold.store.config.BootstrapSetting;
 import io.leasehold.store.config.StoreConfig;
 import io.leasehold.store.logging.QueuedLogger;
 import io.leasehold.store.member.peers.Callers;
@@ -12,6 +13,8 @@ import io.leasehold.store.member.storage.backup.HolderWait;
 import io.leasehold.time.Timer;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -51,7 +54,8 @@ final class PeerDiscovery implements AutoCloseable {
   private final StoreConfig config;
   private final NodeIdentity identity;
   private final HolderWait holderWait;
-  private final boolean mayBootstrap;
+  private final InstantSource wallClock;
+  private final boolean restored;
   private final boolean listens;
   private final boolean restarted;
   private final Callers callers;
@@ -94,12 +98,13 @@ final class PeerDiscovery implements AutoCloseable {
       HolderWait holderWait,
       Callers callers,
       Roster roster,
-      Timer timer) {
+      Timer timer,
+      InstantSource wallClock) {
     this.config = config;
     this.identity = identity;
     this.holderWait = holderWait;
-    // A restore or recovery explicitly requests a new cluster, so it needs no bootstrap=true.
-    this.mayBootstrap = config.mayBootstrap() || !identity.origin().backup().isEmpty();
+    this.wallClock = wallClock;
+    this.restored = !identity.origin().backup().isEmpty();
     this.listens = !config.ephemeralPort();
     this.restarted = identity.proposed().isPresent();
     this.callers = callers;
@@ -115,15 +120,23 @@ final class PeerDiscovery implements AutoCloseable {
   }
 
   /**
-   * Whether nothing but other members keeps this node from serving. False until they have been
-   * asked, because they may have a cluster that does not accept this node.
+   * Whether nothing but other members keeps this node from serving. False without permission to
+   * bootstrap, and until they have been asked, because their cluster may not accept this node.
    */
   boolean waitsForPeers() {
     return waitsForPeers;
   }
 
   boolean mayBootstrap() {
-    return mayBootstrap;
+    return permission().isGiven();
+  }
+
+  /** Reads the clock at each call, because a permission can end while the node waits. */
+  private ClusterBootstrap.Permission permission() {
+    Instant now = wallClock.instant();
+    // A restore or recovery explicitly requests a new cluster, so it needs no setting.
+    return new ClusterBootstrap.Permission(
+        restored ? Optional.empty() : config.bootstrapRefusal(now), BootstrapSetting.today(now));
   }
 
   /**
@@ -132,7 +145,7 @@ final class PeerDiscovery implements AutoCloseable {
    */
   void start(Found found) throws IOException {
     if (roster.others().isEmpty() && !config.listener()) {
-      if (mayBootstrap && listens) {
+      if (mayBootstrap() && listens) {
         listen(Duration.ZERO);
         listened.join();
       }
@@ -163,7 +176,7 @@ final class PeerDiscovery implements AutoCloseable {
     var self =
         new ClusterBootstrap.Self(
             identity.peer(),
-            mayBootstrap,
+            permission(),
             identity.proposed(),
             restarted,
             callers.latest(),
@@ -267,7 +280,7 @@ final class PeerDiscovery implements AutoCloseable {
       return;
     }
     waitsFor = why.toString();
-    if (wait.equals(ClusterBootstrap.NO_BOOTSTRAP)) {
+    if (permission().withoutData().equals(Optional.of(wait))) {
       LOG.warn("node {} is waiting: {}", config.nodeId(), waitsFor);
     } else if (!wait.equals(ClusterBootstrap.UNCONFIRMED)) {
       LOG.info("node {} is waiting: {}", config.nodeId(), waitsFor);

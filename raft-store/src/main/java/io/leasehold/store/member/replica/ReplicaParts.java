@@ -211,6 +211,7 @@ final class ReplicaParts {
             new HolderWait(directory.identity().origin(), wallClock, ticker),
             ticker,
             timer,
+            wallClock,
             this::condition,
             new MemberEvents());
     Limits limits = Limits.DEFAULT;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.leasehold.store.Member;
 import io.leasehold.store.config.StoreConfig;
 import io.leasehold.store.member.membership.ClusterBootstrap.Enter;
+import io.leasehold.store.member.membership.ClusterBootstrap.Permission;
 import io.leasehold.store.member.membership.ClusterBootstrap.Propose;
 import io.leasehold.store.member.membership.ClusterBootstrap.Self;
 import io.leasehold.store.member.membership.ClusterBootstrap.Step;
@@ -14,6 +15,7 @@ import io.leasehold.store.member.peers.PeerInfo;
 import io.leasehold.store.member.peers.PeerInfos;
 import io.leasehold.store.member.storage.PeerIdentity;
 import java.nio.file.Path;
+import java.time.LocalDate;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -64,8 +66,14 @@ final class ClusterBootstrapTest {
     return ClusterBootstrap.next(self(self, true, Optional.of(propose.group())), members, agreed);
   }
 
+  private static Permission permission(boolean isGiven) {
+    return new Permission(
+        isGiven ? Optional.empty() : Optional.of("bootstrap is off"), LocalDate.of(2026, 3, 31));
+  }
+
   private static Self self(RaftPeerId peer, boolean mayBootstrap, Optional<RaftGroupId> proposed) {
-    return new Self(peer, mayBootstrap, proposed, false, Optional.empty(), Optional.empty());
+    return new Self(
+        peer, permission(mayBootstrap), proposed, false, Optional.empty(), Optional.empty());
   }
 
   private static RaftGroup group(Step step) {
@@ -162,19 +170,39 @@ final class ClusterBootstrapTest {
     assertThat(why(early))
         .containsSubsequence(
             "if the cluster has never served",
-            "bootstrap=true",
+            "bootstrap=2026-03-31",
             "otherwise start the others",
             "not yet reachable: n3")
         .doesNotContain("recover", "restore");
-    assertThat(((Wait) early).isRejected()).isFalse();
+    assertThat(((Wait) early).isRejected()).isTrue();
     assertThat(((Wait) late).isRejected()).isTrue();
     assertThat(why(late))
         .containsSubsequence(
             "if the cluster has never served",
-            "bootstrap=true",
+            "bootstrap=2026-03-31",
             "unless its replacement has begun",
             "reattach",
             "restore a backup");
+  }
+
+  @Test
+  void nodeWithPermissionIsNotRejectedWhileItsPeersAreDown() {
+    assertThat(((Wait) next(peer("n1"), MEMBERS, Map.of())).isRejected()).isFalse();
+  }
+
+  @Test
+  void nodeCompletesABootstrapThatAPeerEnteredBeforeThePermissionEnded() {
+    RaftPeerId n1 = peer("n1");
+    RaftPeerId n2 = peer("n2");
+    RaftGroup group = group(next(n1, MEMBERS, responses(groupless(n2), groupless(peer("n3")))));
+
+    Step step =
+        ClusterBootstrap.next(
+            self(n1, false, Optional.of(group.getGroupId())),
+            MEMBERS,
+            responses(PeerInfos.of(n2, false, 7, Optional.of(group))));
+
+    assertThat(step).isEqualTo(new Enter(group, true));
   }
 
   @Test
@@ -231,7 +259,8 @@ final class ClusterBootstrapTest {
 
     Step step = ClusterBootstrap.next(self(peer("n1"), false, Optional.empty()), MEMBERS, restored);
 
-    assertThat(why(step)).contains("same backup").doesNotContain("bootstrap=true");
+    assertThat(why(step)).contains("same backup").doesNotContain("bootstrap=");
+    assertThat(((Wait) step).isRejected()).isTrue();
   }
 
   @Test
@@ -271,7 +300,13 @@ final class ClusterBootstrapTest {
         group(next(peer("n1"), MEMBERS, responses(groupless(n2), groupless(peer("n3")))));
     PeerInfo caller = PeerInfos.of(n2, false, 7, Optional.of(group));
     Self self =
-        new Self(peer("n1"), true, Optional.empty(), false, Optional.of(caller), Optional.empty());
+        new Self(
+            peer("n1"),
+            permission(true),
+            Optional.empty(),
+            false,
+            Optional.of(caller),
+            Optional.empty());
 
     assertThat(ClusterBootstrap.next(self, alone, Map.of())).isEqualTo(new Enter(group, false));
   }
@@ -280,7 +315,13 @@ final class ClusterBootstrapTest {
   @Test
   void requestForAPredecessorPreventsTheBootstrap() {
     Self self =
-        new Self(peer("n1"), true, Optional.empty(), false, Optional.empty(), Optional.of("n2"));
+        new Self(
+            peer("n1"),
+            permission(true),
+            Optional.empty(),
+            false,
+            Optional.empty(),
+            Optional.of("n2"));
 
     assertThat(why(ClusterBootstrap.next(self, MEMBERS.subList(0, 1), Map.of())))
         .contains("n2 calls it as a member of an existing cluster")
@@ -313,7 +354,7 @@ final class ClusterBootstrapTest {
     Self copy =
         new Self(
             n1,
-            true,
+            permission(true),
             Optional.of(RaftGroupId.valueOf(new UUID(1, 1))),
             true,
             Optional.empty(),
@@ -333,13 +374,18 @@ final class ClusterBootstrapTest {
     RaftGroup group = group(next(n1, MEMBERS, responses(groupless(n2), groupless(peer("n3")))));
     Self self =
         new Self(
-            n1, false, Optional.of(group.getGroupId()), true, Optional.empty(), Optional.empty());
+            n1,
+            permission(false),
+            Optional.of(group.getGroupId()),
+            true,
+            Optional.empty(),
+            Optional.empty());
 
     Step step =
         ClusterBootstrap.next(
             self, MEMBERS, responses(PeerInfos.of(n2, false, 7, Optional.of(group))));
 
-    assertThat(why(step)).contains("interrupted bootstrap");
+    assertThat(why(step)).contains("interrupted bootstrap", "bootstrap=2026-03-31");
   }
 
   @Test
@@ -458,7 +504,8 @@ final class ClusterBootstrapTest {
       }
       Step step =
           ClusterBootstrap.next(
-              new Self(id, true, proposed, restarted, Optional.empty(), Optional.empty()),
+              new Self(
+                  id, permission(true), proposed, restarted, Optional.empty(), Optional.empty()),
               MEMBERS,
               received);
       if (step instanceof Propose propose) {
