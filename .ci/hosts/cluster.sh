@@ -92,7 +92,7 @@ install_member() { # host; follows deployment.md up to the start
   commands=$(grep -o 'install -o leasehold [^`]*' "$checkout/docs/deployment.md") ||
     commands='install -o leasehold -m 600 n1.key n1.crt ca.crt /etc/leasehold' # Older manuals describe it in words.
   on "$1" "cd leasehold-members; ${commands//n1/n$1}" || return
-  sed -i "s/^#leasehold.tls/leasehold.tls/; s/n1/n$1/" "host$1$settings"
+  sed -i "s/^#leasehold.tls/leasehold.tls/; s/n1/n$1/; s/^#\(leasehold.bootstrap\)=.*/\1=$(date +%F)/" "host$1$settings"
   configure "$1" members=n1=host1:7101,n2=host2:7101,n3=host3:7101 \
     $(grep -oE 'bind-host=[0-9.]+' "$checkout/docs/deployment.md")
 }

@@ -115,8 +115,8 @@ spec: # the autoscaler sets the replicas
             - name: LEASEHOLD_CLIENT_ADVERTISED_ADDRESS
               value: $(POD).app-leases.$(NAMESPACE).svc:7201
             - {name: LEASEHOLD_CLIENT_ADMINS, value: admin}
-            - name: LEASEHOLD_BOOTSTRAP # this ConfigMap exists only during the cluster's first start
-              valueFrom: {configMapKeyRef: {name: leasehold-bootstrap, key: bootstrap, optional: true}}
+            - name: LEASEHOLD_BOOTSTRAP # the date of the cluster's first start
+              value: "2026-03-31"
             - {name: LEASEHOLD_AUTO_REPLACE_AFTER, value: 1m}
             - {name: LEASEHOLD_TLS_KEY, value: /etc/leasehold/members/$(POD).key}
             - {name: LEASEHOLD_TLS_CERTIFICATES, value: /etc/leasehold/members/$(POD).crt}

@@ -82,8 +82,8 @@ spec:
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
             - name: NAMESPACE
               valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
-            - name: LEASEHOLD_BOOTSTRAP # this ConfigMap exists only during the cluster's first start
-              valueFrom: {configMapKeyRef: {name: leasehold-bootstrap, key: bootstrap, optional: true}}
+            - name: LEASEHOLD_BOOTSTRAP # the date of the cluster's first start
+              value: "2026-03-31"
           args:
             - node
             - --from-environment

@@ -101,8 +101,8 @@ spec:
               value: shop-0=shop-0.shop-raft:7101,shop-1=shop-1.shop-raft:7101,witness-0=witness-0.shop-raft:7101
             - name: LEASEHOLD_DIR
               value: /var/lib/leasehold
-            - name: LEASEHOLD_BOOTSTRAP # this ConfigMap exists only during the cluster's first start
-              valueFrom: {configMapKeyRef: {name: leasehold-bootstrap, key: bootstrap, optional: true}}
+            - name: LEASEHOLD_BOOTSTRAP # the date of the cluster's first start
+              value: "2026-03-31"
             - name: LEASEHOLD_AUTO_REPLACE_AFTER
               value: 1m
             - name: LEASEHOLD_BIND_HOST
@@ -196,8 +196,8 @@ spec:
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
             - name: NAMESPACE
               valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
-            - name: LEASEHOLD_BOOTSTRAP # this ConfigMap exists only during the cluster's first start
-              valueFrom: {configMapKeyRef: {name: leasehold-bootstrap, key: bootstrap, optional: true}}
+            - name: LEASEHOLD_BOOTSTRAP # the date of the cluster's first start
+              value: "2026-03-31"
           args:
             - node
             - --from-environment

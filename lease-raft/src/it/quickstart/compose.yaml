@@ -8,7 +8,7 @@ x-cluster: &cluster
   LEASEHOLD_CLIENT_PORT: "7201"
   LEASEHOLD_CONNECT: n1:7201, n2:7201, n3:7201
   LEASEHOLD_DIR: /data
-  LEASEHOLD_BOOTSTRAP: ${BOOTSTRAP:-false} # true only for the first start
+  LEASEHOLD_BOOTSTRAP: "2026-03-31" # the date of the first start
   LEASEHOLD_INSECURE_NETWORK: "true" # no port is published
 services:
   n1:

@@ -13,6 +13,8 @@ import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -110,6 +112,7 @@ final class ServerArchiveIT {
     String readme =
         Files.readString(home.resolve("README.md"))
             .replaceAll("host([123])", "host$1.example")
+            .replace("bootstrap=2026-03-31", "bootstrap=" + LocalDate.now(ZoneOffset.UTC))
             .replace("7101", String.valueOf(FreePorts.next()));
     Files.writeString(
         home.resolve("hosts"),
@@ -146,7 +149,8 @@ final class ServerArchiveIT {
     assertThat(home.resolve("output")).hasContent("I hold the lease");
 
     members.keySet().forEach(ServerProcess::close);
-    assertEmptiedMembersWait(steps.get(2).strip().replace("--bootstrap=true", ""));
+    // An earlier date stands in for the passing of days.
+    assertEmptiedMembersWait(steps.get(2).strip() + " --bootstrap=2026-03-31");
   }
 
   private void assertEmptiedMembersWait(String restart) throws IOException {
@@ -160,7 +164,7 @@ final class ServerArchiveIT {
     }
     logs.forEach((member, log) ->
         member.awaitReady(
-            () -> Files.readString(log).matches("(?s).*no listed member.*bootstrap=true.*")));
+            () -> Files.readString(log).matches("(?s).*no listed member.*has passed.*")));
   }
 
   @Test

@@ -199,7 +199,7 @@ final class DeploymentIT {
       pods.start("worker-0", "worker-1");
 
       assertFailover(pods, "worker-0", "worker-1");
-      assertNoSecondCluster(pods, "members.yaml", "leasehold-0", "leasehold-1", "leasehold-2");
+      assertNoSecondCluster(pods, "leasehold-0", "leasehold-1", "leasehold-2");
     }
   }
 
@@ -214,7 +214,7 @@ final class DeploymentIT {
       assertThat(pods.administer("witness-0", "leasehold status")).contains("shop-0", "shop-1");
 
       assertFailover(pods, "shop-0", "shop-1");
-      assertNoSecondCluster(pods, "witness.yaml", "shop-0", "shop-1", "witness-0");
+      assertNoSecondCluster(pods, "shop-0", "shop-1", "witness-0");
     }
   }
 
@@ -224,7 +224,7 @@ final class DeploymentIT {
       pods.start("app-0", "app-1", "app-2", "app-3");
 
       waiting(pods).until(() -> token(pods, "app-3") > 0);
-      assertNoSecondCluster(pods, "autoscaled.yaml", "app-0", "app-1", "app-2");
+      assertNoSecondCluster(pods, "app-0", "app-1", "app-2");
     }
   }
 
@@ -296,20 +296,20 @@ final class DeploymentIT {
 
   private LocalPods pods(String... files) throws Exception {
     assumeTrue(Programs.areInstalled("openssl"), "openssl is not on the path");
-    LocalPods pods = new LocalPods(directory, read(files));
-    pods.applyConfigMaps(firstStart(files[0]).replaceFirst("(?s)kubectl apply.*", ""));
-    return pods;
+    List<String> copies = new ArrayList<>();
+    for (String file : files) {
+      copies.add(Files.copy(LocalPods.FILES.resolve(file), directory.resolve(file)).toString());
+    }
+    String setDate = inManual("(sed .*\\$\\(date .* " + files[0] + ")\n");
+    assertThat(
+            new ProcessBuilder("sh", "-c", setDate).directory(directory.toFile()).start().waitFor())
+        .isZero();
+    return new LocalPods(directory, read(copies.toArray(String[]::new)));
   }
 
-  /** Returns the manual's commands that start a new cluster from a manifest. */
-  private static String firstStart(String file) throws IOException {
-    return inManual("```sh\n(sh secrets.sh[^`]*kubectl apply -f " + file + "[^`]*)```");
-  }
-
-  /** Completes the manual's first start, and then starts the members on empty volumes. */
-  private static void assertNoSecondCluster(LocalPods pods, String file, String... members)
-      throws Exception {
-    pods.applyConfigMaps(firstStart(file));
+  /** Starts the members on empty volumes, days after their first start. */
+  private static void assertNoSecondCluster(LocalPods pods, String... members) throws Exception {
+    pods.passDays(3);
     pods.deleteAll();
     for (String member : members) {
       pods.loseVolume(member);
@@ -321,7 +321,7 @@ final class DeploymentIT {
       waiting(pods)
           .untilAsserted(() ->
               assertThat(pods.output(member))
-                  .containsSubsequence("no listed member", "bootstrap=true", "restore a backup"));
+                  .containsSubsequence("no listed member", "has passed", "restore a backup"));
       assertThat(pods.output(member)).doesNotContain("the members are", "working with token");
     }
   }

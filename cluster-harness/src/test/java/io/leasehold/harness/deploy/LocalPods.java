@@ -2,7 +2,6 @@ package io.leasehold.harness.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fabric8.kubernetes.api.model.ConfigMapKeySelector;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.EnvVarSource;
@@ -27,13 +26,13 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -85,7 +84,7 @@ final class LocalPods implements AutoCloseable {
   private final Map<String, Pod> pods = new LinkedHashMap<>();
   private final Map<String, String> ports = new HashMap<>();
   private final Map<String, Process> processes = new HashMap<>();
-  private final Map<String, Map<String, String>> configMaps = new HashMap<>();
+  private int daysPassed;
 
   LocalPods(Path directory, List<HasMetadata> resources) throws IOException, InterruptedException {
     this.directory = directory;
@@ -139,19 +138,9 @@ final class LocalPods implements AutoCloseable {
     return names;
   }
 
-  /** Carries out the commands that create or delete a ConfigMap, and ignores the others. */
-  void applyConfigMaps(String commands) {
-    Matcher command =
-        Pattern.compile(
-                "kubectl (create|delete) configmap (\\S+)(?: --from-literal=(\\w+)=(\\S+))?")
-            .matcher(commands);
-    while (command.find()) {
-      configMaps.put(
-          command.group(2),
-          command.group(1).equals("create")
-              ? Map.of(command.group(3), command.group(4))
-              : Map.of());
-    }
+  /** Moves the bootstrap date of later starts back, which stands in for the passing of days. */
+  void passDays(int days) {
+    daysPassed += days;
   }
 
   /** Replaces a stopped pod's volume with an empty one. */
@@ -168,15 +157,13 @@ final class LocalPods implements AutoCloseable {
         EnvVarSource source = variable.getValueFrom();
         if (source == null) {
           variables.put(variable.getName(), localized(variable.getValue(), name, variables));
-        } else if (source.getFieldRef() != null) {
-          variables.put(variable.getName(), fields.get(source.getFieldRef().getFieldPath()));
         } else {
-          ConfigMapKeySelector key = source.getConfigMapKeyRef();
-          assertThat(key.getOptional()).as("the pod starts without %s", key.getName()).isTrue();
-          Optional.ofNullable(configMaps.getOrDefault(key.getName(), Map.of()).get(key.getKey()))
-              .ifPresent(value -> variables.put(variable.getName(), value));
+          variables.put(variable.getName(), fields.get(source.getFieldRef().getFieldPath()));
         }
       }
+      variables.computeIfPresent(
+          "LEASEHOLD_BOOTSTRAP",
+          (_, date) -> LocalDate.parse(date).minusDays(daysPassed).toString());
       List<String> command = new ArrayList<>(entryPoint(container, variables));
       for (String argument : container.getArgs()) {
         command.add(localized(argument, name, variables));

@@ -9,6 +9,8 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -76,7 +78,10 @@ final class ProductionHosts implements AutoCloseable {
       for (String file : List.of(id + ".key", id + ".crt", "ca.crt")) {
         Files.copy(directory.resolve("leasehold-members/" + file), etc.resolve(file));
       }
-      String settings = block("http.port=").replaceAll("(?<=id=|/)n1", id);
+      String settings =
+          block("http.port=")
+              .replaceAll("(?<=id=|/)n1", id)
+              .replace("bootstrap=2026-03-31", "bootstrap=" + LocalDate.now(ZoneOffset.UTC));
       Files.writeString(etc.resolve("shop.properties"), localize(id, settings));
     }
   }

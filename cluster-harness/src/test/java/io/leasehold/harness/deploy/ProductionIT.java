@@ -59,19 +59,20 @@ final class ProductionIT {
   @Test
   @Timeout(value = 10, unit = TimeUnit.MINUTES)
   void programBootstrapsRestartsBacksUpAndReportsALostQuorum() throws Exception {
-    String bootstrap = block("-Dleasehold.bootstrap=true");
+    String start = block("Shop /etc/shop");
     String awaitTolerance = block("--require-tolerance");
     String backup = block("snapshot save");
     hosts.install();
     for (String id : IDS) {
-      members.put(id, hosts.start(id, bootstrap));
+      members.put(id, hosts.start(id, start));
     }
     for (String id : IDS) {
       awaitReadiness(id, 200);
     }
     long firstToken = waiting().until(this::greatestToken, token -> token > 0);
 
-    String restart = bootstrap.replace("-Dleasehold.bootstrap=true", "");
+    // An earlier date stands in for the passing of days.
+    String restart = start.replace("java ", "java -Dleasehold.bootstrap=2026-03-31 ");
     for (String id : IDS) {
       hosts.run(0, awaitTolerance);
       stop(id);
@@ -110,7 +111,7 @@ final class ProductionIT {
       waiting()
           .untilAsserted(() ->
               assertThat(get(id, "/health").body())
-                  .containsSubsequence("no listed member", "bootstrap=true", "restore a backup"));
+                  .containsSubsequence("no listed member", "has passed", "restore a backup"));
     }
     assertThat(greatestToken()).isZero();
   }

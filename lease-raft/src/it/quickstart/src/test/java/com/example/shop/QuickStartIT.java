@@ -8,6 +8,8 @@ import com.example.support.JavaProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -64,7 +66,7 @@ final class QuickStartIT {
   @Test
   void threeMembersARemoteClientAndAFourthInstanceShareTheWork() throws Exception {
     int clientPort = FreePorts.next();
-    startServices(clientPort, "true");
+    startServices(clientPort, LocalDate.now(ZoneOffset.UTC));
     await()
         .atMost(JavaProcess.TIMEOUT)
         .untilAsserted(() -> {
@@ -98,28 +100,37 @@ final class QuickStartIT {
   }
 
   @Test
-  void emptyVolumesFormNoClusterWithoutTheVariableOfTheFirstStart() throws Exception {
-    assertThat(Path.of("README.md")).content().contains("BOOTSTRAP=true docker compose up");
-
-    startServices(FreePorts.next(), "$1");
+  void emptyVolumesFormNoClusterAfterTheDateOfTheFirstStart() throws Exception {
+    startServices(FreePorts.next(), LocalDate.now(ZoneOffset.UTC).minusDays(2));
 
     await()
         .atMost(JavaProcess.TIMEOUT)
         .untilAsserted(() ->
             assertThat(started)
                 .map(JavaProcess::output)
-                .allMatch(output -> output.matches("(?s).*no listed member.*bootstrap=true.*")));
+                .allMatch(output -> output.matches("(?s).*no listed member.*has passed.*")));
     assertThat(owners()).isEmpty();
   }
 
-  /**
-   * @param bootstrap the value of the variable BOOTSTRAP, or $1 for the file's default
-   */
+  @Test
+  void yamlNeedsNoQuotesAroundTheBootstrapDate() throws Exception {
+    String yaml =
+        "leasehold: {cluster: shop, id: n1, dir: data, members: 'n1=127.0.0.1:%s', bootstrap: 2026-03-31}";
+    Path file =
+        Files.writeString(directory.resolve("member.yaml"), yaml.formatted(FreePorts.next()));
+
+    started.add(JavaProcess.start(directory, "-jar", JAR, "--spring.config.location=" + file));
+
+    await()
+        .atMost(JavaProcess.TIMEOUT)
+        .untilAsserted(
+            () -> assertThat(started.getFirst().output()).contains("date 2026-03-31 has passed"));
+  }
+
   @SuppressWarnings({"unchecked", "NullAway"}) // the Compose format fixes these keys and types
-  private void startServices(int clientPort, String bootstrap) throws IOException {
+  private void startServices(int clientPort, LocalDate firstStart) throws IOException {
     String compose =
-        Files.readString(Path.of("compose.yaml"))
-            .replaceAll("\\$\\{BOOTSTRAP:-(\\w+)}", '"' + bootstrap + '"');
+        Files.readString(Path.of("compose.yaml")).replace("2026-03-31", firstStart.toString());
     Path hosts = Files.writeString(directory.resolve("hosts"), "127.0.0.1 localhost n1 n2 n3\n");
     for (String host : List.of("n1", "n2", "n3")) {
       compose = compose.replace(host + ":7101", host + ":" + FreePorts.next());
