@@ -151,7 +151,7 @@ public final class RaftLeases implements LeaseProvider {
    * closed.
    *
    * <p>A new cluster bootstraps when all its members are up at the same time with empty data
-   * directories. Beyond loopback, that first start needs {@link MemberConfig#withBootstrap}. After
+   * directories. Beyond loopback, that first start needs {@link MemberConfig#bootstrapDate}. After
    * that, a majority is enough. A node that starts empty in an existing cluster has lost its votes,
    * so it does not serve until it is {@linkplain ClusterAdmin#addMember added}. Keep the data
    * directory on a persistent disk.
