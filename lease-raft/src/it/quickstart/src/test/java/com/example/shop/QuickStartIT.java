@@ -115,9 +115,9 @@ final class QuickStartIT {
   @Test
   void yamlNeedsNoQuotesAroundTheBootstrapDate() throws Exception {
     String yaml =
-        "leasehold: {cluster: shop, id: n1, dir: data, members: 'n1=127.0.0.1:%s', bootstrap: 2026-03-31}";
-    Path file =
-        Files.writeString(directory.resolve("member.yaml"), yaml.formatted(FreePorts.next()));
+        "leasehold: {cluster: shop, id: n1, dir: data, members: 'n1=127.0.0.1:%s', bootstrap: 2026-03-31}"
+            .formatted(FreePorts.next());
+    Path file = Files.writeString(directory.resolve("member.yaml"), yaml);
 
     started.add(JavaProcess.start(directory, "-jar", JAR, "--spring.config.location=" + file));
 
