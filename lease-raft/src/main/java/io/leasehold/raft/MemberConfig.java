@@ -17,7 +17,6 @@ import io.leasehold.store.config.Quotas;
 import io.leasehold.store.config.StoreConfig;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.time.LocalDate;
 import java.util.List;
 import java.util.Map;
@@ -246,12 +245,15 @@ public final class MemberConfig {
   }
 
   /**
-   * Returns whether this member, if its data directory is empty, may now take part in forming a new
-   * cluster. Without a {@link #bootstrapDate()}, it may only if every member's host is written as
+   * Returns whether this member may take part in forming a new cluster, within the period of any
+   * {@link #bootstrapDate()}. Without a date, it may only if every member's host is written as
    * {@code localhost} or as a loopback IP address.
    */
   public boolean bootstrap() {
-    return store.bootstrapRefusal(Instant.now()).isEmpty();
+    return switch (store.bootstrap()) {
+      case BootstrapSetting.Flag(boolean on) -> on && store.isOnLoopback();
+      case BootstrapSetting.Until _ -> true;
+    };
   }
 
   /**

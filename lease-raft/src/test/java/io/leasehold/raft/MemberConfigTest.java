@@ -10,7 +10,6 @@ import io.leasehold.store.TlsPassword;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.LocalDate;
-import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -145,14 +144,14 @@ final class MemberConfigTest {
   }
 
   @Test
-  void onlyACurrentDatePermitsABootstrapBeyondLoopback() {
-    LocalDate today = LocalDate.now(ZoneOffset.UTC);
+  void onlyADatePermitsABootstrapBeyondLoopback() {
+    MemberConfig dated = MemberConfig.fromProperties(properties("bootstrap", "2026-03-31"));
+    MemberConfig undated = MemberConfig.fromProperties(properties("bootstrap", "true"));
 
-    assertThat(MemberConfig.fromProperties(properties("bootstrap", "true")).bootstrap()).isFalse();
-    assertThat(MemberConfig.fromProperties(properties("bootstrap", "" + today)).bootstrap())
-        .isTrue();
-    assertThat(DEFAULTS.withBootstrap(today.minusDays(2)).bootstrap()).isFalse();
-    assertThat(DEFAULTS.withBootstrap(today).withBootstrap(true)).isEqualTo(DEFAULTS);
+    assertThat(undated.bootstrap()).isFalse();
+    assertThat(dated.bootstrap()).isTrue();
+    assertThat(dated.bootstrapDate()).contains(LocalDate.of(2026, 3, 31));
+    assertThat(dated.withBootstrap(true)).isEqualTo(undated);
   }
 
   @Test

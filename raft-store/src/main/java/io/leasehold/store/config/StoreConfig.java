@@ -139,7 +139,12 @@ public record StoreConfig(
 
   /** Returns why a node with an empty data directory may not form a cluster; empty if it may. */
   public Optional<String> bootstrapRefusal(Instant now) {
-    return bootstrap.refusal(LoopbackHosts.includeAll(members), now);
+    return bootstrap.refusal(isOnLoopback(), now);
+  }
+
+  /** Whether every member's host is written as a loopback host. */
+  public boolean isOnLoopback() {
+    return LoopbackHosts.includeAll(members);
   }
 
   public StoreConfig withElectionTimeout(Duration min, Duration max) {
