@@ -114,6 +114,21 @@ final class DerivedStageTest {
     }
   }
 
+  /** The JDK removes a stage from the request's dependents when its other source completes it. */
+  @Test
+  void otherDependentKeepsTheRequestAfterAStageHasLeftIt() {
+    HeldLease holder = holder(Recipe.SCOPE);
+    var request = request(Recipe.SCOPE);
+    var chain = completedFuture(null).thenCompose(now -> request).thenApply(this::work);
+    CompletableFuture<Void> slow = new CompletableFuture<>();
+    var _ = request.runAfterEither(slow, () -> {});
+
+    slow.complete(null);
+    holder.close();
+
+    assertThat(chain).isCompletedWithValue("done");
+  }
+
   @Test
   void blockedThreadKeepsTheRequest() {
     HeldLease holder = holder(Recipe.SCOPE);

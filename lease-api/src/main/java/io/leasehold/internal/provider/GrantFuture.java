@@ -3,8 +3,10 @@ package io.leasehold.internal.provider;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +27,12 @@ public class GrantFuture<T> extends CompletableFuture<T> {
 
   /** Counts the dependents that do not need the result. */
   private final AtomicInteger observers = new AtomicInteger();
+
+  /**
+   * Such a stage stays among the dependents of its pending source. One that a second source has
+   * completed, as in {@link #applyToEither}, does not.
+   */
+  private volatile boolean endedDirectly;
 
   /** Creates a pending request. Its owner must withdraw it if this future is cancelled. */
   public GrantFuture() {
@@ -63,7 +71,32 @@ public class GrantFuture<T> extends CompletableFuture<T> {
     if (equals(request)) {
       withdrawIfAbandoned();
     }
+    beforeDirectEnd();
     return super.complete(value);
+  }
+
+  @Override
+  public boolean completeExceptionally(Throwable failure) {
+    beforeDirectEnd();
+    return super.completeExceptionally(failure);
+  }
+
+  @Override
+  public boolean cancel(boolean mayInterruptIfRunning) {
+    beforeDirectEnd();
+    return super.cancel(mayInterruptIfRunning);
+  }
+
+  @Override
+  public CompletableFuture<T> completeAsync(Supplier<? extends T> supplier, Executor executor) {
+    beforeDirectEnd();
+    return super.completeAsync(supplier, executor);
+  }
+
+  private void beforeDirectEnd() {
+    if (!isDone()) {
+      endedDirectly = true;
+    }
   }
 
   @Override
@@ -97,13 +130,17 @@ public class GrantFuture<T> extends CompletableFuture<T> {
     if (isDone()) {
       return true;
     }
-    int stages = 0;
+    boolean hasStages = false;
+    int known = observers.get();
     for (GrantFuture<?> stage : derived) {
       if (!stage.isAbandoned()) {
         return false;
       }
-      stages++;
+      hasStages = true;
+      if (!stage.isDone() || stage.endedDirectly) {
+        known++;
+      }
     }
-    return stages > 0 && !isAwaited() && getNumberOfDependents() <= stages + observers.get();
+    return hasStages && !isAwaited() && getNumberOfDependents() <= known;
   }
 }
