@@ -112,10 +112,10 @@ public interface Lease {
    * seconds, shifted left by 20 bits, so that a recreated cluster continues above the old one.
    *
    * <p>Locks, Spring's lock registries and singletons with the same provider, name and owner share
-   * a grant. Behind a decorator, they find each other through this call or {@link #remaining()}. If
-   * neither reaches a built-in provider on the calling thread, they exclude all others on such
-   * leases with the same name and owner, even those of another store. They do not exclude those on
-   * a built-in provider's own handles, so give these another owner.
+   * a grant. Behind a decorator, they find each other through this call, {@link #remaining()} or
+   * {@link #onLost}. If none reaches a built-in provider on the calling thread, they exclude all
+   * others on such leases with the same name and owner, even those of another store. They do not
+   * exclude those on a built-in provider's own handles, so give these another owner.
    *
    * <p>If a decorator acquires further leases, they share their grants like any other handles.
    */

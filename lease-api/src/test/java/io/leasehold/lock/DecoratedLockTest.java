@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.leasehold.Lease;
 import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
+import io.leasehold.Subscription;
 import io.leasehold.memory.InMemoryCluster;
 import io.leasehold.servers.Warnings;
 import io.leasehold.spring.LeaseLockRegistry;
@@ -39,6 +40,7 @@ final class DecoratedLockTest {
   enum Hides {
     TOKEN_UNLESS_HELD,
     TOKEN_AND_DEADLINE_UNLESS_HELD,
+    EVERYTHING_UNLESS_HELD,
     EVERYTHING
   }
 
@@ -97,13 +99,30 @@ final class DecoratedLockTest {
     assertThat(tryLock(inAnotherStore("order"))).isTrue();
   }
 
-  @Test
-  void decoratorThatHidesOnlyItsTokenStillShowsItsStore() {
+  @ParameterizedTest
+  @EnumSource(names = {"TOKEN_UNLESS_HELD", "TOKEN_AND_DEADLINE_UNLESS_HELD"})
+  void decoratorThatHidesItsTokenStillShowsItsStore(Hides hides) {
     assertThat(tryLock(lease("order"))).isTrue();
 
-    assertThat(tryLock(hiding(Hides.TOKEN_UNLESS_HELD, inAnotherStore("order")))).isTrue();
-    assertThat(tryLock(hiding(Hides.TOKEN_UNLESS_HELD, lease("invoice")))).isTrue();
+    assertThat(tryLock(hiding(hides, inAnotherStore("order")))).isTrue();
+    assertThat(tryLock(hiding(hides, lease("invoice")))).isTrue();
     assertThat(tryLock(lease("invoice"))).isFalse();
+  }
+
+  @Test
+  void decoratorThatHidesAPrefixAndItsDeadlineLocksItsOwnLease() {
+    Function<String, Lease> ofTenant =
+        tenant -> {
+          Lease inner = lease(tenant + "/order");
+          return decorate(
+              hiding(Hides.TOKEN_AND_DEADLINE_UNLESS_HELD, inner),
+              _ -> inner.fencingToken(),
+              lease("order")::settings);
+        };
+    assertThat(tryLock(ofTenant.apply("a"))).isTrue();
+
+    assertThat(tryLock(lease("a/order"))).isFalse();
+    assertThat(tryLock(ofTenant.apply("b"))).isTrue();
   }
 
   @Test
@@ -258,10 +277,14 @@ final class DecoratedLockTest {
               case "remaining" ->
                   switch (hides) {
                     case TOKEN_UNLESS_HELD -> inner.remaining();
-                    case TOKEN_AND_DEADLINE_UNLESS_HELD ->
+                    case TOKEN_AND_DEADLINE_UNLESS_HELD, EVERYTHING_UNLESS_HELD ->
                         inner.checkAlive() ? inner.remaining() : Duration.ZERO;
                     case EVERYTHING -> inner.checkAlive() ? TTL : Duration.ZERO;
                   };
+              case "onLost" ->
+                  hides == Hides.EVERYTHING || hides == Hides.EVERYTHING_UNLESS_HELD
+                      ? (Subscription) () -> {}
+                      : method.invoke(inner, arguments);
               default -> method.invoke(inner, arguments);
             });
   }

@@ -52,10 +52,10 @@ final class DecoratedGrantTest extends JobTestBase {
     assertThat(job.started()).isEqualTo(2);
   }
 
-  @Test
-  void undecoratedReplacementWaitsForTheOldTask() {
-    assertReplacementWaits(
-        startOn(decorated(Decorator.READS_LEADER_FIRST), name), cluster.node("a"));
+  @ParameterizedTest
+  @EnumSource(names = {"READS_LEADER_FIRST", "FORWARDS_TOKEN_AND_DEADLINE_WHILE_HELD"})
+  void undecoratedReplacementWaitsForTheOldTask(Decorator kind) {
+    assertReplacementWaits(startOn(decorated(kind), name), cluster.node("a"));
   }
 
   @Test
@@ -114,7 +114,7 @@ final class DecoratedGrantTest extends JobTestBase {
         Lease.class,
         (proxy, method, arguments) -> {
           if (kind == Decorator.FORWARDS_ON_ANOTHER_THREAD
-              && Set.of("fencingToken", "remaining").contains(method.getName())) {
+              && Set.of("fencingToken", "remaining", "onLost").contains(method.getName())) {
             var call = new FutureTask<>(() -> method.invoke(lease, arguments));
             Thread.startVirtualThread(call);
             return call.get();

@@ -68,6 +68,7 @@ public final class HoldHandle implements Lease, Lockable.Handle {
   @Override
   public Subscription onLost(Consumer<LeaseLost> handler) {
     Arguments.checkNotNull("handler", handler);
+    hold.identify();
     return hold.onLost(handler);
   }
 

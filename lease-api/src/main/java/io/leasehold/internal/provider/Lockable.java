@@ -2,8 +2,10 @@ package io.leasehold.internal.provider;
 
 import io.leasehold.Lease;
 import io.leasehold.LeaseSettings;
+import io.leasehold.Subscription;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -13,8 +15,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A lock has only a {@link Lease}, which may be an application's decorator. A decorator hides
  * the handle's type, need not forward new methods, and may replace any argument or result. So the
- * state identifies itself through a thread-local, during a call of {@link Lease#fencingToken()} or
- * {@link Lease#remaining()}. If neither call reaches it, locks use {@link NamedGates}.
+ * state identifies itself through a thread-local, during a call of {@link Lease#fencingToken()},
+ * {@link Lease#remaining()} or {@link Lease#onLost}. If no call reaches it, locks use {@link
+ * NamedGates}.
  */
 public abstract class Lockable {
 
@@ -84,11 +87,27 @@ public abstract class Lockable {
     if (own != null) {
       return own;
     }
-    if (ofDeadline.isEmpty()) {
-      return settings == null && !ofToken.isEmpty() ? ofToken.getFirst() : null;
+    if (!ofDeadline.isEmpty()) {
+      // The decorator shows another name or owner than its lease has.
+      return common(ofToken, ofDeadline).orElse(ofDeadline.getFirst());
     }
-    // The decorator shows another name or owner than its lease has.
-    return ofToken.stream().filter(ofDeadline::contains).findFirst().orElse(ofDeadline.getFirst());
+    if (settings == null) {
+      return ofToken.isEmpty() ? null : ofToken.getFirst();
+    }
+    List<Lockable> ofLoss = readBy(() -> subscribeBriefly(lease));
+    own = matching(settings, ofLoss);
+    return own == null ? common(ofToken, ofLoss).orElse(null) : own;
+  }
+
+  /** Even a decorator that hides a lease until it is held must forward a subscription. */
+  private static Subscription subscribeBriefly(Lease lease) {
+    Subscription subscription = lease.onLost(_ -> {});
+    subscription.close();
+    return subscription;
+  }
+
+  private static Optional<Lockable> common(List<Lockable> some, List<Lockable> others) {
+    return some.stream().filter(others::contains).findFirst();
   }
 
   private static @Nullable Lockable matching(
@@ -128,7 +147,7 @@ public abstract class Lockable {
   }
 
   /**
-   * Must be called by the provider's {@link Lease#fencingToken()} and {@link Lease#remaining()}.
+   * Must be called by the provider's {@code fencingToken}, {@code remaining} and {@code onLost}.
    */
   public final void identify() {
     List<Lockable> states = LOOKUP.get();

@@ -170,6 +170,7 @@ final class RaftLease implements Lease, Lockable.Handle, WaitMeters {
   @Override
   public Subscription onLost(Consumer<LeaseLost> handler) {
     Arguments.checkNotNull("handler", handler);
+    state.identify();
     return state.onLost(handler);
   }
 
