@@ -1,7 +1,9 @@
 package io.leasehold.raft.spring;
 
 import io.leasehold.internal.singleton.AbortWatch;
+import org.springframework.transaction.NoTransactionException;
 import org.springframework.transaction.interceptor.RollbackRuleAttribute;
+import org.springframework.transaction.interceptor.TransactionAspectSupport;
 
 /**
  * Makes {@code @Transactional} roll back after a checked exception of an aborted task. The task
@@ -24,6 +26,17 @@ final class AbortRollbackRule extends RollbackRuleAttribute {
 
   @Override
   public int getDepth(Throwable exception) {
-    return AbortWatch.isTaskAborted() ? LAST_RESORT : NO_MATCH;
+    return AbortWatch.isTaskAborted() && (exception instanceof InterruptedException || !hasJoined())
+        ? LAST_RESORT
+        : NO_MATCH;
+  }
+
+  /** The caller of such a method may handle the exception, and still commit a last checkpoint. */
+  private static boolean hasJoined() {
+    try {
+      return !TransactionAspectSupport.currentTransactionStatus().isNewTransaction();
+    } catch (NoTransactionException _) {
+      return false; // Spring's interceptor is not the rule's only possible caller.
+    }
   }
 }

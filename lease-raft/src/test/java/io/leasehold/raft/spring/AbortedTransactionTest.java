@@ -112,6 +112,19 @@ final class AbortedTransactionTest {
   }
 
   @Test
+  void laterTransactionSurvivesACheckedExceptionOfAMethodThatJoinedIt() {
+    manager.onBegin = () -> manager.joins = true;
+
+    onTask(() -> {
+      stop();
+      service.run(
+          () -> assertThatThrownBy(() -> service.run(this::fail)).isInstanceOf(IOException.class));
+    });
+
+    assertThat(manager.ends).containsExactly("commit");
+  }
+
+  @Test
   void newTransactionInsideAnAbortedOneCommits() {
     onTask(() ->
         assertCommitFails(
@@ -269,6 +282,17 @@ final class AbortedTransactionTest {
   private static final class RecordedTransactions extends AbstractPlatformTransactionManager {
     final List<String> ends = new CopyOnWriteArrayList<>();
     Runnable onBegin = () -> {};
+    boolean joins;
+
+    @Override
+    protected boolean isExistingTransaction(Object transaction) {
+      return joins;
+    }
+
+    @Override
+    protected void doSetRollbackOnly(DefaultTransactionStatus status) {
+      ends.add("rollback-only");
+    }
 
     @Override
     protected Object doGetTransaction() {
