@@ -48,10 +48,12 @@ import org.jspecify.annotations.Nullable;
  *   <li>If the task returns or fails, the lease is released, so an idle node never holds it. This
  *       node competes again after the retry interval. A task that returns is therefore started
  *       again, here or on another node, so a job that must run only once does not belong here.
- *   <li>{@link #stepDown}, {@link #close()}, closing the provider and the JVM's exit cancel the
- *       task, wait for it to stop, and only then release the lease. The task has a {@linkplain
- *       Builder#shutdownGrace grace} to finish its step before it is interrupted. If it outlasts
- *       the provider's close timeout, the lease is left to expire.
+ *   <li>{@link #stepDown}, {@link #close()} and closing the provider cancel the task, wait for it
+ *       to stop, and only then release the lease. The task has a {@linkplain Builder#shutdownGrace
+ *       grace} to finish its step before it is interrupted. If it outlasts the provider's close
+ *       timeout, the lease is left to expire.
+ *   <li>The JVM's exit also cancels the task and waits for it. Without a schedule, the lease then
+ *       stays held until a close or the end of the process.
  * </ul>
  *
  * <p>With {@link Builder#every(Duration)}, {@link Builder#daily} or {@link Builder#calendar}, the

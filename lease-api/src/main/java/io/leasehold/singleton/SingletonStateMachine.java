@@ -63,6 +63,7 @@ final class SingletonStateMachine implements ShutdownGrace.Machine, RunningRecip
   private final List<Subscription> subscriptions = new ArrayList<>();
   private final List<CompletableFuture<Void>> steppedDown = new ArrayList<>();
   private final CompletableFuture<Void> workEnded = new CompletableFuture<>();
+  private final CompletableFuture<Void> leaseKept = new CompletableFuture<>();
   private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
   private volatile State state = State.COMPETING;
@@ -97,6 +98,9 @@ final class SingletonStateMachine implements ShutdownGrace.Machine, RunningRecip
   private long attempts;
   private long lostToken = -1;
   private boolean closing;
+
+  /** Whether {@link #stopAtExit} alone stops the task, so that the release is withheld. */
+  private boolean exiting;
 
   /** The application's task, or the loop that runs it for each tick under one grant. */
   interface Work {
@@ -197,7 +201,7 @@ final class SingletonStateMachine implements ShutdownGrace.Machine, RunningRecip
   @Override
   public Duration neededGrace() {
     TaskRun current = taskRun;
-    return hasWorkEnded() || (current != null && current.isAborted())
+    return hasWorkEnded() || leaseKept.isDone() || (current != null && current.isAborted())
         ? Duration.ZERO
         : grace.length();
   }
@@ -251,6 +255,29 @@ final class SingletonStateMachine implements ShutdownGrace.Machine, RunningRecip
     return workEnded.minimalCompletionStage();
   }
 
+  /**
+   * An application's hook may still be working as the leader, outside the task. So a singleton
+   * without ticks keeps its lease until it or its provider is closed, or the process ends.
+   */
+  @Override
+  public void stopAtExit() {
+    stopRequested = true;
+    events.execute(() -> {
+      TaskRun current = taskRun;
+      if (closing || current == null || current.isJob() || handle.isEmpty()) {
+        var _ = stopWork();
+      } else {
+        exiting = steppedDown.isEmpty();
+        leave("the JVM is exiting");
+      }
+    });
+  }
+
+  @Override
+  public CompletionStage<?> readyForExit() {
+    return CompletableFuture.anyOf(closed, leaseKept);
+  }
+
   /** Returns whether shutdown has begun and the task has stopped. */
   boolean hasWorkEnded() {
     return workEnded.isDone();
@@ -289,7 +316,9 @@ final class SingletonStateMachine implements ShutdownGrace.Machine, RunningRecip
     } else if (state == State.COMPETING && elapsed.compareTo(ttl.multipliedBy(ACQUIRE_TTLS)) > 0) {
       // Repeat the acquire. If the earlier one is still pending, it keeps its place in the queue.
       compete();
-    } else if (state == State.RELEASING && elapsed.compareTo(ttl.multipliedBy(RELEASE_TTLS)) > 0) {
+    } else if (state == State.RELEASING
+        && !exiting
+        && elapsed.compareTo(ttl.multipliedBy(RELEASE_TTLS)) > 0) {
       CompletionStage<Void> unusedRelease = registration.release(lease);
       afterRelease();
     } else if (state == State.RESTING && elapsed.compareTo(rest) > 0) {
@@ -483,7 +512,12 @@ final class SingletonStateMachine implements ShutdownGrace.Machine, RunningRecip
     } finally {
       over.cancel();
       taskRun = null;
-      release();
+      if (exiting) {
+        enter(State.RELEASING);
+        leaseKept.complete(null);
+      } else {
+        release();
+      }
     }
   }
 
@@ -498,6 +532,7 @@ final class SingletonStateMachine implements ShutdownGrace.Machine, RunningRecip
 
   /** Releases the lease or withdraws the acquire. No task is running at this point. */
   private void release() {
+    exiting = false;
     enter(State.RELEASING);
     long attempt = ++attempts;
     try {
@@ -564,6 +599,7 @@ final class SingletonStateMachine implements ShutdownGrace.Machine, RunningRecip
 
   private void stepDown(Duration cooldown, CompletableFuture<Void> done) {
     steppedDown.add(done);
+    endExit();
     Duration longer = cooldown.compareTo(rest) > 0 ? cooldown : rest;
     switch (state) {
       case CLOSED -> completeStepDowns();
@@ -582,6 +618,7 @@ final class SingletonStateMachine implements ShutdownGrace.Machine, RunningRecip
   private void close() {
     closing = true;
     streak.reset();
+    endExit();
     switch (state) {
       case RESTING -> {
         alarm.cancel();
@@ -595,6 +632,14 @@ final class SingletonStateMachine implements ShutdownGrace.Machine, RunningRecip
       case RELEASING -> signalWorkEnded();
       default -> leave("shutting down");
     }
+  }
+
+  /** Lets an explicit stop release the lease after {@link #stopAtExit}. */
+  private void endExit() {
+    if (exiting && state == State.RELEASING) {
+      release();
+    }
+    exiting = false;
   }
 
   private void leave(String why) {

@@ -9,6 +9,7 @@ import io.leasehold.TimedLease;
 import io.leasehold.internal.concurrent.Futures;
 import io.leasehold.internal.concurrent.RunningWork;
 import io.leasehold.internal.provider.Arguments;
+import io.leasehold.internal.singleton.AbortWatch;
 import io.leasehold.raft.internal.lease.LeaseClient;
 import io.leasehold.raft.internal.meters.ClientMetrics;
 import io.leasehold.raft.internal.runtime.ClientRuntime;
@@ -118,7 +119,8 @@ final class ClientProvider implements LeaseProvider {
       } finally {
         ended.complete(null);
       }
-    } else if (!first.equals(Thread.currentThread())) {
+    } else if (!first.equals(Thread.currentThread()) && AbortWatch.start().isEmpty()) {
+      // Not on a task's thread, because the first close may be waiting for that task.
       awaitConcurrentClose();
     }
   }

@@ -63,6 +63,21 @@ final class ConcurrentCloseIT {
   }
 
   @Test
+  void closeFromTheStoppingTaskDoesNotWaitForItself() {
+    RaftLeases leases = RaftLeases.start(config());
+    CompletableFuture<Void> started = new CompletableFuture<>();
+    Singleton.builder(leases, LeaseSettings.of("poller", "a", ofMinutes(30)))
+        .start(context -> {
+          started.complete(null);
+          context.sleep(ofMinutes(30));
+          leases.close();
+        });
+    assertThat(started).succeedsWithin(ofMinutes(1));
+
+    assertThat(closeOnNewThread(leases)).succeedsWithin(ofMinutes(1));
+  }
+
+  @Test
   void closeFromAStopActionDoesNotWaitForItself() {
     RaftLeases leases = RaftLeases.start(config());
     var _ = leases.lease(LeaseSettings.of("long", "a", ofMinutes(30)));

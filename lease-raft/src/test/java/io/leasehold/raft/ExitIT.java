@@ -59,7 +59,19 @@ final class ExitIT {
   @Test
   void tickThatIsDueDuringTheExitIsLeftToAnotherInstance() throws Exception {
     assertThat(new ChildJvm(directory).run(Exiting.class, "due during the exit"))
-        .contains("started: false, leases: []");
+        .contains("started: false, leases: []", "billing does not start");
+  }
+
+  @Test
+  void cancellationActionThatBlocksStopsNeitherTheExitNorOtherTasks() throws Exception {
+    assertThat(new ChildJvm(directory).run(Exiting.class, "exits when cancelled"))
+        .contains("the other task has stopped");
+  }
+
+  @Test
+  void leaderKeepsItsLeaseUntilTheApplicationsHookClosesIt() throws Exception {
+    assertThat(new ChildJvm(directory).run(Exiting.class, "leader"))
+        .contains("held while draining: true", "held after the close: false");
   }
 
   @Test
@@ -153,6 +165,27 @@ final class ExitIT {
           await().atMost(ofMinutes(1)).until(started.join()::isCancelled);
         }
         case "zero grace" -> task.shutdownGrace(Duration.ZERO).start(this::hang);
+        case "exits when cancelled" -> {
+          Singleton.builder(leases, LeaseSettings.of("exits", "a", ofHours(1)))
+              .shutdownGrace(ofSeconds(1))
+              .startAsync(context -> {
+                context.onCancel(() -> System.exit(1));
+                return new CompletableFuture<>();
+              });
+          task.start(context -> {
+            started.complete(context);
+            context.sleep(ofHours(1));
+            System.out.println("the other task has stopped");
+          });
+        }
+        case "leader" -> {
+          Singleton leader =
+              task.start(context -> {
+                started.complete(context);
+                context.sleep(ofHours(1));
+              });
+          Runtime.getRuntime().addShutdownHook(new Thread(() -> drainAndClose(leader)));
+        }
         case "provider stays open" ->
             task.start(context -> {
               started.complete(context);
@@ -167,6 +200,22 @@ final class ExitIT {
         }
       }
       started.join();
+    }
+
+    private void drainAndClose(Singleton leader) {
+      await()
+          .pollInSameThread()
+          .atMost(ofMinutes(1))
+          .until(() ->
+              leader.state() == Singleton.State.RELEASING
+                  || leader.state() == Singleton.State.CLOSED);
+      System.out.println("held while draining: " + isHeld());
+      leader.close();
+      System.out.println("held after the close: " + isHeld());
+    }
+
+    private boolean isHeld() {
+      return leases.inspector().find("billing").toCompletableFuture().join().isPresent();
     }
 
     private void hang(SingletonContext context) {

@@ -48,17 +48,21 @@ public final class JvmExit {
     return () -> remove(key);
   }
 
-  /** Like {@link #register}, for an action that blocks. It gets the caller's class loader. */
+  /** Like {@link #register}, for an action that blocks. */
   public static Subscription registerBlocking(Runnable action) {
-    ThreadContext context = ThreadContext.capture();
     return register(() ->
         CompletableFuture.runAsync(
             action,
             task -> {
-              if (!context.tryStart(NAME, task)) {
+              if (!tryStart(task)) {
                 task.run();
               }
             }));
+  }
+
+  /** Starts a thread of the exit, or returns false if the process is at its limit of threads. */
+  static boolean tryStart(Runnable task) {
+    return Threads.tryStart(Threads.sharedDaemon(NAME, task));
   }
 
   /** Returns whether the JVM is exiting. Exact after a call of {@link #register}. */

@@ -106,6 +106,10 @@ public final class Restartable {
     }
   }
 
+  String name() {
+    return name;
+  }
+
   /** Returns whether {@link #close} was called. */
   public boolean isClosed() {
     return closed;

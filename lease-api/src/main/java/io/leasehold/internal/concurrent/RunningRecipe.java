@@ -20,6 +20,16 @@ public interface RunningRecipe {
   /** Ends this start gracefully, and completes once its task has stopped. Idempotent. */
   CompletionStage<Void> stopWork();
 
+  /** Like {@link #stopWork}, for the JVM's exit, during which other hooks may still be working. */
+  default void stopAtExit() {
+    var _ = stopWork();
+  }
+
+  /** Returns a stage that completes once {@link #stopAtExit} has nothing more to do. */
+  default CompletionStage<?> readyForExit() {
+    return closed();
+  }
+
   /** Returns a stage that completes once this start has ended and released its leases. */
   CompletionStage<Void> closed();
 

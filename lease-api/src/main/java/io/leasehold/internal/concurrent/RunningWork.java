@@ -35,21 +35,18 @@ public final class RunningWork {
 
   private static final System.Logger LOGGER = ShutdownSafeLogger.of(RunningWork.class);
 
-  /** The time in which an exit lets an interrupted task end, and a release be confirmed. */
-  private static final Duration EXIT_ALLOWANCE = Duration.ofSeconds(1);
-
-  private static final Duration POLL = Duration.ofMillis(20);
+  private static final Duration POLL = Duration.ofMillis(10);
 
   private final Object lock = new Object();
   private final Set<Entry> entries = new LinkedHashSet<>();
   private final List<Consumer<RunningRecipe>> observers = new CopyOnWriteArrayList<>();
-  private final List<Runnable> stoppingObservers = new CopyOnWriteArrayList<>();
   private final List<BooleanSupplier> holds = new CopyOnWriteArrayList<>();
   private final AtomicLong longestTtlNanos = new AtomicLong();
   private @Nullable CompletableFuture<Void> stopped;
   private int recipesInRealTime;
   private Subscription exit = () -> {};
   private final Set<Object> stops = new HashSet<>();
+  private final Set<Object> contexts = ConcurrentHashMap.newKeySet();
   private final Set<Object> rejections = ConcurrentHashMap.newKeySet();
   private long stoppingSinceNanos;
   private volatile boolean closesAtExit;
@@ -94,15 +91,32 @@ public final class RunningWork {
         exit = JvmExit.registerBlocking(this::finishRecipes);
       }
     }
-    boolean rejected = recipe != null && recipe.handle().isPresent() && !rejections.isEmpty();
-    if (closing || rejected || (entry.delaysExit && JvmExit.hasBegun())) {
+    Optional<RunningRecipe.Handle> handle =
+        Optional.ofNullable(recipe).flatMap(RunningRecipe::handle);
+    if (closing) {
+      entry.stop();
+    } else if ((handle.isPresent() && !rejections.isEmpty())
+        || (entry.delaysExit && JvmExit.hasBegun())) {
+      handle.ifPresent(it ->
+          LOGGER.log(
+              System.Logger.Level.WARNING,
+              it.starts().name() + " does not start, because the application is shutting down"));
       entry.stop();
     } else if (recipe != null) {
       for (Consumer<RunningRecipe> observer : observers) {
-        observer.accept(recipe);
+        notify(observer, recipe);
       }
     }
     return () -> remove(entry);
+  }
+
+  /** An observer calls the application's meter registry, which must not keep work from starting. */
+  private static void notify(Consumer<RunningRecipe> observer, RunningRecipe recipe) {
+    try {
+      observer.accept(recipe);
+    } catch (RuntimeException e) {
+      LOGGER.log(System.Logger.Level.WARNING, "Cannot register the meters of a recipe", e);
+    }
   }
 
   private void remove(Entry entry) {
@@ -127,8 +141,19 @@ public final class RunningWork {
   /** Reports the {@link #recipes} and each later one, some possibly twice. */
   public Subscription observe(Consumer<RunningRecipe> observer) {
     observers.add(observer);
-    recipes().forEach(observer);
+    recipes().forEach(recipe -> notify(observer, recipe));
     return () -> observers.remove(observer);
+  }
+
+  /** Records that an application context uses the provider, until the result is closed. */
+  public Subscription addContext(Object context) {
+    contexts.add(context);
+    return () -> contexts.remove(context);
+  }
+
+  /** Returns whether another context uses the provider too, whose work may have to continue. */
+  public boolean hasContextBesides(Object context) {
+    return contexts.stream().anyMatch(other -> !other.equals(context));
   }
 
   /** Ends each recipe that starts from now on before it runs a task, until the result is closed. */
@@ -151,27 +176,17 @@ public final class RunningWork {
   /** Records that all work is being stopped. Close the result if the work resumes. */
   public Subscription markStopping() {
     Object key = new Object();
-    boolean first;
     synchronized (lock) {
-      first = stops.isEmpty();
-      stops.add(key);
-      if (first) {
+      if (stops.isEmpty()) {
         stoppingSinceNanos = System.nanoTime();
       }
-    }
-    if (first) {
-      stoppingObservers.forEach(Runnable::run);
+      stops.add(key);
     }
     return () -> {
       synchronized (lock) {
         stops.remove(key);
       }
     };
-  }
-
-  /** Registers an action that runs when {@link #isStopping} turns true. It must not block. */
-  public void onStopping(Runnable observer) {
-    stoppingObservers.add(observer);
   }
 
   /** Returns whether the provider's close, the JVM's exit or a framework is stopping the work. */
@@ -234,33 +249,22 @@ public final class RunningWork {
   /** Closes the provider at the JVM's exit, once no hold is open or the default grace has ended. */
   public Subscription closeAtExit(Runnable close) {
     closesAtExit = true;
+    ThreadContext context = ThreadContext.capture();
     return JvmExit.registerBlocking(() -> {
       awaitsHolds = hasOpenHold();
       var _ = markStopping();
       waitWhile(this::hasOpenHold, DEFAULT_GRACE);
       awaitsHolds = false;
-      close.run();
+      context.run(close);
     });
   }
 
-  /** Leaves the provider open, because other hooks, such as Pekko's, may still use it. */
   private void finishRecipes() {
     var _ = markStopping();
-    List<RunningRecipe> all = recipes().stream().filter(RunningRecipe::isInRealTime).toList();
-    CompletableFuture<?>[] released =
-        all.stream()
-            .filter(RunningRecipe::runsTask)
-            .map(recipe -> recipe.closed().toCompletableFuture())
-            .toArray(CompletableFuture<?>[]::new);
-    all.forEach(RunningRecipe::stopWork);
-    // The end of its grace aborts a task. This limit applies only if a recipe's timer is blocked.
-    waitWhile(
-        () -> all.stream().anyMatch(recipe -> recipe.neededGrace().isPositive()),
-        longest(all.stream().map(RunningRecipe::neededGrace)));
-    var _ = Futures.awaitUninterruptibly(CompletableFuture.allOf(released), EXIT_ALLOWANCE);
+    new RecipesAtExit(recipes()).finish();
   }
 
-  private static void waitWhile(BooleanSupplier condition, Duration limit) {
+  static void waitWhile(BooleanSupplier condition, Duration limit) {
     long start = System.nanoTime();
     CompletableFuture<Void> never = new CompletableFuture<>();
     while (condition.getAsBoolean() && System.nanoTime() - start < limit.toNanos()) {

@@ -1,5 +1,6 @@
 package io.leasehold.raft.spring;
 
+import io.leasehold.LeaseProvider;
 import io.leasehold.Subscription;
 import io.leasehold.internal.concurrent.RunningRecipe.Handle;
 import io.leasehold.internal.concurrent.RunningWork;
@@ -65,7 +66,7 @@ final class WorkStopper
   @Override
   public void stop() {
     starter.workMayRun = false;
-    List<RunningWork> providers = ContextWork.ofProviders(context.getBeanFactory());
+    List<RunningWork> providers = ownProviders();
     for (RunningWork provider : providers) {
       Subscription mark = provider.markStopping();
       starter.resumptions.add(mark::close);
@@ -89,6 +90,22 @@ final class WorkStopper
       }
     }
     await(stopping);
+  }
+
+  /** The recipes of a shared provider may be another context's, so only its last one stops them. */
+  private List<RunningWork> ownProviders() {
+    return ContextWork.ofProviders(context.getBeanFactory()).stream()
+        .filter(provider -> !provider.hasContextBesides(this))
+        .toList();
+  }
+
+  @Override
+  public Object postProcessAfterInitialization(Object bean, String name) {
+    if (bean instanceof LeaseProvider provider
+        && ContextWork.hasSingletonScope(context.getBeanFactory(), name)) {
+      RunningWork.of(provider).ifPresent(work -> atDestruction.add(work.addContext(this)));
+    }
+    return bean;
   }
 
   private record Stopping(WorkBean work, CompletableFuture<Void> stopped) {
@@ -124,7 +141,7 @@ final class WorkStopper
 
   /** Stops the recipes that start during the close, as in a last request, under closing beans. */
   private void stopLateRecipes() {
-    for (RunningWork provider : ContextWork.ofProviders(context.getBeanFactory())) {
+    for (RunningWork provider : ownProviders()) {
       atDestruction.add(provider.rejectRecipes());
     }
   }
@@ -156,6 +173,7 @@ final class WorkStopper
         && StackWalker.getInstance()
             .walk(calls ->
                 calls.anyMatch(call -> call.getMethodName().equals("destroySingletons")))) {
+      stopLateRecipes();
       stop();
     }
   }

@@ -25,6 +25,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 
@@ -204,15 +206,54 @@ final class RunTimeWorkTest {
     assertThat(failures("(others)")).as("a counter never falls").isEqualTo(1_900);
   }
 
-  @Test
-  void metersThatTheApplicationHasRegisteredStayItsOwn() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void metersThatTheApplicationHasRegisteredStayItsOwn(boolean afterTheStart) {
     context.refresh();
     Singleton own = singleton("own").buildAsync(run -> task("own", run));
-    var _ = SingletonMeters.register(own, registry);
+    if (afterTheStart) {
+      own.start();
+    }
+    SingletonMeters meters = SingletonMeters.register(own, registry);
     own.start();
+    time.runDue();
+    var _ = own.stop();
+    time.runDue();
+    own.start();
+    time.runDue();
     own.close();
 
-    assertThat(failures("own")).isZero();
+    assertThat(registry.get("leasehold.singleton.starts").functionCounter().count()).isEqualTo(2);
+    meters.close();
+    assertThat(registry.getMeters()).isEmpty();
+  }
+
+  @Test
+  void registryThatRejectsAMeterDoesNotKeepTheTaskFromStarting() {
+    context.refresh();
+    registry
+        .config()
+        .onMeterAdded(meter -> {
+          throw new IllegalArgumentException("planned");
+        });
+
+    start("task");
+
+    assertThat(events).containsExactly("start task");
+  }
+
+  @Test
+  void onlyTheLastContextOfASharedProviderStopsItsRecipes() {
+    context.refresh();
+    start("task");
+    try (var other = contextOf(leases)) {
+      other.refresh();
+    }
+    assertThat(events).containsExactly("start task", "close pool");
+
+    context.close();
+
+    assertThat(events).endsWith("stop task", "close pool");
   }
 
   @Test

@@ -13,6 +13,7 @@ import java.util.function.ToLongFunction;
  *
  * @param local registers the meters that are true of one instance alone
  * @param compared registers those by which the alerts compare instances, or notice an absence
+ * @param comparedName one of those, which every recipe has
  */
 public record RecipeKind<T>(
     Class<T> type,
@@ -20,7 +21,8 @@ public record RecipeKind<T>(
     String tag,
     Function<T, String> name,
     BiConsumer<RecipeMeters<T>, T> local,
-    BiConsumer<RecipeMeters<T>, T> compared) {
+    BiConsumer<RecipeMeters<T>, T> compared,
+    String comparedName) {
 
   public static final RecipeKind<Singleton> SINGLETON =
       new RecipeKind<>(
@@ -29,7 +31,8 @@ public record RecipeKind<T>(
           "singleton",
           Singleton::name,
           RecipeKind::localOfSingleton,
-          RecipeKind::comparedOfSingleton);
+          RecipeKind::comparedOfSingleton,
+          "started");
 
   public static final RecipeKind<Partitions> WORKER =
       new RecipeKind<>(
@@ -40,7 +43,8 @@ public record RecipeKind<T>(
           (meters, _) -> localOfWorker(meters),
           (meters, _) ->
               whileStarted(
-                  meters, "workers", "Workers in the group", it -> it.statistics().workers()));
+                  meters, "workers", "Workers in the group", it -> it.statistics().workers()),
+          "workers");
 
   /** Registers all meters of a recipe. */
   public RecipeMeters<T> register(T recipe, MeterRegistry registry, Tags tags) {

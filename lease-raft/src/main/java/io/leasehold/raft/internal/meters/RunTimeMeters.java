@@ -37,7 +37,7 @@ public final class RunTimeMeters<T> implements AutoCloseable {
     String name = kind.name().apply(recipe);
     String label = names.contains(name) || names.size() < NAMES_MAX ? name : OTHERS;
     RecipeMeters<T> meters = series.get(label);
-    if (closed || (meters == null && isRegistered(label))) {
+    if (closed || (meters == null && isRegistered("starts", label))) {
       return () -> {};
     }
     Subscription member;
@@ -52,11 +52,15 @@ public final class RunTimeMeters<T> implements AutoCloseable {
     return () -> remove(label, member);
   }
 
-  private boolean isRegistered(String label) {
-    return registry.find(kind.prefix() + "starts").tag(kind.tag(), label).meter() != null;
+  private boolean isRegistered(String meter, String label) {
+    return registry.find(kind.prefix() + meter).tag(kind.tag(), label).meter() != null;
   }
 
   private synchronized void remove(String label, Subscription member) {
+    if (isRegistered(kind.comparedName(), label)) {
+      series.remove(label); // The application has registered the same meters, and will remove them.
+      return;
+    }
     member.close();
     RecipeMeters<T> meters = series.get(label);
     if (meters != null && meters.isEmpty()) {
