@@ -36,7 +36,7 @@ final class DecoratedLockTest {
 
   private final Lease leader = lease("leader");
 
-  /** What a decorator hides of its lease. */
+  /** The calls that a decorator does not forward to its lease. */
   enum Hides {
     TOKEN_UNLESS_HELD,
     TOKEN_AND_DEADLINE_UNLESS_HELD,

@@ -16,7 +16,7 @@ import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** What a member tells the others about its work. */
+/** A member's report of its work to the other members. */
 final class WorkNeedsTest {
 
   private final CompletableFuture<Void> tick = new CompletableFuture<>();
