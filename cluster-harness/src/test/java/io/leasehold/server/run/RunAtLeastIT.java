@@ -80,7 +80,7 @@ final class RunAtLeastIT extends RunTestBase {
     tree.get(2).destroy();
 
     assertThat(survivors.join()).isEmpty();
-    assertThat(run.join()).isZero();
+    assertThat(run.join()).as("its background jobs were stopped").isEqualTo(124);
   }
 
   @Test
