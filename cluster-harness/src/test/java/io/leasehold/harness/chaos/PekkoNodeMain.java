@@ -22,6 +22,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -130,7 +132,7 @@ final class PekkoNodeMain {
     return RaftLeases.start(
         MemberConfig.of("shop", idOf(self), members, directory.resolve(idOf(self)))
             .withInsecureNetwork()
-            .withBootstrap(true));
+            .withBootstrap(LocalDate.now(ZoneOffset.UTC)));
   }
 
   private static String idOf(String host) {
@@ -159,7 +161,7 @@ final class PekkoNodeMain {
             RaftLeases.start(
                 MemberConfig.of("shop", id, members, Path.of(args[0], id))
                     .withInsecureNetwork()
-                    .withBootstrap(true)
+                    .withBootstrap(LocalDate.now(ZoneOffset.UTC))
                     .withClientPort(CLIENT_PORT + i));
       }
       System.out.println("@ready");
