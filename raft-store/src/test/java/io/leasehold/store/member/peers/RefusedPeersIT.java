@@ -703,7 +703,7 @@ final class RefusedPeersIT {
   private void sendRandomBytes() throws Exception {
     Random random = new Random(4_711);
     long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(SECONDS);
-    while (System.nanoTime() < end) {
+    for (int sent = 0; sent < 10 || System.nanoTime() < end; sent++) {
       byte[] bytes = new byte[1 + random.nextInt(20_000)];
       random.nextBytes(bytes);
       bytes[0] = 'x'; // must not look like the start of TLS or HTTP/2
