@@ -179,7 +179,12 @@ final class SigtermIT {
       SpringApplication spring = new SpringApplication(Application.class);
       spring.addInitializers((GenericApplicationContext context) -> {
         context.registerBean(MemberConfig.class, () -> config);
-        context.registerBean(Steps.class, () -> steps);
+        context.registerBean(
+            Steps.class,
+            () -> {
+              context.getBean(LeaseProvider.class); // Spring destroys the newer bean first.
+              return steps;
+            });
         for (String kind : asBeans ? KINDS : List.<String>of()) {
           if (kind.equals("partition")) {
             context.registerBean(
@@ -233,12 +238,15 @@ final class SigtermIT {
     private static void step(String kind, SingletonContext context, Steps steps) throws Exception {
       steps.write(kind + " 1");
       EXITING.await();
+      // An exit that waits only for the blocking ticks must not cover the other work by chance.
+      int pauseMillis = kind.endsWith("tick") && !kind.startsWith("async") ? 100 : 700;
       for (int part = 2; part <= PARTS; part++) {
         await()
             .dontCatchUncaughtExceptions()
             .pollInSameThread()
-            .during(ofMillis(300))
+            .during(ofMillis(pauseMillis))
             .until(context::isHeld);
+        assertThat(Thread.currentThread().isInterrupted()).isFalse();
         steps.write(kind + " " + part);
       }
     }
