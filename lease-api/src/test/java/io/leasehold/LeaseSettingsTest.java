@@ -85,8 +85,7 @@ final class LeaseSettingsTest {
         rejection("ttl", "99.999999 ms", it -> it.withTtl(Duration.ofMillis(100).minusNanos(1))),
         rejection("ttl", "over 24 h", it -> it.withTtl(Duration.ofHours(24).plusNanos(1))),
         rejection("ttl", "null", it -> it.withTtl(null)),
-        rejection(
-            "ttl", "null in the factory method", it -> LeaseSettings.of("printer", "a", null)),
+        rejection("ttl", "null in the factory method", _ -> LeaseSettings.of("printer", "a", null)),
         rejection("renewalInterval", "null", it -> it.withRenewalInterval(null)),
         rejection("renewalInterval", "zero", it -> it.withRenewalInterval(Duration.ZERO)),
         rejection("renewalInterval", "under 0", it -> it.withRenewalInterval(Duration.ofNanos(-1))),

@@ -125,7 +125,7 @@ final class ReleasedTicksTest {
               .apply(Singleton.builder(leases, LeaseSettings.of("jobs/report", "a", ofHours(1))))
               .timer(time)
               .clock(clock)
-              .startAsync(context -> completedStage(null));
+              .startAsync(_ -> completedStage(null));
       time.advance(length);
     }
   }

@@ -46,7 +46,7 @@ final class CallWindow {
    */
   <R> CompletableFuture<R> call(Supplier<CompletableFuture<R>> call, Duration ttl) {
     return turn(ttl.compareTo(WAIT_MAX) < 0 ? ttl : WAIT_MAX)
-        .thenCompose(room -> call.get().whenComplete((response, failure) -> completed()));
+        .thenCompose(_ -> call.get().whenComplete((_, _) -> completed()));
   }
 
   private CompletableFuture<Void> turn(Duration maxWait) {

@@ -70,7 +70,7 @@ final class EtcdClaim implements Claim {
   public CompletionStage<OptionalLong> ask() {
     return read()
         .exceptionallyCompose(EtcdClaim::withoutEffect)
-        .thenCompose(found -> admission.get().thenApply(admitted -> found.isEmpty()))
+        .thenCompose(found -> admission.get().thenApply(_ -> found.isEmpty()))
         .thenCompose(free ->
             free ? askForFreeKey() : CompletableFuture.completedFuture(OptionalLong.empty()));
   }
@@ -111,7 +111,7 @@ final class EtcdClaim implements Claim {
         .send(() -> putIfAbsent(granted.getID()))
         .exceptionallyCompose(failure ->
             EtcdFailures.isRejection(failure)
-                ? giveBack().thenCompose(revoked -> withoutEffect(failure))
+                ? giveBack().thenCompose(_ -> withoutEffect(failure))
                 : CompletableFuture.failedFuture(failure))
         .thenCompose(response -> written(granted.getID(), response));
   }
@@ -133,10 +133,10 @@ final class EtcdClaim implements Claim {
     OptionalLong own =
         response.isSucceeded()
             ? OptionalLong.of(response.getHeader().getRevision())
-            : tokenOf(itsLease, response.getGetResponses().get(0).getKvs());
+            : tokenOf(itsLease, response.getGetResponses().getFirst().getKvs());
     if (own.isEmpty()) {
       // Revoking the etcd lease makes attempts that are still in flight fail.
-      return giveBack().thenApply(revoked -> own);
+      return giveBack().thenApply(_ -> own);
     }
     token = own.getAsLong();
     return CompletableFuture.completedFuture(own);
@@ -164,7 +164,7 @@ final class EtcdClaim implements Claim {
   private CompletionStage<Optional<LeaseLost.Reason>> keepAlive(long itsLease, boolean hasKey) {
     return hedging
         .send(() -> client.getLeaseClient().keepAliveOnce(itsLease))
-        .handle((renewed, failure) -> {
+        .handle((_, failure) -> {
           if (failure != null && EtcdFailures.isLeaseNotFound(failure)) {
             return Optional.of(LeaseLost.Reason.EXPIRED);
           }
@@ -189,7 +189,7 @@ final class EtcdClaim implements Claim {
     }
     return hedging
         .send(() -> client.getLeaseClient().revoke(itsLease))
-        .handle((revoked, failure) -> {
+        .handle((_, failure) -> {
           if (failure != null && !EtcdFailures.isLeaseNotFound(failure)) {
             throw new CompletionException(failure);
           }

@@ -122,7 +122,7 @@ public final class EtcdLeases {
             prefix,
             timer,
             new CallWindow(timer),
-            checksVersion ? versionCheck::admit : ttl -> completedFuture(null)),
+            checksVersion ? versionCheck::admit : _ -> completedFuture(null)),
         () -> {
           versionCheck.close();
           timer.close();

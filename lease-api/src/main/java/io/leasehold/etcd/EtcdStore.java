@@ -57,7 +57,7 @@ record EtcdStore(
     Context previous = call.attach();
     try {
       Watch.Watcher watcher =
-          client.getWatchClient().watch(key(name), deletions, deleted -> Context.ROOT.run(freed));
+          client.getWatchClient().watch(key(name), deletions, _ -> Context.ROOT.run(freed));
       return () -> {
         try (call) {
           watcher.close();

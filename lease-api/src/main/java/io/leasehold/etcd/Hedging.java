@@ -52,8 +52,7 @@ record Hedging(Timer timer, CallWindow window, Duration ttl) {
                         && result.completeExceptionally(failure));
     if (!last) {
       Timer.Cancellable next = timer.schedule(delay(), () -> attempt(request, number + 1, result));
-      CompletableFuture<R> unusedCleanup =
-          result.whenComplete((response, failure) -> next.cancel());
+      CompletableFuture<R> unusedCleanup = result.whenComplete((_, _) -> next.cancel());
     }
     return attempt;
   }

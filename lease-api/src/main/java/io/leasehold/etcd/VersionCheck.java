@@ -124,7 +124,7 @@ final class VersionCheck implements AutoCloseable {
         new Hedging(timer, new CallWindow(timer), ROUND)
             .send(() -> client.getClusterClient().listMember())
             .thenComposeAsync(cluster -> query(cluster.getMembers()), calls::run)
-            .whenComplete((done, failure) -> {
+            .whenComplete((_, failure) -> {
               if (failure != null && tooOld.isEmpty() && !open.isCancelled()) {
                 LOGGER.log(
                     System.Logger.Level.INFO,
@@ -145,7 +145,7 @@ final class VersionCheck implements AutoCloseable {
   }
 
   private CompletableFuture<Void> query(Member member) {
-    URI advertised = member.getClientURIs().get(0);
+    URI advertised = member.getClientURIs().getFirst();
     return client
         .getMaintenanceClient()
         .statusMember("ip:///" + advertised.getRawAuthority())

@@ -69,7 +69,7 @@ final class KubernetesClaim implements Claim {
   }
 
   private synchronized <R> CompletableFuture<R> afterAcquire(Supplier<R> request) {
-    return acquire.handleAsync((token, failure) -> request.get(), executor);
+    return acquire.handleAsync((_, _) -> request.get(), executor);
   }
 
   @Override
@@ -207,7 +207,7 @@ final class KubernetesClaim implements Claim {
   @Override
   public CompletionStage<Void> giveBack() {
     givenBack = true;
-    return afterAcquire(this::giveBackNow).thenAccept(done -> {});
+    return afterAcquire(this::giveBackNow).thenAccept(_ -> {});
   }
 
   private boolean giveBackNow() {

@@ -222,7 +222,7 @@ final class Acquisition<T extends HeldLease> {
     AtomicBoolean slow = new AtomicBoolean();
     Timer.Cancellable stopwatch = timer.schedule(SLOW, () -> slow.set(true));
     return response
-        .whenComplete((value, failure) -> stopwatch.cancel())
+        .whenComplete((_, _) -> stopwatch.cancel())
         .exceptionallyCompose(failure ->
             left > 1 && slow.get() && !hasEnded() && keepsOrder.getAsBoolean()
                 ? attempt(left - 1, keepsOrder, step)
@@ -252,7 +252,7 @@ final class Acquisition<T extends HeldLease> {
 
   /** Makes a failed request fail the call without waiting for its other pending requests. */
   private CompletionStage<Boolean> failEarly(Lease lease, CompletionStage<Boolean> response) {
-    return response.whenComplete((granted, failure) -> {
+    return response.whenComplete((_, failure) -> {
       if (failure != null && isRequested(lease)) {
         fail(Futures.unwrap(failure));
       }
@@ -292,7 +292,7 @@ final class Acquisition<T extends HeldLease> {
    */
   private CompletableFuture<?> release(Lease lease) {
     forget(lease);
-    CompletableFuture<?> done = lease.release().exceptionally(e -> null).toCompletableFuture();
+    CompletableFuture<?> done = lease.release().exceptionally(_ -> null).toCompletableFuture();
     synchronized (this) {
       releases.removeIf(CompletableFuture::isDone);
       releases.add(done);
@@ -311,8 +311,8 @@ final class Acquisition<T extends HeldLease> {
   void inBackground(Supplier<CompletionStage<?>> steps) {
     var _ =
         completedFuture(null)
-            .thenCompose(now -> steps.get())
-            .whenComplete((value, failure) -> {
+            .thenCompose(_ -> steps.get())
+            .whenComplete((_, failure) -> {
               // Ignore timeouts: they come from requests that this call has withdrawn.
               if (failure != null && !(Futures.unwrap(failure) instanceof TimeoutException)) {
                 fail(Futures.unwrap(failure));
@@ -334,7 +334,7 @@ final class Acquisition<T extends HeldLease> {
    */
   CompletableFuture<Void> newPhaseHolding(Lease lease) {
     CompletableFuture<Void> phase = newPhase();
-    Subscription loss = lease.onLost(lost -> phase.complete(null));
+    Subscription loss = lease.onLost(_ -> phase.complete(null));
     Subscription close = contender.provider().beforeClose(() -> failOnceClosed(lease, phase));
     var _ = phase.thenRun(loss::close).thenRun(close::close);
     if (!lease.checkAlive()) {
@@ -384,7 +384,7 @@ final class Acquisition<T extends HeldLease> {
     CompletableFuture<Void> due = new CompletableFuture<>();
     var unusedCompletion = due.thenRun(completion);
     Timer.Cancellable fallback = timer.schedule(DELIVERY_MAX, () -> due.complete(null));
-    Subscription watch = provider.inspector().watch(settings.name(), event -> due.complete(null));
+    Subscription watch = provider.inspector().watch(settings.name(), _ -> due.complete(null));
     var unusedCleanUp = due.thenRun(fallback::cancel).thenRun(watch::close);
   }
 
@@ -393,7 +393,7 @@ final class Acquisition<T extends HeldLease> {
    * obstructing the caller's next acquire.
    */
   CompletionStage<T> keep(List<Lease> kept, Supplier<T> creator) {
-    return releaseAllExcept(kept).thenApply(released -> creator.get());
+    return releaseAllExcept(kept).thenApply(_ -> creator.get());
   }
 
   private CompletableFuture<Void> releaseAllExcept(List<Lease> kept) {

@@ -48,8 +48,7 @@ final class BlockerWatch {
 
   private BlockerWatch(TicketQueue queue, Blockers blockers) {
     this.queue = queue;
-    this.room =
-        ROOM.computeIfAbsent(queue.contender().provider(), any -> new Semaphore(WATCHES_MAX));
+    this.room = ROOM.computeIfAbsent(queue.contender().provider(), _ -> new Semaphore(WATCHES_MAX));
     this.needed = blockers.needed();
     this.unwatched = blockers.tickets().iterator();
   }
@@ -91,7 +90,7 @@ final class BlockerWatch {
 
   private void watch(Ticket blocker) {
     CompletableFuture<Ticket> over = woken.copy();
-    var unusedRoom = over.whenComplete((ticket, failure) -> room.release());
+    var unusedRoom = over.whenComplete((_, _) -> room.release());
     Consumer<LeaseEvent> check =
         event -> {
           if (event.kind() == LeaseEvent.Kind.CURRENT && event.fencingToken() == blocker.number()) {
@@ -105,7 +104,7 @@ final class BlockerWatch {
     try {
       LeaseProvider provider = queue.contender().provider();
       Subscription watch = provider.inspector().watch(queue.prefix() + blocker.request(), observer);
-      var unusedClose = over.whenComplete((ticket, failure) -> watch.close());
+      var unusedClose = over.whenComplete((_, _) -> watch.close());
     } catch (RuntimeException | Error e) {
       woken.completeExceptionally(e);
     }

@@ -134,7 +134,7 @@ public abstract sealed class HeldLease implements AutoCloseable permits LeaseSco
             started.sent().stream()
                 .map(ReleaseAfterWork::ended)
                 .toArray(CompletableFuture<?>[]::new))
-        .whenComplete((done, failure) -> started.throwIfLost());
+        .whenComplete((_, _) -> started.throwIfLost());
   }
 
   /**
@@ -160,7 +160,7 @@ public abstract sealed class HeldLease implements AutoCloseable permits LeaseSco
   private record Releases(List<ReleaseAfterWork> sent, List<Grant> lost) {
     void throwIfLost() {
       if (!lost.isEmpty()) {
-        throw new LockLostException(lost.get(0).name(), lost.get(0).token());
+        throw new LockLostException(lost.getFirst().name(), lost.getFirst().token());
       }
     }
   }

@@ -296,7 +296,7 @@ public final class LeaseLock implements Lock {
       while (true) {
         try {
           return gate.enter(lease, LockGate.FOREVER);
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
           interrupted = true;
         }
       }

@@ -187,7 +187,7 @@ public final class LeaseScope extends HeldLease {
       Timer timer,
       RandomGenerator random) {
     List<String> sorted = sorted(names);
-    String first = sorted.get(0);
+    String first = sorted.getFirst();
     String others = sorted.size() > 1 ? " with " + (sorted.size() - 1) + " more" : "";
     Contender contender =
         new Contender(leases, LeaseSettings.of(first, "scope", ttl), timer, random);
@@ -236,7 +236,7 @@ public final class LeaseScope extends HeldLease {
     throw new InvalidLeaseArgumentException(
         "name",
         "is not in this scope: %s; use one of its names, such as %s"
-            .formatted(Quoted.text(name), Quoted.text(grants().get(0).name())));
+            .formatted(Quoted.text(name), Quoted.text(grants().getFirst().name())));
   }
 
   /** Ends an acquisition with a scope of the given leases. */
@@ -276,9 +276,9 @@ public final class LeaseScope extends HeldLease {
       Acquisition<LeaseScope> call, List<Lease> leases) {
     CompletionStage<?> taken = CompletableFuture.completedFuture(null);
     for (Lease lease : leases) {
-      taken = taken.thenCompose(previous -> call.take(lease));
+      taken = taken.thenCompose(_ -> call.take(lease));
     }
-    return taken.thenCompose(last -> keep(call, leases));
+    return taken.thenCompose(_ -> keep(call, leases));
   }
 
   private static List<String> sorted(Collection<String> names) {

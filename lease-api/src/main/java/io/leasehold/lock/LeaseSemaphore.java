@@ -194,7 +194,7 @@ public final class LeaseSemaphore {
             .start(lease, Duration.ZERO, name + TICKETS, "", TICKETS_LISTED);
     return call.track(
             lease, calls.granted().exceptionallyCompose(e -> failedFuture(definite(call, e))))
-        .thenCompose(granted -> calls.listing().get())
+        .thenCompose(_ -> calls.listing().get())
         .thenCompose(tickets -> {
           if (lease.checkAlive() && precedesAll(lease, tickets)) {
             return keep(call, lease, slot);

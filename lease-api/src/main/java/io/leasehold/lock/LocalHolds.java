@@ -25,7 +25,7 @@ final class LocalHolds {
   private LocalHolds() {}
 
   static LocalHolds of(LeaseProvider provider) {
-    return BY_PROVIDER.computeIfAbsent(provider, absent -> new LocalHolds());
+    return BY_PROVIDER.computeIfAbsent(provider, _ -> new LocalHolds());
   }
 
   /** Records a scope or permit until it is released or lost. */

@@ -96,7 +96,7 @@ record Place(
     return inspector
         .listPrefix(queue.prefix() + conflicting.get(), "", LISTED)
         // A failed listing must not cost the place, and a watch retries its own reads.
-        .exceptionally(unavailable -> null)
+        .exceptionally(_ -> null)
         .thenAccept(page -> {
           if (page == null || page.size() == LISTED || held.isDone()) {
             follow(ended);

@@ -178,7 +178,7 @@ final class QueueView {
     String owner = held ? event.owner() : null;
     if (!event.name().startsWith(ticketPrefix)) {
       revocations.compute(
-          event.name(), (name, earlier) -> event.kind() == LeaseEvent.Kind.REVOKED ? event : null);
+          event.name(), (_, _) -> event.kind() == LeaseEvent.Kind.REVOKED ? event : null);
       turns.holderChanged(event.name(), owner);
       return;
     }

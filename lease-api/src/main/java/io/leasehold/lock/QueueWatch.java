@@ -50,7 +50,7 @@ final class QueueWatch {
   private QueueWatch(LeaseProvider provider, String prefix, QueueView view) {
     this.inspector = provider.inspector();
     this.view = view;
-    var ofProvider = OPEN.computeIfAbsent(provider, key -> new HashMap<>());
+    var ofProvider = OPEN.computeIfAbsent(provider, _ -> new HashMap<>());
     var entry = new WeakReference<>(this);
     ofProvider.put(prefix, entry);
     this.unlist = () -> ofProvider.remove(prefix, entry);
@@ -150,7 +150,7 @@ final class QueueWatch {
             .find(event.name())
             .thenApply(
                 found -> found.filter(it -> it.fencingToken() == event.fencingToken()).isPresent())
-            .exceptionally(unavailable -> false)
+            .exceptionally(_ -> false)
             .thenAccept(held -> view.revocationChecked(event, held).forEach(Runnable::run));
   }
 

@@ -236,7 +236,7 @@ public final class ReadWriteLease {
     CompletableFuture<TicketQueue.Turn> turn = new CompletableFuture<>();
     Subscription place = queue.join(call, request, turn::complete);
     return turn.thenCompose(now -> call.takeRetrying(lease, now.lasts()))
-        .whenComplete((taken, e) -> place.close());
+        .whenComplete((_, _) -> place.close());
   }
 
   /** A waiting reader's next step. */
@@ -367,7 +367,7 @@ public final class ReadWriteLease {
     }
     call.discard(writer);
     return takeInTurn(call, AccessTurns.WRITE, writer)
-        .thenCompose(taken -> awaitReadersAfter(call, writer, ""));
+        .thenCompose(_ -> awaitReadersAfter(call, writer, ""));
   }
 
   private CompletionStage<LeaseScope> awaitReadersAfter(
@@ -397,13 +397,13 @@ public final class ReadWriteLease {
                 .map(gate -> gate.thenAccept(call::discard))
                 .map(CompletionStage::toCompletableFuture)
                 .toArray(CompletableFuture<?>[]::new))
-        .thenCompose(gone -> {
+        .thenCompose(_ -> {
           if (earlier.size() > PAGE_SIZE) {
             return awaitReadersAfter(call, writer, after);
           }
           return page.size() < READERS_LISTED
               ? keep(call, writer)
-              : awaitReadersAfter(call, writer, page.get(page.size() - 1).name());
+              : awaitReadersAfter(call, writer, page.getLast().name());
         });
   }
 

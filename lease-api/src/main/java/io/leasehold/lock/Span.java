@@ -25,7 +25,7 @@ final class Span {
     CompletableFuture<T> result = new CompletableFuture<>();
     // Any other stage might not reach the recipe, and cancelling it would drop its later grant.
     if (acquisition instanceof HeldFuture<H> request) {
-      var unusedWithdrawal = result.whenComplete((value, failure) -> request.cancel(false));
+      var unusedWithdrawal = result.whenComplete((_, _) -> request.cancel(false));
     }
     try {
       Arguments.checkNotNull("work", work);
@@ -68,7 +68,7 @@ final class Span {
               completedFuture(held)
                   .thenCompose(HeldLease::release)
                   .whenComplete(
-                      (done, ofRelease) -> complete(result, value, first(failure, ofRelease)));
+                      (_, ofRelease) -> complete(result, value, first(failure, ofRelease)));
         });
   }
 

@@ -51,7 +51,7 @@ record TicketQueue(Contender contender, String prefix, String watched, Supplier<
     CompletableFuture<Boolean> served = new CompletableFuture<>();
     var unusedGivingUp = left.thenRun(() -> served.complete(false));
     WaitMeters.of(call.ticket(name)).countAsWaiter(prefix, served);
-    Consumer<Turn> endWait = turn -> served.complete(true);
+    Consumer<Turn> endWait = _ -> served.complete(true);
     takeTicket(call, name, endWait.andThen(onTurn), left, true);
     return () -> left.complete(null);
   }

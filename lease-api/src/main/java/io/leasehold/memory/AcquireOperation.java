@@ -318,7 +318,7 @@ final class AcquireOperation {
               client.store().rules().leave(settings.name(), client.session(), acquisitionId);
               return true;
             },
-            left -> pending.refused(),
+            _ -> pending.refused(),
             null,
             () -> pending.failed(closedMeanwhile()));
     if (!pending.isCompleted()) {

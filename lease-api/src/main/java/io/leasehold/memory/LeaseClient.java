@@ -209,7 +209,7 @@ final class LeaseClient {
               ask.run();
               return true;
             },
-            done -> onResponse.run(),
+            _ -> onResponse.run(),
             null,
             () -> {});
   }

@@ -237,7 +237,7 @@ final class LeaseState extends SharedHold {
               client.store().rules().release(name, client.session(), given.token());
               return true;
             },
-            done -> sent.end(Optional.empty()),
+            _ -> sent.end(Optional.empty()),
             null,
             () -> sent.end(Optional.of("the provider was closed before the operation completed")));
     if (release == sent) {

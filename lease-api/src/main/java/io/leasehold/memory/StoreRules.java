@@ -237,7 +237,7 @@ final class StoreRules {
     listener.accept(how);
     List<Requester> queue = new ArrayList<>(lease.queue());
     while (!queue.isEmpty()) {
-      Requester next = queue.remove(0);
+      Requester next = queue.removeFirst();
       if (next.livesAt(ticker.nanos())) {
         grant(lease.name(), next, queue);
         return;

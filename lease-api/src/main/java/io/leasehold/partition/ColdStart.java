@@ -86,7 +86,7 @@ final class ColdStart {
   static int acquiresMax(int free, int workers) {
     return (long) free * workers <= EVENTS_MAX
         ? ACQUIRES_MAX
-        : Math.max(1, Math.min(ACQUIRES_MAX, EVENTS_MAX / workers / workers));
+        : Math.clamp(EVENTS_MAX / workers / workers, 1, ACQUIRES_MAX);
   }
 
   /**

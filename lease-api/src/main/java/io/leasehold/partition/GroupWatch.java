@@ -85,7 +85,7 @@ final class GroupWatch implements Subscription {
             wanted,
             new DenialObserver(
                 event -> ifCurrent.execute(() -> received(event)),
-                denied -> ifCurrent.execute(this::denied)));
+                _ -> ifCurrent.execute(this::denied)));
     prefix = wanted;
   }
 
@@ -211,7 +211,7 @@ final class GroupWatch implements Subscription {
       restart();
       return;
     }
-    String last = page.size() < PAGE_SIZE ? "" : page.get(page.size() - 1).name();
+    String last = page.size() < PAGE_SIZE ? "" : page.getLast().name();
     tokens.keySet().stream()
         .filter(name -> LeaseInspector.NAME_ORDER.compare(name, cursor) > 0)
         .filter(name -> last.isEmpty() || LeaseInspector.NAME_ORDER.compare(name, last) <= 0)

@@ -49,8 +49,8 @@ final class Membership {
     this.onLoss = onLoss;
     LeaseNames names = new LeaseNames(settings.name());
     this.worker = announcement(names.worker(settings.owner()), WorkerLease::new);
-    this.failure = announcement(names.failing(settings.owner()), value -> new LeaseFailures());
-    this.presence = announcement(names.present(settings.owner()), value -> new LeaseFailures());
+    this.failure = announcement(names.failing(settings.owner()), _ -> new LeaseFailures());
+    this.presence = announcement(names.present(settings.owner()), _ -> new LeaseFailures());
   }
 
   private Announcement announcement(String name, Function<String, SingletonListener> listeners) {

@@ -80,7 +80,7 @@ final class PekkoLease extends org.apache.pekko.coordination.lease.javadsl.Lease
   /** Like {@link #acquire(Consumer)}, but keeps any callback of the current grant. */
   @Override
   public CompletionStage<Boolean> acquire() {
-    return acquireHolding((result, delivered) -> lease.checkAlive());
+    return acquireHolding((_, _) -> lease.checkAlive());
   }
 
   /**
@@ -158,7 +158,7 @@ final class PekkoLease extends org.apache.pekko.coordination.lease.javadsl.Lease
 
   private void sendRelease(CompletableFuture<Boolean> outcome) {
     CompletableFuture<Boolean> unusedAnswered =
-        withTimeout(lease.release().thenApply(done -> true).toCompletableFuture())
+        withTimeout(lease.release().thenApply(_ -> true).toCompletableFuture())
             .whenComplete((released, failure) -> {
               if (failure != null) {
                 outcome.completeExceptionally(toPekkoException("release", failure));

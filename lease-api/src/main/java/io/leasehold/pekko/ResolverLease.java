@@ -84,13 +84,13 @@ record ResolverLease(Duration releaseAfter, Duration otherSideDelay) {
   private static CompletionStage<Boolean> acquire(
       TimedLease lease, Duration duration, CompletableFuture<Boolean> won) {
     CompletionStage<Boolean> acquired = lease.acquire(duration);
-    var _ = won.exceptionallyCompose(failure -> lease.release().thenApply(done -> false));
+    var _ = won.exceptionallyCompose(_ -> lease.release().thenApply(_ -> false));
     return acquired;
   }
 
   private static CompletionStage<Boolean> acquire(Lease lease, CompletableFuture<Boolean> won) {
     CompletableFuture<Boolean> acquired = lease.acquire().toCompletableFuture();
-    var _ = won.whenComplete((granted, failure) -> acquired.cancel(false));
+    var _ = won.whenComplete((_, _) -> acquired.cancel(false));
     return acquired;
   }
 

@@ -73,7 +73,7 @@ final class SystemLeases implements Extension {
             used.stream()
                 .map(lease -> lease.lastRelease().toCompletableFuture())
                 .toArray(CompletableFuture<?>[]::new))
-        .handle((released, failure) -> Done.getInstance());
+        .handle((_, _) -> Done.getInstance());
   }
 
   /** Releases the remaining leases, which a provider that stays open would renew forever. */

@@ -83,7 +83,7 @@ final class LockSchedule {
   CompletionStage<Boolean> acquire() {
     return onStrand(() -> {
       state = State.RUNNING;
-      return request(lease::acquire, failure -> end());
+      return request(lease::acquire, _ -> end());
     });
   }
 
@@ -220,8 +220,8 @@ final class LockSchedule {
   private void end() {
     state = State.ENDED;
     wakeUp.cancel();
-    lastRequest = lease.release().thenApply(released -> false).toCompletableFuture();
-    var _ = lastRequest.whenComplete((held, failure) -> finished.complete(null));
+    lastRequest = lease.release().thenApply(_ -> false).toCompletableFuture();
+    var _ = lastRequest.whenComplete((_, _) -> finished.complete(null));
   }
 
   private Duration remaining() {

@@ -65,7 +65,7 @@ final class RenewedLease implements TimedLease {
     CompletableFuture<Void> released = lease.release().toCompletableFuture().copy();
     Timer.Cancellable timeout =
         timeouts.schedule(RELEASE_TIMEOUT, () -> released.completeExceptionally(timedOut()));
-    return released.whenComplete((done, failure) -> timeout.cancel());
+    return released.whenComplete((_, _) -> timeout.cancel());
   }
 
   private LeaseIndeterminateException timedOut() {

@@ -112,7 +112,7 @@ record JobCleanup(LeaseProvider provider, LeaseSettings job) {
     return applied
         .handle((_, _) -> lease)
         .thenCompose(Lease::release)
-        .exceptionally(retriedByProvider -> null)
+        .exceptionally(_ -> null)
         .thenCompose(_ -> applied);
   }
 }

@@ -39,7 +39,7 @@ enum JobOrigin {
             holder.map(it -> hidesRelease15(job, it)).orElse(job.origin != START)
                 ? completedStage(job.origin)
                 : behind(job, holder.map(LeaseStatus::value).orElse(MARK)))
-        .exceptionally(unknown -> PREDECESSOR)
+        .exceptionally(_ -> PREDECESSOR)
         .thenAccept(seen -> job.origin = job.origin.after(seen));
   }
 

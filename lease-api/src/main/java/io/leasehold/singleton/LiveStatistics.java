@@ -133,7 +133,7 @@ final class LiveStatistics implements SingletonStatistics {
   }
 
   private Optional<JobPlan> startedJob() {
-    return Optional.ofNullable(job).filter(any -> isStarted.getAsBoolean());
+    return Optional.ofNullable(job).filter(_ -> isStarted.getAsBoolean());
   }
 
   private boolean latestStartIs(Predicate<SingletonStateMachine> condition) {

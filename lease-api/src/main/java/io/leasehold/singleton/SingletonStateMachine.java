@@ -515,7 +515,7 @@ final class SingletonStateMachine implements ShutdownGrace.Machine, RunningRecip
 
   private void observe(TaskRun current) {
     if (unobserved != null) {
-      unobserved.whenComplete((done, failure) -> {
+      unobserved.whenComplete((_, failure) -> {
         current.stopped(failure);
         current.reportIfStopped();
       });
@@ -625,7 +625,7 @@ final class SingletonStateMachine implements ShutdownGrace.Machine, RunningRecip
     try {
       registration
           .release(lease)
-          .whenComplete((done, failure) -> events.execute(() -> onReleaseResult(attempt, failure)));
+          .whenComplete((_, failure) -> events.execute(() -> onReleaseResult(attempt, failure)));
     } finally {
       // Last, because another thread can deliver the signal, and the provider then closes.
       signalWorkEnded();

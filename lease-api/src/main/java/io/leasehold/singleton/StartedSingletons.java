@@ -159,7 +159,7 @@ final class StartedSingletons {
         CompletionStage<Void> released = lease.release();
         Release release = new Release(this, new AtomicBoolean());
         group.lastRelease = release;
-        released.whenComplete((result, failure) -> release.ended().set(true));
+        released.whenComplete((_, _) -> release.ended().set(true));
         return released;
       } finally {
         List<Runnable> due;

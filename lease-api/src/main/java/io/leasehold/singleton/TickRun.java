@@ -99,7 +99,7 @@ final class TickRun {
   /** Enforces the timeout, and returns whether the task has stopped. */
   boolean poll() {
     if (unobserved != null) {
-      unobserved.whenComplete((result, failure) -> {
+      unobserved.whenComplete((_, failure) -> {
         context.stopped(failure);
         context.reportIfStopped();
       });

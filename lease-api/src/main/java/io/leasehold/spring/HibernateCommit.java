@@ -27,7 +27,8 @@ record HibernateCommit(Transaction transaction) {
             .filter(EntityManagerHolder::isSynchronizedWithTransaction)
             .toList();
     return contexts.size() == 1
-            && contexts.get(0).getEntityManager().getTransaction() instanceof Transaction hibernate
+            && contexts.getFirst().getEntityManager().getTransaction()
+                instanceof Transaction hibernate
         ? Optional.of(new HibernateCommit(hibernate))
         : Optional.empty();
   }

@@ -74,7 +74,7 @@ final class LockTable {
   }
 
   private void leave(String name) {
-    locals.computeIfPresent(name, (key, local) -> --local.users == 0 ? null : local);
+    locals.computeIfPresent(name, (_, local) -> --local.users == 0 ? null : local);
   }
 
   private LocalLock heldByThisThread(String name) {

@@ -26,7 +26,7 @@ record RollbackGuard(PlatformTransactionManager manager, Connection connection)
             manager.getTransaction(
                 new DefaultTransactionDefinition(TransactionDefinition.PROPAGATION_MANDATORY)));
       }
-    } catch (SQLException failure) {
+    } catch (SQLException _) {
       abort();
     }
   }

@@ -37,7 +37,7 @@ public final class ExecutorTimer implements Timer, AutoCloseable {
 
   /** Creates a timer whose thread has the given name. */
   public ExecutorTimer(String threadName) {
-    this(threadName, error -> {});
+    this(threadName, _ -> {});
   }
 
   /**
@@ -56,7 +56,7 @@ public final class ExecutorTimer implements Timer, AutoCloseable {
             1,
             work -> {
               Thread thread = threads.newThread(work);
-              thread.setUncaughtExceptionHandler((ended, failure) -> replaceThread(failure));
+              thread.setUncaughtExceptionHandler((_, failure) -> replaceThread(failure));
               return thread;
             });
     executor.setRemoveOnCancelPolicy(true);
@@ -71,7 +71,7 @@ public final class ExecutorTimer implements Timer, AutoCloseable {
    */
   @Internal
   public static ExecutorTimer shared(String threadName) {
-    return new ExecutorTimer(task -> Threads.sharedDaemon(threadName, task), error -> {});
+    return new ExecutorTimer(task -> Threads.sharedDaemon(threadName, task), _ -> {});
   }
 
   /**
@@ -106,7 +106,7 @@ public final class ExecutorTimer implements Timer, AutoCloseable {
       try {
         executor.prestartCoreThread();
         return;
-      } catch (Error e) {
+      } catch (Error _) {
         LockSupport.parkNanos(RETRY_NANOS);
       }
     }

@@ -45,7 +45,7 @@ public final class Events implements AutoCloseable {
 
   /** Returns the latest event. */
   public LeaseEvent last() {
-    return seen.get(seen.size() - 1);
+    return seen.getLast();
   }
 
   /** Returns whether an event of this kind was recorded for a lease. */

@@ -91,7 +91,7 @@ public interface HoldRules {
     scene.always(
         scene.ttls(1.5), "all leases are held", () -> leases.stream().allMatch(Lease::checkAlive));
 
-    scene.release(leases.get(0));
+    scene.release(leases.getFirst());
     assertThat(leases.subList(1, 5)).allMatch(Lease::checkAlive);
   }
 }

@@ -125,7 +125,7 @@ public interface InputRules {
     assertRejected("handler", "no handler", () -> lease.onLost(null));
     assertRejected("name", "no name", () -> inspector.find(null));
     assertRejected("name", "a blank name", () -> inspector.find(" "));
-    assertRejected("name", "a long name", () -> inspector.watch("n".repeat(513), event -> {}));
+    assertRejected("name", "a long name", () -> inspector.watch("n".repeat(513), _ -> {}));
     assertRejected("observer", "no observer", () -> inspector.watch("printer", null));
     assertRejected("observer", "no observer", () -> inspector.watchAll(null));
     assertRejected("name", "no name", () -> inspector.revoke(null, 1, "why"));

@@ -144,7 +144,7 @@ public interface InspectorRules {
             .inspector(N2)
             .watch(
                 scene.name(),
-                event -> {
+                _ -> {
                   throw new IllegalStateException("an observer of the contract kit throws");
                 });
     Events events = Events.of(scene.inspector(N2), scene.name());

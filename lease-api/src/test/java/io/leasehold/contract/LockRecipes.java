@@ -113,7 +113,7 @@ final class LockRecipes {
 
   /** Revokes a lease and waits until its holder has released it. */
   void revoke(String suffix) {
-    LeaseStatus held = stored(suffix).get(0);
+    LeaseStatus held = stored(suffix).getFirst();
     var revoked = scene.inspector(N3).revoke(held.name(), held.fencingToken(), "contract test");
     assertThat(scene.await("the revocation", revoked)).isTrue();
     scene.until("the revoked lease is free", () -> stored(suffix).isEmpty());

@@ -68,7 +68,7 @@ public interface LossRules {
     Lease lease = scene.held(N1);
     AtomicInteger thrown = new AtomicInteger();
     Subscription unusedThrower =
-        lease.onLost(lost -> {
+        lease.onLost(_ -> {
           thrown.incrementAndGet();
           throw new IllegalStateException("a handler of the contract kit throws");
         });
@@ -93,7 +93,7 @@ public interface LossRules {
     List<Losses> added = new CopyOnWriteArrayList<>();
     List<Subscription> ownSubscription = new CopyOnWriteArrayList<>();
     ownSubscription.add(
-        lease.onLost(lost -> {
+        lease.onLost(_ -> {
           calls.incrementAndGet();
           ownSubscription.forEach(Subscription::close);
           other.unsubscribe();
@@ -106,7 +106,7 @@ public interface LossRules {
 
     assertThat(calls).hasValue(1);
     assertThat(other.count()).isLessThanOrEqualTo(1);
-    added.get(0).assertNone();
+    added.getFirst().assertNone();
   }
 
   @Test
@@ -116,11 +116,11 @@ public interface LossRules {
     Lease lease = scene.held(N1);
     long before = scene.token(lease);
     List<CompletionStage<Boolean>> again = new CopyOnWriteArrayList<>();
-    Subscription unusedAcquirer = lease.onLost(lost -> again.add(lease.acquire(scene.ttl())));
+    Subscription unusedAcquirer = lease.onLost(_ -> again.add(lease.acquire(scene.ttl())));
 
     scene.revoke(N2, lease);
     scene.until("the handler acquires", () -> again.size() == 1);
-    boolean granted = scene.await("the handler's acquire", again.get(0));
+    boolean granted = scene.await("the handler's acquire", again.getFirst());
 
     assertThat(granted).isTrue();
     assertThat(lease.checkAlive()).isTrue();
@@ -139,11 +139,11 @@ public interface LossRules {
     long token = scene.token(lease);
     Losses losses = Losses.of(lease);
     List<CompletionStage<Void>> released = new CopyOnWriteArrayList<>();
-    Subscription unusedReleaser = lease.onLost(lost -> released.add(lease.release()));
+    Subscription unusedReleaser = lease.onLost(_ -> released.add(lease.release()));
 
     scene.revoke(N2, lease);
     scene.until("the handler releases", () -> released.size() == 1);
-    scene.await("the handler's release", released.get(0));
+    scene.await("the handler's release", released.getFirst());
     scene.settle();
 
     losses.assertOnce(lease, token, LeaseLost.Reason.REVOKED);
@@ -161,7 +161,7 @@ public interface LossRules {
         scene.cluster().node(N1).lease(scene.settings(N1).withName(scene.name() + "/other"));
     List<Boolean> results = new CopyOnWriteArrayList<>();
     Subscription unusedBlocker =
-        lease.onLost(lost -> results.add(other.acquire().toCompletableFuture().join()));
+        lease.onLost(_ -> results.add(other.acquire().toCompletableFuture().join()));
 
     scene.revoke(N2, lease);
 
@@ -275,10 +275,10 @@ public interface LossRules {
     Lease lease = scene.held(N1);
     List<Boolean> seen = new CopyOnWriteArrayList<>();
     Subscription unusedBlocker =
-        lease.onLost(lost -> {
+        lease.onLost(_ -> {
           CompletableFuture<Boolean> otherThread =
               CompletableFuture.supplyAsync(() -> {
-                lease.onLost(ignored -> {}).close();
+                lease.onLost(_ -> {}).close();
                 CompletionStage<Boolean> unusedResult = lease.acquire();
                 CompletionStage<Void> unusedEnd = lease.release();
                 return lease.remaining().isZero();

@@ -46,7 +46,7 @@ public final class Losses {
   /** Asserts that exactly one loss was reported, with this token and one of these reasons. */
   public void assertOnce(Lease lease, long token, LeaseLost.Reason... reasons) {
     assertThat(seen).as("losses of %s", lease.settings().name()).hasSize(1);
-    LeaseLost lost = seen.get(0);
+    LeaseLost lost = seen.getFirst();
     assertThat(lost.lease()).isEqualTo(lease.settings().name());
     assertThat(lost.owner()).isEqualTo(lease.settings().owner());
     assertThat(lost.fencingToken()).isEqualTo(token);

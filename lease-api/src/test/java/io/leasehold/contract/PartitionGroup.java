@@ -81,7 +81,7 @@ final class PartitionGroup implements AutoCloseable {
 
   /** Adds a worker that registers, but whose timer never fires. */
   Partitions joinWithoutWorking(String node) {
-    return join(node, builder -> builder.timer((delay, task) -> () -> {}));
+    return join(node, builder -> builder.timer((_, _) -> () -> {}));
   }
 
   void leave(String node) {

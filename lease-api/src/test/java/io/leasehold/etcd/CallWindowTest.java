@@ -53,14 +53,14 @@ final class CallWindowTest {
     CompletableFuture<Boolean> unavailable =
         window
             .call(this::send, ttl)
-            .handle((response, failure) -> EtcdFailures.isMemberUnavailable(failure));
+            .handle((_, failure) -> EtcdFailures.isMemberUnavailable(failure));
 
     time.advance(wait.minusNanos(1));
     assertThat(unavailable).isNotDone();
     time.advance(Duration.ofNanos(1));
     assertThat(unavailable).isCompletedWithValue(true);
 
-    sent.get(0).complete("late");
+    sent.getFirst().complete("late");
     time.advance(TTL);
     assertThat(sent).hasSize(CALLS_MAX);
   }

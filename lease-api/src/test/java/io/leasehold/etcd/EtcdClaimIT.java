@@ -91,7 +91,7 @@ final class EtcdClaimIT {
 
       assertThat(await(lease.acquire())).isTrue();
 
-      KeyValue held = found(key(lease)).get(0);
+      KeyValue held = found(key(lease)).getFirst();
       assertThat(held.getValue()).isEqualTo(bytes("a"));
       assertThat(lease.fencingToken()).hasValue(held.getCreateRevision());
       long ttlSeconds =
@@ -127,7 +127,7 @@ final class EtcdClaimIT {
       long token = lease.fencingToken().orElseThrow();
       Losses losses = Losses.of(lease);
 
-      long etcdLease = found(key(lease)).get(0).getLease();
+      long etcdLease = found(key(lease)).getFirst().getLease();
       assertThat(await(client().getLeaseClient().revoke(etcdLease))).isNotNull();
       Awaitility.await("the loss").atMost(TIMEOUT).until(() -> losses.count() > 0);
 
@@ -177,7 +177,7 @@ final class EtcdClaimIT {
             "leasehold/",
             time,
             new CallWindow(time),
-            ttl -> CompletableFuture.completedFuture(null));
+            _ -> CompletableFuture.completedFuture(null));
     EtcdClaim claim = (EtcdClaim) store.claim(settings(test, Duration.ofSeconds(10)));
     await(claim.giveBack());
 

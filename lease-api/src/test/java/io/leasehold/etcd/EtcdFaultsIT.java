@@ -85,7 +85,7 @@ final class EtcdFaultsIT {
               .mapToObj(i -> LeaseSettings.of("printer-" + i, "a", Duration.ofSeconds(20)))
               .map(settings -> hold(leases, settings.withRenewalInterval(Duration.ofSeconds(1))))
               .toList();
-      long token = held.get(0).fencingToken().orElseThrow();
+      long token = held.getFirst().fencingToken().orElseThrow();
 
       await()
           .atMost(TIMEOUT)
@@ -102,7 +102,7 @@ final class EtcdFaultsIT {
           .until(() -> held.stream().allMatch(Lease::checkAlive));
       Lease next = leases.lease(PRINTER.withName("printer-0").withOwner("b"));
       var waiting = next.acquire(TIMEOUT);
-      assertThat(held.get(0).release()).succeedsWithin(TIMEOUT);
+      assertThat(held.getFirst().release()).succeedsWithin(TIMEOUT);
       assertThat(waiting).succeedsWithin(TIMEOUT).isEqualTo(true);
       assertThat(next.fencingToken().orElseThrow()).isGreaterThan(token);
     } finally {
@@ -141,7 +141,7 @@ final class EtcdFaultsIT {
       Lease lease = hold(leases, PRINTER.withRenewalInterval(Duration.ofMillis(200)));
       long token = lease.fencingToken().orElseThrow();
       Losses losses = Losses.of(lease);
-      long etcdLease = operator.getKVClient().get(KEY).join().getKvs().get(0).getLease();
+      long etcdLease = operator.getKVClient().get(KEY).join().getKvs().getFirst().getLease();
 
       interceptor.action().set(() -> operator.getLeaseClient().revoke(etcdLease).join());
 

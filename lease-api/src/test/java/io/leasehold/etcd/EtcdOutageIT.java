@@ -36,13 +36,13 @@ final class EtcdOutageIT {
     try (EtcdProcess etcd = EtcdProcess.start(directory);
         Client client = Client.builder().endpoints(etcd.url()).build();
         LeaseProvider leases = EtcdLeases.onAnyVersion(client)) {
-      assertThat(acquire(leases, 1, TIMEOUT, maxWait).get(0)).succeedsWithin(TIMEOUT);
+      assertThat(acquire(leases, 1, TIMEOUT, maxWait).getFirst()).succeedsWithin(TIMEOUT);
       etcd.process().close();
       long before = usedHeap();
 
       for (int round = 0; round < 3; round++) {
         for (var result : acquire(leases, ACQUIRES, Duration.ofSeconds(1), maxWait)) {
-          assertThat(result.handle((granted, failure) -> failure != null))
+          assertThat(result.handle((_, failure) -> failure != null))
               .succeedsWithin(TIMEOUT)
               .isEqualTo(true);
         }

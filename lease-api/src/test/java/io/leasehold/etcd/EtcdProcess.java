@@ -31,7 +31,7 @@ public record EtcdProcess(ServerProcess process, String name, int port) implemen
 
   /** Starts a cluster of one. */
   public static EtcdProcess start(Path directory) {
-    return startCluster(directory, 1).get(0);
+    return startCluster(directory, 1).getFirst();
   }
 
   static List<EtcdProcess> startCluster(Path directory, int size) {

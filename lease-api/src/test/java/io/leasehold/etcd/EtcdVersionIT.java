@@ -128,7 +128,7 @@ final class EtcdVersionIT {
   }
 
   private static boolean fails(CompletionStage<?> stage) {
-    return stage.handle((value, failure) -> failure != null).toCompletableFuture().join();
+    return stage.handle((_, failure) -> failure != null).toCompletableFuture().join();
   }
 
   private Client reportingClient() {

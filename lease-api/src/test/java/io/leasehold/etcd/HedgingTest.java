@@ -39,7 +39,7 @@ final class HedgingTest {
   @Test
   void unansweredRequestIsSentFourTimesAndALateResponseIsAccepted() {
     time.advance(TTL);
-    attempts.get(0).complete("first");
+    attempts.getFirst().complete("first");
 
     assertThat(result).isCompletedWithValue("first");
     assertThat(attempts).hasSize(4);
@@ -59,7 +59,7 @@ final class HedgingTest {
   @Test
   void loginAtAnUnavailableMemberIsRetried() {
     attempts
-        .get(0)
+        .getFirst()
         .completeExceptionally(
             Status.UNAUTHENTICATED
                 .withCause(Status.UNAVAILABLE.asRuntimeException())
@@ -101,7 +101,7 @@ final class HedgingTest {
 
   @Test
   void definiteFailureIsNotRetried() {
-    attempts.get(0).completeExceptionally(Status.NOT_FOUND.asRuntimeException());
+    attempts.getFirst().completeExceptionally(Status.NOT_FOUND.asRuntimeException());
     time.advance(TTL);
 
     assertThat(result).isCompletedExceptionally();

@@ -152,7 +152,7 @@ public record DatabaseServer(ServerProcess process, String url) implements AutoC
 
   public long number(String query) throws SQLException {
     try (Connection connection = DriverManager.getConnection(url)) {
-      return Sql.numbers(connection, query).get(0);
+      return Sql.numbers(connection, query).getFirst();
     }
   }
 

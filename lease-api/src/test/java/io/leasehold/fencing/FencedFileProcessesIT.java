@@ -134,7 +134,7 @@ final class FencedFileProcessesIT {
         new FencedFile(directory.resolve("a"))
             .update(
                 1,
-                data -> {
+                _ -> {
                   pause();
                   return new byte[] {'c'};
                 });

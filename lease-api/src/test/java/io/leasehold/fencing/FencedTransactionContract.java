@@ -59,9 +59,9 @@ abstract class FencedTransactionContract {
 
   @Test
   void workThatWritesNothingStillExcludesTheFormerHolder() throws SQLException {
-    run(8, transaction -> null);
+    run(8, _ -> null);
 
-    assertThatThrownBy(() -> run(7, transaction -> fail("the stale work ran")))
+    assertThatThrownBy(() -> run(7, _ -> fail("the stale work ran")))
         .isInstanceOf(StaleTokenException.class);
     assertThat(physical.getAutoCommit()).isTrue();
   }

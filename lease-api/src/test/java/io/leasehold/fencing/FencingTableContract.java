@@ -86,7 +86,7 @@ abstract class FencingTableContract {
     server.execute("create table counter as select 0 as total");
 
     List<Exception> failures =
-        race((transaction, round, client) -> {
+        race((transaction, round, _) -> {
           fencing.admit(transaction, "printer-" + round, 9);
           try (Statement statement = transaction.createStatement()) {
             statement.execute("update counter set total = " + (total(transaction) + 1));

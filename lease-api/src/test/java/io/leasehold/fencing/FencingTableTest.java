@@ -75,7 +75,7 @@ final class FencingTableTest {
       Database.append(newer, 2, "newer");
       newer.commit();
 
-      assertThat(older.orTimeout(10, TimeUnit.SECONDS).handle((done, failure) -> failure).join())
+      assertThat(older.orTimeout(10, TimeUnit.SECONDS).handle((_, failure) -> failure).join())
           .hasRootCauseInstanceOf(StaleTokenException.class);
     }
     assertThat(database.tokens()).containsExactly(1L, 2L);

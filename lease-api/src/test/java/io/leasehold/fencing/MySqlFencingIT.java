@@ -33,7 +33,7 @@ final class MySqlFencingIT extends InnoDbFencingContract {
   @Test
   void idleLimitAlsoEndsAConnectionWithoutATransaction() throws Exception {
     try (Connection pooled = DriverManager.getConnection(limitedUrl())) {
-      long id = Sql.numbers(pooled, "select connection_id()").get(0);
+      long id = Sql.numbers(pooled, "select connection_id()").getFirst();
       String sessions = "select count(*) from performance_schema.processlist where id = " + id;
 
       await().atMost(Duration.ofMinutes(1)).until(() -> server.number(sessions) == 0);

@@ -33,9 +33,9 @@ final class OneConnectionPool {
   DataSource dataSource() {
     return proxy(
         DataSource.class,
-        (source, getConnection, none) -> {
+        (_, _, _) -> {
           borrowed = true;
-          return proxy(Connection.class, (lent, method, arguments) -> call(method, arguments));
+          return proxy(Connection.class, (_, method, arguments) -> call(method, arguments));
         });
   }
 

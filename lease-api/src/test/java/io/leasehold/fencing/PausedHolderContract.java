@@ -98,7 +98,7 @@ abstract class PausedHolderContract {
   @ParameterizedTest
   @EnumSource
   void successorSeesALateCommit(Isolation isolation) throws Exception {
-    fenced(operator, FORMER, transaction -> null);
+    fenced(operator, FORMER, _ -> null);
 
     successorSeesALateCommitOfTheLeasesFirstTransaction(isolation);
   }
@@ -202,7 +202,7 @@ abstract class PausedHolderContract {
     awaitBlockers(0);
     Future<?> successor = startSuccessor(Isolation.READ_COMMITTED);
 
-    execute(operator, documented(endSession()).replace("ID", "" + awaitBlockers(1).get(0)));
+    execute(operator, documented(endSession()).replace("ID", "" + awaitBlockers(1).getFirst()));
 
     assertOnlyTheSuccessorCommits(former, successor);
   }
@@ -318,7 +318,7 @@ abstract class PausedHolderContract {
   }
 
   private static long balance(Connection connection) throws Exception {
-    return numbers(connection, forAccount(READ)).get(0);
+    return numbers(connection, forAccount(READ)).getFirst();
   }
 
   private static int setBalance(Connection connection, long balance) throws SQLException {

@@ -171,7 +171,7 @@ final class PostgresFencingIT extends FencingTableContract {
         "batches",
         token,
         tx -> {
-          long next = numbers(tx, "select coalesce(max(number), 0) from batches").get(0) + 1;
+          long next = numbers(tx, "select coalesce(max(number), 0) from batches").getFirst() + 1;
           execute(tx, "insert into batches values (" + next + ")");
           return next;
         });
@@ -198,7 +198,7 @@ final class PostgresFencingIT extends FencingTableContract {
   private long limitAfter(String statement) throws SQLException {
     try (Connection transaction = server.begin()) {
       execute(transaction, statement);
-      return numbers(transaction, IDLE_LIMIT_MILLIS).get(0);
+      return numbers(transaction, IDLE_LIMIT_MILLIS).getFirst();
     }
   }
 

@@ -125,7 +125,7 @@ final class KubernetesFaultsIT {
                   }
                   return () -> {};
                 })
-                .start(context -> {})) {
+                .start(_ -> {})) {
       for (int i = 0; i < 3; i++) {
         await().atMost(TIMEOUT).until(() -> !retries.isEmpty());
         retries.remove().run();

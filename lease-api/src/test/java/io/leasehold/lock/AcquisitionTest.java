@@ -108,7 +108,7 @@ final class AcquisitionTest {
   @ParameterizedTest
   @EnumSource
   void cancellationAtAnyStepLeavesNothing(Recipe recipe) {
-    assertCleanAtEachStep(recipe, ZERO, (fixture, call) -> call.cancel(false));
+    assertCleanAtEachStep(recipe, ZERO, (_, call) -> call.cancel(false));
   }
 
   @ParameterizedTest
@@ -117,7 +117,7 @@ final class AcquisitionTest {
     assertCleanAtEachStep(
         recipe,
         TTL.multipliedBy(3),
-        (fixture, call) -> {
+        (fixture, _) -> {
           fixture.cluster.disconnect("n1");
           fixture.time.schedule(TTL.multipliedBy(2), () -> fixture.cluster.reconnect("n1"));
         });
@@ -126,7 +126,7 @@ final class AcquisitionTest {
   @ParameterizedTest
   @EnumSource
   void closingTheProviderAtAnyStepLeavesNothing(Recipe recipe) {
-    assertCleanAtEachStep(recipe, TTL, (fixture, call) -> fixture.node("n1").close());
+    assertCleanAtEachStep(recipe, TTL, (fixture, _) -> fixture.node("n1").close());
   }
 
   @ParameterizedTest
@@ -136,7 +136,7 @@ final class AcquisitionTest {
     Runnable unblock = recipe.block(fixture, node);
     var nested =
         LeaseScope.use(
-            recipe.start(fixture, node, STEP), held -> CompletableFuture.completedFuture(true));
+            recipe.start(fixture, node, STEP), _ -> CompletableFuture.completedFuture(true));
     fixture.time.advance(STEP);
 
     assertThat(failure(nested))
@@ -301,12 +301,12 @@ final class AcquisitionTest {
     node.beforeClose(() -> {
       calls.add(recipe.start(fixture, node, FOREVER).thenCompose(HeldLease::release));
       unblock.run();
-      return calls.get(0);
+      return calls.getFirst();
     });
 
     node.close();
 
-    granted(calls.get(0));
+    granted(calls.getFirst());
     assertThat(fixture.stored()).isEmpty();
   }
 }

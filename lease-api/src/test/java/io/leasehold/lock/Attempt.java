@@ -50,7 +50,7 @@ record Attempt(Thread thread, CompletableFuture<Void> end) {
   /** Waits for the action to finish, and returns its exception. */
   Throwable failure() {
     Awaitility.await("the action finishes").pollInterval(POLL).until(end::isDone);
-    return end.handle((nothing, failure) ->
+    return end.handle((_, failure) ->
             requireNonNullElse(failure, new AssertionError("the action did not throw")))
         .join();
   }

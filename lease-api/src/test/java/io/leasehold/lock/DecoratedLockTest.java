@@ -201,7 +201,7 @@ final class DecoratedLockTest {
     LeaseProvider provider =
         proxy(
             LeaseProvider.class,
-            (proxy, method, arguments) ->
+            (_, method, arguments) ->
                 arguments != null && arguments[0] instanceof LeaseSettings settings
                     ? withAccount(settings.name(), settings.owner() + "/" + settings.name())
                     : method.invoke(leases, arguments));
@@ -217,7 +217,7 @@ final class DecoratedLockTest {
     Lease own = leases.lease(lease(name).settings().withOwner(owner));
     return proxy(
         Lease.class,
-        (proxy, method, arguments) ->
+        (_, method, arguments) ->
             switch (method.getName()) {
               case "acquire" ->
                   account
@@ -257,7 +257,7 @@ final class DecoratedLockTest {
   private LeaseProvider provider(Hides hides) {
     return proxy(
         LeaseProvider.class,
-        (proxy, method, arguments) -> {
+        (_, method, arguments) -> {
           Object result = method.invoke(leases, arguments);
           return result instanceof Lease lease ? hiding(hides, lease) : result;
         });
@@ -266,7 +266,7 @@ final class DecoratedLockTest {
   private static Lease hiding(Hides hides, Lease inner) {
     return proxy(
         Lease.class,
-        (proxy, method, arguments) ->
+        (_, method, arguments) ->
             switch (method.getName()) {
               case "fencingToken" -> {
                 if (hides == Hides.EVERYTHING) {
@@ -297,7 +297,7 @@ final class DecoratedLockTest {
       Lease inner, Function<Lease, OptionalLong> token, Supplier<LeaseSettings> settings) {
     return proxy(
         Lease.class,
-        (proxy, method, arguments) ->
+        (_, method, arguments) ->
             switch (method.getName()) {
               case "fencingToken" -> token.apply(inner);
               case "settings" -> settings.get();

@@ -84,7 +84,7 @@ final class DerivedStageTest {
   void grantThatArrivesDuringTheHandlerOfATimeoutIsReleased() {
     HeldLease holder = holder(Recipe.SCOPE);
     var result = request(Recipe.SCOPE).thenApply(this::work);
-    var _ = result.whenComplete((value, failure) -> holder.close());
+    var _ = result.whenComplete((_, _) -> holder.close());
 
     result.completeExceptionally(new TimeoutException());
 
@@ -98,7 +98,7 @@ final class DerivedStageTest {
         List.of(
             request -> request.thenRun(() -> {}),
             CompletableFuture::allOf,
-            request -> completedFuture(null).thenCompose(now -> request),
+            request -> completedFuture(null).thenCompose(_ -> request),
             request -> request.minimalCompletionStage().toCompletableFuture());
 
     for (var other : others) {
@@ -119,7 +119,7 @@ final class DerivedStageTest {
   void otherDependentKeepsTheRequestAfterAStageHasLeftIt() {
     HeldLease holder = holder(Recipe.SCOPE);
     var request = request(Recipe.SCOPE);
-    var chain = completedFuture(null).thenCompose(now -> request).thenApply(this::work);
+    var chain = completedFuture(null).thenCompose(_ -> request).thenApply(this::work);
     CompletableFuture<Void> slow = new CompletableFuture<>();
     var _ = request.runAfterEither(slow, () -> {});
 
@@ -164,7 +164,7 @@ final class DerivedStageTest {
   void workThatHasStartedKeepsItsLease() {
     HeldLease holder = holder(Recipe.SCOPE);
     var request = request(Recipe.SCOPE);
-    var result = request.thenCompose(held -> new CompletableFuture<>());
+    var result = request.thenCompose(_ -> new CompletableFuture<>());
     holder.close();
 
     result.cancel(true);

@@ -27,11 +27,11 @@ final class HeldLeaseTest {
 
   @Test
   void eachHandlerReceivesTheFirstLossOnly() {
-    held.onLost(lost -> {
+    held.onLost(_ -> {
       throw new IllegalStateException("expected by the test");
     });
     held.onLost(lost -> losses.add("early " + lost.lease()));
-    held.onLost(lost -> losses.add("unsubscribed")).close();
+    held.onLost(_ -> losses.add("unsubscribed")).close();
 
     fixture.revoke("b");
     fixture.revoke("a");
@@ -60,7 +60,7 @@ final class HeldLeaseTest {
 
     fixture.revoke("c");
 
-    awaitCollected(reported.get(0));
+    awaitCollected(reported.getFirst());
   }
 
   private static void awaitCollected(WeakReference<?> reference) {
@@ -129,7 +129,7 @@ final class HeldLeaseTest {
     CompletionStage<String> receipt =
         LeaseScope.use(
             fixture.permit(fixture.node("n1"), 1, ZERO),
-            permit -> {
+            _ -> {
               fixture.cluster.disconnect("n1");
               return CompletableFuture.completedFuture("paid");
             });

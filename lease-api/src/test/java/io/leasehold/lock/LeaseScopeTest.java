@@ -87,7 +87,7 @@ final class LeaseScopeTest {
   void tryAcquireReleasesWhenTheBlockThrows() {
     RuntimeException failure = new IllegalStateException("no paper");
     Consumer<LeaseScope> block =
-        scope -> {
+        _ -> {
           throw failure;
         };
 

@@ -49,7 +49,7 @@ final class LeaseSemaphoreTest {
             tuple("exports/permits#01ID", ""),
             tuple("exports/permits/0", "10.0.0.7"),
             tuple("exports/permits/1", "10.0.0.7"));
-    Permit first = granted(calls.get(0));
+    Permit first = granted(calls.getFirst());
     assertThat(first.lease().settings().name()).isEqualTo("exports/permits/" + first.slot());
   }
 
@@ -252,7 +252,7 @@ final class LeaseSemaphoreTest {
   void waiterThatLosesItsTicketQueuesAgainAtTheEnd() {
     Permit held = granted(fixture.permit(n1, 1, ZERO));
     var first = fixture.permit(n2, 1, FOREVER);
-    String ticket = fixture.storedNames().get(0);
+    String ticket = fixture.storedNames().getFirst();
     var second = fixture.permit(n2, 1, FOREVER);
 
     fixture.revoke(ticket);

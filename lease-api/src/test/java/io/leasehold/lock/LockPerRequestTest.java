@@ -191,7 +191,7 @@ final class LockPerRequestTest {
         Proxy.newProxyInstance(
             Lease.class.getClassLoader(),
             new Class<?>[] {Lease.class},
-            (proxy, method, arguments) -> {
+            (_, method, arguments) -> {
               if (method.getName().equals("settings")) {
                 return shown;
               }

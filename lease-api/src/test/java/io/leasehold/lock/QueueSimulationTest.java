@@ -189,7 +189,7 @@ final class QueueSimulationTest {
       long held = stored.stream().filter(it -> !it.name().contains("#")).count();
       return queue.stream().limit(permits - held).toList();
     }
-    if (!queue.isEmpty() && isWriter(queue.get(0).name())) {
+    if (!queue.isEmpty() && isWriter(queue.getFirst().name())) {
       boolean taken = stored.stream().anyMatch(it -> it.name().equals("catalog/writer"));
       return taken ? List.of() : queue.subList(0, 1);
     }
@@ -209,7 +209,7 @@ final class QueueSimulationTest {
     // The owner of a writer's lease differs from its ticket's in the last character.
     String caller = Objects.requireNonNull(event.owner()).replaceAll(".$", "");
     if (isTicket(event.name())) {
-      tickets.compute(caller, (key, former) -> granted ? event : null);
+      tickets.compute(caller, (_, _) -> granted ? event : null);
       return;
     }
     LeaseEvent own = granted && !event.name().contains("#") ? tickets.get(caller) : null;

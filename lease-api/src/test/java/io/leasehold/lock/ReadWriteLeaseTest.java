@@ -163,7 +163,7 @@ final class ReadWriteLeaseTest {
 
     long earlierToken = 0;
     while (!groups.isEmpty()) {
-      List<LeaseScope> inside = groups.remove(0).stream().map(RecipeFixture::granted).toList();
+      List<LeaseScope> inside = groups.removeFirst().stream().map(RecipeFixture::granted).toList();
       fixture.time.advance(Duration.ofSeconds(1));
       assertThat(groups.stream().flatMap(List::stream)).noneMatch(CompletableFuture::isDone);
       var tokens = inside.stream().mapToLong(LeaseScope::fencingToken).summaryStatistics();
@@ -213,7 +213,7 @@ final class ReadWriteLeaseTest {
     LeaseScope writer = granted(fixture.write(n1, ZERO));
     var reader = fixture.read(n2, FOREVER);
 
-    fixture.revoke(fixture.storedNames().get(0));
+    fixture.revoke(fixture.storedNames().getFirst());
     assertThat(reader).isNotDone();
     writer.close();
 

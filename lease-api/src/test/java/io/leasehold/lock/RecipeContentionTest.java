@@ -42,7 +42,7 @@ final class RecipeContentionTest {
         assertThat(leases.inspector().list().toCompletableFuture().join()).isNotEmpty();
         assertThat(held.checkAlive()).isTrue();
         load.addAndGet(-weight);
-      } catch (TimeoutException e) {
+      } catch (TimeoutException _) {
         assertThat(maxWait).isNotEqualTo(FOREVER);
       }
     }

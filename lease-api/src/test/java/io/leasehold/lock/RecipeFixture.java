@@ -39,7 +39,7 @@ final class RecipeFixture implements AutoCloseable {
   /** Returns the cause of a stage that must have failed. */
   static Throwable failure(CompletionStage<?> stage) {
     assertThat(stage.toCompletableFuture()).isCompletedExceptionally();
-    return granted(stage.handle((value, failure) -> Futures.unwrap(failure)));
+    return granted(stage.handle((_, failure) -> Futures.unwrap(failure)));
   }
 
   LeaseProvider node(String name) {

@@ -24,8 +24,8 @@ record SlowProvider(LeaseProvider provider, Timer timer, Duration latency)
 
   private <T> CompletionStage<T> delayed(CompletionStage<T> response) {
     CompletableFuture<Void> due = new CompletableFuture<>();
-    response.whenComplete((value, failure) -> timer.schedule(latency, () -> due.complete(null)));
-    return due.thenCompose(now -> response);
+    response.whenComplete((_, _) -> timer.schedule(latency, () -> due.complete(null)));
+    return due.thenCompose(_ -> response);
   }
 
   private Subscription startLate(Supplier<Subscription> watch) {

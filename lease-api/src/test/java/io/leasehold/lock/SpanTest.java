@@ -92,11 +92,11 @@ final class SpanTest {
   void timeoutOfTheResultLeavesTheQueue() {
     granted(fixture.all(n1, ZERO, "a"));
     var result = use(fixture.all(n1, FOREVER, "a"));
-    assertThat(fixture.stored().get(0).waiters()).isOne();
+    assertThat(fixture.stored().getFirst().waiters()).isOne();
 
     result.completeExceptionally(new TimeoutException());
 
-    assertThat(fixture.stored().get(0).waiters()).isZero();
+    assertThat(fixture.stored().getFirst().waiters()).isZero();
   }
 
   @Test
@@ -123,12 +123,12 @@ final class SpanTest {
     CompletionStage<String> throwing =
         LeaseScope.use(
             fixture.all(n1, ZERO, "a"),
-            held -> {
+            _ -> {
               throw thrown;
             });
 
     assertThat(failure(throwing)).isSameAs(thrown);
-    assertThat(failure(LeaseScope.use(fixture.all(n1, ZERO, "b"), held -> null)))
+    assertThat(failure(LeaseScope.use(fixture.all(n1, ZERO, "b"), _ -> null)))
         .hasMessageContaining("the work's stage");
     assertThatThrownBy(() -> LeaseScope.use(fixture.all(n1, ZERO, "c"), null))
         .isInstanceOf(InvalidLeaseArgumentException.class);
@@ -143,7 +143,7 @@ final class SpanTest {
     var succeeding =
         LeaseScope.use(
             fixture.all(n1, ZERO, "b"),
-            held -> {
+            _ -> {
               fixture.revoke("b");
               return completedFuture("done");
             });

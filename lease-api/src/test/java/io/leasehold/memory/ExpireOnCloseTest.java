@@ -35,7 +35,8 @@ final class ExpireOnCloseTest {
     leases.close();
 
     assertLeftToExpire();
-    assertThat(losses.seen().get(0).message()).contains("release it before", "releaseOnClose()");
+    assertThat(losses.seen().getFirst().message())
+        .contains("release it before", "releaseOnClose()");
   }
 
   @Test
@@ -69,9 +70,7 @@ final class ExpireOnCloseTest {
   @Test
   void singletonThatOutlastsTheCloseKeepsItsLeaseUntilItExpires() {
     Singleton singleton =
-        Singleton.builder(leases, BUSY)
-            .timer(time)
-            .startAsync(context -> new CompletableFuture<>());
+        Singleton.builder(leases, BUSY).timer(time).startAsync(_ -> new CompletableFuture<>());
     assertThat(singleton.state()).isEqualTo(Singleton.State.RUNNING);
 
     singleton.close();

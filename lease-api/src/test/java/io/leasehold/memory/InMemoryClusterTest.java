@@ -363,7 +363,7 @@ final class InMemoryClusterTest {
     InMemoryLeases leases = InMemoryLeases.create();
     Lease lease = leases.lease(PRINTER);
     CompletableFuture<String> thread =
-        lease.acquire().thenApply(held -> Thread.currentThread().getName()).toCompletableFuture();
+        lease.acquire().thenApply(_ -> Thread.currentThread().getName()).toCompletableFuture();
     assertThat(thread.orTimeout(10, TimeUnit.SECONDS)).succeedsWithin(Duration.ofSeconds(10));
     assertThat(lease.fencingToken().orElseThrow()).isGreaterThan(1L << 50);
 

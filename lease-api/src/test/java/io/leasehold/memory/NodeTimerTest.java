@@ -102,7 +102,7 @@ final class NodeTimerTest {
   @Test
   void overdueTasksRunInOrderBeforeTheLossUnlessCancelled() {
     Lease lease = cluster.node("a").lease(settings("a"));
-    lease.onLost(lost -> events.add("lost"));
+    lease.onLost(_ -> events.add("lost"));
     assertThat(lease.acquire()).isCompletedWithValue(true);
     schedule(2, "second");
     schedule(1, "first");

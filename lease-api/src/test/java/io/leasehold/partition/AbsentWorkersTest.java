@@ -44,7 +44,7 @@ final class AbsentWorkersTest {
     return group.join(
         node,
         Partitions.builder(
-            DroppedCallbacks.of(group.cluster.node(node), method -> dropping),
+            DroppedCallbacks.of(group.cluster.node(node), _ -> dropping),
             Group.settings(node),
             count));
   }
@@ -137,7 +137,7 @@ final class AbsentWorkersTest {
   void workerKeepsRetryingFailedTasksIfItsOnlyPeerNeverAcquiresPartitions() {
     Partitions a = group.join("a", 4);
     registerIdleWorker(4);
-    group.failAfter(Duration.ZERO, run -> true);
+    group.failAfter(Duration.ZERO, _ -> true);
     group.advance(600);
 
     group.heal();

@@ -59,7 +59,7 @@ final class FailingTasksTest {
     group.failAfter(SOON, FailingTasksTest::isOnC);
     group.advance(25);
 
-    String id = group.leases("orders/workers/c").get(0).owner();
+    String id = group.leases("orders/workers/c").getFirst().owner();
     assertThat(group.leases(""))
         .filteredOn(it -> it.owner().equals(id))
         .map(it -> it.name() + "|" + it.value())
@@ -86,7 +86,7 @@ final class FailingTasksTest {
 
   @Test
   void partitionThatFailsOnOneWorkerMovesToAnother() {
-    int bad = c.owned().get(0);
+    int bad = c.owned().getFirst();
     group.failAfter(SOON, run -> isOnC(run) && run.context().partition() == bad);
     group.advance(25);
     assertThat(c.statistics().failing()).containsExactly(bad);
@@ -99,7 +99,7 @@ final class FailingTasksTest {
   @ParameterizedTest
   @ValueSource(ints = {0, 3, 15})
   void workersKeepTheirSharesWhenAllTasksFailAndRecoverWithinTheRetryInterval(int seconds) {
-    group.failAfter(Duration.ofSeconds(seconds), run -> true);
+    group.failAfter(Duration.ofSeconds(seconds), _ -> true);
     group.advance(150);
     assertThat(c.statistics().failing()).isNotEmpty();
     assertThat(warnings.messages()).noneMatch(it -> it.contains("leaving its partitions"));

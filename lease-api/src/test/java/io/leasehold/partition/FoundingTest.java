@@ -76,7 +76,7 @@ final class FoundingTest {
     launchUntilFirstTask(WORKERS);
     advanceMillis(100);
     assertBalanced();
-    assertThat(workers.values()).allMatch(it -> it.ownerOf(it.owned().get(0)).isPresent());
+    assertThat(workers.values()).allMatch(it -> it.ownerOf(it.owned().getFirst()).isPresent());
     assertThat(events).isLessThan(3 * WORKERS * WORKERS);
 
     for (int readers : List.of(WORKERS / 2, WORKERS / 2, 0)) {
@@ -98,7 +98,7 @@ final class FoundingTest {
     assertBalanced();
 
     group.advance(4);
-    assertThat(workers.get("n0").ownerOf(workers.get("n1").owned().get(0))).isEmpty();
+    assertThat(workers.get("n0").ownerOf(workers.get("n1").owned().getFirst())).isEmpty();
     group.advance(2);
     assertAllKnowTheOwners();
   }

@@ -29,10 +29,10 @@ final class Group implements AutoCloseable {
   final List<Run> runs = new ArrayList<>();
 
   /** The partitions whose tasks ignore cancellation until the test ends them. */
-  IntPredicate stuck = partition -> false;
+  IntPredicate stuck = _ -> false;
 
   /** Called with each task as it starts. */
-  Consumer<Run> onStart = run -> {};
+  Consumer<Run> onStart = _ -> {};
 
   private final SplittableRandom random = new SplittableRandom(1);
   private final List<String> overlaps = new ArrayList<>();
@@ -74,7 +74,7 @@ final class Group implements AutoCloseable {
         ended.complete(null);
       }
     });
-    onStart.accept(runs.get(runs.size() - 1));
+    onStart.accept(runs.getLast());
     return ended;
   }
 
@@ -92,7 +92,7 @@ final class Group implements AutoCloseable {
   }
 
   void heal() {
-    onStart = run -> {};
+    onStart = _ -> {};
   }
 
   void advance(int seconds) {
@@ -110,7 +110,7 @@ final class Group implements AutoCloseable {
 
   Run last(int partition) {
     List<Run> all = runsOf(partition);
-    return all.get(all.size() - 1);
+    return all.getLast();
   }
 
   void settle() {
@@ -140,7 +140,7 @@ final class Group implements AutoCloseable {
 
   @Override
   public void close() {
-    stuck = partition -> false;
+    stuck = _ -> false;
     List.copyOf(runs).forEach(run -> run.ended().complete(null));
     cluster.close();
     assertThat(overlaps).isEmpty();

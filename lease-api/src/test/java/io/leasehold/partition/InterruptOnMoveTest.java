@@ -74,7 +74,7 @@ final class InterruptOnMoveTest {
   void lossOfThePartitionOrTheRegistrationDoesNotInterrupt(String prefix) {
     start(false);
 
-    group.revoke(group.leases(prefix).get(0));
+    group.revoke(group.leases(prefix).getFirst());
 
     assertCancelled(false);
   }
@@ -90,7 +90,7 @@ final class InterruptOnMoveTest {
   @Test
   void lossOfThePartitionInterruptsImmediately() {
     start(true);
-    group.revoke(group.leases("orders/partitions/").get(0));
+    group.revoke(group.leases("orders/partitions/").getFirst());
 
     assertCancelled(true);
   }
@@ -98,7 +98,7 @@ final class InterruptOnMoveTest {
   @Test
   void allTasksOfAWorkerGetTheirGraceConcurrently() {
     Partitions worker = group.join("a", 8);
-    group.stuck = partition -> true;
+    group.stuck = _ -> true;
     Partitions successor = group.join("b", 8, builder -> builder.maxPerWorker(0));
     var _ = worker.shutdown();
     assertThat(worker.statistics().stopping()).isEqualTo(8);

@@ -43,7 +43,7 @@ final class PartitionFaultsTest {
   @Test
   void queuedWorkerWithdrawsWhenThePlanChanges() {
     group.join("a", 1);
-    group.stuck = partition -> true;
+    group.stuck = _ -> true;
     group.join("b", 1, builder -> builder.priority(1));
     Partitions c = group.join("c", 1, builder -> builder.priority(2));
 
@@ -56,7 +56,7 @@ final class PartitionFaultsTest {
   @Test
   void successorTakesOverIfTheHolderCrashesDuringAMove() {
     group.join("a", 2);
-    group.stuck = partition -> true;
+    group.stuck = _ -> true;
     Partitions b = group.join("b", 2);
 
     group.cluster.crash("a");
@@ -68,7 +68,7 @@ final class PartitionFaultsTest {
   @Test
   void partitionReturnsIfItsSuccessorDiesDuringAMove() {
     Partitions a = group.join("a", 2);
-    group.stuck = partition -> true;
+    group.stuck = _ -> true;
     group.join("b", 2);
 
     group.cluster.crash("b");
@@ -117,7 +117,7 @@ final class PartitionFaultsTest {
     Partitions a = group.join("a", 2);
     long before = group.last(0).context().fencingToken();
 
-    group.revoke(group.leases("orders/partitions/0").get(0));
+    group.revoke(group.leases("orders/partitions/0").getFirst());
 
     assertThat(a.owned()).containsExactly(0, 1);
     assertThat(group.last(0).context().fencingToken()).isGreaterThan(before);
@@ -128,7 +128,7 @@ final class PartitionFaultsTest {
   void revokedWorkerRestartsAllItsTasks() {
     Partitions a = group.join("a", 2);
 
-    group.revoke(group.leases("orders/workers/").get(0));
+    group.revoke(group.leases("orders/workers/").getFirst());
 
     assertThat(a.owned()).containsExactly(0, 1);
     assertThat(group.runs).hasSize(4);
@@ -190,7 +190,7 @@ final class PartitionFaultsTest {
   @Test
   void stuckTaskIsReportedATtlAfterItsGrace() {
     Partitions a = group.join("a", 2);
-    group.stuck = partition -> true;
+    group.stuck = _ -> true;
     group.join("b", 2);
     group.advance(29);
     assertThat(a.statistics().stuck()).isEmpty();
@@ -211,7 +211,7 @@ final class PartitionFaultsTest {
   @Test
   void cancelledTasksExceptionIsLoggedUnlessItIsTheInterrupt() {
     Partitions a = group.join("a", 2);
-    group.stuck = partition -> true;
+    group.stuck = _ -> true;
     group.leave(a);
 
     group.last(0).ended().completeExceptionally(new InterruptedException());

@@ -19,7 +19,7 @@ final class PartitionsRestartTest {
   void builtWorkerJoinsOnlyWhenStartedAndIgnoresLaterBuilderChanges() {
     Partitions.Builder builder =
         Partitions.builder(group.cluster.node("a"), Group.settings("a"), 2).timer(group.time);
-    Partitions worker = builder.buildAsync(context -> CompletableFuture.completedFuture(null));
+    Partitions worker = builder.buildAsync(_ -> CompletableFuture.completedFuture(null));
     builder.maxPerWorker(0);
     group.settle();
     assertThat(group.leases("orders/")).isEmpty();
@@ -61,7 +61,7 @@ final class PartitionsRestartTest {
     assertThat(worker.statistics().stopping()).isEqualTo(1);
     assertThat(other.owned()).containsExactly(1, 2, 3);
 
-    group.stuck = partition -> false;
+    group.stuck = _ -> false;
     group.last(0).ended().complete(null);
     group.time.advance(Group.TTL);
 

@@ -91,7 +91,7 @@ final class PartitionsTest {
     CompletableFuture<Void> returned = new CompletableFuture<>();
     self.complete(
         Partitions.builder(leases, SETTINGS, 1)
-            .start(context -> {
+            .start(_ -> {
               self.join().close();
               returned.complete(null);
             }));
@@ -123,7 +123,7 @@ final class PartitionsTest {
         .isThrownBy(() -> builder.retryInterval(Duration.ZERO))
         .withMessageStartingWith("retryInterval");
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> builder.start(context -> {}).ownerOf(2))
+        .isThrownBy(() -> builder.start(_ -> {}).ownerOf(2))
         .withMessage("partition must be from 0 to 1: 2");
   }
 
@@ -162,6 +162,6 @@ final class PartitionsTest {
     leases.close();
 
     assertThatIllegalStateException()
-        .isThrownBy(() -> Partitions.builder(leases, SETTINGS, 1).start(context -> {}));
+        .isThrownBy(() -> Partitions.builder(leases, SETTINGS, 1).start(_ -> {}));
   }
 }

@@ -55,7 +55,7 @@ final class RebalanceTest {
     Partitions b =
         Partitions.builder(group.cluster.node("b"), Group.settings("b"), 2)
             .timer(group.time)
-            .startAsync(context -> new CompletableFuture<>());
+            .startAsync(_ -> new CompletableFuture<>());
 
     group.time.advance(Duration.ofMillis(100));
     assertThat(group.leases("orders/partitions/")).map(LeaseStatus::waiters).containsExactly(0, 1);
@@ -191,7 +191,7 @@ final class RebalanceTest {
     group.join("a", 2, builder -> builder.maxPerWorker(1).priority(-3));
 
     List<LeaseStatus> leases = group.leases("");
-    String id = leases.get(0).owner();
+    String id = leases.getFirst().owner();
     assertThat(group.last(0).context().leaseName()).isEqualTo("orders/partitions/0");
     assertThat(id).matches("a#[0-9a-f]{12}");
     assertThat(leases)

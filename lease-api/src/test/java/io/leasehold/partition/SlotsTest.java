@@ -22,7 +22,7 @@ final class SlotsTest {
           new WorkerLog("orders", group.time),
           new WorkerClock(Group.TTL, Group.TTL),
           events::add,
-          (partition, started) -> {});
+          (_, _) -> {});
 
   private boolean stuck;
   private Singleton started;
@@ -45,7 +45,7 @@ final class SlotsTest {
   }
 
   private void add(int partition) {
-    slots.add(new int[] {partition}, free -> true, 1, 2);
+    slots.add(new int[] {partition}, _ -> true, 1, 2);
     group.settle();
   }
 
@@ -73,7 +73,7 @@ final class SlotsTest {
     add(1);
     assertThat(slots.running()).containsExactly(0, 1);
 
-    assertThat(slots.retain(partition -> false)).containsExactly(0);
+    assertThat(slots.retain(_ -> false)).containsExactly(0);
 
     assertThat(slots.running()).containsExactly(0);
   }

@@ -24,14 +24,14 @@ final class SuccessorsTest {
     WorkerClock clock = new WorkerClock(Duration.ofSeconds(10), Duration.ofSeconds(5));
     Successors successors =
         new Successors(
-            partition -> {
+            _ -> {
               polls++;
               CompletableFuture<Optional<LeaseStatus>> response = new CompletableFuture<>();
               time.schedule(
                   Duration.ofMillis(responseMillis), () -> response.complete(Optional.empty()));
               return response;
             },
-            partition -> {},
+            _ -> {},
             clock,
             time,
             Runnable::run);

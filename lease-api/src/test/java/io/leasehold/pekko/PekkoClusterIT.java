@@ -68,7 +68,7 @@ final class PekkoClusterIT {
     PekkoNode node = PekkoNode.start(leases.node(name), CONFIG + config);
     nodes.add(node);
     Cluster cluster = Cluster.get(node.system());
-    cluster.join(Cluster.get(nodes.get(0).system()).selfAddress());
+    cluster.join(Cluster.get(nodes.getFirst().system()).selfAddress());
     await(name + " is up")
         .atMost(LIMIT)
         .until(() -> cluster.selfMember().status().equals(MemberStatus.up()));

@@ -136,7 +136,7 @@ final class PekkoLossTest {
     List<String> order = new ArrayList<>();
     CompletionStage<Void> unusedResult =
         lease
-            .acquire(reason -> order.add("lost"))
+            .acquire(_ -> order.add("lost"))
             .thenAccept(held -> {
               order.add("acquired: " + held);
               revoke("printer");
@@ -156,7 +156,7 @@ final class PekkoLossTest {
     List<String> order = new ArrayList<>();
     CompletionStage<Void> unusedResult =
         lease
-            .acquire(reason -> order.add("lost"))
+            .acquire(_ -> order.add("lost"))
             .thenRun(() -> {
               CompletableFuture.runAsync(
                       () -> revoke("printer"), task -> Threads.daemon("loss", task).start())
@@ -192,7 +192,7 @@ final class PekkoLossTest {
   void throwingCallbackDoesNotAffectTheNextAcquire() {
     Lease lease = nodes.start("n1").lease("printer", A);
     assertThat(
-            lease.acquire(reason -> {
+            lease.acquire(_ -> {
               throw new IllegalStateException("the printer is on fire");
             }))
         .isCompletedWithValue(true);

@@ -384,7 +384,7 @@ final class LeaseLockProviderTest {
             cluster.node("n1"),
             LeaseSettings.of("shedlock", "app", TTL),
             time,
-            (delay, task) -> () -> {},
+            (_, _) -> () -> {},
             () -> {});
     SimpleLock lock = lock(late, AT_MOST, Duration.ZERO);
     time.advance(AT_MOST);

@@ -180,7 +180,7 @@ final class AtLeastOnceTest extends JobTestBase {
     LeaseInspector failing =
         proxy(
             LeaseInspector.class,
-            (self, method, arguments) -> failedStage(new LeaseUnavailableException("no quorum")));
+            (_, _, _) -> failedStage(new LeaseUnavailableException("no quorum")));
     LeaseProvider provider =
         withInspector(
             node, () -> time.nanos() < ofSeconds(10).toNanos() ? failing : node.inspector());
@@ -220,7 +220,7 @@ final class AtLeastOnceTest extends JobTestBase {
   private static LeaseProvider withInspector(LeaseProvider node, Supplier<LeaseInspector> other) {
     return proxy(
         LeaseProvider.class,
-        (self, method, arguments) ->
+        (_, method, arguments) ->
             method.getName().equals("inspector") ? other.get() : method.invoke(node, arguments));
   }
 }

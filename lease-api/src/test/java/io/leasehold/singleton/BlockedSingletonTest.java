@@ -65,8 +65,8 @@ final class BlockedSingletonTest extends JobTestBase {
     List<Boolean> cancelled = new ArrayList<>();
     Partitions.builder(cluster.node("a"), LeaseSettings.of(name, "a", ttl), 1)
         .timer((delay, task) -> {
-          if (!tasks.isEmpty() && !tasks.get(0).isHeld()) {
-            cancelled.add(tasks.get(0).isCancelled());
+          if (!tasks.isEmpty() && !tasks.getFirst().isHeld()) {
+            cancelled.add(tasks.getFirst().isCancelled());
           }
           return time.schedule(delay, task);
         })
@@ -76,7 +76,7 @@ final class BlockedSingletonTest extends JobTestBase {
         });
     time.advance(ttl.plusMillis(100));
 
-    PartitionContext task = tasks.get(0);
+    PartitionContext task = tasks.getFirst();
     assertThat(
             cluster
                 .node("operator")

@@ -102,7 +102,7 @@ final class DecoratedGrantTest extends JobTestBase {
   private LeaseProvider decorated(Decorator kind) {
     return proxy(
         LeaseProvider.class,
-        (proxy, method, arguments) -> {
+        (_, method, arguments) -> {
           Object result = method.invoke(cluster.node("a"), arguments);
           return result instanceof Lease lease ? decorate(lease, kind) : result;
         });
@@ -112,7 +112,7 @@ final class DecoratedGrantTest extends JobTestBase {
     Lease leader = cluster.node("a").lease(LeaseSettings.of("leader", "a", ttl));
     return proxy(
         Lease.class,
-        (proxy, method, arguments) -> {
+        (_, method, arguments) -> {
           if (kind == Decorator.FORWARDS_ON_ANOTHER_THREAD
               && Set.of("fencingToken", "remaining", "onLost").contains(method.getName())) {
             var call = new FutureTask<>(() -> method.invoke(lease, arguments));

@@ -195,7 +195,7 @@ final class GracefulStopTest extends JobTestBase {
     Lease lease =
         proxy(
             Lease.class,
-            (self, method, values) -> {
+            (_, method, values) -> {
               if (method.getName().equals("release")) {
                 CompletableFuture.runAsync(singleton.join()::shutdown).join();
                 stoppedAtRelease.add(work.hasStopped());
@@ -205,7 +205,7 @@ final class GracefulStopTest extends JobTestBase {
     LeaseProvider provider =
         proxy(
             LeaseProvider.class,
-            (self, method, values) ->
+            (_, method, values) ->
                 method.getName().equals("beforeClose")
                     ? work.add(() -> (CompletionStage<?>) ((Supplier<?>) values[0]).get())
                     : lease);
@@ -238,7 +238,7 @@ final class GracefulStopTest extends JobTestBase {
     var _ = startStep(builder("a")).stop();
     CompletableFuture<Boolean> interruptedFirst = new CompletableFuture<>();
     builder("b")
-        .startAsync(context -> {
+        .startAsync(_ -> {
           interruptedFirst.complete(step.wasInterrupted());
           return new CompletableFuture<>();
         });

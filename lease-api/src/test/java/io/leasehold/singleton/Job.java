@@ -46,6 +46,6 @@ final class Job implements AsyncSingletonTask {
   }
 
   Run last() {
-    return runs.get(runs.size() - 1);
+    return runs.getLast();
   }
 }

@@ -156,7 +156,7 @@ final class SharedGrantTest extends JobTestBase {
     var _ = start(builderOn(provider)).shutdown();
 
     while (!calls.isEmpty()) {
-      var unusedStage = calls.remove(0).call();
+      var unusedStage = calls.removeFirst().call();
       time.advance(ttl); // long enough for the periodic check to see the grant
     }
     queuedCalls = null;
@@ -202,7 +202,7 @@ final class SharedGrantTest extends JobTestBase {
 
   private <T> T intercept(Class<T> type, T target) {
     InvocationHandler handler =
-        (proxy, method, arguments) -> {
+        (_, method, arguments) -> {
           Runnable action = before.remove(method.getName());
           if (action != null) {
             action.run();

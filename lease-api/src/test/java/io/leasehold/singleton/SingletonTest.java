@@ -167,7 +167,7 @@ final class SingletonTest {
     Singleton singleton =
         start(
             "n1",
-            context -> {
+            _ -> {
               startsNanos.add(time.nanos());
               if (startsNanos.size() == 1) {
                 throw new IllegalStateException("injected start failure");
@@ -334,7 +334,7 @@ final class SingletonTest {
   void shutdownWhileQueuedOrInCooldownCompletesImmediately() {
     Singleton unusedFirst = start("n1", job1);
     Singleton waiting = start("n2", job2);
-    Singleton resting = start("n3", context -> CompletableFuture.completedFuture(null));
+    Singleton resting = start("n3", _ -> CompletableFuture.completedFuture(null));
     var unusedRest = resting.stepDown(Duration.ofDays(1));
 
     assertThat(waiting.shutdown().toCompletableFuture()).isCompleted();

@@ -85,7 +85,7 @@ final class SlowStartTest {
               .timer(time)
               .clock(InstantSource.fixed(Instant.parse("2030-01-01T12:00:00Z")))
               .daily(LocalTime.of(3, 0), ZoneId.of("Europe/Paris"))
-              .startAsync(context -> run());
+              .startAsync(_ -> run());
       time.advance(Duration.ofMinutes(1));
 
       assertThat(log.allLines())
@@ -105,12 +105,12 @@ final class SlowStartTest {
               Singleton.builder(leases, settings)
                   .timer(time)
                   .retryInterval(RETRY)
-                  .startAsync(context -> run());
+                  .startAsync(_ -> run());
           case PARTITIONS ->
               Partitions.builder(leases, settings, 1)
                   .timer(time)
                   .retryInterval(RETRY)
-                  .startAsync(context -> run());
+                  .startAsync(_ -> run());
         };
     time.advance(Duration.ofMinutes(1));
   }

@@ -71,7 +71,7 @@ final class TaskThreadsTest {
     CompletableFuture<Singleton> self = new CompletableFuture<>();
     Singleton singleton =
         Singleton.builder(leases, SETTINGS)
-            .start(context -> {
+            .start(_ -> {
               self.get().close();
               log.add("closed from inside");
             });

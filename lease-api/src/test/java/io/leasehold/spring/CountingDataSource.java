@@ -38,7 +38,7 @@ final class CountingDataSource extends DriverManagerDataSource {
         Proxy.newProxyInstance(
             getClass().getClassLoader(),
             new Class<?>[] {Connection.class},
-            (lent, method, arguments) -> call(physical, method, arguments));
+            (_, method, arguments) -> call(physical, method, arguments));
   }
 
   private @Nullable Object call(Connection physical, Method method, Object[] arguments)

@@ -101,7 +101,7 @@ final class FencedTransactionsTest extends FencedTransactionsFixture {
   void innerTransactionJoins() {
     FencedTransactions.Work<Object, IOException> work =
         () -> {
-          new TransactionTemplate(manager).executeWithoutResult(inner -> write(1));
+          new TransactionTemplate(manager).executeWithoutResult(_ -> write(1));
           throw new IOException();
         };
 
@@ -195,7 +195,7 @@ final class FencedTransactionsTest extends FencedTransactionsFixture {
             assertThatIllegalStateException()
                 .isThrownBy(() -> fenced.inTransaction(LEASE, 7, () -> write(2)))
                 .withMessageContainingAll("after-commit listener", "NOT_SUPPORTED");
-            suspending.executeWithoutResult(none -> fenced.inTransaction(LEASE, 7, () -> write(3)));
+            suspending.executeWithoutResult(_ -> fenced.inTransaction(LEASE, 7, () -> write(3)));
           }
         });
 
@@ -276,7 +276,7 @@ final class FencedTransactionsTest extends FencedTransactionsFixture {
 
   private void assertRejectedInside(TransactionTemplate outer) {
     assertThatIllegalStateException()
-        .isThrownBy(() -> outer.execute(open -> fenced.inTransaction(LEASE, 7, this::mustNotRun)))
+        .isThrownBy(() -> outer.execute(_ -> fenced.inTransaction(LEASE, 7, this::mustNotRun)))
         .withMessageContainingAll(LEASE, "a transaction is already open", "remove @Transactional");
     assertThat(tokens()).isEmpty();
   }
@@ -291,7 +291,7 @@ final class FencedTransactionsTest extends FencedTransactionsFixture {
     TransactionTemplate scope = new TransactionTemplate(manager);
     scope.setPropagationBehavior(propagation);
 
-    scope.executeWithoutResult(none -> {
+    scope.executeWithoutResult(_ -> {
       assertThat(pages()).isEmpty(); // binds a connection to the thread
       fenced.inTransaction(LEASE, 7, () -> write(1));
     });
@@ -307,7 +307,7 @@ final class FencedTransactionsTest extends FencedTransactionsFixture {
     TransactionTemplate scope = new TransactionTemplate(manager);
     scope.setPropagationBehavior(TransactionDefinition.PROPAGATION_SUPPORTS);
 
-    scope.executeWithoutResult(none -> {
+    scope.executeWithoutResult(_ -> {
       if (connectionIsBound) {
         assertThat(pages()).isEmpty();
       }

@@ -43,7 +43,7 @@ final class LeaderInitiatorTest {
     LockRegistryLeaderInitiator initiator =
         new LockRegistryLeaderInitiator(
             new LeaseLockRegistry(cluster.node(node), SETTINGS), new RecordingCandidate(node));
-    initiator.setApplicationEventPublisher(event -> {});
+    initiator.setApplicationEventPublisher(_ -> {});
     initiator.setHeartBeatMillis(20);
     initiator.setBusyWaitMillis(300);
     return initiator;
@@ -57,7 +57,7 @@ final class LeaderInitiatorTest {
   }
 
   private int waiters() {
-    return cluster.node("n2").inspector().list().toCompletableFuture().join().get(0).waiters();
+    return cluster.node("n2").inspector().list().toCompletableFuture().join().getFirst().waiters();
   }
 
   private static void awaitLeader(LockRegistryLeaderInitiator initiator) {

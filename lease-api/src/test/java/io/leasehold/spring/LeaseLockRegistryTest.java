@@ -350,7 +350,7 @@ final class LeaseLockRegistryTest {
     try {
       lock.lockInterruptibly();
       return false;
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       return true;
     }
   }

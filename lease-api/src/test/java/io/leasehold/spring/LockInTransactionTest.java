@@ -101,9 +101,9 @@ final class LockInTransactionTest {
     List<String> ran = new ArrayList<>();
 
     kind.run(leases, () -> inTransaction(() -> ran.add("around")));
-    reading.executeWithoutResult(status -> kind.run(leases, () -> ran.add("reading")));
+    reading.executeWithoutResult(_ -> kind.run(leases, () -> ran.add("reading")));
     inTransaction(
-        () -> outside.executeWithoutResult(status -> kind.run(leases, () -> ran.add("suspended"))));
+        () -> outside.executeWithoutResult(_ -> kind.run(leases, () -> ran.add("suspended"))));
 
     assertThat(ran).containsExactly("around", "reading", "suspended");
   }
@@ -120,7 +120,7 @@ final class LockInTransactionTest {
       new LeaseLockProvider(leases, "a").lock(shedLock).orElseThrow().unlock();
       Singleton.builder(leases, SETTINGS.withName("leader"))
           .timer(time)
-          .startAsync(context -> {
+          .startAsync(_ -> {
             ran.add("task");
             return new CompletableFuture<>();
           });
@@ -147,7 +147,7 @@ final class LockInTransactionTest {
     TransactionTemplate reading = new TransactionTemplate(manager);
     reading.setReadOnly(true);
 
-    reading.executeWithoutResult(status -> assertThat(locksAndUnlocks(lock)).isTrue());
+    reading.executeWithoutResult(_ -> assertThat(locksAndUnlocks(lock)).isTrue());
   }
 
   @Test
@@ -156,7 +156,7 @@ final class LockInTransactionTest {
     outside.setPropagationBehavior(TransactionDefinition.PROPAGATION_NOT_SUPPORTED);
 
     inTransaction(
-        () -> outside.executeWithoutResult(status -> assertThat(locksAndUnlocks(lock)).isTrue()));
+        () -> outside.executeWithoutResult(_ -> assertThat(locksAndUnlocks(lock)).isTrue()));
   }
 
   /** A {@code TransactionalEventListener} runs in this callback. */
@@ -197,7 +197,7 @@ final class LockInTransactionTest {
   }
 
   private void inTransaction(Runnable work) {
-    writing.executeWithoutResult(status -> work.run());
+    writing.executeWithoutResult(_ -> work.run());
   }
 
   private static boolean locksAndUnlocks(Lock lock) {

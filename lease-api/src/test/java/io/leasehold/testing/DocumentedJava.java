@@ -30,7 +30,7 @@ public final class DocumentedJava {
    */
   public static int assertCompiles(List<Path> pages, String context, Path directory)
       throws IOException {
-    return assertCompiles(pages, code -> true, context, directory);
+    return assertCompiles(pages, _ -> true, context, directory);
   }
 
   /** The same for the selected blocks, if the others need another class path. */

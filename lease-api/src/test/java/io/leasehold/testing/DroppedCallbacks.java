@@ -33,7 +33,7 @@ public final class DroppedCallbacks {
         Proxy.newProxyInstance(
             type.getClassLoader(),
             new Class<?>[] {type},
-            (proxy, method, arguments) -> call(target, method, arguments)));
+            (_, method, arguments) -> call(target, method, arguments)));
   }
 
   private Object call(Object target, Method method, Object[] arguments) throws Throwable {
@@ -65,7 +65,7 @@ public final class DroppedCallbacks {
 
   private <T> CompletionStage<T> lossy(String method, CompletionStage<T> stage) {
     return stage
-        .handle((value, failure) -> drops.test(method))
+        .handle((_, _) -> drops.test(method))
         .thenCompose(dropped -> dropped ? new CompletableFuture<T>() : stage);
   }
 }

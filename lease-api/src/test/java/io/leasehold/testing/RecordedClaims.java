@@ -17,7 +17,7 @@ public final class RecordedClaims {
       LeaseProvider provider, InstantSource clock, Consumer<String> lines) {
     return proxy(
         LeaseProvider.class,
-        (proxy, method, arguments) -> {
+        (_, method, arguments) -> {
           if (!method.getName().equals("timedLease")) {
             return method.invoke(provider, arguments);
           }
@@ -33,7 +33,7 @@ public final class RecordedClaims {
   private static TimedLease reporting(TimedLease lease, Consumer<String> calls) {
     return proxy(
         TimedLease.class,
-        (proxy, method, arguments) -> {
+        (_, method, arguments) -> {
           if (method.getDeclaringClass() == TimedLease.class) {
             calls.accept(method.getName() + (arguments == null ? "" : " " + arguments[0]));
           }

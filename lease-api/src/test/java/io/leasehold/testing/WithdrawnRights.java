@@ -23,7 +23,7 @@ public final class WithdrawnRights {
         Proxy.newProxyInstance(
             type.getClassLoader(),
             new Class<?>[] {type},
-            (proxy, method, arguments) -> {
+            (_, method, arguments) -> {
               if (denying && method.getName().matches("acquire|expireAfter")) {
                 denials++;
                 return CompletableFuture.failedFuture(new LeaseDeniedException("no right"));

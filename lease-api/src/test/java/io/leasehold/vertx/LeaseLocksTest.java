@@ -59,7 +59,7 @@ final class LeaseLocksTest {
     Future<Long> written =
         locks
             .getLockWithTimeout("report", 5_000)
-            .compose(lock -> report.write(lock.fencingToken()).onComplete(done -> lock.release()));
+            .compose(lock -> report.write(lock.fencingToken()).onComplete(_ -> lock.release()));
 
     assertThat(written.await(10, TimeUnit.SECONDS)).isEqualTo(1);
     assertThat(await(other.getLockWithTimeout("report", 0)).fencingToken()).isEqualTo(2);
@@ -109,7 +109,7 @@ final class LeaseLocksTest {
     Lock held = await(other.getLock("report"));
     String id =
         VERTX
-            .deployVerticle(context -> Future.succeededFuture(locks.getLock("report")))
+            .deployVerticle(_ -> Future.succeededFuture(locks.getLock("report")))
             .await(30, TimeUnit.SECONDS);
 
     VERTX.undeploy(id).await(30, TimeUnit.SECONDS);
@@ -185,10 +185,10 @@ final class LeaseLocksTest {
     CountDownLatch requested = new CountDownLatch(1);
     Future<Boolean> onCallersContext =
         Future.future(promise ->
-            context.runOnContext(start -> {
+            context.runOnContext(_ -> {
               other
                   .getLock("report")
-                  .map(lock -> Vertx.currentContext() == context)
+                  .map(_ -> Vertx.currentContext() == context)
                   .onComplete(promise);
               requested.countDown();
             }));

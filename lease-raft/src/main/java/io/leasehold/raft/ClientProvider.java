@@ -135,7 +135,7 @@ final class ClientProvider implements LeaseProvider {
         LOG.info(
             "No quorum confirmed the close; any leases of this node expire after their TTL, unless it records their release");
       }
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       interrupted = true;
     } catch (ExecutionException | TimeoutException e) {
       LOG.warn(

@@ -96,7 +96,7 @@ public interface ClusterAdmin {
    * @param file must not exist; it appears only once it is complete and synced
    */
   default CompletionStage<BackupReport> backup(Path file) {
-    return backup(file, (written, total) -> {});
+    return backup(file, (_, _) -> {});
   }
 
   /** Like {@link #backup(Path)}, and reports the progress of the transfer. */

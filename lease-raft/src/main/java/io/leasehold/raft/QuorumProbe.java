@@ -71,7 +71,7 @@ final class QuorumProbe {
     var _ =
         quorumRead
             .get()
-            .whenComplete((answer, failure) -> {
+            .whenComplete((_, failure) -> {
               timeout.cancel();
               probe.complete(
                   failure == null

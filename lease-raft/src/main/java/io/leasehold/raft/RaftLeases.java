@@ -333,7 +333,7 @@ public final class RaftLeases implements LeaseProvider {
 
   /** Completes with whether the local replica has caught up with a majority. */
   private CompletionStage<Boolean> catchUp(String purpose) {
-    return provider.client().admin().read(purpose).handle((caughtUp, failure) -> failure == null);
+    return provider.client().admin().read(purpose).handle((_, failure) -> failure == null);
   }
 
   private <T> CompletionStage<T> onCallbacks(CompletionStage<T> source) {

@@ -210,7 +210,7 @@ public final class RemoteLeases implements LeaseProvider {
     private RemoteLeases assemble(String name, Random random, ProviderAssembly assembly) {
       GrpcNetwork network =
           new GrpcNetwork(name, config.cluster(), config.tls(), config.insecureNetwork());
-      AtomicReference<Consumer<Throwable>> abort = new AtomicReference<>(error -> {});
+      AtomicReference<Consumer<Throwable>> abort = new AtomicReference<>(_ -> {});
       Consumer<Throwable> onFatalError = error -> requireNonNull(abort.get()).accept(error);
       SharedTimer.Share timer = SystemClocks.sharedTimer(onFatalError);
       assembly.closeLast(timer);

@@ -30,8 +30,8 @@ final class StallCheck {
     var unusedStage =
         request
             .get()
-            .thenCompose(read -> passed)
-            .handle((done, failure) ->
+            .thenCompose(_ -> passed)
+            .handle((_, failure) ->
                 failure == null ? result.complete(true) : result.completeExceptionally(failure));
     return result;
   }
@@ -50,6 +50,6 @@ final class StallCheck {
                     result.completeExceptionally(
                         new LeaseUnavailableException(
                             "the lease client is blocked or lacks CPU time; take a thread dump if it does not recover")));
-    var _ = awaited.whenComplete((done, failure) -> alarm.cancel());
+    var _ = awaited.whenComplete((_, _) -> alarm.cancel());
   }
 }

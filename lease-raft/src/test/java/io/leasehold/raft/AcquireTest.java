@@ -35,7 +35,7 @@ final class AcquireTest {
     fixture.advance(Duration.ofSeconds(1));
 
     List<Proposal> copies = fixture.store.arrived();
-    copies.get(copies.size() - 1).applyAndRespond();
+    copies.getLast().applyAndRespond();
 
     assertThat(copies.size()).isGreaterThan(1);
     assertThat(fixture.result(acquired)).isTrue();
@@ -214,14 +214,14 @@ final class AcquireTest {
     assertThat(fixture.holderInStore()).as("the grant is applied").hasValue("a");
     assertThat(acquired).isNotDone();
     CompletionStage<Boolean> second =
-        acquired.thenCompose(granted -> {
+        acquired.thenCompose(_ -> {
           Lease next = fixture.holder.lease(ClientFixture.settings("a").withName("scanner"));
           acquiredInside.add(next);
           return next.acquire();
         });
 
     assertThat(fixture.result(second)).isTrue();
-    assertThat(acquiredInside.get(0).checkAlive()).isTrue();
+    assertThat(acquiredInside.getFirst().checkAlive()).isTrue();
   }
 
   @Test

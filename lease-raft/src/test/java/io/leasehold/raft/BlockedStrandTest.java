@@ -151,7 +151,7 @@ final class BlockedStrandTest {
   void handlerMayAcquireAgainBeforeTheStrandContinues() {
     Lease lease = hold("a", TTL);
     long token = lease.fencingToken().orElseThrow();
-    lease.onLost(lost -> lease.acquire());
+    lease.onLost(_ -> lease.acquire());
 
     blockFor(ofSeconds(9));
     time.advance(LONG);
@@ -214,7 +214,7 @@ final class BlockedStrandTest {
 
   @Test
   void deliveryThatRunsOutOfMemoryIsCompletedWithoutRepeatingAHandler() {
-    hold("a", TTL).onLost(lost -> losses.add("second handler"));
+    hold("a", TTL).onLost(_ -> losses.add("second handler"));
     store.holdProposals();
     application =
         call -> {
@@ -226,7 +226,7 @@ final class BlockedStrandTest {
     time.advance(TTL);
 
     assertThat(losses).containsExactly("a UNREACHABLE 8000", "second handler");
-    assertThat(errors.remove(0)).hasMessage("injected");
+    assertThat(errors.removeFirst()).hasMessage("injected");
   }
 
   @Test
@@ -237,7 +237,7 @@ final class BlockedStrandTest {
     application = backlog::add;
 
     time.advance(TTL);
-    backlog.remove(0).run();
+    backlog.removeFirst().run();
 
     assertThat(losses).containsExactly("a UNREACHABLE 450");
   }
@@ -246,7 +246,7 @@ final class BlockedStrandTest {
   void lostGrantOfAnExternalHolderIsKeptWhenItsHandlerRuns() {
     Lease lease = hold("a", TTL);
     ExternalHolder.protect(lease, false);
-    lease.onLost(lost -> losses.add("kept " + ExternalHolder.awaitsRelease(lease)));
+    lease.onLost(_ -> losses.add("kept " + ExternalHolder.awaitsRelease(lease)));
 
     blockFor(ofSeconds(9));
 

@@ -29,7 +29,7 @@ final class BlockingCallbacksIT {
   /** More tasks than a callback pool runs at once before it has to grow. */
   private static final int MANY = 300;
 
-  private static final Executor BLOCKED = task -> {};
+  private static final Executor BLOCKED = _ -> {};
 
   private static RaftLeases member;
   private static RemoteLeasesConfig remote;
@@ -67,11 +67,11 @@ final class BlockingCallbacksIT {
           .inspector()
           .watch(
               "watched",
-              event -> {
+              _ -> {
                 started.countDown();
                 allStarted.join();
                 CompletionStage<?> read = member.inspector().find("watched");
-                (derivedStage ? read.thenApply(found -> true) : read).toCompletableFuture().join();
+                (derivedStage ? read.thenApply(_ -> true) : read).toCompletableFuture().join();
                 finished.countDown();
               });
     }
@@ -96,8 +96,8 @@ final class BlockingCallbacksIT {
       CompletableFuture<Object> lost = new CompletableFuture<>();
       second.onLost(lost::complete);
       for (int i = 0; i < MANY; i++) {
-        client.inspector().watch("unused", event -> block.run());
-        first.onLost(loss -> block.run());
+        client.inspector().watch("unused", _ -> block.run());
+        first.onLost(_ -> block.run());
       }
       revoke(first);
       awaitZero(blocked);

@@ -61,7 +61,7 @@ public final class ClientFixture {
   }
 
   public ClientFixture(Limits limits) {
-    this(limits, store -> ClientMetrics.NONE);
+    this(limits, _ -> ClientMetrics.NONE);
   }
 
   public ClientFixture(Limits limits, Function<LeaseStore, ClientMetrics> meters) {
@@ -177,7 +177,7 @@ public final class ClientFixture {
   private long acquisitions;
 
   Reply otherDoes(Command command) {
-    return other.does(command).replies().get(0);
+    return other.does(command).replies().getFirst();
   }
 
   void otherReleases() {

@@ -227,7 +227,7 @@ final class ClientMetricsTest {
 
   @Test
   void watcherThatHasMissedEventsIsCounted() {
-    var _ = fixture.holder.inspector().watchAll(event -> {});
+    var _ = fixture.holder.inspector().watchAll(_ -> {});
     fixture.settle();
     fixture.store.replace();
     fixture.settle();

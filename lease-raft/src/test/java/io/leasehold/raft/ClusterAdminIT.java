@@ -100,7 +100,7 @@ final class ClusterAdminIT {
       assertThat(status.failureTolerance()).isEqualTo(-1);
       assertThat(status.reportedBy()).isEqualTo("n3");
       assertThat(status.member("n1").orElseThrow().unreachable().orElseThrow())
-          .contains("member n1 at " + members.get(0).address(), "running and reachable");
+          .contains("member n1 at " + members.getFirst().address(), "running and reachable");
       assertThat(status.member("n3").orElseThrow().health().orElseThrow().reason())
           .contains("majority");
     }
@@ -241,7 +241,7 @@ final class ClusterAdminIT {
     Path file = Files.createDirectory(directory.resolve("backups")).resolve("leases.zip");
     List<Long> progress = new CopyOnWriteArrayList<>();
 
-    BackupReport report = join(admin.backup(file, (written, total) -> progress.add(written)));
+    BackupReport report = join(admin.backup(file, (written, _) -> progress.add(written)));
 
     assertThat(report.leases()).isEqualTo(held.size());
     assertThat(report.majorityConfirmed()).isTrue();

@@ -247,7 +247,7 @@ final class ConnectionProblemsIT {
       try (Socket socket = server.accept()) {
         socket.getOutputStream().write("HTTP/1.1 400 Bad Request\r\n\r\n".getBytes(US_ASCII));
         var _ = socket.getInputStream().readAllBytes();
-      } catch (IOException ignored) {
+      } catch (IOException _) {
         // The client has reset the connection, or the test has ended.
       }
     }

@@ -134,7 +134,7 @@ final class EarlyReadTest {
   }
 
   private Throwable failureOf(CompletionStage<?> call) {
-    return members.result(call.handle((value, failure) -> Futures.unwrap(failure)));
+    return members.result(call.handle((_, failure) -> Futures.unwrap(failure)));
   }
 
   @Test

@@ -105,7 +105,7 @@ final class ExitIT {
                   Singleton.builder(leases, LeaseSettings.of("job-" + tenant, "a", ofSeconds(30)))
                       .every(ofHours(1))
                       .clock(() -> Instant.EPOCH)
-                      .start(context -> {}))
+                      .start(_ -> {}))
               .toList();
       ConditionFactory soon = await().pollInSameThread().atMost(ofMinutes(1));
       soon.until(() -> jobs.stream().allMatch(job -> job.statistics().finishedRuns() == 1));

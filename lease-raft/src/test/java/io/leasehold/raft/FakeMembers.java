@@ -144,7 +144,7 @@ final class FakeMembers implements Network {
 
   ClientRuntime runtime() {
     Executor later = task -> time.schedule(Duration.ZERO, task);
-    return new ClientRuntime(time, time, later, later, error -> {});
+    return new ClientRuntime(time, time, later, later, _ -> {});
   }
 
   RemoteTransport transport(RemoteLeasesConfig config, ClientRuntime runtime) {
@@ -179,7 +179,7 @@ final class FakeMembers implements Network {
   FakeStream stream() {
     List<FakeStream> open = streams.stream().filter(stream -> stream.open).toList();
     assertThat(open).hasSize(1);
-    return open.get(0);
+    return open.getFirst();
   }
 
   @Override

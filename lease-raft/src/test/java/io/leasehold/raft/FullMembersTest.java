@@ -57,7 +57,7 @@ final class FullMembersTest {
   void clientsThatKeepAcquiringMakeFewAttemptsAndAreServedWhenTheMemberReturns() {
     List<Lease> leases = holders(RemoteLeasesConfig.of("shop", "n2:1"), Duration.ofSeconds(10));
     for (Lease lease : leases) {
-      var _ = lease.onLost(lost -> acquireUntilGranted(lease));
+      var _ = lease.onLost(_ -> acquireUntilGranted(lease));
     }
     int before = members.streams.size();
 
@@ -182,7 +182,7 @@ final class FullMembersTest {
     members.reconnectSpreadMillis = 0;
     Duration ttl = Duration.ofSeconds(30);
     List<Lease> holders = holders(RemoteLeasesConfig.of("shop", "n2:1"), Duration.ofMinutes(5));
-    List<RemoteLeases> clients = holders.stream().map(any -> members.connect("n2:1")).toList();
+    List<RemoteLeases> clients = holders.stream().map(_ -> members.connect("n2:1")).toList();
     List<CompletionStage<Boolean>> waits = new ArrayList<>();
     for (int i = 0; i < CLIENTS; i++) {
       waits.add(clients.get(i).lease(LeaseSettings.of("lease-" + i, "b", ttl)).acquire(MINUTE));

@@ -70,7 +70,7 @@ final class HealthCheckTest {
   /** Returns the result of a check whose quorum probe succeeds. */
   private NodeHealth checkWithQuorum() {
     CompletionStage<NodeHealth> health = check.run();
-    probes.get(probes.size() - 1).complete("free");
+    probes.getLast().complete("free");
     return result(health);
   }
 
@@ -215,7 +215,7 @@ final class HealthCheckTest {
   @Test
   void probeFailureIsReportedAsTheReason() {
     CompletionStage<NodeHealth> health = check.run();
-    probes.get(0).completeExceptionally(new IllegalStateException("no response: overloaded"));
+    probes.getFirst().completeExceptionally(new IllegalStateException("no response: overloaded"));
 
     assertNotServing(result(health), "no response: overloaded");
   }
@@ -224,7 +224,7 @@ final class HealthCheckTest {
   void concurrentChecksShareOneProbe() {
     List<CompletionStage<NodeHealth>> checks = List.of(check.run(), check.run(), check.run());
     assertThat(probes).hasSize(1);
-    probes.get(0).complete("free");
+    probes.getFirst().complete("free");
 
     assertThat(checks).allSatisfy(health -> assertThat(result(health).serves()).isTrue());
     var _ = check.run();
@@ -236,7 +236,7 @@ final class HealthCheckTest {
   void statusIsReadAgainWhenTheProbeCompletes() {
     CompletionStage<NodeHealth> health = check.run();
     status = with(Optional.empty(), Optional.empty(), Optional.of("the node is closed"));
-    probes.get(0).complete("free");
+    probes.getFirst().complete("free");
 
     assertNotServing(result(health), "this node has stopped serving: the node is closed");
   }

@@ -181,7 +181,7 @@ final class HoldInterleavingsTest {
         }
       }
       callers.add(new Caller(hold));
-      return callers.get(callers.size() - 1);
+      return callers.getLast();
     }
 
     void renew(Holds member, Caller caller) {
@@ -207,7 +207,7 @@ final class HoldInterleavingsTest {
       caller.waived = true;
       on(
           member.release(PRINTER, caller.hold.id()),
-          released -> {
+          _ -> {
             check(grant(caller).isEmpty(), "a released hold is still in the store");
             caller.ended = true;
           });

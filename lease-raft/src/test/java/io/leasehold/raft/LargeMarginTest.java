@@ -31,7 +31,7 @@ final class LargeMarginTest {
     time.advance(Duration.ofSeconds(3));
 
     assertThat(losses).extracting(LeaseLost::reason).containsExactly(LeaseLost.Reason.UNREACHABLE);
-    assertThat(losses.get(0).message())
+    assertThat(losses.getFirst().message())
         .contains("margin", "900 ms", "every 1 s", "renewalInterval")
         .doesNotContain("quorum");
   }
@@ -53,7 +53,7 @@ final class LargeMarginTest {
     time.advance(ttl);
 
     assertThat(losses).hasSize(1);
-    assertThat(losses.get(0).message()).contains("quorum").doesNotContain("margin");
+    assertThat(losses.getFirst().message()).contains("quorum").doesNotContain("margin");
   }
 
   private void hold(double margin, LeaseSettings settings) {

@@ -46,7 +46,7 @@ final class LargeSessionIT {
     String leader =
         await()
             .atMost(LIMIT)
-            .until(() -> nodes.get(0).status().leader(), Optional::isPresent)
+            .until(() -> nodes.getFirst().status().leader(), Optional::isPresent)
             .orElseThrow();
     Collections.swap(nodes, 0, members.stream().map(Member::id).toList().indexOf(leader));
   }
@@ -77,7 +77,7 @@ final class LargeSessionIT {
     for (Lease lease : held.subList(0, 3)) {
       assertThat(join(lease.acquire())).isTrue();
     }
-    assertThat(held.get(0).remaining())
+    assertThat(held.getFirst().remaining())
         .as("renewed after the hand-overs")
         .isGreaterThanOrEqualTo(
             Duration.ofMinutes(4).minusNanos(System.nanoTime() - handedOverNanos));
@@ -90,9 +90,9 @@ final class LargeSessionIT {
     int count = 101_000; // more than an observer's backlog
     RaftLeases bystander = nodes.get(1);
     hold(nodes.get(2), "large-", "large", count);
-    Lease kept = hold(bystander, "kept-", "bystander", 1).get(0);
+    Lease kept = hold(bystander, "kept-", "bystander", 1).getFirst();
     AtomicInteger current = new AtomicInteger();
-    var watch = bystander.inspector().watchAll(event -> current.incrementAndGet());
+    var watch = bystander.inspector().watchAll(_ -> current.incrementAndGet());
     await().atMost(LIMIT).until(() -> current.get() == count + 1);
     watch.close();
     long before = bystander.status().appliedIndex();
@@ -121,7 +121,7 @@ final class LargeSessionIT {
   private Lease lease(RaftLeases node, String name, String owner) {
     Lease lease = node.lease(LeaseSettings.of(name, owner, Duration.ofMinutes(5)));
     lease.releaseOnClose();
-    lease.onLost(loss -> losses.incrementAndGet());
+    lease.onLost(_ -> losses.incrementAndGet());
     return lease;
   }
 

@@ -26,7 +26,7 @@ final class LocalTransportTest {
           time,
           new ClientRuntime.Pools(Runnable::run, Runnable::run, reads::add),
           Runnable::run,
-          error -> {});
+          _ -> {});
   private final Transport.View view =
       new LocalTransport(new ManualStore(time), runtime, TIMEOUT)
           .readAt(0)

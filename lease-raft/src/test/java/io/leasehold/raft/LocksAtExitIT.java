@@ -214,7 +214,7 @@ final class LocksAtExitIT {
           Proxy.newProxyInstance(
               Lease.class.getClassLoader(),
               new Class<?>[] {Lease.class},
-              (proxy, method, arguments) -> method.invoke(lease, arguments));
+              (_, method, arguments) -> method.invoke(lease, arguments));
     }
 
     private static LeaseSettings settings(String name) {

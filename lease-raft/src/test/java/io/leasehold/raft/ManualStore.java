@@ -136,7 +136,7 @@ public final class ManualStore implements MinimalStore {
 
   /** Removes and returns the oldest queued proposal. */
   public Proposal next() {
-    return arrived.remove(0);
+    return arrived.removeFirst();
   }
 
   /** Returns the queued proposals. */

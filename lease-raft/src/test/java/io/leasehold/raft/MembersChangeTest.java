@@ -46,7 +46,7 @@ final class MembersChangeTest {
   private Throwable failure(Function<LeaseStore, CompletionStage<Void>> request) {
     CompletionStage<Void> change = RaftLeases.internalsOf(leases).administer(request);
     time.advance(Duration.ZERO);
-    return change.handle((done, failure) -> failure).toCompletableFuture().join();
+    return change.handle((_, failure) -> failure).toCompletableFuture().join();
   }
 
   @Test

@@ -174,7 +174,7 @@ final class MemoryDifferentialTest {
 
     void watch() {
       inspectors
-          .get(0)
+          .getFirst()
           .watchPrefix(
               "lease-1",
               event -> {

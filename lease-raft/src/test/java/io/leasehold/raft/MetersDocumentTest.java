@@ -148,9 +148,7 @@ final class MetersDocumentTest {
     try (InMemoryCluster cluster = InMemoryCluster.onVirtualTime(new VirtualTime())) {
       LeaseSettings settings = LeaseSettings.of("poller", "a", Duration.ofSeconds(10));
       Singleton singleton =
-          Singleton.builder(cluster.node("a"), settings)
-              .every(Duration.ofHours(1))
-              .build(context -> {});
+          Singleton.builder(cluster.node("a"), settings).every(Duration.ofHours(1)).build(_ -> {});
       SingletonMeters meters = SingletonMeters.register(singleton, registry);
       singleton.close();
 

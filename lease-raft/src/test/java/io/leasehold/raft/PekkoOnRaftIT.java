@@ -161,7 +161,7 @@ final class PekkoOnRaftIT {
         .pollDelay(Duration.ZERO)
         .atMost(LIMIT)
         .ignoreException(CompletionException.class)
-        .until(() -> leases.inspector().find(name).toCompletableFuture().join(), found -> true);
+        .until(() -> leases.inspector().find(name).toCompletableFuture().join(), _ -> true);
   }
 
   private static void terminate(ActorSystem system) {
@@ -176,7 +176,7 @@ final class PekkoOnRaftIT {
             "shop", BootstrapSetup.create(config).and(LeaseholdSetup.of(provider(node))));
     systems.add(system);
     Cluster member = Cluster.get(system);
-    member.join(Cluster.get(systems.get(0)).selfAddress());
+    member.join(Cluster.get(systems.getFirst()).selfAddress());
     await().atMost(LIMIT).until(() -> member.selfMember().status().equals(MemberStatus.up()));
     return system;
   }

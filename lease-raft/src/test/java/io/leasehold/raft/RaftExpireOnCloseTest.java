@@ -46,7 +46,7 @@ final class RaftExpireOnCloseTest {
 
     assertThat(fixture.result(closed)).isTrue();
     assertThat(fixture.holderInStore()).hasValue("a");
-    assertThat(fixture.losses.get(0).message()).contains("releaseOnClose()");
+    assertThat(fixture.losses.getFirst().message()).contains("releaseOnClose()");
   }
 
   @Test

@@ -210,7 +210,7 @@ final class RaftTimedLeaseTest {
             fixture.store,
             fixture.clock,
             fixture.time,
-            neverRun -> {},
+            _ -> {},
             RandomSessionIds.create(new Random(1)),
             ClientDriver.Options.DEFAULT,
             ClientMetrics.NONE);

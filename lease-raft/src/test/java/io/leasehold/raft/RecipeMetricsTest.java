@@ -166,7 +166,7 @@ final class RecipeMetricsTest {
           Partitions.builder(leases, LOCK, 1)
               .timer(fixture.time)
               .random(random)
-              .startAsync(context -> CompletableFuture.failedFuture(new IllegalStateException()));
+              .startAsync(_ -> CompletableFuture.failedFuture(new IllegalStateException()));
       fixture.advance(Duration.ofMinutes(1));
       var _ = settled(worker.shutdown());
     }

@@ -56,7 +56,7 @@ final class RejectedBatchTest {
 
     assertThat(held.checkAlive()).isTrue();
     assertThat(fixture.isDone(acquired)).isFalse();
-    serve(ClientFixture.INTERVAL, proposal -> false);
+    serve(ClientFixture.INTERVAL, _ -> false);
     assertThat(fixture.result(acquired)).isTrue();
     fixture.assertNothingLost();
   }
@@ -83,7 +83,7 @@ final class RejectedBatchTest {
     var _ = other().acquire();
     fixture.advance(STEP);
     fixture.store.next().fail();
-    serve(ClientFixture.INTERVAL, proposal -> true);
+    serve(ClientFixture.INTERVAL, _ -> true);
 
     for (long i = 0; i < ClientFixture.INTERVAL.multipliedBy(4).dividedBy(STEP); i++) {
       fixture.advance(STEP);

@@ -38,7 +38,7 @@ final class RemoteFailoverTest {
   }
 
   private List<Lease> fleet(Duration ttl) {
-    return IntStream.range(0, 30).mapToObj(i -> held(members.connect("n2:1"), ttl)).toList();
+    return IntStream.range(0, 30).mapToObj(_ -> held(members.connect("n2:1"), ttl)).toList();
   }
 
   @ParameterizedTest
@@ -418,7 +418,7 @@ final class RemoteFailoverTest {
   @Test
   void aBusyClientMovesToTheLeaderUnlessThatInterruptsAWatch() {
     RemoteLeases client = members.connect("n2:1");
-    Subscription watch = client.inspector().watch("printer", event -> {});
+    Subscription watch = client.inspector().watch("printer", _ -> {});
     work(client);
     assertThat(members.stream().member).isEqualTo("n2");
 
@@ -480,7 +480,7 @@ final class RemoteFailoverTest {
   @Test
   void listsLongerThanAChunkAreComplete() {
     RemoteLeases client = members.connect("n1:1");
-    IntStream.range(0, 1_100).forEach(i -> held(client, TTL));
+    IntStream.range(0, 1_100).forEach(_ -> held(client, TTL));
 
     List<String> all =
         members.result(client.inspector().list()).stream().map(LeaseStatus::name).toList();

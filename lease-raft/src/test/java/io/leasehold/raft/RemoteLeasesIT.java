@@ -221,7 +221,7 @@ final class RemoteLeasesIT {
       await().atMost(LIMIT).until(() -> tokens.size() == 1);
     }
 
-    clients.get(0).close();
+    clients.getFirst().close();
 
     await().atMost(LIMIT).until(() -> tokens.size() == 2);
     assertThat(tokens.get(1)).isGreaterThan(tokens.get(0));
@@ -287,7 +287,7 @@ final class RemoteLeasesIT {
         RemoteLeasesConfig.of(NAME, FreeMembers.named("none").address()),
         "check that the member is running");
     assertUnavailable(
-        RemoteLeasesConfig.of(NAME, cluster.member("n1").status().members().get(0).address()),
+        RemoteLeasesConfig.of(NAME, cluster.member("n1").status().members().getFirst().address()),
         "not its Raft or HTTP port");
     HttpServer http = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
     http.start();
@@ -349,8 +349,7 @@ final class RemoteLeasesIT {
       assertThat(registry.get("leasehold.remote.connects").functionCounter().count()).isPositive();
       // Capture a callback thread while it runs, because a client's threads end when idle.
       CompletableFuture<Thread> callback = new CompletableFuture<>();
-      var _ =
-          client.inspector().watch("measured", event -> callback.complete(Thread.currentThread()));
+      var _ = client.inspector().watch("measured", _ -> callback.complete(Thread.currentThread()));
       assertThat(callback)
           .succeedsWithin(LIMIT)
           .matches(thread -> thread.isDaemon() && thread.getName().contains("measured"));

@@ -232,7 +232,7 @@ final class RemoteQueueTest {
     }
 
     while (!calls.isEmpty()) {
-      Permit first = members.result(calls.remove(0));
+      Permit first = members.result(calls.removeFirst());
       assertThat(calls).noneMatch(CompletableFuture::isDone);
       members.result(first.release());
     }
@@ -251,8 +251,7 @@ final class RemoteQueueTest {
     List<LeaseEvent> single = new ArrayList<>();
     List<LeaseEvent> whole = new ArrayList<>();
 
-    var _ =
-        client.inspector().watchAll(new DenialObserver(single::add, denied -> {}, whole::addAll));
+    var _ = client.inspector().watchAll(new DenialObserver(single::add, _ -> {}, whole::addAll));
     members.time.advance(Duration.ofSeconds(1));
 
     boolean onePage = leases < ClientSettings.BATCH_SIZE;

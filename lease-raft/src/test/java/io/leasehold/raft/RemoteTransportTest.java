@@ -50,11 +50,11 @@ final class RemoteTransportTest {
   }
 
   private Request lastRequest() {
-    return members.requests.get(members.requests.size() - 1);
+    return members.requests.getLast();
   }
 
   private ProposeException failure(CompletionStage<?> stage) {
-    return (ProposeException) members.result(stage.handle((value, failure) -> failure));
+    return (ProposeException) members.result(stage.handle((_, failure) -> failure));
   }
 
   @Test
@@ -164,7 +164,7 @@ final class RemoteTransportTest {
   void aBurstOfReadsStaysWithinTheMembersLimit() {
     var reads =
         IntStream.range(0, 2 * ClientProtocol.IN_FLIGHT_MAX)
-            .mapToObj(i -> transport.readAt(0))
+            .mapToObj(_ -> transport.readAt(0))
             .toList();
 
     assertThat(members.requests).hasSizeLessThan(ClientProtocol.IN_FLIGHT_MAX);

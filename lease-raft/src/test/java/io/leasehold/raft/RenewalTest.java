@@ -200,7 +200,7 @@ final class RenewalTest {
 
     for (int i = 0; i < 240; i++) {
       fixture.advance(Duration.ofMillis(10));
-      fixture.store.arrived().forEach(proposal -> fixture.store.next().reject());
+      fixture.store.arrived().forEach(_ -> fixture.store.next().reject());
     }
 
     assertThat(lease.checkAlive()).isFalse();

@@ -22,7 +22,7 @@ abstract class SharedCluster {
 
   @BeforeAll
   static void startCluster(@TempDir Path directory) {
-    cluster = new EmbeddedCluster(directory, idle -> {});
+    cluster = new EmbeddedCluster(directory, _ -> {});
   }
 
   @BeforeEach
@@ -45,7 +45,7 @@ abstract class SharedCluster {
     return await()
         .atMost(LIMIT)
         .ignoreException(CompletionException.class)
-        .until(() -> inspector.find(name).toCompletableFuture().join(), found -> true);
+        .until(() -> inspector.find(name).toCompletableFuture().join(), _ -> true);
   }
 
   static void awaitFree(String name) {

@@ -66,7 +66,7 @@ final class SingleNodePortIT {
   }
 
   private static RaftLeases startOnTakenPort(MemberConfig config) {
-    int port = config.members().get(0).port();
+    int port = config.members().getFirst().port();
     try (Socket other = new Socket()) {
       try {
         other.bind(new InetSocketAddress(InetAddress.getByName("127.0.0.1"), port));

@@ -208,7 +208,7 @@ final class SingletonMetersTest {
 
   @Test
   void taskThatReturnsIsNeitherFailingNorWaitingBetweenItsRuns() {
-    start("a", Duration.ofHours(1), context -> CompletableFuture.completedFuture(null));
+    start("a", Duration.ofHours(1), _ -> CompletableFuture.completedFuture(null));
 
     assertRaisedFor(Duration.ofMinutes(45), "a", "started");
     time.advance(Duration.ofMinutes(30));
@@ -269,7 +269,7 @@ final class SingletonMetersTest {
 
   @Test
   void taskIsStuckAfterATtlEvenIfItsSingletonIsClosed() {
-    Singleton a = start("a", RETRY, context -> fixed);
+    Singleton a = start("a", RETRY, _ -> fixed);
     start("b", RETRY, SingletonMetersTest::untilCancelled);
     var _ = a.shutdown();
     assertRaisedFor(RunningWork.DEFAULT_GRACE.plus(TTL), "a");

@@ -97,7 +97,7 @@ final class StandbyTest {
     holdFor(TTL);
     for (int i = 0; i < 3; i++) {
       String failed = member();
-      String standby = standbys().get(0);
+      String standby = standbys().getFirst();
       int connections = members.streams.size();
 
       members.set(failed, fault);
@@ -117,7 +117,7 @@ final class StandbyTest {
   @EnumSource(names = {"DOWN", "SILENT", "LEADERLESS"})
   void standbyOnAFailedMemberIsReplaced(Fault fault) {
     holdFor(TTL);
-    String failed = standbys().get(0);
+    String failed = standbys().getFirst();
 
     members.set(failed, fault);
     time.advance(Duration.ofMinutes(2));
@@ -129,7 +129,7 @@ final class StandbyTest {
   void leaseSurvivesAnUndetectedStandbyFailure() {
     holdFor(TTL);
 
-    members.set(standbys().get(0), Fault.SILENT);
+    members.set(standbys().getFirst(), Fault.SILENT);
     members.set("n2", Fault.SILENT);
     time.advance(TTL);
 

@@ -33,7 +33,7 @@ final class TickUsageTest {
                 new SimulatedLeases(fixture.holder), LeaseSettings.of("job", "a", ofMinutes(5)))
             .timer(fixture.time)
             .every(period)
-            .startAsync(context -> completedStage(null));
+            .startAsync(_ -> completedStage(null));
     fixture.advance(ofMillis(100));
     int meters = registry.getMeters().size();
 

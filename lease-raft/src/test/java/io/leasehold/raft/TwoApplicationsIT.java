@@ -136,7 +136,7 @@ final class TwoApplicationsIT {
       SessionId theirs = Requests.session(other, 0);
       long opened = holder.commit(theirs, 1, Requests.OPEN).index();
       BatchReply grant = holder.commit(theirs, opened + 1, Requests.acquire(name));
-      long token = ((Reply.Granted) grant.replies().get(0)).token();
+      long token = ((Reply.Granted) grant.replies().getFirst()).token();
 
       walkCommands(client, own, name, token, theirs);
       walkReads(client, name, theirs);
@@ -194,7 +194,7 @@ final class TwoApplicationsIT {
       throws InterruptedException {
     Response response = client.ask(Requests.propose(Batch.of(session, sequence, List.of(command))));
     return response.hasReply()
-        ? Requests.reply(response).replies().get(0).toString()
+        ? Requests.reply(response).replies().getFirst().toString()
         : response.getFailure().getCode().name();
   }
 
@@ -309,7 +309,7 @@ final class TwoApplicationsIT {
       }
       try (Partitions group = partitions(billing, "shop/denied")) {
         eventually(() -> !log.linesWith("shop/denied").isEmpty());
-        assertThat(log.linesWith("shop/denied").get(0))
+        assertThat(log.linesWith("shop/denied").getFirst())
             .startsWith("ERROR")
             .contains("client billing/");
         assertThat(group.owned()).isEmpty();
@@ -520,7 +520,7 @@ final class TwoApplicationsIT {
                             .withRenewalInterval(Duration.ofMillis(500)))
                     .clock(() -> Instant.ofEpochSecond(60 * minute.get()))
                     .every(Duration.ofMinutes(1))
-                    .start(context -> {}))
+                    .start(_ -> {}))
             .toList();
 
     // In real time, a job's first claim would have expired before its fourth.

@@ -84,7 +84,7 @@ final class UserCodeContextIT {
     return request.call(() -> {
       CompletableFuture<CallerContext> seen = new CompletableFuture<>();
       Lease lease = provider.lease(LeaseSettings.of(name, "a", Duration.ofMinutes(1)));
-      var unusedHandler = lease.onLost(lost -> seen.complete(CallerContext.current()));
+      var unusedHandler = lease.onLost(_ -> seen.complete(CallerContext.current()));
       lease.acquire(ServingCluster.LIMIT).toCompletableFuture().join();
       var _ =
           cluster

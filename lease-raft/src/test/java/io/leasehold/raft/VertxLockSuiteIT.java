@@ -42,7 +42,7 @@ final class VertxLockSuiteIT {
         assertThat(result.getFailures()).map(Failure::getTrace).as("%s", kind).isEmpty();
         assertThat(result.getRunCount()).isGreaterThanOrEqualTo(15);
       }
-      LeaseProvider observer = providers.get(0);
+      LeaseProvider observer = providers.getFirst();
       assertThat(observer.inspector().list().toCompletableFuture().join())
           .as("the locks that the suite never releases")
           .isNotEmpty();

@@ -103,7 +103,7 @@ final class AutoReplaceIT {
     assertThat(StoreCluster.get(node.readAt(index), LIMIT).find("held").leases())
         .singleElement()
         .extracting(held -> held.lease().token())
-        .isEqualTo(((Reply.Granted) granted.replies().get(0)).token());
+        .isEqualTo(((Reply.Granted) granted.replies().getFirst()).token());
   }
 
   @Test

@@ -57,7 +57,7 @@ final class BackupIT {
   }
 
   private static long token(io.leasehold.store.core.BatchReply reply) {
-    return ((Reply.Granted) reply.replies().get(0)).token();
+    return ((Reply.Granted) reply.replies().getFirst()).token();
   }
 
   private StoreConfig config(String id) {
@@ -82,7 +82,7 @@ final class BackupIT {
           .isGreaterThan(lastTokenOfOldCluster);
       cluster.stopAll();
       cluster.startAll();
-      assertThat(client.call(cluster.leader(), acquire("held", TTL, 2)).replies().get(0))
+      assertThat(client.call(cluster.leader(), acquire("held", TTL, 2)).replies().getFirst())
           .isInstanceOf(Reply.HeldByOther.class);
       for (StoreNode node : cluster.nodes()) {
         assertThat(new StoreInternals(node).restoredToken())

@@ -109,7 +109,7 @@ final class ClientPortIT {
   }
 
   private static int port(String id) {
-    return PORTS.computeIfAbsent(id, any -> FreeMembers.named(id).port());
+    return PORTS.computeIfAbsent(id, _ -> FreeMembers.named(id).port());
   }
 
   @AfterEach
@@ -149,7 +149,7 @@ final class ClientPortIT {
 
     RawClient moved = connect("n2", billing, "pod");
     Response found = moved.ask(read(Read.newBuilder().setIndex(held.index()).setFind("a")));
-    HeldLease lease = ClientCodec.leases(found.getLeases()).get(0).lease();
+    HeldLease lease = ClientCodec.leases(found.getLeases()).getFirst().lease();
     assertThat(lease.holder().node()).isEqualTo("billing/pod");
     Command revoke = new Command.Revoke("a", lease.token(), "why", true);
     List<Reply> refused = moved.commit(id, held.index() + 1, acquire("c"), revoke).replies();

@@ -44,11 +44,11 @@ final class CombinedEntriesIT {
                     () -> contend(node),
                     all -> all.stream().map(BatchReply::index).distinct().count() == 1);
 
-        assertThat(replies.get(0).replies()).hasExactlyElementsOfTypes(Reply.Granted.class);
+        assertThat(replies.getFirst().replies()).hasExactlyElementsOfTypes(Reply.Granted.class);
         assertThat(replies.subList(1, SESSIONS))
             .flatExtracting(BatchReply::replies)
             .hasOnlyElementsOfType(Reply.HeldByOther.class);
-        index = replies.get(0).index();
+        index = replies.getFirst().index();
       }
 
       long last = index;

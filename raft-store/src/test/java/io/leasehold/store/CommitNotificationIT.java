@@ -52,7 +52,7 @@ final class CommitNotificationIT {
         assertThat(ownerAfter(granted, follower, name)).contains("owner");
 
         waiter.call(follower, new Command.Acquire(name, "waiter", TTL.toNanos(), i, true, false));
-        long token = ((Reply.Granted) granted.replies().get(0)).token();
+        long token = ((Reply.Granted) granted.replies().getFirst()).token();
         BatchReply released = holder.call(leader, new Command.Release(name, token));
         assertThat(ownerAfter(released, follower, name)).contains("waiter");
       }

@@ -145,15 +145,13 @@ final class DamagedFilesIT {
   private boolean savesBackup(StoreNode node) {
     try {
       Optional<BatchReply> reply =
-          node.status()
-              .leader()
-              .flatMap(leader -> StoreCluster.attempt(node, new Client(3).batch(), 0));
+          node.status().leader().flatMap(_ -> StoreCluster.attempt(node, new Client(3).batch(), 0));
       if (reply.isPresent()) {
         get(node.readAt(reply.get().index()), LIMIT);
         get(node.backupConfirmed(root.resolve(UUID.randomUUID() + ".zip")), LIMIT);
       }
       return reply.isPresent();
-    } catch (ExecutionException | TimeoutException e) {
+    } catch (ExecutionException | TimeoutException _) {
       return false;
     }
   }
@@ -190,7 +188,7 @@ final class DamagedFilesIT {
             .ignoreExceptionsInstanceOf(ExecutionException.class)
             .untilAsserted(() -> get(cluster.node("n2").addMember(cluster.member("n1")), LIMIT));
       }
-      soon().until(node::status, status -> savesBackup(node));
+      soon().until(node::status, _ -> savesBackup(node));
       assertSameLeasesAndGreaterToken(node);
     }
   }

@@ -131,7 +131,7 @@ final class DiskFailureIT {
           .until(() -> {
             // Fills any space that deleted files have freed meanwhile.
             ballast.add(disk.folder().resolve("ballast-" + ballast.size()));
-            fill(ballast.get(ballast.size() - 1));
+            fill(ballast.getLast());
             // The transfer starts a new term, in which n1 has to vote.
             String next = ballast.size() % 2 == 1 ? "n3" : "n2";
             get(cluster.node("n2").transferLeadership(next), LIMIT);

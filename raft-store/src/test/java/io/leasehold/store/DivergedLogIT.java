@@ -59,7 +59,7 @@ final class DivergedLogIT {
       onEntries(
           deposed,
           entries -> {
-            if (tried.add(entries.get(0).getIndex()) && tried.first() > shared + 1) {
+            if (tried.add(entries.getFirst().getIndex()) && tried.first() > shared + 1) {
               proposeOne(successor); // gives the leader an entry to pipeline
             }
           });
@@ -76,7 +76,7 @@ final class DivergedLogIT {
     onEntries(
         PREFIX,
         entries -> {
-          LogEntryProto last = entries.get(entries.size() - 1);
+          LogEntryProto last = entries.getLast();
           if (last.getTerm() == term) {
             appended.accumulateAndGet(last.getIndex(), Math::max);
             throw new IllegalStateException("the test drops these entries");
@@ -106,7 +106,7 @@ final class DivergedLogIT {
   private static void onEntries(String receivers, Consumer<List<LogEntryProto>> action) {
     CodeInjectionForTesting.put(
         RECEIVED,
-        (local, remote, args) -> {
+        (local, _, args) -> {
           List<LogEntryProto> entries = ((AppendEntriesRequestProto) args[1]).getEntriesList();
           if (local.toString().startsWith(receivers) && !entries.isEmpty()) {
             action.accept(entries);

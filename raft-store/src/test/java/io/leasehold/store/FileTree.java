@@ -39,7 +39,7 @@ public record FileTree(Path root) {
   public Path find(String regex) throws IOException {
     return paths().stream()
         .filter(path -> path.getFileName().toString().matches(regex))
-        .reduce((earlier, later) -> later)
+        .reduce((_, later) -> later)
         .orElseThrow();
   }
 

@@ -92,7 +92,9 @@ final class LateMessagesIT {
     }
     for (String name : List.of("n4", "n5")) {
       peers.add(
-          peer(peers.get(0).getId().toString().replaceFirst("n1", name), FreeMembers.named(name)));
+          peer(
+              peers.getFirst().getId().toString().replaceFirst("n1", name),
+              FreeMembers.named(name)));
     }
     three = peers.subList(0, 3);
     four = peers.subList(0, 4);
@@ -111,7 +113,7 @@ final class LateMessagesIT {
     append(leader(1).append(START, 0, configuration(1, 0, three)));
     append(leader(2).append(at(1, 0), 2, configuration(2, 1, three), configuration(2, 2, five)));
 
-    assertThat(port.send(snapshot(1, "late", configuration(1, 0, three)).get(0)).getResult())
+    assertThat(port.send(snapshot(1, "late", configuration(1, 0, three)).getFirst()).getResult())
         .isEqualTo(InstallSnapshotResult.NOT_LEADER);
 
     assertThat(voters()).isEqualTo(5);
@@ -123,7 +125,7 @@ final class LateMessagesIT {
   void lateChunkOfTheCurrentLeaderDoesNotUndoAMembershipChange() {
     append(leader(1).append(START, 0, configuration(1, 0, three), configuration(1, 1, five)));
 
-    assertThat(port.send(snapshot(1, "late", configuration(1, 0, three)).get(0)).getResult())
+    assertThat(port.send(snapshot(1, "late", configuration(1, 0, three)).getFirst()).getResult())
         .isEqualTo(InstallSnapshotResult.SUCCESS);
 
     assertThat(voters()).isEqualTo(5);
@@ -138,7 +140,7 @@ final class LateMessagesIT {
     List<Integer> duringAppend = new CopyOnWriteArrayList<>();
     CodeInjectionForTesting.put(
         RaftPort.WITHIN_APPEND,
-        (local, remote, arguments) ->
+        (local, _, _) ->
             division.getId().equals(local)
                 && duringAppend.add(division.getRaftConf().getCurrentPeers().size()));
     try {
@@ -225,7 +227,7 @@ final class LateMessagesIT {
     List<InstallSnapshotRequestProto> earlier = snapshot(1, "a", configuration(1, 0, three));
     List<InstallSnapshotRequestProto> current = snapshot(1, "b", configuration(1, 0, three));
     port.send(earlier.get(0));
-    port.send(current.get(0));
+    port.send(current.getFirst());
 
     assertThatThrownBy(() -> port.send(earlier.get(1)))
         .hasMessageContaining("another snapshot transfer has started");

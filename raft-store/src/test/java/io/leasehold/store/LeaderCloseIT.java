@@ -89,7 +89,7 @@ final class LeaderCloseIT {
   private static void dropAt(String hook, Predicate<String> recipients) {
     CodeInjectionForTesting.put(
         hook,
-        (local, remote, args) -> {
+        (local, _, _) -> {
           if (local.toString().startsWith(PREFIX) && recipients.test(local.toString())) {
             throw new IllegalStateException("simulated loss of a request");
           }

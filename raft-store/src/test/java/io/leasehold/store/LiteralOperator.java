@@ -121,7 +121,7 @@ final class LiteralOperator {
     try {
       return WithoutWait.recover(root.resolve(id), StoreConfig.of("new", id, members, scratch))
           .index();
-    } catch (StoreStartException e) {
+    } catch (StoreStartException _) {
       return 0;
     }
   }

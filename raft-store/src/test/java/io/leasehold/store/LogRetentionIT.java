@@ -100,7 +100,7 @@ final class LogRetentionIT {
       try {
         await("the entries that the member lacks are purged")
             .atMost(LIMIT.multipliedBy(2))
-            .until(() -> firstIndex(segments(leader.node()).get(0)) > missing);
+            .until(() -> firstIndex(segments(leader.node()).getFirst()) > missing);
 
         StoreNode back = cluster.start(stopped);
 
@@ -109,7 +109,7 @@ final class LogRetentionIT {
           long index = leader.status().appliedIndex();
           await("the leader purges its log again")
               .atMost(LIMIT.multipliedBy(2))
-              .until(() -> firstIndex(segments(leader.node()).get(0)) > index);
+              .until(() -> firstIndex(segments(leader.node()).getFirst()) > index);
           cluster.awaitSameIndex(back, leader);
         }
       } finally {

@@ -40,7 +40,7 @@ final class LostAcknowledgementIT {
     AtomicBoolean lost = new AtomicBoolean();
     CodeInjectionForTesting.put(
         RECEIVED,
-        (local, remote, args) -> {
+        (local, _, args) -> {
           hasEntries.set(
               local.toString().startsWith("lossy")
                   && ((AppendEntriesRequestProto) args[1]).getEntriesCount() > 0);
@@ -48,7 +48,7 @@ final class LostAcknowledgementIT {
         });
     CodeInjectionForTesting.put(
         RaftPort.WITHIN_APPEND,
-        (local, remote, args) -> {
+        (_, _, _) -> {
           if (hasEntries.get() && !lost.get()) {
             resetCurrentStream();
             lost.set(true);

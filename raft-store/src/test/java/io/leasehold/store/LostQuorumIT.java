@@ -68,7 +68,7 @@ final class LostQuorumIT {
         cluster.stop(cluster.follower().node());
         cluster.stop(leader);
 
-        awaitWarning(cluster.nodes().get(0).node());
+        awaitWarning(cluster.nodes().getFirst().node());
         awaitWarning(listener.node());
       }
     }

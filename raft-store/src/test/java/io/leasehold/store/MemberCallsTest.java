@@ -23,7 +23,7 @@ final class MemberCallsTest {
           .build();
 
   private final MemberCalls calls =
-      new MemberCalls(TestChannels.from("n1", Optional.empty()), member -> Optional.empty());
+      new MemberCalls(TestChannels.from("n1", Optional.empty()), _ -> Optional.empty());
 
   @Test
   void unansweredSnapshotMayStillBeTaken() throws IOException {

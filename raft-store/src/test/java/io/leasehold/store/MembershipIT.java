@@ -460,7 +460,7 @@ final class MembershipIT {
       cluster.stop(cluster.follower().node());
       await("the remaining voter has no leader")
           .atMost(StoreCluster.LIMIT)
-          .until(() -> cluster.nodes().get(0).status().leader().isEmpty());
+          .until(() -> cluster.nodes().getFirst().status().leader().isEmpty());
       assertThat(listener.status().role()).isEqualTo(StoreStatus.Role.LISTENER);
     }
   }
@@ -474,7 +474,7 @@ final class MembershipIT {
         .hasMessageContaining("n9 does not respond at");
     assertThatThrownBy(() -> cluster.leader().removeMember("n9"))
         .isInstanceOf(InvalidLeaseArgumentException.class);
-    Member first = cluster.members().get(0);
+    Member first = cluster.members().getFirst();
     assertThatThrownBy(
             () -> change(cluster.leader().addMember(new Member("n9", first.host(), first.port()))))
         .cause()

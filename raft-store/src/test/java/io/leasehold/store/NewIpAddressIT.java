@@ -158,7 +158,7 @@ final class NewIpAddressIT {
       connection.setSoTimeout(Math.toIntExact(LIMIT.toMillis()));
       try {
         return connection.getInputStream().read() < 0;
-      } catch (SocketTimeoutException e) {
+      } catch (SocketTimeoutException _) {
         return false;
       }
     }

@@ -82,7 +82,7 @@ final class NewLeaderIT {
     // n1 stands in for the follower, and asks its own port.
     Object parts = RaftPort.field(RaftPort.field(cluster.node("n1"), "replica"), "parts");
     ServerView view = (ServerView) RaftPort.field(parts, "local");
-    ElectionTrigger follower = new ElectionTrigger(view, name -> n1.getId(), new PeerTimers());
+    ElectionTrigger follower = new ElectionTrigger(view, _ -> n1.getId(), new PeerTimers());
     races.elect();
 
     synchronized (RatisInternals.lock(n1)) { // Keeps the leader from stepping down.

@@ -61,7 +61,7 @@ final class OldFolderIT {
       HOLDER.call(node, acquire("in the snapshot", TTL, 1), acquire("grüße", TTL, 2));
       WAITER.call(node, waiting("in the snapshot", 1));
       get(node.snapshot(), LIMIT);
-      long token = granted(HOLDER.call(node, acquire("revoked", TTL, 3)).replies().get(0));
+      long token = granted(HOLDER.call(node, acquire("revoked", TTL, 3)).replies().getFirst());
       HOLDER.call(node, new Command.Revoke("revoked", token, "for a test", false));
       HOLDER.call(node, acquire("in the log", TTL, 4), acquire("released", TTL, 5));
       HOLDER.call(node, new Command.Leave("released", 5));
@@ -121,7 +121,7 @@ final class OldFolderIT {
       get(node.snapshot(), LIMIT);
       save(node, "in the log", 4);
       HOLDER.call(node, new Command.DiscardCheckpoint("discarded", "for a test"));
-      long token = granted(HOLDER.call(node, acquire("deleted", TTL, 5)).replies().get(0));
+      long token = granted(HOLDER.call(node, acquire("deleted", TTL, 5)).replies().getFirst());
       HOLDER.call(node, new Command.SaveCheckpoint("deleted", token, "text", false));
       HOLDER.call(node, new Command.DeleteCheckpoint("deleted", token));
       get(node.backupConfirmed(backup), LIMIT);
@@ -129,7 +129,7 @@ final class OldFolderIT {
   }
 
   private static void save(StoreNode node, String name, long id) {
-    long token = granted(HOLDER.call(node, acquire(name, TTL, id)).replies().get(0));
+    long token = granted(HOLDER.call(node, acquire(name, TTL, id)).replies().getFirst());
     HOLDER.call(
         node,
         new Command.SaveCheckpoint(name, token, "grüße " + name, false),
@@ -326,7 +326,7 @@ final class OldFolderIT {
                 HOLDER.id(),
                 List.of("grüße in the snapshot")),
             tuple("no value", "", HOLDER.id(), List.of()));
-    assertThat(granted(client.call(node, valued("new", "value", 1)).replies().get(0)))
+    assertThat(granted(client.call(node, valued("new", "value", 1)).replies().getFirst()))
         .isGreaterThan(held.stream().mapToLong(HeldLease::token).max().orElseThrow());
     client.call(node, new Command.Leave("new", 1));
   }
@@ -359,7 +359,7 @@ final class OldFolderIT {
             .extracting(each -> each.lease().isRevoked())
             .containsExactly(false, false, false, true);
         long greatest = held.stream().mapToLong(each -> each.lease().token()).max().orElseThrow();
-        assertThat(granted(client.call(node, acquire("new " + start, TTL, 1)).replies().get(0)))
+        assertThat(granted(client.call(node, acquire("new " + start, TTL, 1)).replies().getFirst()))
             .isGreaterThan(greatest);
         client.call(node, new Command.Leave("new " + start, 1));
         assertThat(StoreCluster.checkpoints(node).isGateOpen()).isTrue();

@@ -59,7 +59,7 @@ final class ProcedureSequencesIT {
     wipe("n1");
     awaitWaiting(start("n1", alone), "members add n1");
 
-    get(nodes.get("n2").addMember(three.get(0)), LIMIT);
+    get(nodes.get("n2").addMember(three.getFirst()), LIMIT);
     stop("n3");
     assertServes("n1");
   }
@@ -174,7 +174,7 @@ final class ProcedureSequencesIT {
   void memberWhoseListOmitsAMovedMemberFindsIt() throws Exception {
     acquire(start("n1", three.subList(0, 1)));
     add("n2", three.subList(0, 2), "n1");
-    List<Member> moved = List.of(three.get(0), FreeMembers.named("n2"));
+    List<Member> moved = List.of(three.getFirst(), FreeMembers.named("n2"));
 
     stop("n2");
     start("n2", moved);
@@ -186,11 +186,11 @@ final class ProcedureSequencesIT {
   @Test
   void memberThatAddsItselfAgainSucceedsOnlyWhileItServesRequests() throws Exception {
     startCluster(three);
-    get(nodes.get("n1").addMember(three.get(0)), LIMIT);
+    get(nodes.get("n1").addMember(three.getFirst()), LIMIT);
     stop("n2");
     stop("n3");
 
-    assertThatThrownBy(() -> get(nodes.get("n1").addMember(three.get(0)), LIMIT))
+    assertThatThrownBy(() -> get(nodes.get("n1").addMember(three.getFirst()), LIMIT))
         .hasMessageContaining("n1 is a member, but does not serve");
   }
 

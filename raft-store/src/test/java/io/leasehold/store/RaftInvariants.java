@@ -51,7 +51,7 @@ final class RaftInvariants {
   /** Learns each term's leader, and which entries are configurations. */
   synchronized void sent(RaftTap.Message message) {
     if (message.kind() == Kind.APPEND) {
-      String leader = leaders.computeIfAbsent(message.term(), term -> message.from());
+      String leader = leaders.computeIfAbsent(message.term(), _ -> message.from());
       require(leader.equals(message.from()), "two leaders", "term " + message.term());
       ((AppendEntriesRequestProto) message.request())
           .getEntriesList().stream()
@@ -64,7 +64,7 @@ final class RaftInvariants {
   void check(RaftServer.Division server) {
     synchronized (RatisInternals.lock(server)) {
       synchronized (this) {
-        Seen seen = servers.computeIfAbsent(server.getId(), id -> new Seen());
+        Seen seen = servers.computeIfAbsent(server.getId(), _ -> new Seen());
         try {
           checkVote(server, seen);
           checkLog(server, seen);
@@ -110,7 +110,7 @@ final class RaftInvariants {
     for (long index = 0; index <= seen.everCommitted; index++) {
       TermIndex entry = log.getTermIndex(index); // null once it is purged
       if (entry != null) {
-        long term = committedTerms.computeIfAbsent(index, first -> entry.getTerm());
+        long term = committedTerms.computeIfAbsent(index, _ -> entry.getTerm());
         require(
             term == entry.getTerm(),
             "committed entry differs",

@@ -101,7 +101,7 @@ final class RaftPort implements AutoCloseable {
             .filter(division -> division.getInfo().getCurrentRole() != null);
       }
       return Optional.empty();
-    } catch (IOException e) {
+    } catch (IOException _) {
       return Optional.empty();
     }
   }

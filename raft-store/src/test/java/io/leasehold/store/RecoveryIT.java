@@ -57,7 +57,7 @@ final class RecoveryIT {
       for (int i = 1; i <= LEASES; i++) {
         long index = client.call(n1, acquire("held-" + i, TTL, i)).index();
         if (i == IN_SNAPSHOT) {
-          get(n1.readAt(index).thenCompose(applied -> n1.snapshot()), LIMIT);
+          get(n1.readAt(index).thenCompose(_ -> n1.snapshot()), LIMIT);
         }
       }
       get(n1.readAt(client.call(n1).index()), LIMIT);
@@ -75,7 +75,7 @@ final class RecoveryIT {
   }
 
   private static long token(BatchReply reply) {
-    return ((Reply.Granted) reply.replies().get(0)).token();
+    return ((Reply.Granted) reply.replies().getFirst()).token();
   }
 
   private StoreConfig config(String id) {
@@ -162,7 +162,7 @@ final class RecoveryIT {
           .ignoreExceptions()
           .until(() ->
               get(
-                  n1.addMember(members.get(1)).thenCompose(added -> n1.transferLeadership("n2")),
+                  n1.addMember(members.get(1)).thenCompose(_ -> n1.transferLeadership("n2")),
                   LIMIT));
       Client client = new Client(2);
       client.open(n2, TTL);

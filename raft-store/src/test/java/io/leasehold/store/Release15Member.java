@@ -133,7 +133,7 @@ final class Release15Member implements AutoCloseable {
   public void close() {
     try {
       server.shutdownNow().awaitTermination();
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
   }

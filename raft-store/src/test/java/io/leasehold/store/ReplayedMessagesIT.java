@@ -99,7 +99,7 @@ final class ReplayedMessagesIT {
     requests = new Random(steps.nextLong());
     CodeInjectionForTesting.put(
         RaftPort.WITHIN_APPEND,
-        (local, remote, arguments) -> {
+        (local, _, _) -> {
           Optional.ofNullable(byPeer.get(local)).ifPresent(this::check);
           return true;
         });
@@ -148,7 +148,7 @@ final class ReplayedMessagesIT {
   /** Without a leader's heartbeats, a restarted member does not know what is committed. */
   private void restartUnreachable() throws Exception {
     changeMembers();
-    String id = follower(member -> true);
+    String id = follower(_ -> true);
     stop(id);
     StoreConfig elsewhere = configs.get(id).withBindPort(FreePorts.next());
     tap.partition(id);
@@ -164,7 +164,7 @@ final class ReplayedMessagesIT {
 
   /** A member misses a membership change and a compaction, and first hears of them late. */
   private void leaveBehind() throws Exception {
-    String id = follower(member -> true);
+    String id = follower(_ -> true);
     tap.partition(id);
     grow();
     write();
@@ -215,7 +215,7 @@ final class ReplayedMessagesIT {
   }
 
   private void transfer() {
-    transferTo(follower(member -> true));
+    transferTo(follower(_ -> true));
   }
 
   private void transferTo(String id) {

@@ -79,7 +79,8 @@ final class SameDamageIT {
     for (int i = 1; i <= 20; i++) {
       String name = "held-" + GRANTS.size();
       BatchReply reply = holder.call(leader, acquire(name, TTL, i));
-      GRANTS.add(new Grant(name, ((Reply.Granted) reply.replies().get(0)).token(), reply.index()));
+      GRANTS.add(
+          new Grant(name, ((Reply.Granted) reply.replies().getFirst()).token(), reply.index()));
     }
     cluster.nodes().forEach(node -> cluster.awaitSameIndex(node, leader));
   }
@@ -142,8 +143,7 @@ final class SameDamageIT {
   }
 
   private static void assertGreaterToken(Reply reply) {
-    assertThat(((Reply.Granted) reply).token())
-        .isGreaterThan(GRANTS.get(GRANTS.size() - 1).token());
+    assertThat(((Reply.Granted) reply).token()).isGreaterThan(GRANTS.getLast().token());
   }
 
   /** The table was last flushed for the newest snapshot, and the log lacks its last sector. */

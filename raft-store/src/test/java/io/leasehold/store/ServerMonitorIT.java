@@ -53,7 +53,7 @@ final class ServerMonitorIT {
                 at(1, 9),
                 Map.of("a", new byte[1], "b", new byte[1]),
                 configuration(1, 0, List.of()))
-            .get(0)
+            .getFirst()
             .toBuilder()
             .clearLastRaftConfigurationLogEntryProto()
             .build();

@@ -83,14 +83,13 @@ final class SlowLeaderIT {
 
   @ParameterizedTest(name = "{0} members, of which {1} are down")
   @CsvSource({"3, 0", "5, 0", "5, 1"})
-  @SuppressWarnings("try") // The block only has to last.
   void followersElectAnotherLeaderAndSayWhy(int size, int down) {
     try (StoreCluster cluster = start(size)) {
-      IntStream.range(0, down).forEach(i -> cluster.stop(cluster.follower().node()));
+      IntStream.range(0, down).forEach(_ -> cluster.stop(cluster.follower().node()));
       StoreNode sick = cluster.leader();
       StoreNode follower = cluster.follower();
 
-      try (Block block = block(sick, follower)) {
+      try (Block _ = block(sick, follower)) {
         assertGrants(follower, "after", 1);
 
         assertThat(follower.status().leader()).isNotEqualTo(Optional.of(sick.node()));
@@ -105,7 +104,6 @@ final class SlowLeaderIT {
   }
 
   @Test
-  @SuppressWarnings("try") // The block only has to last.
   void singleFollowerLeavesTheLeaderAloneUntilTheThirdMemberReturns() {
     try (StoreCluster cluster = start(3)) {
       String down = cluster.follower().node();
@@ -113,7 +111,7 @@ final class SlowLeaderIT {
       StoreNode sick = cluster.leader();
       StoreNode follower = cluster.follower();
 
-      try (Block block = block(sick, follower)) {
+      try (Block _ = block(sick, follower)) {
         for (int seconds = 0; seconds < 6; seconds++) {
           assertThat(StoreCluster.attempt(follower, Placeholders.PROBE, 0)).isEmpty();
         }
@@ -128,7 +126,6 @@ final class SlowLeaderIT {
   }
 
   @Test
-  @SuppressWarnings("try") // The block only has to last.
   void sickLeaderIsReplacedWhileARemovalWaitsAndTheRemovalCompletes() throws Exception {
     try (StoreCluster cluster = start(5)) {
       StoreNode sick = cluster.leader();
@@ -136,7 +133,7 @@ final class SlowLeaderIT {
       StoreNode follower = followers.get(0);
       String leaves = followers.get(3).node();
 
-      try (Block block = block(sick, follower)) {
+      try (Block _ = block(sick, follower)) {
         var _ = follower.removeMember(leaves);
         assertGrants(follower, "during", 1);
         assertThat(cluster.nodes()).anyMatch(node -> node.leaderReplacements() > 0);

@@ -61,7 +61,8 @@ record StoppedCluster(Path root, List<Member> members, List<HeldLease> leases, l
       StoreNode n1 = cluster.node("n1");
       get(n1.backupConfirmed(root.resolve("backup.zip")), LIMIT);
       long token =
-          ((Reply.Granted) client.call(n1, acquire("released", TTL, count + 1)).replies().get(0))
+          ((Reply.Granted)
+                  client.call(n1, acquire("released", TTL, count + 1)).replies().getFirst())
               .token();
       long index = client.call(n1, new Command.Release("released", token)).index();
       awaitEverywhere(cluster, index);

@@ -158,7 +158,7 @@ final class StoreCluster implements AutoCloseable {
     List<Optional<String>> leaders =
         running.values().stream().map(node -> node.status().leader()).distinct().toList();
     return leaders.size() == 1
-        ? leaders.get(0).flatMap(id -> Optional.ofNullable(running.get(id)))
+        ? leaders.getFirst().flatMap(id -> Optional.ofNullable(running.get(id)))
         : Optional.empty();
   }
 
@@ -200,7 +200,7 @@ final class StoreCluster implements AutoCloseable {
   static Optional<BatchReply> attempt(StoreNode node, Batch batch, int attempt) {
     try {
       return Optional.of(get(node.propose(batch, attempt), Duration.ofSeconds(1)));
-    } catch (ExecutionException | TimeoutException e) {
+    } catch (ExecutionException | TimeoutException _) {
       return Optional.empty();
     }
   }

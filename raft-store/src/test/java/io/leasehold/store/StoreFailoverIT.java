@@ -83,8 +83,8 @@ final class StoreFailoverIT {
       StoreNode leader = cluster.leader();
       assertThat(leader.status().leaseTimeNanos()).isGreaterThanOrEqualTo(leaseTime);
       LeaseStore.Reading reading = get(leader.readAt(leader.status().appliedIndex()), LIMIT);
-      assertThat(reading.find("kept").leases().get(0).lease().token())
-          .isEqualTo(((Reply.Granted) first.replies().get(0)).token());
+      assertThat(reading.find("kept").leases().getFirst().lease().token())
+          .isEqualTo(((Reply.Granted) first.replies().getFirst()).token());
     }
   }
 
@@ -232,7 +232,7 @@ final class StoreFailoverIT {
       }
 
       cluster.stop(cluster.leader().node());
-      StoreNode left = cluster.nodes().get(0);
+      StoreNode left = cluster.nodes().getFirst();
       await("the remaining node has no leader")
           .atMost(LIMIT)
           .until(() -> left.status().leader().isEmpty());

@@ -114,7 +114,7 @@ public enum StoreLock {
                   value.getClass(),
                   each -> each.getName().equals(name),
                   HierarchyTraversalMode.BOTTOM_UP)
-              .get(0);
+              .getFirst();
       value =
           ReflectionSupport.tryToReadFieldValue(field, value)
               .getOrThrow(IllegalStateException::new);

@@ -90,7 +90,7 @@ final class StoreNodeIT {
 
     BatchReply reply = client.call(cluster.leader(), acquire("token", TTL, 1));
 
-    long token = ((Reply.Granted) reply.replies().get(0)).token();
+    long token = ((Reply.Granted) reply.replies().getFirst()).token();
     assertThat(token >>> 20).isBetween(1_600_000_000L, 1L << 33);
   }
 
@@ -123,7 +123,7 @@ final class StoreNodeIT {
 
     client.open(cluster.leader(), TTL);
     BatchReply granted = client.call(cluster.follower(), acquire("watched", TTL, 1));
-    long token = ((Reply.Granted) granted.replies().get(0)).token();
+    long token = ((Reply.Granted) granted.replies().getFirst()).token();
     client.call(cluster.leader(), new Command.Release("watched", token));
 
     await("all nodes have reported the release")

@@ -330,7 +330,7 @@ final class StoreStartIT {
 
   @Test
   void portInUseFailsTheStartAndLeavesTheDirectoryUnlocked() throws IOException {
-    int port = members.get(0).port();
+    int port = members.getFirst().port();
     try (ServerSocket taken = new ServerSocket(port, 1, InetAddress.getByName("127.0.0.1"))) {
       assertThatThrownBy(() -> StoreNode.start(config("c", "n1")))
           .isInstanceOf(StoreStartException.class)

@@ -59,7 +59,7 @@ final class ThreadShortageIT {
         limit.impose(spare);
         CodeInjectionForTesting.put(
             GrpcServicesImpl.GRPC_SEND_SERVER_REQUEST,
-            (from, to, request) -> {
+            (from, _, _) -> {
               if (leader.getId().equals(from)) {
                 resumed.join();
               }
@@ -102,7 +102,7 @@ final class ThreadShortageIT {
         AtomicBoolean imposed = new AtomicBoolean();
         CodeInjectionForTesting.put(
             BEGINS_TO_LEAD,
-            (from, to, none) -> {
+            (_, _, _) -> {
               if (!imposed.getAndSet(true)) {
                 assertThatCode(() -> limit.impose(spare)).doesNotThrowAnyException();
               }

@@ -21,7 +21,6 @@ import org.junit.jupiter.api.io.TempDir;
 final class TiedPreVotesIT {
 
   @Test
-  @SuppressWarnings("try") // The sockets only have to be open.
   void candidateRejectsARivalWithAGreaterIdOncePerTerm(@TempDir Path root) throws Exception {
     try (StoreCluster cluster = StoreCluster.start(root)) {
       new Client(1).open(cluster.leader(), LIMIT);
@@ -32,8 +31,8 @@ final class TiedPreVotesIT {
       cluster.stopAll();
 
       // The others are silent, so n2 stays in its pre-vote.
-      try (ServerSocket n1 = silent(cluster.member("n1"));
-          ServerSocket n3 = silent(cluster.member("n3"));
+      try (ServerSocket _ = silent(cluster.member("n1"));
+          ServerSocket _ = silent(cluster.member("n3"));
           RaftPort port = new RaftPort(cluster.member("n2"))) {
         RaftServer.Division n2 = division(cluster.start("n2"));
         await().atMost(LIMIT).until(() -> n2.getInfo().isCandidate());

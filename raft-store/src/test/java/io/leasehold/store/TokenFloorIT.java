@@ -124,7 +124,7 @@ final class TokenFloorIT {
     Client client = new Client(++grants);
     client.open(node, TTL);
     Reply reply =
-        client.call(node, StoreCluster.acquire("lease " + grants, TTL, 1)).replies().get(0);
+        client.call(node, StoreCluster.acquire("lease " + grants, TTL, 1)).replies().getFirst();
     return ((Reply.Granted) reply).token();
   }
 }

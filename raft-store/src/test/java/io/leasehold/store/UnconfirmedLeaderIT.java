@@ -37,7 +37,7 @@ final class UnconfirmedLeaderIT {
     Set<String> elected = ConcurrentHashMap.newKeySet();
     CodeInjectionForTesting.put(
         LostAcknowledgementIT.RECEIVED,
-        (receiver, sender, arguments) -> {
+        (receiver, sender, _) -> {
           if (!String.valueOf(receiver).contains(PREFIX)) {
             return false;
           }

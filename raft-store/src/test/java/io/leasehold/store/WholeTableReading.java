@@ -33,7 +33,7 @@ public interface WholeTableReading extends LeaseStore.Reading {
   @Override
   default Moment pageAcross(List<String> prefixes, String after, int limit) {
     if (prefixes.size() == 1) {
-      return page(prefixes.get(0), after, limit);
+      return page(prefixes.getFirst(), after, limit);
     }
     Moment rest = page("", after, Integer.MAX_VALUE);
     return new Moment(

@@ -97,7 +97,7 @@ final class ClientsMain {
   private static void startThread(String name, Runnable task) {
     Thread thread = new Thread(task, name);
     thread.setDaemon(true);
-    thread.setUncaughtExceptionHandler((failed, error) -> {
+    thread.setUncaughtExceptionHandler((_, error) -> {
       error.printStackTrace();
       Runtime.getRuntime().halt(1);
     });

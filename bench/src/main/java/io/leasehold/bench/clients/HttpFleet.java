@@ -164,7 +164,7 @@ final class HttpFleet implements AutoCloseable {
     HttpLink link = new HttpLink(this, ports.get(member));
     CompletableFuture<Response> response = new CompletableFuture<>();
     loop.execute(() -> link.send(path, body, REQUEST_TIMEOUT, response::complete));
-    return response.whenComplete((done, never) -> loop.execute(link::close)).join();
+    return response.whenComplete((_, _) -> loop.execute(link::close)).join();
   }
 
   long count(Predicate<HttpHolder> which) {

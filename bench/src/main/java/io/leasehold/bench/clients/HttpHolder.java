@@ -167,7 +167,7 @@ final class HttpHolder {
           "/leases/" + name + "/release",
           renewal,
           standby ? TTL : RENEWAL_TIMEOUT,
-          released -> after(Duration.ZERO, this::acquire));
+          _ -> after(Duration.ZERO, this::acquire));
     }
   }
 
@@ -193,13 +193,13 @@ final class HttpHolder {
     replacing = false;
     if (link != null && openLinks() < 2) {
       moveToEnd(link);
-      link.send("/live", "", TTL, response -> {});
+      link.send("/live", "", TTL, _ -> {});
     }
   }
 
   /** Returns an idle connection, or a new one if none is open. */
   private @Nullable HttpLink readyLink() {
-    return openLinks() == 0 ? links.get(0) : first(each -> each.isOpen() && !each.isBusy());
+    return openLinks() == 0 ? links.getFirst() : first(each -> each.isOpen() && !each.isBusy());
   }
 
   private @Nullable HttpLink first(Predicate<HttpLink> which) {

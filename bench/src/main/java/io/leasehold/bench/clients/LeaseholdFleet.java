@@ -91,7 +91,7 @@ final class LeaseholdFleet implements FleetStore {
     public void hold(Runnable onLoss) {
       for (Lease lease : leases) {
         var _ =
-            lease.onLost(lost -> {
+            lease.onLost(_ -> {
               held.decrementAndGet();
               onLoss.run();
               acquireLater(lease);
@@ -122,7 +122,7 @@ final class LeaseholdFleet implements FleetStore {
     @Override
     public OptionalLong renewedNanos() {
       long now = System.nanoTime();
-      long remaining = leases.get(0).remaining().toNanos();
+      long remaining = leases.getFirst().remaining().toNanos();
       return remaining == 0 || held.get() < leases.size()
           ? OptionalLong.empty()
           : OptionalLong.of(now + remaining - VALIDITY.toNanos());

@@ -19,7 +19,7 @@ final class MemberProcess implements AutoCloseable {
 
   private final ClusterPlan plan;
   private final Member member;
-  private final int clientPort = FreePorts.find(1).get(0);
+  private final int clientPort = FreePorts.find(1).getFirst();
   private final @Nullable Path certificates;
   private final Build build;
   private ChildProcess process;

@@ -19,14 +19,14 @@ record RestingCost(double entriesPerSecond, CpuTime cpu, long heapBytes, long di
     for (MemberProcess member : members) {
       meter.add(member.pid());
     }
-    long index = members.get(0).appliedIndex();
+    long index = members.getFirst().appliedIndex();
     CpuTime before = meter.read();
     long start = System.nanoTime();
     Patience.rest(FleetStore.TTL);
     CpuTime used = meter.read().minus(before);
     double seconds = (System.nanoTime() - start) / 1e9;
     return new RestingCost(
-        (members.get(0).appliedIndex() - index) / seconds,
+        (members.getFirst().appliedIndex() - index) / seconds,
         new CpuTime(used.total() / seconds, used.compiler() / seconds),
         members.stream().mapToLong(MemberProcess::heapBytesAfterGc).sum(),
         members.stream().mapToLong(MemberProcess::directBytes).sum());

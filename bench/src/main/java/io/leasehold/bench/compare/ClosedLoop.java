@@ -107,7 +107,7 @@ final class ClosedLoop {
       onAcquire(granted, failure);
       contender
           .release()
-          .whenComplete((result, releaseFailure) -> {
+          .whenComplete((_, releaseFailure) -> {
             onRelease(releaseFailure);
             if (healthy) {
               cycleAsync();

@@ -45,7 +45,7 @@ final class Cluster implements Subject, AutoCloseable {
   /** Starts the processes and waits for a leader. The caller closes the cluster in any case. */
   void start(Path parent, List<Scenario> scenarios) throws IOException, InterruptedException {
     Store store = candidate.store();
-    boolean tls = scenarios.get(0).setting == Scenario.Setting.TLS;
+    boolean tls = scenarios.getFirst().setting == Scenario.Setting.TLS;
     boolean remote = scenarios.stream().filter(this::supports).anyMatch(Scenario::isRemote);
     Path folder = Files.createDirectory(parent.resolve(name() + (tls ? "-tls" : "")));
     if (tls) {
@@ -84,7 +84,7 @@ final class Cluster implements Subject, AutoCloseable {
   /** Returns each round's median in milliseconds. The cluster must serve remote callers. */
   double[] runLatency(LatencyRow row, int rounds) throws IOException, InterruptedException {
     int leader = leader(false);
-    WorkerProcess callers = workers.get(workers.size() - 1);
+    WorkerProcess callers = workers.getLast();
     callers.send(new Worker.RunLatency(row, leader, rounds, load.window.toNanos()));
     double[] medians =
         callers.receive(
@@ -172,7 +172,7 @@ final class Cluster implements Subject, AutoCloseable {
     var placed =
         place(Scenario.FIRST_MINUTE, Worker.Names.OWN, leader(false)).entrySet().iterator().next();
     WorkerProcess worker = placed.getKey();
-    worker.send(new Worker.RunPaced(placed.getValue().get(0), start, period.toNanos(), cycles));
+    worker.send(new Worker.RunPaced(placed.getValue().getFirst(), start, period.toNanos(), cycles));
     return worker.receive(long[].class, period.multipliedBy(cycles).plus(TIMEOUT));
   }
 
@@ -184,15 +184,15 @@ final class Cluster implements Subject, AutoCloseable {
       boolean inMember = candidate.store().isEmbedded() && !scenario.isRemote();
       callers
           .computeIfAbsent(
-              workers.get(inMember ? connection : workers.size() - 1), worker -> new ArrayList<>())
+              workers.get(inMember ? connection : workers.size() - 1), _ -> new ArrayList<>())
           .add(new Worker.CallerId(caller, connection, names));
     }
     return callers;
   }
 
   private int leader(boolean restore) throws IOException, InterruptedException {
-    workers.get(0).send(new Worker.FindLeader(restore));
-    return workers.get(0).receive(Integer.class, TIMEOUT);
+    workers.getFirst().send(new Worker.FindLeader(restore));
+    return workers.getFirst().receive(Integer.class, TIMEOUT);
   }
 
   private CpuTime cpuAt(long nanos) throws IOException {

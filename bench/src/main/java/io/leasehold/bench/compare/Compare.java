@@ -148,7 +148,7 @@ public final class Compare implements Callable<Integer> {
         rounds,
         duration.toMillis(),
         seed,
-        stores.get(0));
+        stores.getFirst());
     boolean needsDelayLine =
         rows.stream().anyMatch(row -> row.setting == Scenario.Setting.DATA_CENTRE);
     boolean complete = needsDelayLine ? measureUnderDelayLine(folder) : measure(folder, null);

@@ -38,7 +38,7 @@ final class Comparison {
       long seed) {
 
     String reference() {
-      return candidates.get(0).name();
+      return candidates.getFirst().name();
     }
   }
 

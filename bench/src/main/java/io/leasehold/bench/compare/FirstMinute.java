@@ -73,7 +73,7 @@ final class FirstMinute {
       for (Candidate candidate : order) {
         try {
           Result result = measure(candidate, parent);
-          results.computeIfAbsent(candidate.name(), name -> new TreeMap<>()).put(round, result);
+          results.computeIfAbsent(candidate.name(), _ -> new TreeMap<>()).put(round, result);
         } catch (IOException e) {
           out.println(
               candidate.name() + " stopped in round " + round + ": " + e.getMessage() + "\n");

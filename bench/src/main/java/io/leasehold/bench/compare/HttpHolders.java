@@ -200,7 +200,7 @@ final class HttpHolders {
 
     CompletableFuture<Void> run(Holder holder) {
       CompletableFuture<Void> done = new CompletableFuture<>();
-      vertx.runOnContext(started -> renew(holder, System.nanoTime(), done));
+      vertx.runOnContext(_ -> renew(holder, System.nanoTime(), done));
       return done;
     }
 
@@ -223,11 +223,11 @@ final class HttpHolders {
                 if (lost || now >= end) {
                   done.complete(null);
                 } else if (alive.failed()) {
-                  vertx.setTimer(RETRY_MILLIS, timer -> renew(holder, confirmedAt, done));
+                  vertx.setTimer(RETRY_MILLIS, _ -> renew(holder, confirmedAt, done));
                 } else if (pause.isZero()) {
                   renew(holder, sent, done);
                 } else {
-                  vertx.setTimer(pause.toMillis(), timer -> renew(holder, sent, done));
+                  vertx.setTimer(pause.toMillis(), _ -> renew(holder, sent, done));
                 }
               });
     }

@@ -45,16 +45,16 @@ final class LatencyCalls {
     ExecutorService threads = Executors.newCachedThreadPool();
     List<CompletableFuture<MemberClient>> clients =
         IntStream.range(0, hasManyClients() ? MANY_CLIENTS : WARM_UP_CLIENTS)
-            .mapToObj(i -> CompletableFuture.supplyAsync(() -> endpoint.connect(node), threads))
+            .mapToObj(_ -> CompletableFuture.supplyAsync(() -> endpoint.connect(node), threads))
             .toList();
     try {
       var _ = round(clients, threads);
       var measured = hasManyClients() ? clients : clients.subList(0, 1);
-      return IntStream.range(0, plan.rounds()).mapToDouble(i -> round(measured, threads)).toArray();
+      return IntStream.range(0, plan.rounds()).mapToDouble(_ -> round(measured, threads)).toArray();
     } finally {
       clients.stream()
           .map(client ->
-              client.thenAcceptAsync(MemberClient::close, threads).exceptionally(e -> null))
+              client.thenAcceptAsync(MemberClient::close, threads).exceptionally(_ -> null))
           .toList()
           .forEach(CompletableFuture::join);
       threads.shutdown();

@@ -88,7 +88,7 @@ public final class LeaseholdClient implements MemberClient {
     List<LeaseStatus> all = new ArrayList<>();
     List<LeaseStatus> page;
     do {
-      String after = all.isEmpty() ? "" : all.get(all.size() - 1).name();
+      String after = all.isEmpty() ? "" : all.getLast().name();
       page =
           provider
               .inspector()

@@ -97,7 +97,7 @@ public final class LeaseholdStore implements Store {
 
     private RemoteLeases client(int connection) {
       return clients.computeIfAbsent(
-          connection, key -> RemoteLeases.connect(RemoteLeasesConfig.of(CLUSTER, seeds())));
+          connection, _ -> RemoteLeases.connect(RemoteLeasesConfig.of(CLUSTER, seeds())));
     }
 
     private String seeds() {
@@ -135,8 +135,8 @@ public final class LeaseholdStore implements Store {
       if (!leader().equals(Optional.of(0))) {
         // After a failed transfer, the callers run on the current leader.
         node.admin()
-            .transferLeadership(IDS.get(0))
-            .exceptionally(failure -> false)
+            .transferLeadership(IDS.getFirst())
+            .exceptionally(_ -> false)
             .toCompletableFuture()
             .join();
       }

@@ -33,7 +33,7 @@ record PacedCycles(LongSupplier clock, LongConsumer park) {
       long latency = clock.getAsLong() - sent;
       contender.release().toCompletableFuture().join();
       return granted ? latency : FAILED;
-    } catch (RuntimeException e) {
+    } catch (RuntimeException _) {
       return FAILED;
     }
   }

@@ -184,7 +184,7 @@ public final class RoundTrips implements Callable<Integer> {
     if (supported.isEmpty()) {
       return;
     }
-    settings.get(0).applyTo(delays);
+    settings.getFirst().applyTo(delays);
     try (Cluster cluster =
         new Cluster(candidate, new Cluster.Load(duration, BUSY_CLIENTS, false, 0))) {
       cluster.start(folder, List.of(Scenario.REMOTE_64));
@@ -214,7 +214,7 @@ public final class RoundTrips implements Callable<Integer> {
     for (long end = System.nanoTime() + hot.toNanos(); System.nanoTime() < end; ) {
       pass.run();
     }
-    settings.get(0).applyTo(delays);
+    settings.getFirst().applyTo(delays);
   }
 
   private static void callWithoutPauses(Cluster cluster, List<LatencyRow> rows)
@@ -242,7 +242,7 @@ public final class RoundTrips implements Callable<Integer> {
 
   private void measureHttp(Candidate candidate, Path folder, LoopbackDelays delays)
       throws IOException, InterruptedException {
-    settings.get(0).applyTo(delays);
+    settings.getFirst().applyTo(delays);
     Vertx vertx = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(1));
     try (HttpCluster cluster =
         candidate.store().startHttp(folder, candidate.classPath()).orElse(null)) {

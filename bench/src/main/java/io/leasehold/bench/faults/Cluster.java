@@ -88,7 +88,7 @@ final class Cluster implements AutoCloseable {
     Patience.until(
         name() + ": waiting for " + what,
         LIMIT,
-        () -> Optional.of(true).filter(any -> condition.getAsBoolean()));
+        () -> Optional.of(true).filter(_ -> condition.getAsBoolean()));
   }
 
   /** Sends a command of {@link NodeCommands} or {@link MemberNode}. */

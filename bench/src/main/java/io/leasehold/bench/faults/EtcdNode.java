@@ -50,7 +50,7 @@ final class EtcdNode implements NodeCommands.Store {
     Map<String, String> peers = new TreeMap<>();
     Member.parseAll(args[1])
         .forEach(member -> peers.put(member.id(), "http://" + member.address()));
-    String url = "http://127.0.0.1:" + FreePorts.find(1).get(0);
+    String url = "http://127.0.0.1:" + FreePorts.find(1).getFirst();
     Process etcd =
         new ProcessBuilder(
                 "etcd",

@@ -64,15 +64,14 @@ final class MemberNode implements NodeCommands.Store {
 
   private long run(String[] words) {
     return switch (words[0]) {
-      case "lead" ->
-          join(leases.admin().transferLeadership(id).exceptionally(failure -> false)) ? 1 : 0;
+      case "lead" -> join(leases.admin().transferLeadership(id).exceptionally(_ -> false)) ? 1 : 0;
       case "tolerance" ->
           join(
               leases
                   .admin()
                   .status()
                   .thenApply(status -> status.failureTolerance())
-                  .exceptionally(failure -> -1));
+                  .exceptionally(_ -> -1));
       case "snapshot" -> join(leases.admin().snapshot(id));
       case "checkpoints" -> saveCheckpoints(Integer.parseInt(words[1]));
       case "heap" -> Memory.liveHeap();
@@ -113,10 +112,7 @@ final class MemberNode implements NodeCommands.Store {
   @Override
   public CompletionStage<BooleanSupplier> hold(String name, Duration ttl) {
     Lease lease = lease(name, ttl);
-    return lease
-        .acquire()
-        .thenAccept(MemberNode::requireGranted)
-        .thenApply(granted -> lease::checkAlive);
+    return lease.acquire().thenAccept(MemberNode::requireGranted).thenApply(_ -> lease::checkAlive);
   }
 
   private long acquireTimed(Duration duration) {
@@ -125,7 +121,7 @@ final class MemberNode implements NodeCommands.Store {
                 .timedLease(common.newName(), id)
                 .orElseThrow()
                 .acquire(duration)
-                .exceptionally(failure -> false))
+                .exceptionally(_ -> false))
         ? 1
         : 0;
   }
@@ -141,8 +137,7 @@ final class MemberNode implements NodeCommands.Store {
 
   private void cycleUntil(long endNanos) {
     if (System.nanoTime() - endNanos < 0) {
-      var _ =
-          acquire(common.newName()).whenCompleteAsync((granted, failure) -> cycleUntil(endNanos));
+      var _ = acquire(common.newName()).whenCompleteAsync((_, _) -> cycleUntil(endNanos));
     }
   }
 

@@ -62,7 +62,7 @@ final class NodeCommands {
   }
 
   private CompletableFuture<Boolean> acquire() {
-    return store.acquire(newName()).exceptionally(failure -> false).toCompletableFuture();
+    return store.acquire(newName()).exceptionally(_ -> false).toCompletableFuture();
   }
 
   /** Adds holders up to a count. They start evenly over one renewal interval, in the background. */
@@ -78,7 +78,7 @@ final class NodeCommands {
     return CompletableFuture.supplyAsync(
             this::newName, CompletableFuture.delayedExecutor(nanos, NANOSECONDS, timer))
         .thenCompose(name -> store.hold(name, ttl))
-        .exceptionallyCompose(failure -> holdAfter(MILLISECONDS.toNanos(100), ttl));
+        .exceptionallyCompose(_ -> holdAfter(MILLISECONDS.toNanos(100), ttl));
   }
 
   /**

@@ -26,7 +26,7 @@ final class Results {
 
   /** Adds to a cell that shows the median and the range. */
   synchronized void sample(String row, String column, double value, int decimals) {
-    Spread spread = spreads.computeIfAbsent(List.of(row, column), key -> new Spread());
+    Spread spread = spreads.computeIfAbsent(List.of(row, column), _ -> new Spread());
     spread.add(value);
     put(row, column, () -> spread.format(decimals), Math.round(value * 100) / 100.0);
   }
@@ -39,7 +39,7 @@ final class Results {
 
   private void put(String row, String column, Supplier<String> cell, Object latest) {
     columns.add(column);
-    rows.computeIfAbsent(row, key -> new HashMap<>()).put(column, cell);
+    rows.computeIfAbsent(row, _ -> new HashMap<>()).put(column, cell);
     progress.accept(row + ": " + column + ": " + latest);
   }
 

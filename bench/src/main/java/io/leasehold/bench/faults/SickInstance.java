@@ -137,7 +137,7 @@ final class SickInstance extends FaultBenchmark {
       switch (fault) {
         case CONSOLE -> {
           cluster.ask(id, "block-console " + duration);
-          cluster.ask(HEALTHY.get(0), "timed " + Duration.ofSeconds(1));
+          cluster.ask(HEALTHY.getFirst(), "timed " + Duration.ofSeconds(1));
         }
         case VOLUME -> {
           cluster.ask(id, "block-console " + duration);

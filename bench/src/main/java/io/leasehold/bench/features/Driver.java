@@ -94,7 +94,7 @@ final class Driver {
       });
     }
     IntFunction<MemberClient> connector =
-        via == Via.HTTP ? node -> new HttpCaller(httpPort) : endpoint::connect;
+        via == Via.HTTP ? _ -> new HttpCaller(httpPort) : endpoint::connect;
     return new Workload(size, name, connector, scope).prepare(feature, site.folder());
   }
 

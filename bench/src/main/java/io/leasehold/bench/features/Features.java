@@ -162,8 +162,8 @@ public final class Features implements Callable<Integer> {
     out.printf(
         "Medians of %d rounds, with %s, at the usual → the large size.%n"
             + "Each ratio is %s's figure divided by that store's, with its (range) or [95 %% interval].%n%n",
-        rounds, String.join(" ", jvmOptions), stores.get(0));
-    out.print(Row.table(rows, stores.get(0)));
+        rounds, String.join(" ", jvmOptions), stores.getFirst());
+    out.print(Row.table(rows, stores.getFirst()));
     failures.forEach(failure -> out.println("\n- " + failure));
     out.flush();
   }

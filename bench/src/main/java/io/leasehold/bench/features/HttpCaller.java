@@ -103,11 +103,11 @@ final class HttpCaller implements MemberClient {
         streams.fork(
             1,
             1,
-            only ->
+            _ ->
                 new BufferedReader(new InputStreamReader(events, UTF_8))
                     .lines()
                     .filter(line -> line.startsWith("data") && line.contains("\"granted\""))
-                    .forEach(line -> onGrant.run()));
+                    .forEach(_ -> onGrant.run()));
   }
 
   @Override

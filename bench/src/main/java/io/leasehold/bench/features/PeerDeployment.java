@@ -26,7 +26,7 @@ final class PeerDeployment implements Deployment {
   public void start() throws IOException {
     Site site = new Site(peer.name(), 0, folder, List.of(), List.of(), false);
     drivers.add(new DriverProcess(candidate, site, 0));
-    address = Site.HOST + ":" + drivers.get(0).ask("port");
+    address = Site.HOST + ":" + drivers.getFirst().ask("port");
   }
 
   @Override
@@ -36,12 +36,12 @@ final class PeerDeployment implements Deployment {
 
   @Override
   public Trial prepare(Feature feature, Via via, int size, String name, Scope scope) {
-    DriverProcess driver = drivers.get(0);
+    DriverProcess driver = drivers.getFirst();
     driver.ask("stock", feature.needsStock() ? size : 0);
     return via == Via.COMMAND && feature != Feature.START
         ? new CommandRuns(folder, scope)
             .prepare(
-                feature, size, i -> List.of(peer.command(feature, address, name).split(" ", -1)))
+                feature, size, _ -> List.of(peer.command(feature, address, name).split(" ", -1)))
         : driver.prepare(feature, via, size, name, scope);
   }
 

@@ -103,7 +103,7 @@ final class Sampler {
         scope.fork(
             1,
             1,
-            only -> {
+            _ -> {
               trial.begin().run();
               trial.end().run();
             });

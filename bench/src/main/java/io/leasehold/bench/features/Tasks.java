@@ -48,7 +48,7 @@ record Tasks(int size, String name, Scope scope) {
         jobs.add(
             Singleton.builder(client.provider(), client.settings(name + i))
                 .every(PERIOD, offset)
-                .start(context -> finished.addAndGet(runs.incrementAndGet() == TICKS ? 1 : 0)));
+                .start(_ -> finished.addAndGet(runs.incrementAndGet() == TICKS ? 1 : 0)));
       }
       Trial.await("the ticks", () -> finished.get() == size);
     });

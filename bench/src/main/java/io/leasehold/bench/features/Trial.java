@@ -23,7 +23,7 @@ record Trial(Step begin, Step end) {
   }
 
   static void await(String what, BooleanSupplier condition) {
-    Patience.until(what, LIMIT, () -> Optional.of(true).filter(it -> condition.getAsBoolean()));
+    Patience.until(what, LIMIT, () -> Optional.of(true).filter(_ -> condition.getAsBoolean()));
   }
 
   static <T> T await(CompletionStage<T> stage) {

@@ -43,8 +43,8 @@ record Workload(int size, String name, IntFunction<MemberClient> connector, Scop
   Trial prepare(Feature feature, Path folder) throws Exception {
     return switch (feature) {
       case LOCKS -> locks();
-      case QUEUE -> waiters(1, (client, i) -> queue(client.contender(name)));
-      case SEMAPHORE -> waiters(RecipeLock.PERMITS, (client, i) -> recipe(client, Access.PERMIT));
+      case QUEUE -> waiters(1, (client, _) -> queue(client.contender(name)));
+      case SEMAPHORE -> waiters(RecipeLock.PERMITS, (client, _) -> recipe(client, Access.PERMIT));
       case READ_WRITE ->
           waiters(
               1, (client, i) -> recipe(client, i % WRITER_SHARE == 0 ? Access.WRITE : Access.READ));
@@ -112,13 +112,13 @@ record Workload(int size, String name, IntFunction<MemberClient> connector, Scop
           served.add(scope.fork(size, size, i -> wait.acquire(clients.get(i), i).close()));
           Trial.await(
               "the waiters' arrival",
-              () -> served.get(0).isDone() || contenders(holder) >= holders + size);
+              () -> served.getFirst().isDone() || contenders(holder) >= holders + size);
         },
         () -> {
           for (AutoCloseable hold : held) {
             hold.close();
           }
-          Trial.await(served.get(0));
+          Trial.await(served.getFirst());
         });
   }
 

@@ -60,7 +60,7 @@ final class Conditions {
     Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
     String output = new String(process.getInputStream().readAllBytes(), UTF_8).strip();
     if (process.waitFor() != 0) {
-      throw new IOException(command.get(0) + " failed: " + output);
+      throw new IOException(command.getFirst() + " failed: " + output);
     }
     return output;
   }

@@ -28,7 +28,7 @@ record FeatureSummary(Table saved) {
     header.add("Growth");
     List<List<String>> rows =
         saved.rows().stream()
-            .map(row -> row.get(0).split(",")[0])
+            .map(row -> row.getFirst().split(",")[0])
             .distinct()
             .map(this::row)
             .toList();
@@ -59,7 +59,7 @@ record FeatureSummary(Table saved) {
   /** An empty interface selects all. */
   private Stream<String> cells(String feature, String store, String via, String column) {
     return saved.rows().stream()
-        .filter(row -> row.get(0).startsWith(feature + ", " + via))
+        .filter(row -> row.getFirst().startsWith(feature + ", " + via))
         .filter(row -> saved.cell(row, "Store").equals(store))
         .map(row -> saved.cell(row, column));
   }

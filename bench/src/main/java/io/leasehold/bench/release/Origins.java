@@ -21,7 +21,7 @@ record Origins(List<String> names) {
 
   /** Completes the sentence "The figures are from", without its full stop. */
   String legend() {
-    StringBuilder text = new StringBuilder(names.get(0));
+    StringBuilder text = new StringBuilder(names.getFirst());
     for (int i = 1; i < names.size(); i++) {
       text.append(i == 1 ? ", except those" : ", and those")
           .append(" marked <sup>%s</sup> (%s)".formatted(letter(i), names.get(i)));

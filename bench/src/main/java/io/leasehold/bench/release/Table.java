@@ -26,7 +26,7 @@ record Table(String title, List<String> header, List<List<String>> rows) {
       } else if (isRow && !inTable) {
         tables.add(new Table(title, cells(line), new ArrayList<>()));
       } else if (isRow && !line.matches("[|: -]+")) {
-        tables.get(tables.size() - 1).rows.add(cells(line));
+        tables.getLast().rows.add(cells(line));
       }
       inTable = isRow;
     }
@@ -40,7 +40,7 @@ record Table(String title, List<String> header, List<List<String>> rows) {
   /** Returns a cell of the first row that starts with this text; empty if there is no such row. */
   Optional<String> cell(String row, String column) {
     return rows.stream()
-        .filter(cells -> cells.get(0).equals(row))
+        .filter(cells -> cells.getFirst().equals(row))
         .findFirst()
         .map(cells -> cell(cells, column));
   }

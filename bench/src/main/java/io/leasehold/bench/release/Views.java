@@ -82,7 +82,7 @@ record Views(Map<String, Result> results) {
     if (!results.containsKey(FEATURES)) {
       return "`bench/measure --parts features` fills in this table.";
     }
-    String table = new FeatureSummary(result(FEATURES).tables().get(0)).markdown();
+    String table = new FeatureSummary(result(FEATURES).tables().getFirst()).markdown();
     return table.replaceFirst("Feature", "Feature" + mark(FEATURES));
   }
 
@@ -118,7 +118,7 @@ record Views(Map<String, Result> results) {
           && (address.size() == 3 || table.title().startsWith(address.get(1)))) {
         List<String> figures =
             table.rows().stream()
-                .filter(cells -> cells.get(0).startsWith(row.replaceFirst("^" + EACH, "")))
+                .filter(cells -> cells.getFirst().startsWith(row.replaceFirst("^" + EACH, "")))
                 .limit(row.startsWith(EACH) ? Long.MAX_VALUE : 1)
                 .map(cells -> Rounding.of(median(table.cell(cells, column))))
                 .toList();

@@ -219,7 +219,7 @@ public final class RollingUpgrade implements Callable<Integer> {
       ClusterPlan grown = new ClusterPlan(plan.members().subList(0, place + 1), plan.folder());
       nodes.add(start(grown, place, classPath));
       if (place > 0) {
-        nodes.get(0).add(plan.members().get(place), nodes.get(place));
+        nodes.getFirst().add(plan.members().get(place), nodes.get(place));
       }
       nodes.get(place).awaitQuorum();
     }
@@ -295,11 +295,11 @@ public final class RollingUpgrade implements Callable<Integer> {
         || !results.stream().allMatch(LoadResult::isClean)) {
       throw new IllegalStateException(step + ": " + digests + " " + results);
     }
-    System.out.println(step + ": equal at " + digests.get(0) + "\n  " + results);
+    System.out.println(step + ": equal at " + digests.getFirst() + "\n  " + results);
   }
 
   private Optional<List<String>> digestsAtOneIndex() {
-    String index = nodes.get(0).ask("applied");
+    String index = nodes.getFirst().ask("applied");
     List<String> digests =
         running().filter(nodes::contains).map(node -> node.ask("digest " + index)).toList();
     long indexes = digests.stream().map(digest -> digest.split(" ")[0]).distinct().count();

@@ -50,7 +50,7 @@ final class ScaleNode {
 
   private ScaleNode(List<LeaseProvider> providers, String id) {
     this.providers = providers;
-    this.leases = providers.get(0);
+    this.leases = providers.getFirst();
     this.id = id;
   }
 
@@ -110,8 +110,8 @@ final class ScaleNode {
           join(
               member()
                   .admin()
-                  .addMember(Member.parseAll(words[1]).get(0))
-                  .handle((done, failure) -> failure == null ? "true" : failure.toString()));
+                  .addMember(Member.parseAll(words[1]).getFirst())
+                  .handle((_, failure) -> failure == null ? "true" : failure.toString()));
       case "load" -> startLoad(Duration.parse(words[1]), Integer.parseInt(words[2]));
       case "stop" -> stopLoad();
       case "save" -> save();
@@ -181,7 +181,7 @@ final class ScaleNode {
       cycles.add(
           lease
               .acquire(REQUEST_TIMEOUT)
-              .thenCompose(acquired -> lease.release().thenApply(released -> acquired)));
+              .thenCompose(acquired -> lease.release().thenApply(_ -> acquired)));
     }
     cycles.forEach(cycle -> measure(() -> cycle));
   }
@@ -192,7 +192,7 @@ final class ScaleNode {
       if (join(request.get()) instanceof Boolean acquired && !acquired) {
         failures.incrementAndGet();
       }
-    } catch (CompletionException e) {
+    } catch (CompletionException _) {
       failures.incrementAndGet();
     }
     requests.incrementAndGet();

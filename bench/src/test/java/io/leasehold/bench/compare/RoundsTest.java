@@ -63,7 +63,7 @@ final class RoundsTest {
     Series series =
         rounds(new Fake("a", call -> call == 1 ? disturbed : sample(50, 0)))
             .measure(Scenario.LEADER_1, 1)
-            .get(0);
+            .getFirst();
 
     assertThat(series.estimate(Sample::perSecond).median()).isEqualTo(50);
     assertThat(series.failures()).isEqualTo(4);
@@ -73,7 +73,7 @@ final class RoundsTest {
 
   @Test
   void failingStoreIsReportedAndDroppedWhileOthersContinue() throws InterruptedException {
-    Rounds rounds = rounds(new Fake("a", call -> null), steady("b"));
+    Rounds rounds = rounds(new Fake("a", _ -> null), steady("b"));
 
     for (Scenario scenario : Scenario.values()) {
       List<Series> results = rounds.measure(scenario, 6);
@@ -86,7 +86,7 @@ final class RoundsTest {
 
   @Test
   void warmUpGoesToTheStoreThatCompilesMost() throws InterruptedException {
-    rounds(new Fake("a", call -> sample(1, 0.03)), new Fake("b", call -> sample(1, 0.1 / call)))
+    rounds(new Fake("a", _ -> sample(1, 0.03)), new Fake("b", call -> sample(1, 0.1 / call)))
         .warmUp(List.of(Scenario.LEADER_1), Duration.ofNanos(3));
 
     assertThat(order).containsExactly("a", "b", "b", "b", "b", "a");
@@ -94,7 +94,7 @@ final class RoundsTest {
 
   @Test
   void coldStoresTakeTurnsWhateverTheirCompilersShares() throws InterruptedException {
-    rounds(new Fake("a", call -> sample(1, 0.6)), new Fake("b", call -> sample(1, 0.4)))
+    rounds(new Fake("a", _ -> sample(1, 0.6)), new Fake("b", _ -> sample(1, 0.4)))
         .warmUp(List.of(Scenario.LEADER_1), Duration.ofNanos(3));
 
     assertThat(order).containsExactly("a", "b", "a", "b", "a", "b");
@@ -106,7 +106,7 @@ final class RoundsTest {
   }
 
   private Subject steady(String name) {
-    return new Fake(name, call -> sample(10, 0));
+    return new Fake(name, _ -> sample(10, 0));
   }
 
   private static Sample sample(int cycles, double compilerSeconds) {

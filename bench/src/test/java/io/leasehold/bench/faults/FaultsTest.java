@@ -34,7 +34,7 @@ final class FaultsTest {
 
   @Test
   void tableShowsMediansWithTheirRangeAndSums() {
-    Results results = new Results(line -> {});
+    Results results = new Results(_ -> {});
     for (int value : new int[] {9, 1, 2}) {
       results.sample("a", "Time", value, 1);
       results.count("a", "Lost", value);

@@ -70,7 +70,8 @@ final class ServerArchiveIT {
   @Test
   void commandOfTheUnitRunsThreeMembersWithoutRoot() throws Exception {
     String command =
-        matches("(?m)^ExecStart=(.*)", Files.readString(home.resolve("leasehold.service"))).get(0);
+        matches("(?m)^ExecStart=(.*)", Files.readString(home.resolve("leasehold.service")))
+            .getFirst();
     String members =
         "n1=127.0.0.1:%s,n2=127.0.0.1:%s,n3=127.0.0.1:%s"
             .formatted(FreePorts.next(), FreePorts.next(), FreePorts.next());

@@ -149,7 +149,7 @@ final class ChaosCluster implements AutoCloseable {
     try {
       Shell.run("mount", "-t", "tmpfs", "tmpfs", images.toString());
       onClose(() -> Shell.attempt("umount", "-l", images.toString()));
-    } catch (IOException e) {
+    } catch (IOException _) {
       // The images stay on the host's file system, where fsync is slower.
     }
     return Optional.of(images);

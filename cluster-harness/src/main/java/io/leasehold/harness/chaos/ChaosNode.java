@@ -259,7 +259,7 @@ final class ChaosNode {
       String response = running().ask("status", RESPONSE_LIMIT);
       unresponsive = false;
       return List.of(response.split(" "));
-    } catch (IOException e) {
+    } catch (IOException _) {
       unresponsive = true;
       return List.of();
     }
@@ -285,7 +285,7 @@ final class ChaosNode {
     try {
       long nanos = isReady() ? Long.parseLong(ask("latency", RESPONSE_LIMIT)) : -1;
       return nanos < 0 ? Optional.empty() : Optional.of(Duration.ofNanos(nanos));
-    } catch (IOException e) {
+    } catch (IOException _) {
       return Optional.empty();
     }
   }
@@ -346,7 +346,7 @@ final class ChaosNode {
       if (!outcome.equals("true")) {
         throw new FaultNotPossibleException("cannot lock the log: " + outcome);
       }
-    } catch (IOException e) {
+    } catch (IOException _) {
       // A slow process executes the request later, so it still needs the restart.
       env.log().say("%s has not confirmed that its log is locked", id);
     }

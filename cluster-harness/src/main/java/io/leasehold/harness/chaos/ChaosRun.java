@@ -136,7 +136,7 @@ final class ChaosRun implements AutoCloseable {
     closed.countDown();
     try {
       Runtime.getRuntime().removeShutdownHook(hook);
-    } catch (IllegalStateException e) {
+    } catch (IllegalStateException _) {
       // The JVM is already shutting down, and the hook was waiting for this close.
     }
   }
@@ -151,7 +151,7 @@ final class ChaosRun implements AutoCloseable {
     cluster.close();
     try {
       var _ = closed.await(ABORT_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
   }
@@ -388,7 +388,7 @@ final class ChaosRun implements AutoCloseable {
   private boolean awaitAbort(Duration timeout) {
     try {
       return stopped.await(timeout.toMillis(), TimeUnit.MILLISECONDS);
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
       return true;
     }

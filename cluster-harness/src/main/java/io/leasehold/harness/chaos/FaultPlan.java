@@ -226,7 +226,7 @@ record FaultPlan(List<Planned> faults, Duration end) {
       for (int first = 0; first < count; first += FAULTS_PER_CLIENT_SET) {
         List<Planned> half =
             plan.faults().subList(first, Math.min(first + FAULTS_PER_CLIENT_SET, count));
-        Duration from = half.get(0).at();
+        Duration from = half.getFirst().at();
         Duration until = latestEnd(half);
         for (int i = 0; i < kinds.size(); i++) {
           Duration at = from.plus(until.minus(from).multipliedBy(i).dividedBy(kinds.size() + 1));

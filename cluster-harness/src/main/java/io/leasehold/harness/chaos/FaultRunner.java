@@ -77,12 +77,12 @@ final class FaultRunner {
         }
       }
       if (fault.kind().startsDuplicate()) {
-        duplicates.start(id, fault.kind(), victims.get(0));
+        duplicates.start(id, fault.kind(), victims.getFirst());
         log.begins(id, fault.kind(), targets, fault.parameters(), disturbs, means(fault.kind()));
       } else if (isProcessFault(fault.kind())) {
         boolean killsLeader =
-            fault.kind() == FaultKind.KILL && fault.targetsLeader() && victims.get(0).leads();
-        long term = killsLeader ? victims.get(0).term() : 0;
+            fault.kind() == FaultKind.KILL && fault.targetsLeader() && victims.getFirst().leads();
+        long term = killsLeader ? victims.getFirst().term() : 0;
         log.begins(id, fault.kind(), targets, fault.parameters(), disturbs, means(fault.kind()));
         Undo undo = injectProcessFault(fault, victims);
         active.put(fault, new Active(id, targets, undo, term, false));
@@ -90,7 +90,7 @@ final class FaultRunner {
         // Record the fault once it is injected, with a timestamp that precedes its effects.
         long before = log.now();
         boolean degradesLeader = degradesLeader(fault, targets);
-        Undo undo = injectEnvironmentFault(fault, victims.get(0));
+        Undo undo = injectEnvironmentFault(fault, victims.getFirst());
         log.beginsAt(
             before, id, fault.kind(), targets, fault.parameters(), disturbs, means(fault.kind()));
         active.put(fault, new Active(id, targets, undo, 0, degradesLeader));
@@ -228,7 +228,7 @@ final class FaultRunner {
   }
 
   private Undo injectProcessFault(Planned fault, List<ChaosNode> victims) throws IOException {
-    ChaosNode victim = victims.get(0);
+    ChaosNode victim = victims.getFirst();
     switch (fault.kind()) {
       case PAUSE, CLIENT_PAUSE -> {
         victim.pause();

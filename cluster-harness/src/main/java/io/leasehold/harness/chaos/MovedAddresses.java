@@ -68,7 +68,7 @@ final class MovedAddresses {
     }
     try {
       return node.ask("resolve", Pods.host(member), RESPONSE_LIMIT).equals(address);
-    } catch (IOException e) {
+    } catch (IOException _) {
       return false;
     }
   }

@@ -94,7 +94,7 @@ final class NodeDisk implements AutoCloseable {
       while (true) {
         out.write(zeros);
       }
-    } catch (IOException e) {
+    } catch (IOException _) {
       // Expected: the disk is full.
     }
   }

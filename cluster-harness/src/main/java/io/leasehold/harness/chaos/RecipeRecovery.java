@@ -41,7 +41,7 @@ final class RecipeRecovery {
   private static int load(ChaosNode node) {
     try {
       return node.isReady() ? Integer.parseInt(node.ask("recipes", RESPONSE_LIMIT)) : -1;
-    } catch (IOException e) {
+    } catch (IOException _) {
       return -1;
     }
   }

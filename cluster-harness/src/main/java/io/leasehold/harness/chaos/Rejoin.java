@@ -47,7 +47,7 @@ final class Rejoin {
   private boolean isAdditionCommitted() {
     try {
       return Boolean.parseBoolean(node.ask("committed", RESPONSE_LIMIT));
-    } catch (IOException e) {
+    } catch (IOException _) {
       return false;
     }
   }

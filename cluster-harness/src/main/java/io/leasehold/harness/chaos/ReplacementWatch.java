@@ -98,7 +98,7 @@ final class ReplacementWatch {
     List<ChaosNode> others = new ArrayList<>(members);
     others.removeAll(List.of(leader, outside));
     int turn = kills++ % ROLES.size();
-    ChaosNode victim = List.of(leader, outside, others.get(0)).get(turn);
+    ChaosNode victim = List.of(leader, outside, others.getFirst()).get(turn);
     return new Planned(
         FaultKind.KILL,
         at,

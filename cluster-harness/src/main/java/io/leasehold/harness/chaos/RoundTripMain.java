@@ -33,7 +33,7 @@ public final class RoundTripMain {
     long start = System.nanoTime();
     try (Socket socket = new Socket()) {
       socket.connect(address, TIMEOUT_MILLIS);
-    } catch (ConnectException e) {
+    } catch (ConnectException _) {
       // The refusal is the response.
     }
     return System.nanoTime() - start;

@@ -41,7 +41,7 @@ final class Shell {
   static void attempt(String... command) {
     try {
       run(List.of(command));
-    } catch (IOException e) {
+    } catch (IOException _) {
       // Nothing was there to clean up.
     }
   }

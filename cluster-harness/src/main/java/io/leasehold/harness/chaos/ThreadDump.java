@@ -32,7 +32,7 @@ final class ThreadDump {
   String await(Duration limit) {
     try {
       var _ = ended.await(limit.toMillis(), TimeUnit.MILLISECONDS);
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
     synchronized (this) {

@@ -33,7 +33,7 @@ final class Worker {
   private Worker(Process process, LongSupplier clock) {
     this.process = process;
     this.clock = clock;
-    this.ended = process.onExit().thenApply(gone -> clock.getAsLong());
+    this.ended = process.onExit().thenApply(_ -> clock.getAsLong());
     this.requests = process.outputWriter(StandardCharsets.UTF_8);
   }
 
@@ -71,7 +71,7 @@ final class Worker {
           addToDump(line);
         }
       }
-    } catch (IOException e) {
+    } catch (IOException _) {
       // The process has exited; pending requests get no response.
     }
   }
@@ -99,7 +99,7 @@ final class Worker {
   }
 
   private CompletableFuture<String> response(String word) {
-    return responses.computeIfAbsent(word, key -> new CompletableFuture<>());
+    return responses.computeIfAbsent(word, _ -> new CompletableFuture<>());
   }
 
   /** Waits for a notification: {@code hello}, {@code ready} or {@code closed}. */
@@ -130,7 +130,7 @@ final class Worker {
   boolean endsWithin(Duration limit) {
     try {
       return process.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS);
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
       return false;
     }

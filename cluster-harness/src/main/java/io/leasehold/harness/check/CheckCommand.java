@@ -69,7 +69,7 @@ public final class CheckCommand implements ExtraCommand {
       return judgement.passes(safetyOnly) ? HELD : BROKEN;
     } catch (UnreadableHistoryException e) {
       return refuse(e.getMessage());
-    } catch (NoSuchFileException e) {
+    } catch (NoSuchFileException _) {
       return refuse("cannot write " + report + ": the directory does not exist");
     } catch (IOException e) {
       return refuse("cannot write " + report + ": " + e.getMessage());

@@ -50,7 +50,7 @@ record Conclusion(
             .toList(),
         safetyOnly,
         gaps(history, abandoned),
-        names(verdict, score -> !score.isExercised(), rule -> true));
+        names(verdict, score -> !score.isExercised(), _ -> true));
   }
 
   private static List<String> names(

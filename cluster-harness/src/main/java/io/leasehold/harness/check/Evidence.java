@@ -86,7 +86,7 @@ public record Evidence(String role, String node, String text, long from, long to
     }
     return hold.losses().isEmpty()
         ? new Evidence(role, hold.handle().node(), "token " + hold.token(), 0, 0)
-        : of(role, hold.losses().get(0));
+        : of(role, hold.losses().getFirst());
   }
 
   private static Evidence of(String role, Sample sample, long from, long to) {

@@ -36,7 +36,7 @@ final class Excerpt {
 
   private static final String IGNORED_NOTE = "rules that do not apply";
   private static final List<Long> MARGIN_SECONDS = List.of(120L, 60L, 30L, 15L, 6L, 2L);
-  private static final Scope EVERYTHING = new Scope("all leases", subject -> true);
+  private static final Scope EVERYTHING = new Scope("all leases", _ -> true);
 
   private final History history;
   private final Verdict verdict;
@@ -74,7 +74,7 @@ final class Excerpt {
               "all leases except the recipes'",
               name -> !name.startsWith(Recipe.PREFIX) && !name.equals(Subjects.DIGESTS));
       case L4, L5 -> new Scope("the recipes", name -> name.startsWith(Recipe.PREFIX));
-      case L9 -> new Scope("the faults", name -> false);
+      case L9 -> new Scope("the faults", _ -> false);
       default ->
           subjects.isEmpty()
               ? EVERYTHING

@@ -28,7 +28,7 @@ final class FaultFreeTime {
     List<long[]> merged = new ArrayList<>();
     for (Disturbance next : sorted) {
       long end = plus(next.to(), settleNanos);
-      long[] last = merged.isEmpty() ? null : merged.get(merged.size() - 1);
+      long[] last = merged.isEmpty() ? null : merged.getLast();
       if (last != null && next.from() <= last[1]) {
         last[1] = Math.max(last[1], end);
       } else {

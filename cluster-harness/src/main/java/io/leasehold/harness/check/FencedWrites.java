@@ -18,10 +18,10 @@ final class FencedWrites implements Check {
     Map<String, List<Guarded>> byResource = new HashMap<>();
     for (Guarded write : history.guarded()) {
       if (write.accepted()) {
-        byResource.computeIfAbsent(write.resource(), none -> new ArrayList<>()).add(write);
+        byResource.computeIfAbsent(write.resource(), _ -> new ArrayList<>()).add(write);
       }
     }
-    byResource.forEach((resource, writes) -> check(writes, findings));
+    byResource.forEach((_, writes) -> check(writes, findings));
   }
 
   private static void check(List<Guarded> writes, Findings findings) {

@@ -46,7 +46,7 @@ record Grant(
     NavigableMap<Long, Long> lastTokenByFirst = new TreeMap<>();
     for (Watches.Segment segment : watches.segmentsOf(lease)) {
       List<Watched> events = segment.eventsOf(lease);
-      lastTokenByFirst.merge(events.get(0).token(), segment.lastToken(), Math::max);
+      lastTokenByFirst.merge(events.getFirst().token(), segment.lastToken(), Math::max);
       for (Watched event : events) {
         seen.merge(event.token(), event, Grant::earlier);
         if (event.kind() == Kind.REVOKED) {

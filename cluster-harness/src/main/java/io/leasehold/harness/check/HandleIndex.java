@@ -101,7 +101,7 @@ final class HandleIndex {
 
   private Hold hold(
       long token, HoldParts parts, List<Sample> notAlive, List<Call> releases, long closedAt) {
-    Call acquire = parts.grants.isEmpty() ? null : parts.grants.get(0);
+    Call acquire = parts.grants.isEmpty() ? null : parts.grants.getFirst();
     return new Hold(
         token,
         handle,
@@ -155,7 +155,7 @@ final class HandleIndex {
   }
 
   private HoldParts parts(long token) {
-    return holds.computeIfAbsent(token, first -> new HoldParts());
+    return holds.computeIfAbsent(token, _ -> new HoldParts());
   }
 
   private static final class HoldParts {

@@ -102,13 +102,12 @@ final class HistoryIndex {
       case Fault fault -> faults.add(fault);
       case Watched seen -> watched.add(seen);
       case Read read ->
-          reads.computeIfAbsent(read.handle().lease(), name -> new ArrayList<>()).add(read);
+          reads.computeIfAbsent(read.handle().lease(), _ -> new ArrayList<>()).add(read);
       case Guarded write -> guarded.add(write);
       case CheckpointCall call -> checkpointCalls.add(call);
       case Digest digest -> digests.add(digest);
       case Task task ->
-          tasks.compute(
-              task.task(), (number, run) -> run == null ? TaskRun.of(task) : run.and(task));
+          tasks.compute(task.task(), (_, run) -> run == null ? TaskRun.of(task) : run.and(task));
       case Mark mark -> {
         if (mark.what() == Mark.What.FAULTS_OVER) {
           faultsOverAt = mark.at();
@@ -137,19 +136,19 @@ final class HistoryIndex {
       NodeHistory node =
           nodes.getOrDefault(new NodeRun(handle.node(), handle.run()), NodeHistory.UNKNOWN);
       holdsByLease
-          .computeIfAbsent(handle.lease(), name -> new ArrayList<>())
+          .computeIfAbsent(handle.lease(), _ -> new ArrayList<>())
           .addAll(index.holds(node.closedAt()));
       samples.put(handle, index.samples());
       callsByHandle.put(handle, index.calls());
       unknownAcquires.put(handle, index.unknownAcquires());
-      callsByLease.computeIfAbsent(handle.lease(), name -> new ArrayList<>());
+      callsByLease.computeIfAbsent(handle.lease(), _ -> new ArrayList<>());
     });
     watched.sort(Comparator.comparingLong(Watched::at));
     Watches watches = new Watches(watched);
     Stream.concat(
             reads.keySet().stream(),
             watched.stream().filter(event -> event.kind() == Kind.GRANTED).map(Watched::lease))
-        .forEach(name -> callsByLease.computeIfAbsent(name, none -> new ArrayList<>()));
+        .forEach(name -> callsByLease.computeIfAbsent(name, _ -> new ArrayList<>()));
     TokenClock clock =
         new TokenClock(holdsByLease.values().stream().flatMap(List::stream).toList(), watches);
     List<LeaseHistory> leases = new ArrayList<>();
@@ -164,7 +163,7 @@ final class HistoryIndex {
     Map<Recipe, List<TaskRun>> grants = new EnumMap<>(Recipe.class);
     for (TaskRun run : tasks.values()) {
       Recipe.of(run.handle().lease())
-          .map(recipe -> grants.computeIfAbsent(recipe, none -> new ArrayList<>()))
+          .map(recipe -> grants.computeIfAbsent(recipe, _ -> new ArrayList<>()))
           .orElse(ofSingleton)
           .add(run);
     }
@@ -205,7 +204,7 @@ final class HistoryIndex {
       if (call.returnedAt() < call.invokedAt()) {
         malformed.add(new Malformed(call, "it returned before it was invoked"));
       }
-      byLease.computeIfAbsent(call.lease(), name -> new ArrayList<>()).add(call);
+      byLease.computeIfAbsent(call.lease(), _ -> new ArrayList<>()).add(call);
       handle(call.handle()).add(call);
     }
     return byLease;
@@ -219,9 +218,7 @@ final class HistoryIndex {
   private Map<NodeRun, NodeHistory> nodes() {
     Map<NodeRun, List<Life>> byRun = new HashMap<>();
     for (Life life : lives) {
-      byRun
-          .computeIfAbsent(new NodeRun(life.node(), life.run()), run -> new ArrayList<>())
-          .add(life);
+      byRun.computeIfAbsent(new NodeRun(life.node(), life.run()), _ -> new ArrayList<>()).add(life);
     }
     Map<NodeRun, NodeHistory> nodes = new HashMap<>();
     byRun.forEach((run, steps) -> nodes.put(run, new NodeHistory(steps)));

@@ -69,6 +69,6 @@ record Hold(
 
   /** The time of the first loss notification, or {@link Call#NEVER}. */
   long lossReportedAt() {
-    return losses.isEmpty() ? Call.NEVER : losses.get(0).at();
+    return losses.isEmpty() ? Call.NEVER : losses.getFirst().at();
   }
 }

@@ -38,7 +38,7 @@ final class LeaseStates {
     from[0] = Long.MIN_VALUE;
     for (int i = 0; i < grants.size(); i++) {
       Grant grant = grants.get(i);
-      long requested = acquires.get(i).isEmpty() ? from[0] : acquires.get(i).get(0).invokedAt();
+      long requested = acquires.get(i).isEmpty() ? from[0] : acquires.get(i).getFirst().invokedAt();
       from[2 * i + 1] = Math.max(from[2 * i], Math.max(requested, grant.startsAfter()));
       from[2 * i + 2] =
           Math.max(from[2 * i + 1], earliestEnds.getOrDefault(grant.token(), Long.MIN_VALUE));

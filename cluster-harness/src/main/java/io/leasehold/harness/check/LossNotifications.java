@@ -94,7 +94,7 @@ final class LossNotifications implements Check {
   }
 
   private static void checkReported(History history, Hold hold, Findings findings) {
-    Lost lost = hold.losses().get(0);
+    Lost lost = hold.losses().getFirst();
     boolean possible =
         hold.acquire() != null
             || history.callsOf(hold.handle()).stream()

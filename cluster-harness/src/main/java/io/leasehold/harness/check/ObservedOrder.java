@@ -52,7 +52,7 @@ final class ObservedOrder implements Check {
     List<Watched> events = segment.eventsOf(lease.name());
     Set<Long> reported = new HashSet<>();
     events.stream().filter(it -> it.kind() == Kind.GRANTED).forEach(it -> reported.add(it.token()));
-    Watched first = events.get(0);
+    Watched first = events.getFirst();
     for (Grant grant = lease.grantAfter(first.token());
         grant != null && grant.token() <= segment.lastToken();
         grant = lease.grantAfter(grant.token())) {

@@ -36,7 +36,7 @@ final class QueueOrder implements Check {
     for (LeaseHistory lease : history.leases()) {
       for (Call call : lease.calls()) {
         if (call.isAcquire() && call.isOk() && !HttpOwners.includes(call.handle())) {
-          calls.computeIfAbsent(runOf(call), none -> new ArrayList<>()).add(call);
+          calls.computeIfAbsent(runOf(call), _ -> new ArrayList<>()).add(call);
         }
       }
     }

@@ -176,7 +176,7 @@ record ReportData(
     List<NodeSpan> spans = new ArrayList<>();
     for (FaultSpan stall : history.faults()) {
       if (stall.isStall()) {
-        int node = nodes.indexOf(stall.fault().targets().get(0));
+        int node = nodes.indexOf(stall.fault().targets().getFirst());
         spans.add(new NodeSpan(node, "stalled", stall.beganAt(), stall.endedAt()));
       }
     }

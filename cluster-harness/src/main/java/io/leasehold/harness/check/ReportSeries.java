@@ -67,10 +67,9 @@ record ReportSeries(
       counts[bin]++;
       if (call.isOk()) {
         boolean waits = call.invoke().waitNanos() > 0;
-        long micros =
-            Math.min(Math.max(0, call.returnedAt() - call.invokedAt()) / 1_000, HIGHEST_MICROS);
+        long micros = Math.clamp((call.returnedAt() - call.invokedAt()) / 1_000, 0, HIGHEST_MICROS);
         byCall
-            .computeIfAbsent(waits ? "acquire with wait" : name(call), none -> histogram())
+            .computeIfAbsent(waits ? "acquire with wait" : name(call), _ -> histogram())
             .recordValue(micros);
         if (!waits) {
           byBin.get(bin).recordValue(micros);

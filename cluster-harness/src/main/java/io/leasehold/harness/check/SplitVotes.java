@@ -22,7 +22,7 @@ final class SplitVotes implements Check {
       findings.violated(
           Rule.L9,
           "",
-          splits.get(0).beganAt(),
+          splits.getFirst().beganAt(),
           "%s of %s kills of the leader needed more than one election"
               .formatted(splits.size(), kills.size()),
           splits.stream().map(SplitVotes::evidence).toList());
@@ -39,7 +39,7 @@ final class SplitVotes implements Check {
   }
 
   private static String target(FaultSpan kill) {
-    return kill.fault().targets().get(0);
+    return kill.fault().targets().getFirst();
   }
 
   private static long elections(FaultSpan kill) {

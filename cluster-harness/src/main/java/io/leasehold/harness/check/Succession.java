@@ -35,7 +35,7 @@ final class Succession {
   private static Collection<List<TaskRun>> groups(
       List<TaskRun> runs, Function<TaskRun, Object> key) {
     Map<Object, List<TaskRun>> groups = new HashMap<>();
-    runs.forEach(run -> groups.computeIfAbsent(key.apply(run), none -> new ArrayList<>()).add(run));
+    runs.forEach(run -> groups.computeIfAbsent(key.apply(run), _ -> new ArrayList<>()).add(run));
     return groups.values();
   }
 

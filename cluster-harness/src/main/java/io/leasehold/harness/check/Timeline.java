@@ -79,7 +79,7 @@ final class Timeline {
     } else if (event instanceof Mark mark) {
       ofCluster.add(new Line(at, "run", word(mark.what())));
     } else if (event instanceof Watched seen) {
-      deliveries.computeIfAbsent(text(seen), first -> new ArrayList<>()).add(seen);
+      deliveries.computeIfAbsent(text(seen), _ -> new ArrayList<>()).add(seen);
     } else if (event instanceof Lost lost) {
       String text =
           "%s onLost(token %s, %s)".formatted(name(lost.handle()), lost.token(), lost.reason());

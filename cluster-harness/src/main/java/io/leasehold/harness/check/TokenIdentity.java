@@ -62,7 +62,7 @@ final class TokenIdentity implements Check {
                 Evidence.grantOf("first grant", hold),
                 released
                     ? Evidence.of("released", requireNonNull(hold.release()))
-                    : Evidence.of("lost", hold.losses().get(0)),
+                    : Evidence.of("lost", hold.losses().getFirst()),
                 Evidence.of("granted again", confirm)));
       }
     }

@@ -46,7 +46,7 @@ final class ViolationText {
                     .thenComparingInt(found -> of(found.rule()).indexOf(found)))
             .limit(TIMELINES)
             .toList();
-    Violation first = detailed.get(0);
+    Violation first = detailed.getFirst();
     Map<Violation, Set<String>> subjects;
     Map<Violation, Timeline> timelines = new HashMap<>();
     try {

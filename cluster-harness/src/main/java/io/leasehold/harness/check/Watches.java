@@ -32,7 +32,7 @@ final class Watches {
       long lastToken = 0;
       for (Watched event : events) {
         if (event.kind() != Kind.FREE) {
-          byLease.computeIfAbsent(event.lease(), none -> new ArrayList<>()).add(event);
+          byLease.computeIfAbsent(event.lease(), _ -> new ArrayList<>()).add(event);
         }
         lastToken = event.kind() == Kind.GRANTED ? Math.max(lastToken, event.token()) : lastToken;
       }
@@ -53,7 +53,7 @@ final class Watches {
     Map<NodeRun, List<Watched>> open = new HashMap<>();
     for (Watched event : events) {
       List<Watched> segment =
-          open.computeIfAbsent(new NodeRun(event.node(), event.run()), none -> new ArrayList<>());
+          open.computeIfAbsent(new NodeRun(event.node(), event.run()), _ -> new ArrayList<>());
       if (!segment.isEmpty() && (event.kind() == Kind.CURRENT || event.kind() == Kind.FREE)) {
         // This may be the next restart, even directly after another.
         segments.add(Segment.of(segment));

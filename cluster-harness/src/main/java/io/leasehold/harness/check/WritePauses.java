@@ -77,7 +77,7 @@ final class WritePauses implements Check {
       if (!SteadyLeases.isProbe(lease.name()) || lease.holds().isEmpty()) {
         continue;
       }
-      Handle probe = lease.holds().get(0).handle();
+      Handle probe = lease.holds().getFirst().handle();
       if (!side.isMember(probe.node())) {
         continue;
       }

@@ -45,7 +45,7 @@ final class ContentionScene {
     if (winners.size() != 1) {
       throw new SceneFailedException("the contention had " + winners.size() + " winners");
     }
-    String winner = winners.get(0);
+    String winner = winners.getFirst();
     List<String> validHolders =
         stage.cluster().ids().stream().filter(id -> stage.isAlive(id, LEASE)).toList();
     stage.check(

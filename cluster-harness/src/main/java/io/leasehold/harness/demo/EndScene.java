@@ -35,9 +35,9 @@ final class EndScene {
     }
     List<List<Hold>> views = consistentViews(nodes);
     stage.check(
-        views.stream().distinct().count() == 1 && countOf(leaving, views.get(0)) >= LEASES,
+        views.stream().distinct().count() == 1 && countOf(leaving, views.getFirst()) >= LEASES,
         "All three nodes see the same %s leases, with the same holders and tokens"
-            .formatted(views.get(0).size()),
+            .formatted(views.getFirst().size()),
         "");
 
     NodeProcess process = stage.cluster().process(leaving);
@@ -58,7 +58,7 @@ final class EndScene {
     List<List<Hold>> views = List.of();
     for (int tries = 0; tries < TRIES_MAX; tries++) {
       views = nodes.stream().map(this::holdsSeenBy).toList();
-      if (holdsSeenBy(nodes.get(0)).equals(views.get(0))) {
+      if (holdsSeenBy(nodes.getFirst()).equals(views.getFirst())) {
         break;
       }
     }

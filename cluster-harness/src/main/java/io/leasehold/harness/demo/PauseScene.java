@@ -68,7 +68,7 @@ final class PauseScene {
     boolean unusedReleased = stage.release(contender, LEASE);
     Long token = first.fencingToken();
     stage.check(
-        losses.size() == 1 && token != null && token.equals(losses.get(0).fencingToken()),
+        losses.size() == 1 && token != null && token.equals(losses.getFirst().fencingToken()),
         "onLost was called exactly once, for the hold with token " + token,
         losses.stream().map(loss -> loss.reason() + "").collect(Collectors.joining(", ")));
     listening.cancel(true);

@@ -81,7 +81,7 @@ final class RandomDrill {
 
   private boolean run(Sequence sequence, Path directory, Narrator narrator, boolean showSteps) {
     SequenceRun.Result result =
-        SequenceRun.run(sequence, directory, showSteps ? narrator::say : step -> {});
+        SequenceRun.run(sequence, directory, showSteps ? narrator::say : _ -> {});
     String name = directory.getFileName().toString();
     synchronized (this) {
       if (result.failure().isPresent()) {

@@ -76,7 +76,7 @@ public final class TextNarrator implements Narrator {
   private void print(List<String> lines) {
     double seconds = (nanos.getAsLong() - startNanos) / 1e9;
     String time = String.format(Locale.ROOT, "%6.2f s   ", seconds);
-    out.println(coloured("2", time) + lines.get(0));
+    out.println(coloured("2", time) + lines.getFirst());
     lines.stream().skip(1).forEach(line -> out.println(INDENT + line));
     out.flush();
   }

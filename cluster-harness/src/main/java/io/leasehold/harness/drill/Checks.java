@@ -111,7 +111,7 @@ final class Checks {
   private void toleranceIsTrue(int choice) {
     List<Node> voters = new ArrayList<>(cluster.voters());
     Collections.rotate(voters, choice);
-    Node reporter = voters.get(voters.size() - 1);
+    Node reporter = voters.getLast();
     awaitFullTolerance(reporter);
     List<Node> victims = voters.subList(0, cluster.model().tolerance());
     if (victims.isEmpty()) {

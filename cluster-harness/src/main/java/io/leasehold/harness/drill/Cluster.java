@@ -93,7 +93,7 @@ final class Cluster implements AutoCloseable {
   }
 
   Node node(String name) {
-    return nodes(name).get(0);
+    return nodes(name).getFirst();
   }
 
   List<Node> voters() {

@@ -46,7 +46,7 @@ final class DataProcedures {
 
   void snapshot(Step step, Injection fault) {
     Node node = cluster.node(step.target());
-    Node contact = cluster.nodes().get(0);
+    Node contact = cluster.nodes().getFirst();
     long applied = node.leases().status().appliedIndex();
     fault.trigger();
     long index =
@@ -107,7 +107,7 @@ final class DataProcedures {
     Backup backup =
         latest != null && latest.anchorToken() == anchorToken()
             ? latest
-            : save(cluster.nodes().get(0), false, () -> {});
+            : save(cluster.nodes().getFirst(), false, () -> {});
     replaceCluster(config -> RaftLeases.restore(backup.file(), config, Duration.ZERO), fault);
   }
 
@@ -139,7 +139,7 @@ final class DataProcedures {
   }
 
   private long anchorToken() {
-    Node node = cluster.nodes().get(0);
+    Node node = cluster.nodes().getFirst();
     return retry.get(
         node.id() + " finds the remote client's lease",
         () ->

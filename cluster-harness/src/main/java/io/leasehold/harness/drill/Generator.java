@@ -54,7 +54,7 @@ final class Generator {
   private String target(Kind kind) {
     List<String> targets = model.targets(kind);
     if (kind == Kind.ADD) {
-      return targets.get(0); // reuses the names of removed members
+      return targets.getFirst(); // reuses the names of removed members
     }
     return targets.contains(Step.ALL) && oneIn(3) ? Step.ALL : pick(targets);
   }

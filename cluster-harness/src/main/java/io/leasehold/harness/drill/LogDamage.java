@@ -35,7 +35,7 @@ final class LogDamage {
               invertFirstByte(file);
             }
           });
-        } catch (NoSuchFileException ignored) {
+        } catch (NoSuchFileException _) {
           // The segment has just been purged.
         }
       }
@@ -66,7 +66,7 @@ final class LogDamage {
             Files.deleteIfExists(link);
           }
         });
-      } catch (FileAlreadyExistsException ignored) {
+      } catch (FileAlreadyExistsException _) {
         // The segment that Ratis is writing already has this name.
       }
     }
@@ -75,7 +75,7 @@ final class LogDamage {
   void repair() {
     try {
       while (!repairs.isEmpty()) {
-        repairs.remove(repairs.size() - 1).close();
+        repairs.removeLast().close();
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);

@@ -137,7 +137,7 @@ final class Node {
   synchronized boolean damageLog(Fault fault) {
     Optional<Path> segments =
         status()
-            .flatMap(now -> groupDirectory())
+            .flatMap(_ -> groupDirectory())
             .map(group -> group.resolve("current"))
             .filter(Files::isDirectory);
     if (segments.isEmpty()) {
@@ -163,7 +163,7 @@ final class Node {
   Optional<Path> groupDirectory() {
     try (Stream<Path> groups = Files.list(Layout.raft(directory))) {
       return groups.filter(Files::isDirectory).findFirst();
-    } catch (NoSuchFileException e) {
+    } catch (NoSuchFileException _) {
       return Optional.empty();
     } catch (IOException e) {
       throw new UncheckedIOException(e);

@@ -83,7 +83,7 @@ final class Retry {
       throw e.getCause() instanceof RuntimeException cause ? cause : new IllegalStateException(e);
     } catch (TimeoutException e) {
       throw new IllegalStateException("no response in " + RESPONSE_LIMIT.toSeconds() + " s", e);
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
       throw new CheckFailedException("the drill was interrupted");
     }

@@ -73,15 +73,15 @@ record Step(Kind kind, String target, Set<Flag> flags, Optional<Fault> fault) {
 
   static Step parse(String text) {
     List<String> words = new ArrayList<>(List.of(text.strip().split("\\s+", -1)));
-    Kind kind = Words.parse("step", words.remove(0), List.of(Kind.values()));
+    Kind kind = Words.parse("step", words.removeFirst(), List.of(Kind.values()));
     if (words.isEmpty()) {
       throw new IllegalArgumentException(
           "step '%s' has no target; add a member, 'all' or a cluster size".formatted(text.strip()));
     }
-    String target = words.remove(0);
+    String target = words.removeFirst();
     Optional<Fault> fault = Optional.empty();
-    if (!words.isEmpty() && words.get(words.size() - 1).contains("=")) {
-      fault = Optional.of(Fault.parse(words.remove(words.size() - 1)));
+    if (!words.isEmpty() && words.getLast().contains("=")) {
+      fault = Optional.of(Fault.parse(words.removeLast()));
     }
     Set<Flag> flags = EnumSet.noneOf(Flag.class);
     words.forEach(word -> flags.add(Words.parse(Words.of(kind) + " flag", word, kind.flags())));

@@ -216,7 +216,7 @@ interface Bystander extends AutoCloseable {
     static boolean overClientPort(RemoteLeasesConfig config, String after) {
       try (RemoteLeases client = RemoteLeases.connect(config.withCloseTimeout(Duration.ZERO))) {
         LeaseInspector inspector = client.inspector();
-        LeaseStatus first = inspector.list(after, PAGE).toCompletableFuture().join().get(0);
+        LeaseStatus first = inspector.list(after, PAGE).toCompletableFuture().join().getFirst();
         return inspector
             .revoke(first.name(), first.fencingToken(), "drill")
             .toCompletableFuture()

@@ -34,7 +34,7 @@ final class Bystanders implements AutoCloseable {
   Bystanders(Members members, Findings findings) {
     this.members = members;
     this.findings = findings;
-    this.target = members.all().get(0);
+    this.target = members.all().getFirst();
   }
 
   void start(Secrets secrets) {
@@ -88,7 +88,7 @@ final class Bystanders implements AutoCloseable {
         CONFIRM_MAX.multipliedBy(2),
         () ->
             Optional.of(true)
-                .filter(done ->
+                .filter(_ ->
                     behind.get().isEmpty()
                         || !members.all().stream().allMatch(node -> node.process().isAlive())
                         || System.nanoTime() - since > CONFIRM_MAX.toNanos()));
@@ -125,7 +125,7 @@ final class Bystanders implements AutoCloseable {
         while (!closed) {
           var _ = hurry.tryAcquire(step(), TimeUnit.NANOSECONDS);
         }
-      } catch (InterruptedException e) {
+      } catch (InterruptedException _) {
         Thread.currentThread().interrupt();
       }
     }

@@ -113,7 +113,7 @@ final class Calls {
 
   private static List<Call> client() {
     return List.of(
-        client("hello", turn -> hello(new byte[0]), INVALID),
+        client("hello", _ -> hello(new byte[0]), INVALID),
         client("open", turn -> open(turn.sessions().id(turn.count())), ACCUMULATES),
         client("close", Calls::openOrClose),
         client("acquire", turn -> inSession(turn, acquires(turn)), IN_SESSION, ACCUMULATES),
@@ -121,43 +121,41 @@ final class Calls {
         client(
             "release", turn -> inSession(turn, List.of(new Command.Release(HELD, 1))), IN_SESSION),
         client("reconcile", turn -> inSession(turn, List.of(new Command.Reconcile())), IN_SESSION),
-        client("read", turn -> read(Read.newBuilder())),
-        client("find", turn -> read(Read.newBuilder().setFind(HELD))),
+        client("read", _ -> read(Read.newBuilder())),
+        client("find", _ -> read(Read.newBuilder().setFind(HELD))),
         client(
-            "page",
-            turn -> read(Read.newBuilder().setPage(Read.Page.newBuilder().setLimit(5_000)))),
-        client("all", turn -> read(Read.newBuilder().setAll(Read.All.getDefaultInstance()))),
-        client("checkpoint", turn -> read(Read.newBuilder().setFindCheckpoint(HELD))),
+            "page", _ -> read(Read.newBuilder().setPage(Read.Page.newBuilder().setLimit(5_000)))),
+        client("all", _ -> read(Read.newBuilder().setAll(Read.All.getDefaultInstance()))),
+        client("checkpoint", _ -> read(Read.newBuilder().setFindCheckpoint(HELD))),
         client(
             "checkpoints",
-            turn ->
-                read(Read.newBuilder().setCheckpointPage(Read.Page.newBuilder().setLimit(1_000)))),
+            _ -> read(Read.newBuilder().setCheckpointPage(Read.Page.newBuilder().setLimit(1_000)))),
         client("claims", turn -> claims(turn.sessions().id(0)), IN_SESSION),
         client("watch", turn -> Request.newBuilder().setWatch(watch(turn)), ACCUMULATES),
         client("unwatch", turn -> Request.newBuilder().setUnwatch(watch(turn))),
-        client("ping", turn -> Request.newBuilder().setPing(Ping.getDefaultInstance())));
+        client("ping", _ -> Request.newBuilder().setPing(Ping.getDefaultInstance())));
   }
 
   private static List<Call> admin() {
     return List.of(
-        admin("report", (request, leader) -> request.setReport(EMPTY)),
-        admin("status", (request, leader) -> request.setStatus(EMPTY)),
+        admin("report", (request, _) -> request.setReport(EMPTY)),
+        admin("status", (request, _) -> request.setStatus(EMPTY)),
         admin(
             "add",
             (request, leader) ->
                 request.setAdd(
                     MemberAddress.newBuilder().setId(leader.id()).setAddress(leader.address()))),
-        admin("remove", (request, leader) -> request.setRemove("nobody"), INVALID),
+        admin("remove", (request, _) -> request.setRemove("nobody"), INVALID),
         admin("transfer", (request, leader) -> request.setTransfer(leader.id())),
         admin("snapshot", (request, leader) -> request.setSnapshot(leader.id())),
         admin(
             "digest",
             (request, leader) ->
                 request.setDigest(AdminRequest.DigestAt.newBuilder().setMember(leader.id()))),
-        admin("backup", (request, leader) -> request.setBackup(EMPTY)),
-        admin("ping", (request, leader) -> request.setPing(EMPTY)),
-        admin("clients", (request, leader) -> request.setClients(EMPTY)),
-        admin("usage", (request, leader) -> request.setUsage(EMPTY)));
+        admin("backup", (request, _) -> request.setBackup(EMPTY)),
+        admin("ping", (request, _) -> request.setPing(EMPTY)),
+        admin("clients", (request, _) -> request.setClients(EMPTY)),
+        admin("usage", (request, _) -> request.setUsage(EMPTY)));
   }
 
   static Request.Builder hello(byte[] secret) {

@@ -23,7 +23,7 @@ final class Findings {
   record Summary(List<String> failures, String slowest) {}
 
   synchronized void fail(String kind, String detail) {
-    failures.computeIfAbsent(kind, any -> new ArrayList<>()).add(detail);
+    failures.computeIfAbsent(kind, _ -> new ArrayList<>()).add(detail);
   }
 
   synchronized void took(String request, long nanos) {
@@ -36,7 +36,8 @@ final class Findings {
             failures.entrySet().stream()
                 .map(kind ->
                     "%s: %s, first %s"
-                        .formatted(kind.getKey(), kind.getValue().size(), kind.getValue().get(0)))
+                        .formatted(
+                            kind.getKey(), kind.getValue().size(), kind.getValue().getFirst()))
                 .toList(),
             slowestNanos.entrySet().stream()
                 .map(kind ->

@@ -158,7 +158,7 @@ final class LoadConnections {
     }
     channel
         .closeFuture()
-        .addListener(closed -> {
+        .addListener(_ -> {
           open.remove(channel);
           if (load.pattern() != LoadPattern.LEAK) {
             later(load.pattern() == LoadPattern.LOOP ? 1 : RETRY_MILLIS, () -> connect(caller));

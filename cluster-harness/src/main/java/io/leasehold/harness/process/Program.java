@@ -70,7 +70,7 @@ public final class Program {
       return Optional.empty();
     }
     String name =
-        classes.get(0).getFileName() + "." + System.getProperty("java.vm.version") + ".jsa";
-    return Optional.of(classes.get(0).resolveSibling(name)).filter(Files::isRegularFile);
+        classes.getFirst().getFileName() + "." + System.getProperty("java.vm.version") + ".jsa";
+    return Optional.of(classes.getFirst().resolveSibling(name)).filter(Files::isRegularFile);
   }
 }

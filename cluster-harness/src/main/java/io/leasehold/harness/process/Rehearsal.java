@@ -44,7 +44,7 @@ public final class Rehearsal {
     if (Files.exists(folder)) {
       WorkFolder.remove(folder);
     }
-    NodePlan plan = LocalCluster.plan(folder, 1, List.of()).get(0);
+    NodePlan plan = LocalCluster.plan(folder, 1, List.of()).getFirst();
     Thread node = new Thread(() -> Main.main(plan.arguments().toArray(String[]::new)), "rehearsal");
     node.setDaemon(true);
     node.start();

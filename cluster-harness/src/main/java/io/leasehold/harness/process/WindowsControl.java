@@ -50,7 +50,7 @@ final class WindowsControl implements ProcessControl {
   public void terminate(Process process) {
     try {
       process.getOutputStream().close();
-    } catch (IOException e) {
+    } catch (IOException _) {
       process.destroyForcibly();
     }
   }

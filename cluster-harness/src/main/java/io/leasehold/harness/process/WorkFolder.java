@@ -29,7 +29,7 @@ public record WorkFolder(Path path) implements AutoCloseable {
   public void close() {
     try {
       remove(path);
-    } catch (UncheckedIOException e) {
+    } catch (UncheckedIOException _) {
       // Leftover temporary files are harmless.
     }
   }

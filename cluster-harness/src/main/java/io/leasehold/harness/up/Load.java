@@ -71,7 +71,7 @@ final class Load {
     NodeClient client = playground.client(id);
     CompletableFuture<AcquireAnswer> answer = client.acquireUntilShutdown(lease, OWNER, TTL, WAIT);
     var _ =
-        answer.whenComplete((got, failure) ->
+        answer.whenComplete((got, _) ->
             loop.execute(() -> {
               if (got != null && got.acquired()) {
                 after(HELD, () -> release(id, lease, begun));
@@ -86,8 +86,7 @@ final class Load {
         playground
             .client(id)
             .release(lease, OWNER)
-            .whenComplete(
-                (done, failure) -> loop.execute(() -> after(REST, () -> cycle(id, lease, begun))));
+            .whenComplete((_, _) -> loop.execute(() -> after(REST, () -> cycle(id, lease, begun))));
   }
 
   private void after(Duration delay, Runnable task) {

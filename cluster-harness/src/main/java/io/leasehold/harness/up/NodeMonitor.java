@@ -76,7 +76,7 @@ final class NodeMonitor {
     CompletableFuture<Void> opened =
         client.events(event -> loop.execute(() -> onEvent.accept(event)));
     stream = opened;
-    var _ = opened.whenComplete((ended, failure) -> loop.execute(() -> stream = null));
+    var _ = opened.whenComplete((_, _) -> loop.execute(() -> stream = null));
   }
 
   /**
@@ -111,7 +111,7 @@ final class NodeMonitor {
     }
     CompletableFuture<StatusView> reported = client.status();
     statusRequest = reported;
-    var _ = reported.whenComplete((now, failure) -> loop.execute(() -> onStatus(now, onUpdate)));
+    var _ = reported.whenComplete((now, _) -> loop.execute(() -> onStatus(now, onUpdate)));
   }
 
   private static boolean isPending(@Nullable CompletableFuture<?> request) {

@@ -71,7 +71,7 @@ final class PageActions {
         CompletableFuture.runAsync(() -> playground.act(id, action), control);
     exchange.then(
         done,
-        (nothing, failure) -> {
+        (_, failure) -> {
           overview.refresh();
           if (failure != null) {
             exchange.refuse(refusal(failure));

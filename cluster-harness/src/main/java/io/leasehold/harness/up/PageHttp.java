@@ -127,7 +127,7 @@ final class PageHttp implements HttpPort.Service, AutoCloseable {
       PageAssets.Asset asset =
           Optional.of(path)
               .filter(names -> names.size() == 1)
-              .flatMap(names -> assets.find(first))
+              .flatMap(_ -> assets.find(first))
               .orElseThrow(() -> Refusal.invalid(404, "path", "page not found"));
       exchange.answer(200, asset.type(), asset.text());
     }
@@ -136,7 +136,7 @@ final class PageHttp implements HttpPort.Service, AutoCloseable {
   private void report(String name, Exchange exchange) {
     exchange.then(
         CompletableFuture.supplyAsync(() -> reports.file(name), control),
-        (file, failure) -> {
+        (file, _) -> {
           if (file == null || file.isEmpty()) {
             throw Refusal.invalid(404, "report", "report not found");
           }

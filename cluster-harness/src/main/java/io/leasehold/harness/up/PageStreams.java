@@ -93,12 +93,12 @@ final class PageStreams {
     StringBuilder text = new StringBuilder();
     List<HistoryEntry> happenings = overview.history().after(page.happenings);
     if (!happenings.isEmpty()) {
-      page.happenings = happenings.get(happenings.size() - 1).number();
+      page.happenings = happenings.getLast().number();
       frame(text, "happenings", Wire.text(happenings));
     }
     List<Sample> samples = overview.samplesAfter(page.samples);
     if (!samples.isEmpty()) {
-      page.samples = samples.get(samples.size() - 1).number();
+      page.samples = samples.getLast().number();
       frame(text, "samples", Wire.text(samples));
     }
     frame(text, "state", Wire.text(overview.view(page.filter)));

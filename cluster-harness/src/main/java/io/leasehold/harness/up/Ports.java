@@ -70,7 +70,7 @@ record Ports(int nodes, List<Integer> all) {
       socket.setReuseAddress(true);
       socket.bind(new InetSocketAddress(HostPort.LOOPBACK, port));
       return true;
-    } catch (IOException e) {
+    } catch (IOException _) {
       return false;
     }
   }

@@ -57,7 +57,7 @@ final class Reports {
           .sorted(Comparator.comparingLong(Link::atMillis).reversed())
           .limit(MAX)
           .toList();
-    } catch (IOException | UncheckedIOException e) {
+    } catch (IOException | UncheckedIOException _) {
       return List.of();
     }
   }
@@ -66,7 +66,7 @@ final class Reports {
   Optional<Path> file(String name) {
     return list().stream()
         .filter(link -> link.name().equals(name))
-        .map(link -> (hasReport(folder) ? folder : folder.resolve(name)).resolve(FILE))
+        .map(_ -> (hasReport(folder) ? folder : folder.resolve(name)).resolve(FILE))
         .findFirst();
   }
 

@@ -67,7 +67,7 @@ public final class Up {
   private static void awaitForEver() {
     try {
       new CountDownLatch(1).await();
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
   }

@@ -69,7 +69,7 @@ final class BalancerTest {
 
   private Member seed(String client) {
     assertThat(network.seeds(client)).hasSize(1);
-    return network.seeds(client).get(0);
+    return network.seeds(client).getFirst();
   }
 
   private void assertReaches(String client, String member) throws IOException {

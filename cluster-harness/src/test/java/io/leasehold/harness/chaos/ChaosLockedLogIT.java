@@ -45,7 +45,7 @@ final class ChaosLockedLogIT {
             digests.add(digest);
           }
         });
-    String target = faults.get(0).targets().get(0);
+    String target = faults.get(0).targets().getFirst();
     long middle = (faults.get(0).at() + faults.get(1).at()) / 2;
     assertThat(
             digests.stream()

@@ -109,7 +109,7 @@ final class DelayLineIT {
               return;
             }
             System.out.println(number + " " + (System.nanoTime() - data.getLong()) / 1_000_000);
-          } catch (SocketTimeoutException e) {
+          } catch (SocketTimeoutException _) {
             send(socket, PACKETS);
             markers++;
           }

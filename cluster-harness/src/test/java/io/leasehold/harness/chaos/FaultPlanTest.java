@@ -90,7 +90,7 @@ class FaultPlanTest {
     for (int i = 1; i < bursts.size(); i++) {
       List<Planned> previous = bursts.get(i - 1);
       assertThat(previous).filteredOn(fault -> !fault.kind().targetsClient()).hasSize(12);
-      assertThat(bursts.get(i).get(0).at().minus(FaultPlan.latestEnd(previous)))
+      assertThat(bursts.get(i).getFirst().at().minus(FaultPlan.latestEnd(previous)))
           .isBetween(Duration.ofSeconds(18), Duration.ofSeconds(21));
     }
   }

@@ -226,7 +226,7 @@ final class PekkoNodeMain {
   }
 
   private static CompletableFuture<Long> count(Stream<CompletionStage<Object>> asks) {
-    return asks.map(ask -> ask.handle((reply, failure) -> failure == null ? 1L : 0L))
+    return asks.map(ask -> ask.handle((_, failure) -> failure == null ? 1L : 0L))
         .reduce(CompletableFuture.completedFuture(0L), (a, b) -> a.thenCombine(b, Long::sum))
         .toCompletableFuture();
   }
@@ -271,7 +271,7 @@ final class PekkoNodeMain {
 
     @Override
     public Receive createReceive() {
-      return receiveBuilder().matchAny(message -> getSender().tell("here", getSelf())).build();
+      return receiveBuilder().matchAny(_ -> getSender().tell("here", getSelf())).build();
     }
 
     @Override

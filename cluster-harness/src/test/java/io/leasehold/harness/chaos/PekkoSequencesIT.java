@@ -86,7 +86,7 @@ final class PekkoSequencesIT {
     Collections.shuffle(nodes, random);
     // The resolver decides about 25 s after a fault.
     Duration duration = Duration.ofSeconds(15 + random.nextInt(35));
-    String first = nodes.get(0);
+    String first = nodes.getFirst();
     cluster.report(
         "%s in the order %s; a fault lasts %s s".formatted(step, nodes, duration.toSeconds()));
     switch (step) {

@@ -42,7 +42,7 @@ final class SlowLeaderDiskIT {
     for (NodePlan plan : plans) {
       start(plan, shims);
     }
-    NodeClient n1 = NodeClient.of(plans.get(0).http());
+    NodeClient n1 = NodeClient.of(plans.getFirst().http());
     eventually(() -> assertThat(n1.transfer("n1").join().leader()).isEqualTo("n1"));
     eventually(() -> assertThat(n1.health().join().state()).isEqualTo("READY"));
     long term = n1.status().join().term();
@@ -61,7 +61,7 @@ final class SlowLeaderDiskIT {
     writeEntries(n1, 15);
     assertThat(n1.status().join().term()).isEqualTo(successorTerm);
     assertThat(n1.health().join().warning())
-        .contains("the disk of " + plans.get(0).folder(), "is slow");
+        .contains("the disk of " + plans.getFirst().folder(), "is slow");
     eventually(() -> assertThat(n1.failureTolerance().join()).hasValue(1));
 
     shims.setFsyncFault(control("n1"), "");

@@ -192,7 +192,7 @@ final class FailureEvidenceTest {
     History history = HistoryIndex.of(header, List.of());
     Verdict verdict = lossReportedTwice().checkAt(11_000).verdict();
 
-    String text = text(new Judgement(history, verdict, List.of(), action -> {}));
+    String text = text(new Judgement(history, verdict, List.of(), _ -> {}));
 
     assertThat(text).contains("does NOT reproduce S6", "keep the history file");
   }

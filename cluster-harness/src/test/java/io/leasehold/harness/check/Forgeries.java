@@ -40,7 +40,7 @@ final class Forgeries {
   record Forgery(Predicate<HistoryEvent> removes, List<HistoryEvent> added) {
 
     static Forgery adding(HistoryEvent... added) {
-      return new Forgery(event -> false, List.of(added));
+      return new Forgery(_ -> false, List.of(added));
     }
 
     static Forgery replacing(HistoryEvent old, HistoryEvent forged) {

@@ -107,7 +107,7 @@ class HistoryFileTest {
     Path file = write(HEADER, ONE_OF_EACH);
     Files.writeString(file, "{\"type\":\"sample\",\"han", StandardOpenOption.APPEND);
 
-    assertThatThrownBy(() -> HistoryReader.read(file, event -> {}))
+    assertThatThrownBy(() -> HistoryReader.read(file, _ -> {}))
         .isInstanceOf(UnreadableHistoryException.class)
         .hasMessage(file + ":" + (ONE_OF_EACH.size() + 2) + ": truncated line");
   }
@@ -124,7 +124,7 @@ class HistoryFileTest {
     assertThat(read).isEqualTo(ONE_OF_EACH);
 
     Files.write(file, Arrays.copyOf(Files.readAllBytes(file), 300));
-    assertThatThrownBy(() -> HistoryReader.read(file, event -> {}))
+    assertThatThrownBy(() -> HistoryReader.read(file, _ -> {}))
         .hasMessage(file + " is a truncated gzip file: copy it again");
   }
 
@@ -133,7 +133,7 @@ class HistoryFileTest {
     HistoryHeader header =
         HistoryHeader.of(0, "", List.of(), new HistoryHeader.Parameters(0, 0, 0, 0, 0));
 
-    assertThat(HistoryReader.read(write(header, List.of()), event -> {})).isEqualTo(header);
+    assertThat(HistoryReader.read(write(header, List.of()), _ -> {})).isEqualTo(header);
   }
 
   @Test
@@ -141,7 +141,7 @@ class HistoryFileTest {
     Path file = folder.resolve("history.jsonl");
     Files.writeString(file, "{\"format\":5,\"seed\":1,\"command\":\"x\",\"nodes\":[]}\n");
 
-    assertThatThrownBy(() -> HistoryReader.read(file, event -> {}))
+    assertThatThrownBy(() -> HistoryReader.read(file, _ -> {}))
         .isInstanceOf(UnreadableHistoryException.class)
         .hasMessageContaining("(unknown format 5; this version reads formats 1 to 4)");
   }
@@ -155,12 +155,12 @@ class HistoryFileTest {
     Path bytes = Files.write(folder.resolve("bytes"), new byte[] {(byte) 0xff, (byte) 0xfe});
 
     for (Path file : List.of(other, header)) {
-      assertThatThrownBy(() -> HistoryReader.read(file, event -> {}))
+      assertThatThrownBy(() -> HistoryReader.read(file, _ -> {}))
           .hasMessage(file + ":1: invalid history header: pass the history.jsonl of a chaos run");
     }
-    assertThatThrownBy(() -> HistoryReader.read(line, event -> {}))
+    assertThatThrownBy(() -> HistoryReader.read(line, _ -> {}))
         .hasMessage(line + ":" + (ONE_OF_EACH.size() + 2) + ": invalid history line");
-    assertThatThrownBy(() -> HistoryReader.read(bytes, event -> {}))
+    assertThatThrownBy(() -> HistoryReader.read(bytes, _ -> {}))
         .hasMessage(bytes + " is not a text file: pass the history.jsonl of a chaos run");
   }
 
@@ -171,7 +171,7 @@ class HistoryFileTest {
     Path missing = folder.resolve("missing");
 
     for (Path file : List.of(empty, text, missing)) {
-      assertThatThrownBy(() -> HistoryReader.read(file, event -> {}))
+      assertThatThrownBy(() -> HistoryReader.read(file, _ -> {}))
           .isInstanceOf(UnreadableHistoryException.class)
           .hasMessageContaining(file.getFileName().toString());
     }

@@ -100,7 +100,7 @@ final class SimulatedRun {
 
   private void revokeSomething() {
     Node through = nodes.get(random.nextInt(nodes.size()));
-    Client victim = through.clients.get(0);
+    Client victim = through.clients.getFirst();
     Stored stored = stored(victim.handle().lease());
     if (stored.holder == null || !through.isHealthy()) {
       return;

@@ -68,7 +68,7 @@ final class VerdictTextTest {
   void abandonedSearchMakesTheCheckIncomplete(@TempDir Path directory) throws Exception {
     Verdict verdict = new HistoryBuilder().granted(A, 10, 20, 1).checkAt(100).verdict();
     History history = HistoryIndex.of(SimulatedRun.header(1), List.of());
-    Judgement judgement = new Judgement(history, verdict, List.of("too many orders"), all -> {});
+    Judgement judgement = new Judgement(history, verdict, List.of("too many orders"), _ -> {});
     Path report = directory.resolve("report.html");
 
     judgement.writeReport(report, false);

@@ -49,7 +49,7 @@ final class DemoIT {
         .containsExactly("start", "contention", "kill", "pause", "leader", "end");
     assertThat(lines.get(0).path("text").asString()).startsWith("Starting three");
     assertThat(lines.get(2).path("text").asString()).startsWith("Waiting for");
-    JsonNode end = lines.get(lines.size() - 1);
+    JsonNode end = lines.getLast();
     assertThat(end.path("kind").asString()).isEqualTo("end");
     assertThat(end.path("broken").asInt(-1)).isZero();
     assertThat(demo.exitValue()).isZero();

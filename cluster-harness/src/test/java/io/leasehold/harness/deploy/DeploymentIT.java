@@ -102,8 +102,8 @@ final class DeploymentIT {
       pods.add(job.getSpec().getJobTemplate().getSpec().getTemplate().getSpec());
     }
     assertThat(pods).hasSize(6).allSatisfy(pod -> submitRestricted(client, pod));
-    pods.get(0).getSecurityContext().setSeccompProfile(null);
-    assertThatThrownBy(() -> submitRestricted(client, pods.get(0)))
+    pods.getFirst().getSecurityContext().setSeccompProfile(null);
+    assertThatThrownBy(() -> submitRestricted(client, pods.getFirst()))
         .hasMessageContainingAll("violates PodSecurity", "seccompProfile");
   }
 
@@ -328,9 +328,7 @@ final class DeploymentIT {
 
   static List<HasMetadata> readAll() throws IOException {
     return read(
-        LocalPods.FILES
-            .toFile()
-            .list((parent, name) -> name.endsWith(".yaml") && !name.equals(PATCH)));
+        LocalPods.FILES.toFile().list((_, name) -> name.endsWith(".yaml") && !name.equals(PATCH)));
   }
 
   static PodSpec readPatch() throws IOException {

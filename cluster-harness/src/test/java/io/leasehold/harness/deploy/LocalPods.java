@@ -45,7 +45,7 @@ final class LocalPods implements AutoCloseable {
 
   private record Pod(PodTemplateSpec template, String address) {
     Container container() {
-      return template.getSpec().getContainers().get(0);
+      return template.getSpec().getContainers().getFirst();
     }
   }
 
@@ -62,7 +62,7 @@ final class LocalPods implements AutoCloseable {
               .lease(LeaseSettings.of(name, pod, Duration.ofSeconds(2)));
       while (!lease
           .acquire(Duration.ofHours(1))
-          .exceptionally(noQuorum -> false)
+          .exceptionally(_ -> false)
           .toCompletableFuture()
           .join()) {
         System.out.println("retrying");
@@ -133,7 +133,7 @@ final class LocalPods implements AutoCloseable {
           .forEach(port ->
               ports.computeIfAbsent(
                   port.getContainerPort().toString(),
-                  declared -> FreePorts.find(1).get(0).toString()));
+                  _ -> FreePorts.find(1).getFirst().toString()));
     }
     return names;
   }

@@ -41,7 +41,7 @@ final class ManifestsTest {
   @ParameterizedTest
   @MethodSource("memberPods")
   void memberHasAShutdownGracePeriodAndProbesThatDoNotRestartItOnQuorumLoss(PodSpec pod) {
-    Container member = pod.getContainers().get(0);
+    Container member = pod.getContainers().getFirst();
 
     assertThat(pod.getTerminationGracePeriodSeconds()).isGreaterThanOrEqualTo(70);
     assertThat(
@@ -58,7 +58,7 @@ final class ManifestsTest {
   @ParameterizedTest
   @MethodSource("memberPods")
   void memberHasBootstrapAutoReplaceAndRemoteAdministrationSettings(PodSpec pod) {
-    Container member = pod.getContainers().get(0);
+    Container member = pod.getContainers().getFirst();
     List<String> settings = new ArrayList<>();
     member.getArgs().forEach(flag -> settings.add(flag.replaceAll("^--|=.*", "")));
     member
@@ -81,20 +81,20 @@ final class ManifestsTest {
   @MethodSource("memberPods")
   void memberIsUnprivilegedAndReservesResources(PodSpec pod) {
     assertThat(pod.getSecurityContext().getRunAsNonRoot()).isTrue();
-    assertUnprivilegedWithReservedResources(pod.getContainers().get(0));
+    assertUnprivilegedWithReservedResources(pod.getContainers().getFirst());
   }
 
   @ParameterizedTest
   @MethodSource("memberPods")
   void maintenanceContainerIsUnprivilegedAndSeesTheDataAtTheMembersPath(PodSpec pod)
       throws IOException {
-    Container maintenance = DeploymentIT.readPatch().getInitContainers().get(0);
+    Container maintenance = DeploymentIT.readPatch().getInitContainers().getFirst();
 
     assertUnprivilegedWithReservedResources(maintenance);
     assertThat(maintenance.getVolumeMounts())
         .filteredOn(mount -> mount.getName().equals("data"))
         .singleElement()
-        .isIn(pod.getContainers().get(0).getVolumeMounts());
+        .isIn(pod.getContainers().getFirst().getVolumeMounts());
   }
 
   @ParameterizedTest
@@ -126,7 +126,7 @@ final class ManifestsTest {
   void restoreStepsUseTheServersMembers() throws IOException {
     StatefulSet servers = statefulSets(DeploymentIT.read("members.yaml")).findFirst().orElseThrow();
 
-    assertThat(servers.getSpec().getTemplate().getSpec().getContainers().get(0).getArgs())
+    assertThat(servers.getSpec().getTemplate().getSpec().getContainers().getFirst().getArgs())
         .contains("--members=" + inManual(" members=(\\S+)"));
   }
 
@@ -134,7 +134,7 @@ final class ManifestsTest {
   @MethodSource("memberPods")
   void memberSetsItsDataDirectoryOnceInAFormThatTheRecoveryStepsFind(PodSpec pod)
       throws IOException {
-    Container member = pod.getContainers().get(0);
+    Container member = pod.getContainers().getFirst();
     String flag = inManual(" old=.* 's/\\^ \\*- (\\S+?)//p;");
     String variable = inManual(" old=.*/name: (\\w+)");
 
@@ -166,7 +166,7 @@ final class ManifestsTest {
 
   @Test
   void certManagerSuppliesTheKeyAndCertificateOfTheClients() throws IOException {
-    Deployment workers = (Deployment) DeploymentIT.read("clients.yaml").get(0);
+    Deployment workers = (Deployment) DeploymentIT.read("clients.yaml").getFirst();
 
     assertSupplied(
         workers.getSpec().getTemplate().getSpec(),
@@ -187,12 +187,12 @@ final class ManifestsTest {
             .filter(each -> List.of(uri).equals(each.get("spec", "uris")))
             .toList();
     assertThat(certificates).as("Certificates for %s", uri).hasSize(1);
-    assertThat(certificates.get(0).<List<String>>get("spec", "usages")).containsAll(usages);
-    assertThat(certificates.get(0).<Map<String, Object>>get("spec"))
+    assertThat(certificates.getFirst().<List<String>>get("spec", "usages")).containsAll(usages);
+    assertThat(certificates.getFirst().<Map<String, Object>>get("spec"))
         .as("a CA that restricts names may reject a common name")
         .doesNotContainKey("commonName");
 
-    String secret = certificates.get(0).get("spec", "secretName");
+    String secret = certificates.getFirst().get("spec", "secretName");
     List<VolumeProjection> sources = volume.getProjected().getSources();
     assertThat(pod.getVolumes()).map(Volume::getName).contains(volume.getName());
     assertThat(sources).anyMatch(source -> source.getConfigMap() != null, "has the trusted file");
@@ -211,12 +211,12 @@ final class ManifestsTest {
     return new KubernetesSerialization()
         .unmarshal("volumes:\n" + volumes.split("(?m)^---$", -1)[document], PodSpec.class)
         .getVolumes()
-        .get(0);
+        .getFirst();
   }
 
   private static String flag(PodSpec pod, String name) {
     String prefix = "--" + name + "=";
-    return pod.getContainers().get(0).getArgs().stream()
+    return pod.getContainers().getFirst().getArgs().stream()
         .filter(argument -> argument.startsWith(prefix))
         .findFirst()
         .orElseThrow()

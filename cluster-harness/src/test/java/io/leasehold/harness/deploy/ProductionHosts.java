@@ -57,7 +57,7 @@ final class ProductionHosts implements AutoCloseable {
             .filter(block -> block.contains(text))
             .toList();
     assertThat(blocks).as("blocks with %s", text).hasSize(1);
-    return blocks.get(0);
+    return blocks.getFirst();
   }
 
   /** Follows steps 1 and 2, with {@link #LIBRARIES} in place of Maven's copies. */

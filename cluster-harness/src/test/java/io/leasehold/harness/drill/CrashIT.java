@@ -23,7 +23,7 @@ final class CrashIT {
 
   @Test
   void crashedMemberNeitherFlushesItsTableNorReleasesItsLeases() {
-    Member self = new Member("n1", Cluster.HOST, FreePorts.find(1).get(0));
+    Member self = new Member("n1", Cluster.HOST, FreePorts.find(1).getFirst());
     MemberConfig config =
         MemberConfig.of("crash", "n1", List.of(self), directory)
             .withRequestTimeout(Duration.ofSeconds(20));

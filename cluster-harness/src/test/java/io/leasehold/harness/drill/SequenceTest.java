@@ -29,7 +29,7 @@ final class SequenceTest {
   void everyFourthSeedStartsWithTls() {
     assertThat(
             LongStream.rangeClosed(-4, 9)
-                .filter(seed -> Sequence.generate(seed, 1).steps().get(0).has(Flag.TLS)))
+                .filter(seed -> Sequence.generate(seed, 1).steps().getFirst().has(Flag.TLS)))
         .containsExactly(-4L, 0L, 4L, 8L);
   }
 

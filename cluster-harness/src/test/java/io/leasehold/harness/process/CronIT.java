@@ -55,7 +55,7 @@ final class CronIT {
     try (LocalCluster cluster =
         LocalCluster.of(LocalCluster.plan(directory, 3, NodePlan.SMALL_JVM))) {
       for (String id : cluster.ids()) {
-        int port = FreePorts.find(1).get(0);
+        int port = FreePorts.find(1).getFirst();
         cluster.setFlags(id, "--client-port=" + port);
         addresses.add("127.0.0.1:" + port);
       }
@@ -100,7 +100,7 @@ final class CronIT {
       throws IOException {
     List<String> command = Program.command(NodePlan.SMALL_JVM, Main.class);
     // Replace "-cp JAR CLASS" with "-jar JAR", because run needs the jar's manifest.
-    command.remove(command.size() - 1);
+    command.removeLast();
     command.set(command.size() - 2, "-jar");
     command.addAll(List.of("run", "--cluster=local", "--connect=" + String.join(",", addresses)));
     command.addAll(List.of("--lease=report", "--conflict-exit-code=0"));

@@ -26,7 +26,7 @@ final class FreePortsTest {
 
   @Test
   void portStaysReservedWhileItsNodeIsDown() throws IOException {
-    int port = FreePorts.find(1).get(0);
+    int port = FreePorts.find(1).getFirst();
 
     new ServerSocket(port, 1, LOOPBACK).close();
 

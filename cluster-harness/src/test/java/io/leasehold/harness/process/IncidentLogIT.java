@@ -63,7 +63,7 @@ final class IncidentLogIT {
                 .collect(
                     groupingBy(line -> line.substring(24).replaceAll("[0-9]+", "N"), counting())))
         .as("repetitions of each message")
-        .allSatisfy((line, times) -> assertThat(times).isLessThanOrEqualTo(3));
+        .allSatisfy((_, times) -> assertThat(times).isLessThanOrEqualTo(3));
   }
 
   private static void assertLogged(List<String> lines, String... parts) {

@@ -222,7 +222,7 @@ final class NodeProcessesIT {
     await("the loss").until(() -> !losses.isEmpty());
     assertThat(release(waiter, "paused", "b")).isTrue();
     assertThat(losses).hasSize(1);
-    assertThat(losses.get(0).fencingToken()).isEqualTo(token);
+    assertThat(losses.getFirst().fencingToken()).isEqualTo(token);
     stream.cancel(true);
   }
 

@@ -45,7 +45,7 @@ final class NodeStartIT {
 
   @Test
   void nodeWithoutPeersStartsUnhealthyAndShutsDownGracefully() {
-    NodeProcess alone = start(plans.get(0));
+    NodeProcess alone = start(plans.getFirst());
     alone.awaitReady(LIMIT);
 
     await("the node reports unreachable peers")
@@ -82,7 +82,7 @@ final class NodeStartIT {
 
   @Test
   void sigtermDuringStartupShutsDownGracefully() {
-    NodeProcess node = start(plans.get(0));
+    NodeProcess node = start(plans.getFirst());
     await("the first log output")
         .atMost(LIMIT)
         .until(() -> Files.exists(node.log()) && Files.size(node.log()) > 0);
@@ -95,29 +95,29 @@ final class NodeStartIT {
 
   @Test
   void raftPortInUseFailsStartup() throws IOException {
-    try (ServerSocket taken = listenOn(plans.get(0).members().get(0).port())) {
-      assertFailure(plans.get(0), 1, "port " + taken.getLocalPort());
+    try (ServerSocket taken = listenOn(plans.getFirst().members().getFirst().port())) {
+      assertFailure(plans.getFirst(), 1, "port " + taken.getLocalPort());
     }
   }
 
   @Test
   void httpPortInUseFailsStartupBeforeCreatingTheStore() throws IOException {
-    try (ServerSocket taken = listenOn(plans.get(0).http().port())) {
-      assertFailure(plans.get(0), 1, ":" + taken.getLocalPort());
+    try (ServerSocket taken = listenOn(plans.getFirst().http().port())) {
+      assertFailure(plans.getFirst(), 1, ":" + taken.getLocalPort());
     }
-    assertThat(plans.get(0).folder().resolve("store")).as("the store").doesNotExist();
+    assertThat(plans.getFirst().folder().resolve("store")).as("the store").doesNotExist();
   }
 
   @Test
   void uncreatableDataDirectoryFailsStartup() throws IOException {
     Path file = Files.createFile(folder.resolve("file"));
 
-    assertFailure(plans.get(0).withFolder(file.resolve("n1")), 1, file + "/n1");
+    assertFailure(plans.getFirst().withFolder(file.resolve("n1")), 1, file + "/n1");
   }
 
   @Test
   void memberListWithoutThisNodeIsAUsageError() {
-    NodePlan plan = plans.get(0);
+    NodePlan plan = plans.getFirst();
     NodePlan nonMember =
         new NodePlan(
             plan.cluster(),
@@ -133,7 +133,7 @@ final class NodeStartIT {
 
   @Test
   void electionTimeoutOutOfRangeIsAUsageError() {
-    NodePlan plan = plans.get(0);
+    NodePlan plan = plans.getFirst();
     NodePlan invalid =
         new NodePlan(
             plan.cluster(),
@@ -149,7 +149,7 @@ final class NodeStartIT {
 
   @Test
   void unresolvableOwnHostFailsStartup() {
-    NodePlan plan = plans.get(0);
+    NodePlan plan = plans.getFirst();
     List<Member> members = new ArrayList<>(plan.members());
     members.set(0, new Member("n1", "no-such-host.invalid", 7101));
     NodePlan unknown =
@@ -167,7 +167,7 @@ final class NodeStartIT {
 
   @Test
   void nonLoopbackMemberWithoutTlsFailsStartup() {
-    NodePlan plan = plans.get(0);
+    NodePlan plan = plans.getFirst();
     List<Member> members = new ArrayList<>(plan.members());
     members.set(1, new Member("n2", "10.0.0.2", 7101));
     NodePlan exposed =
@@ -185,7 +185,7 @@ final class NodeStartIT {
 
   @Test
   void nonLoopbackHttpWithoutATokenFailsStartup() {
-    NodePlan plan = plans.get(0);
+    NodePlan plan = plans.getFirst();
     NodePlan exposed =
         new NodePlan(
             plan.cluster(),
@@ -214,7 +214,7 @@ final class NodeStartIT {
             plans.get(1).http(),
             plan.electionTimeout(),
             plan.jvmOptions());
-    assertFailure(sameId, 1, "port " + sameId.members().get(0).port());
+    assertFailure(sameId, 1, "port " + sameId.members().getFirst().port());
     assertFailure(plan, 1, "in use");
     assertFailure(plans.get(1).withFolder(plans.get(0).folder()), 1, "in use");
     assertThat(first.log()).content().doesNotContain("cannot start");
@@ -242,7 +242,7 @@ final class NodeStartIT {
 
   @Test
   void corruptLeaseTableFailsStartup() throws IOException {
-    NodePlan alone = LocalCluster.plan(folder, 1, NodePlan.SMALL_JVM).get(0);
+    NodePlan alone = LocalCluster.plan(folder, 1, NodePlan.SMALL_JVM).getFirst();
     NodeProcess first = start(alone);
     first.awaitReady(LIMIT);
     first.kill();
@@ -269,7 +269,7 @@ final class NodeStartIT {
   void fullDiskFailsStartupUntilSpaceIsFreed(int freeKilobytes) throws Exception {
     try (SmallDisk disk = SmallDisk.mount(folder.resolve("disk"))) {
       disk.fill(freeKilobytes);
-      NodePlan plan = plans.get(0).withFolder(disk.path().resolve("n1"));
+      NodePlan plan = plans.getFirst().withFolder(disk.path().resolve("n1"));
 
       assertFailure(plan, 1, plan.folder() + "/store is full: free some space and start it again");
 

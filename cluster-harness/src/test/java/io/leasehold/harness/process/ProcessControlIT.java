@@ -83,7 +83,7 @@ final class ProcessControlIT {
 
   private static boolean staysPending(CompletableFuture<String> response) {
     return response
-        .thenApply(line -> false)
+        .thenApply(_ -> false)
         .completeOnTimeout(true, SILENCE.toMillis(), TimeUnit.MILLISECONDS)
         .join();
   }

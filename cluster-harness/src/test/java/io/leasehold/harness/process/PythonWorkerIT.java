@@ -64,7 +64,7 @@ final class PythonWorkerIT {
       Lease java = client.lease(LeaseSettings.of(LEASE, "java", TTL));
       var javaWork =
           java.acquire(Duration.ofMinutes(5))
-              .thenCompose(granted -> {
+              .thenCompose(_ -> {
                 workers.write("java", java.fencingToken().orElseThrow());
                 return java.release();
               });

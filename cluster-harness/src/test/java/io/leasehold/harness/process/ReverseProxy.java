@@ -51,7 +51,7 @@ record ReverseProxy(String name, Process process, int port) implements AutoClose
       """;
 
   static ReverseProxy nginx(Path directory, List<HostPort> members) throws IOException {
-    int port = FreePorts.find(1).get(0);
+    int port = FreePorts.find(1).getFirst();
     String temporaryPaths =
         Stream.of("client_body", "proxy", "fastcgi", "uwsgi", "scgi")
             .map(kind -> kind + "_temp_path " + kind + ";")
@@ -64,7 +64,7 @@ record ReverseProxy(String name, Process process, int port) implements AutoClose
   }
 
   static ReverseProxy haproxy(Path directory, List<HostPort> members) throws IOException {
-    int port = FreePorts.find(1).get(0);
+    int port = FreePorts.find(1).getFirst();
     String servers =
         members.stream()
             .map(at -> "  server p" + at.port() + " " + at + " check")

@@ -150,7 +150,7 @@ final class ScheduledJobsIT {
   private CompletableFuture<Process> cron(int host, Instant tick) {
     List<String> command = Program.command(NodePlan.SMALL_JVM, Main.class);
     // Replace "-cp JAR CLASS" with "-jar JAR", because run needs the jar's manifest.
-    command.remove(command.size() - 1);
+    command.removeLast();
     command.set(command.size() - 2, "-jar");
     command.addAll(
         List.of(

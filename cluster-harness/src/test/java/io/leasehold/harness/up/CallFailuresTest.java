@@ -13,7 +13,7 @@ final class CallFailuresTest {
   @Test
   void unreachableNodeIsDescribedWithoutAdviceForTheCommandLine() {
     NodeClient absent = NodeClient.of(new HostPort(HostPort.LOOPBACK, FreePorts.next()));
-    Throwable failure = absent.health().handle((health, thrown) -> thrown).join();
+    Throwable failure = absent.health().handle((_, thrown) -> thrown).join();
 
     assertThat(failure).hasMessageContaining("--http");
     assertThat(CallFailures.message(failure)).isEqualTo("the node is down or not responding");

@@ -341,7 +341,7 @@ final class UpPageAccuracyIT extends PageTestBase {
     HostPort address = HostPort.parse(browser.text(card(node) + " .address"));
     return NodeClient.of(address)
         .health()
-        .handle((health, failure) -> health == null ? "" : String.valueOf(health.warning()))
+        .handle((health, _) -> health == null ? "" : String.valueOf(health.warning()))
         .join();
   }
 

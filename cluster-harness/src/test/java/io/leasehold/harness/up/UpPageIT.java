@@ -46,8 +46,7 @@ final class UpPageIT extends PageTestBase {
     assertThat(Long.parseLong(browser.text("#leases .number")))
         .isGreaterThan(Long.parseLong(first));
     awaitText("#news", "granted to reports");
-    awaitShares(
-        NODES.stream().filter(id -> !id.equals(holder)).collect(toMap(id -> id, id -> 12L)));
+    awaitShares(NODES.stream().filter(id -> !id.equals(holder)).collect(toMap(id -> id, _ -> 12L)));
     awaitText("#shares", holder + ": 0");
     awaitText("#events", holder + " left the workers of \"orders\"");
     browser.colors("dark");

@@ -30,7 +30,7 @@ final class EmbeddedDirectoryIT {
 
   @BeforeAll
   static void holdALeaseAndStop() {
-    plan = LocalCluster.plan(root.resolve("cluster"), 1, NodePlan.SMALL_JVM).get(0);
+    plan = LocalCluster.plan(root.resolve("cluster"), 1, NodePlan.SMALL_JVM).getFirst();
     try (RaftLeases leases = embed(plan.cluster(), plan.folder())) {
       var lease = leases.lease(LeaseSettings.of("nightly", "first", TTL));
       assertThat(lease.acquire().toCompletableFuture().join()).isTrue();

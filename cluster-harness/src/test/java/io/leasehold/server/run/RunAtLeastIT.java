@@ -44,7 +44,7 @@ final class RunAtLeastIT extends RunTestBase {
     assertThat(Path.of(second)).doesNotExist();
     assertThat(first).isNotDone();
 
-    member.revoke(member.startingWith(runs.lease()).get(0).name(), "run it again");
+    member.revoke(member.startingWith(runs.lease()).getFirst().name(), "run it again");
 
     assertThat(first).succeedsWithin(WAIT_LIMIT).isEqualTo(7);
     await().until(() -> member.startingWith(runs.lease()).isEmpty());

@@ -33,7 +33,7 @@ final class RunMember implements AutoCloseable {
                     "leasehold.id",
                     "n1",
                     "leasehold.members",
-                    "n1=127.0.0.1:" + FreePorts.find(1).get(0),
+                    "n1=127.0.0.1:" + FreePorts.find(1).getFirst(),
                     "leasehold.dir",
                     data.toString(),
                     "leasehold.client-port",

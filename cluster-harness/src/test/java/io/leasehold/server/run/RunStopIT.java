@@ -37,7 +37,7 @@ final class RunStopIT extends RunTestBase {
 
   @BeforeAll
   static void startEarlyRun(@TempDir Path directory) {
-    int latePort = FreePorts.find(1).get(0);
+    int latePort = FreePorts.find(1).getFirst();
     Runs runs = new Runs(latePort, directory);
     early = new EarlyRun(latePort, runs, runs.run(runs.stubborn("--wait=5m --ttl=2s")));
   }

@@ -19,7 +19,7 @@ abstract class RunTestBase {
 
   @BeforeAll
   final void startMember(@TempDir Path data) {
-    member = new RunMember(data, FreePorts.find(1).get(0));
+    member = new RunMember(data, FreePorts.find(1).getFirst());
   }
 
   @AfterAll

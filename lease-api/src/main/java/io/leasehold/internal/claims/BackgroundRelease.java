@@ -52,7 +52,7 @@ final class BackgroundRelease {
     }
     client.ask(
         claim::giveBack,
-        done -> end(Optional.empty()),
+        _ -> end(Optional.empty()),
         failure -> {
           lastFailure =
               "the release did not succeed within the TTL: " + OutageLog.describe(failure);

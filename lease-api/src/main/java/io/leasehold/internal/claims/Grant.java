@@ -132,7 +132,7 @@ final class Grant {
     }
     checkDeadline();
     if (!ended && client.nanos() - dueNanos >= 0) {
-      renew(held -> {}, this::renewalFailed);
+      renew(_ -> {}, this::renewalFailed);
     }
     setTimer();
   }

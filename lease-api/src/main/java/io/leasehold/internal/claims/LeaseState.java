@@ -285,7 +285,7 @@ final class LeaseState extends SharedHold {
             () ->
                 settle.accept(Optional.of("the store did not respond before the local deadline")));
     BackgroundRelease.begin(
-        client, held.settings(), held.claim(), settle.andThen(fault -> deadline.cancel()));
+        client, held.settings(), held.claim(), settle.andThen(_ -> deadline.cancel()));
   }
 
   private void updateUse() {

@@ -29,9 +29,9 @@ public final class Futures {
         try {
           future.get(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
           return true;
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
           interrupted = true;
-        } catch (TimeoutException | ExecutionException e) {
+        } catch (TimeoutException | ExecutionException _) {
           return future.isDone();
         }
       }

@@ -192,7 +192,7 @@ public final class LogQueue {
       while (written < target && writer != null && deadline - nanos.getAsLong() > 0) {
         try {
           TimeUnit.NANOSECONDS.timedWait(lock, deadline - nanos.getAsLong());
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
           interrupted = true;
         }
       }
@@ -246,7 +246,7 @@ public final class LogQueue {
       while (written == added && users.get() > 0) {
         try {
           lock.wait();
-        } catch (InterruptedException ignored) {
+        } catch (InterruptedException _) {
           // Only closing ends the writer.
         }
       }

@@ -388,7 +388,7 @@ public final class RunningWork {
 
     void stop() {
       try {
-        var _ = action.get().whenComplete((done, failure) -> end(failure));
+        var _ = action.get().whenComplete((_, failure) -> end(failure));
         stopping = true;
       } catch (RuntimeException | Error failure) {
         end(failure);

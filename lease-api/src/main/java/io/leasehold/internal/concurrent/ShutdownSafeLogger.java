@@ -128,8 +128,6 @@ public final class ShutdownSafeLogger implements System.Logger {
       return false;
     } catch (IllegalStateException exiting) {
       return true;
-    } catch (SecurityException unknown) {
-      return false;
     }
   }
 

@@ -92,7 +92,7 @@ public record GroupStatus(
     Optional<Integer> count =
         registered.isEmpty()
             ? held.values().stream().flatMap(it -> countOfHolder(it).stream()).findFirst()
-            : Registration.parse(registered.get(0).value()).map(Registration::count);
+            : Registration.parse(registered.getFirst().value()).map(Registration::count);
     if (registered.isEmpty() && count.isEmpty()) {
       return Optional.empty();
     }
@@ -120,7 +120,7 @@ public record GroupStatus(
       Optional<Integer> count) {
     Map<String, List<Integer>> shares = new HashMap<>();
     held.forEach((number, lease) ->
-        shares.computeIfAbsent(lease.owner(), id -> new ArrayList<>()).add(number));
+        shares.computeIfAbsent(lease.owner(), _ -> new ArrayList<>()).add(number));
     Map<String, Participant> byId = new LinkedHashMap<>();
     for (LeaseStatus lease : registered) {
       Optional<Registration> settings = Registration.parse(lease.value());

@@ -168,7 +168,7 @@ public final class PlatformFiles {
       Files.createLink(file, unfinished);
     } catch (FileAlreadyExistsException e) {
       throw e;
-    } catch (UnsupportedOperationException | FileSystemException e) {
+    } catch (UnsupportedOperationException | FileSystemException _) {
       Files.move(unfinished, file); // The file system has no hard links.
     }
     force(file.toAbsolutePath().resolveSibling("."));
@@ -197,7 +197,7 @@ public final class PlatformFiles {
               return FileVisitResult.CONTINUE;
             }
           });
-    } catch (NoSuchFileException e) {
+    } catch (NoSuchFileException _) {
       // Already deleted.
     }
   }

@@ -55,7 +55,7 @@ public final class PrivateFiles {
       if (hasModes(file)) {
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
       }
-    } catch (FileSystemException e) {
+    } catch (FileSystemException _) {
       // FAT and many shares reject this, because their mount options fix all modes.
     }
   }

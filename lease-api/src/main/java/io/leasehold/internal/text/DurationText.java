@@ -36,7 +36,7 @@ public final class DurationText {
     }
     try {
       return value.startsWith("p") ? Duration.parse(value) : sumOfTerms(value, text);
-    } catch (DateTimeParseException e) {
+    } catch (DateTimeParseException _) {
       throw malformed(text);
     } catch (ArithmeticException e) {
       throw new IllegalArgumentException(

@@ -42,7 +42,7 @@ public final class ProcessName {
   private static String kernelHostName() {
     try {
       return Files.readString(Path.of("/proc/sys/kernel/hostname"));
-    } catch (IOException e) {
+    } catch (IOException _) {
       return "";
     }
   }

@@ -26,8 +26,7 @@ final class BlockedStoreIT {
   private final CompletableFuture<Void> unblocked = new CompletableFuture<>();
 
   @AutoClose
-  private final StoreLeases leases =
-      StoreLeases.inRealTime(settings -> new BlockingClaim(), () -> {});
+  private final StoreLeases leases = StoreLeases.inRealTime(_ -> new BlockingClaim(), () -> {});
 
   @AfterEach
   void unblock() {

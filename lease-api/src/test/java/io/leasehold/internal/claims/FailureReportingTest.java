@@ -46,7 +46,7 @@ final class FailureReportingTest {
 
     forTwoMinutes(() -> store.renewals.forEach(renewal -> renewal.completeExceptionally(failure)));
 
-    assertThat(losses.seen().get(0).message()).contains(CAUSE);
+    assertThat(losses.seen().getFirst().message()).contains(CAUSE);
   }
 
   @Test
@@ -64,7 +64,7 @@ final class FailureReportingTest {
   private Lease held() {
     Lease lease = leases.lease(PRINTER);
     lease.acquire();
-    store.acquires.get(0).complete(OptionalLong.of(1));
+    store.acquires.getFirst().complete(OptionalLong.of(1));
     return lease;
   }
 

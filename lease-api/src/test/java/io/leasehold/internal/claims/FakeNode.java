@@ -182,7 +182,7 @@ final class FakeNode implements ClaimStore {
                 store.giveBack(settings.name(), this);
                 return true;
               })
-          .thenAccept(done -> {});
+          .thenAccept(_ -> {});
     }
   }
 }

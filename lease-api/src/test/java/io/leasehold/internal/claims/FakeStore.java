@@ -83,7 +83,7 @@ final class FakeStore {
   }
 
   synchronized void watch(String name, Runnable freed) {
-    watchers.computeIfAbsent(name, absent -> new CopyOnWriteArrayList<>()).add(freed);
+    watchers.computeIfAbsent(name, _ -> new CopyOnWriteArrayList<>()).add(freed);
   }
 
   synchronized void unwatch(String name, Runnable freed) {

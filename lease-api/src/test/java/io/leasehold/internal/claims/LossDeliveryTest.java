@@ -49,7 +49,7 @@ final class LossDeliveryTest {
         () -> {
           try {
             task.run();
-          } catch (OutOfMemoryError ignored) {
+          } catch (OutOfMemoryError _) {
             // A real timer logs it and continues.
           }
         });
@@ -57,7 +57,7 @@ final class LossDeliveryTest {
 
   private CompletionStage<Boolean> grant() {
     CompletionStage<Boolean> result = lease.acquire();
-    store.acquires.get(0).complete(OptionalLong.of(7));
+    store.acquires.getFirst().complete(OptionalLong.of(7));
     return result;
   }
 
@@ -102,7 +102,7 @@ final class LossDeliveryTest {
     assertThat(grant()).isCompletedWithValue(true);
     time.advance(PRINTER.renewalInterval());
     timerFailures = 1;
-    store.renewals.get(0).complete(Optional.empty());
+    store.renewals.getFirst().complete(Optional.empty());
 
     time.advance(VALIDITY);
 
@@ -115,7 +115,7 @@ final class LossDeliveryTest {
     time.advance(PRINTER.renewalInterval());
     timerFailures = 1;
 
-    store.renewals.get(0).complete(Optional.of(LeaseLost.Reason.REVOKED));
+    store.renewals.getFirst().complete(Optional.of(LeaseLost.Reason.REVOKED));
 
     losses.assertOnce(lease, 7, LeaseLost.Reason.REVOKED);
   }
@@ -143,7 +143,7 @@ final class LossDeliveryTest {
   void closeThatReleasesInTimeReportsNoLoss() {
     assertThat(grant()).isCompletedWithValue(true);
     lease.releaseOnClose();
-    store.onRelease = () -> store.releases.get(0).complete(null);
+    store.onRelease = () -> store.releases.getFirst().complete(null);
 
     leases.close();
     time.advance(TTL);

@@ -47,7 +47,7 @@ final class StoreResponsesTest {
   }
 
   private static <R> CompletableFuture<R> last(List<CompletableFuture<R>> requests) {
-    return requests.get(requests.size() - 1);
+    return requests.getLast();
   }
 
   // --- Acquiring ------------------------------------------------------------------------------
@@ -219,7 +219,7 @@ final class StoreResponsesTest {
     time.advance(INTERVAL);
     time.advance(RETRY_DELAY);
 
-    store.renewals.get(0).complete(Optional.empty());
+    store.renewals.getFirst().complete(Optional.empty());
 
     assertThat(lease.remaining()).isEqualTo(VALIDITY.minus(RETRY_DELAY));
   }
@@ -240,7 +240,7 @@ final class StoreResponsesTest {
   @Test
   void lateAcknowledgementDoesNotReviveAHoldWhoseTimerIsLate() {
     StoreLeases withoutTimer =
-        VirtualLeases.on(store, time, (delay, task) -> () -> {}, Runnable::run, () -> {});
+        VirtualLeases.on(store, time, (_, _) -> () -> {}, Runnable::run, () -> {});
     Lease paused = withoutTimer.lease(PRINTER);
     Losses pausedLosses = Losses.of(paused);
     CompletableFuture<Boolean> result = paused.acquire().toCompletableFuture();
@@ -277,7 +277,7 @@ final class StoreResponsesTest {
     assertThat(released).isCompleted();
     granted(8);
 
-    store.renewals.get(0).complete(Optional.of(LeaseLost.Reason.EXPIRED));
+    store.renewals.getFirst().complete(Optional.of(LeaseLost.Reason.EXPIRED));
 
     assertThat(lease.fencingToken()).hasValue(8);
     losses.assertNone();
@@ -304,7 +304,7 @@ final class StoreResponsesTest {
     CompletableFuture<Boolean> again = lease.acquire().toCompletableFuture();
     time.advance(VALIDITY.minus(RETRY_DELAY));
 
-    store.renewals.get(0).complete(Optional.empty());
+    store.renewals.getFirst().complete(Optional.empty());
 
     assertThat(again)
         .failsWithin(Duration.ZERO)

@@ -52,14 +52,14 @@ final class SuspendedClientTest {
   void grantThatWasRequestedBeforeALongSuspendIsNotHeld() {
     suspend(TTL);
 
-    store.acquires.get(0).complete(OptionalLong.of(7));
+    store.acquires.getFirst().complete(OptionalLong.of(7));
 
     assertThat(lease.checkAlive()).isFalse();
     assertThat(store.releases).hasSize(1);
   }
 
   private void grant() {
-    store.acquires.get(0).complete(OptionalLong.of(7));
+    store.acquires.getFirst().complete(OptionalLong.of(7));
     assertThat(acquired).isCompletedWithValue(true);
   }
 

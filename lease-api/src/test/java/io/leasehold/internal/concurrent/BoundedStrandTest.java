@@ -44,7 +44,7 @@ final class BoundedStrandTest {
   void remainingTasksRunOnTheCallerIfTheExecutorRejectsThem() {
     runWithLimitOfTwo(
         5,
-        task -> {
+        _ -> {
           throw new RejectedExecutionException();
         });
 

@@ -91,7 +91,7 @@ final class LogQueueTest {
   void undroppableLinesHaveRoomOfTheirOwnAndAreKeptEvenBeyondIt() {
     block();
     numbers(3 * LINES_MAX).forEach(this::add);
-    numbers(LINES_MAX - 1).forEach(number -> queue.addUndroppable(line("audit")));
+    numbers(LINES_MAX - 1).forEach(_ -> queue.addUndroppable(line("audit")));
     assertThat(queue.isBacklogged()).isFalse();
     queue.addUndroppable(line("audit"));
     assertThat(queue.isBacklogged()).isTrue();
@@ -130,7 +130,7 @@ final class LogQueueTest {
     Subscription second = queue.open();
     first.close();
     first.close();
-    writers.get(0).interrupt();
+    writers.getFirst().interrupt();
     outOfThreads = true;
     numbers(100).forEach(this::add);
 
@@ -138,7 +138,7 @@ final class LogQueueTest {
 
     assertThat(log).isEqualTo(numbers(100));
     assertThat(writers).hasSize(1);
-    writers.get(0).join();
+    writers.getFirst().join();
   }
 
   @Test

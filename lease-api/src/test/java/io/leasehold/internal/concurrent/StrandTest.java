@@ -40,7 +40,7 @@ final class StrandTest {
   void laterTasksRunIfTheFailureHandlerRethrowsAnError() {
     Error shared = new OutOfMemoryError("the JVM reuses one instance when the heap is full");
     Strand failing =
-        new Strand(failure -> {
+        new Strand(_ -> {
           throw shared;
         });
 
@@ -54,7 +54,7 @@ final class StrandTest {
 
   @Test
   void stackOverflowAtAnyDepthDoesNotLeaveTheStrandClaimed() {
-    Strand silent = new Strand(failure -> {});
+    Strand silent = new Strand(_ -> {});
     for (int i = 0; i < 100; i++) {
       silent.add(() -> descend(50));
     }

@@ -56,7 +56,7 @@ final class UserCodeContextTest {
 
   @Test
   void observerHasTheProvidersContext() throws Exception {
-    var _ = request.call(() -> leases.inspector().watch("context", event -> record()));
+    var _ = request.call(() -> leases.inspector().watch("context", _ -> record()));
 
     assertNextRunsHave(1, application.loaderOnly());
   }
@@ -64,7 +64,7 @@ final class UserCodeContextTest {
   @Test
   void lossHandlerHasTheProvidersContext() throws Exception {
     Lease lease = leases.lease(SETTINGS);
-    var unusedHandler = lease.onLost(lost -> record());
+    var unusedHandler = lease.onLost(_ -> record());
     var _ =
         request.call(() -> {
           lease.acquire().toCompletableFuture().join();
@@ -80,7 +80,7 @@ final class UserCodeContextTest {
         recipe.call(() ->
             Singleton.builder(leases, SETTINGS)
                 .every(Duration.ofSeconds(1))
-                .build(context -> recordAndChange()))) {
+                .build(_ -> recordAndChange()))) {
       request.run(job::start);
 
       assertNextRunsHave(2, recipe.loaderOnly());
@@ -93,7 +93,7 @@ final class UserCodeContextTest {
         application.call(() ->
             Singleton.builder(leases, SETTINGS)
                 .every(Duration.ofSeconds(1))
-                .buildAsync(context -> {
+                .buildAsync(_ -> {
                   record();
                   return CompletableFuture.completedFuture(null);
                 }))) {
@@ -110,8 +110,7 @@ final class UserCodeContextTest {
   @Test
   void partitionTasksHaveTheBuildersContext() throws Exception {
     try (Partitions worker =
-        recipe.call(
-            () -> Partitions.builder(leases, SETTINGS, 40).build(context -> recordAndChange()))) {
+        recipe.call(() -> Partitions.builder(leases, SETTINGS, 40).build(_ -> recordAndChange()))) {
       request.run(worker::start);
 
       assertNextRunsHave(40, recipe.loaderOnly());
@@ -130,11 +129,9 @@ final class UserCodeContextTest {
     try (Singleton job =
             Singleton.builder(leases, SETTINGS.withName("job"))
                 .threadFactory(factory)
-                .build(context -> record());
+                .build(_ -> record());
         Partitions worker =
-            Partitions.builder(leases, SETTINGS, 1)
-                .threadFactory(factory)
-                .build(context -> record())) {
+            Partitions.builder(leases, SETTINGS, 1).threadFactory(factory).build(_ -> record())) {
       job.start();
       worker.start();
 
@@ -155,7 +152,7 @@ final class UserCodeContextTest {
               Thread caller = Thread.currentThread();
               return semaphore
                   .acquireAsync(Duration.ofMillis(100))
-                  .handle((permit, timeout) ->
+                  .handle((_, _) ->
                       Thread.currentThread() != caller && seen.add(CallerContext.current()))
                   .toCompletableFuture()
                   .join();

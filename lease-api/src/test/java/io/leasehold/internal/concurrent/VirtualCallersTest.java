@@ -69,7 +69,7 @@ final class VirtualCallersTest {
   @Test
   void virtualCallerRunsItsTasksIfTheExecutorIsClosed() {
     Strand strand =
-        strand(task -> {
+        strand(_ -> {
           throw new RejectedExecutionException();
         });
     strand.execute(() -> ran.add(1));

@@ -62,7 +62,7 @@ final class LinkedCluster implements ContractCluster {
   }
 
   private Node running(String name) {
-    return nodes.computeIfAbsent(name, absent -> new Node());
+    return nodes.computeIfAbsent(name, _ -> new Node());
   }
 
   @Override

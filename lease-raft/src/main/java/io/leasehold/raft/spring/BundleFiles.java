@@ -154,7 +154,7 @@ final class BundleFiles {
       throw new GeneralSecurityException(
           "it has %s private keys; give it one, or set its key.alias".formatted(aliases.size()));
     }
-    return aliases.get(0);
+    return aliases.getFirst();
   }
 
   private static KeyStore emptyStore() throws IOException, GeneralSecurityException {

@@ -49,7 +49,7 @@ final class DefaultLogLevels implements ApplicationListener<ApplicationPreparedE
       return DEFAULTS.keySet().stream()
           .filter(logger -> inheritsFromRoot(logging, logger))
           .toList();
-    } catch (UnsupportedOperationException e) {
+    } catch (UnsupportedOperationException _) {
       return List.of(); // A custom logging system need not report its levels.
     }
   }

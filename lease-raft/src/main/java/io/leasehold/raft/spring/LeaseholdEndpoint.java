@@ -74,7 +74,7 @@ final class LeaseholdEndpoint {
     } catch (ExecutionException e) {
       fields.put(
           "clusterUnavailable", String.valueOf(requireNonNullElse(e.getCause(), e).getMessage()));
-    } catch (TimeoutException e) {
+    } catch (TimeoutException _) {
       fields.put("clusterUnavailable", "No member responded within " + DurationText.of(TIMEOUT));
     }
     return fields;

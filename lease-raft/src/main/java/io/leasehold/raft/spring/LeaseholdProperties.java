@@ -58,7 +58,7 @@ final class LeaseholdProperties {
     reader = new ConfigReader(values);
     bundles = beans.getBeanProvider(SslBundles.class);
     // Only SpringApplication runs the listener, which has then logged any warning.
-    UnknownProperties.report(source, warning -> {});
+    UnknownProperties.report(source, _ -> {});
   }
 
   MemberConfig member() {

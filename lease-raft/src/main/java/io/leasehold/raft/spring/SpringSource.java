@@ -145,7 +145,7 @@ final class SpringSource implements SettingSource {
         property,
         text,
         origin(property),
-        raw -> {
+        _ -> {
           throw new IllegalArgumentException(cause);
         });
   }
@@ -207,7 +207,7 @@ final class SpringSource implements SettingSource {
     Class<?> type = setting.syntax().type();
     if (type == Duration.class) {
       return attempt(() -> DurationStyle.detectAndParse(text))
-          .or(() -> attempt(() -> DurationText.parse(text)).map(valid -> text))
+          .or(() -> attempt(() -> DurationText.parse(text)).map(_ -> text))
           .or(() -> convert(setting, property, type))
           .orElse(text);
     }

@@ -53,7 +53,7 @@ final class UnknownProperties implements ApplicationListener<ApplicationPrepared
   }
 
   static Set<String> find(SpringSource settings) {
-    return find(settings, name -> true);
+    return find(settings, _ -> true);
   }
 
   private static Set<String> find(

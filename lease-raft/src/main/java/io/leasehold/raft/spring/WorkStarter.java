@@ -49,7 +49,7 @@ final class WorkStarter implements SmartLifecycle, BeanPostProcessor {
       }
     }
     if (state != State.NEW) {
-      WorkBean.of(name, bean).filter(work -> hasSingletonScope(name)).ifPresent(this::applyState);
+      WorkBean.of(name, bean).filter(_ -> hasSingletonScope(name)).ifPresent(this::applyState);
     }
     return bean;
   }

@@ -108,7 +108,7 @@ final class BlockedLogIT {
       CompletableFuture<Void> running = new CompletableFuture<>();
       Singleton singleton =
           Singleton.builder(client, LeaseSettings.of("poller", "client", TTL))
-              .start(context -> {
+              .start(_ -> {
                 running.complete(null);
                 new CountDownLatch(1).await();
               });

@@ -61,7 +61,6 @@ import org.slf4j.LoggerFactory;
  * until all checks have passed, so a call that waits for it fails the test at any speed.
  */
 @Execution(ExecutionMode.CONCURRENT)
-@SuppressWarnings("try") // A hold only needs to be closed.
 final class BlockedStoreIT {
 
   private static final Duration LIMIT = Duration.ofSeconds(40);
@@ -110,7 +109,7 @@ final class BlockedStoreIT {
   private void checkAllCalls(StoreLock lock) {
     Lease released = acquire(member, "released", LONG_TTL);
     Holder holder = new Holder();
-    try (Subscription held = lock.hold(store(member))) {
+    try (Subscription _ = lock.hold(store(member))) {
       CompletableFuture<Void> succession = holder.contend(nodes.get(2));
       Map<String, CompletionStage<?>> calls = returns(() -> leaseCalls(released));
       calls.putAll(returns(this::adminCalls));
@@ -133,13 +132,13 @@ final class BlockedStoreIT {
   void blockedFollowerSendsCombinedEntriesToTheNewLeader() {
     requestTimeout = LIMIT.dividedBy(2);
     startThree(1);
-    try (Subscription held = StoreLock.SERVER_MONITOR.hold(store(member))) {
+    try (Subscription _ = StoreLock.SERVER_MONITOR.hold(store(member))) {
       Nodes.makeLeader(nodes.get(2));
 
       List<CompletableFuture<Boolean>> grants =
           IntStream.range(0, 40)
               .mapToObj(i -> member.timedLease("timed-" + i, "holder").orElseThrow())
-              .map(lease -> lease.acquire(LONG_TTL).exceptionally(timeout -> false))
+              .map(lease -> lease.acquire(LONG_TTL).exceptionally(_ -> false))
               .map(CompletionStage::toCompletableFuture)
               .toList();
 
@@ -150,7 +149,7 @@ final class BlockedStoreIT {
               result(() ->
                   store(member)
                       .propose(Placeholders.PROBE, 0)
-                      .handle((reply, failure) -> failure == null)));
+                      .handle((_, failure) -> failure == null)));
     }
   }
 
@@ -158,7 +157,7 @@ final class BlockedStoreIT {
   void holderOnTheOnlyMemberIsNotifiedOnceAndTheMemberRecovers() {
     start("n1");
     Holder holder = new Holder();
-    try (Subscription held = StoreLock.LOG_READ.hold(store(member))) {
+    try (Subscription _ = StoreLock.LOG_READ.hold(store(member))) {
       Nodes.await("the holder is notified")
           .until(() -> !holder.losses.isEmpty() && holder.cancelled.get());
       awaitHealth("is blocked");
@@ -173,9 +172,9 @@ final class BlockedStoreIT {
     startThree(1);
     Lease lease = acquire(member, "kept", LONG_TTL);
     List<LeaseEvent> events = new CopyOnWriteArrayList<>();
-    try (Subscription vote = StoreLock.VOTE_FILE.hold(store(member));
-        Subscription snapshots = StoreLock.SNAPSHOT_FILES.hold(store(member));
-        Subscription table = StoreLock.TABLE.hold(store(member))) {
+    try (Subscription _ = StoreLock.VOTE_FILE.hold(store(member));
+        Subscription _ = StoreLock.SNAPSHOT_FILES.hold(store(member));
+        Subscription _ = StoreLock.TABLE.hold(store(member))) {
       var unusedDigest =
           returns(() ->
               RaftLeases.internalsOf(member)
@@ -199,7 +198,7 @@ final class BlockedStoreIT {
   @Test
   void leaderCommitsWhileTheCheckOfItsFilesIsBlocked() {
     start("n1");
-    try (Subscription vote = StoreLock.VOTE_FILE.hold(store(member))) {
+    try (Subscription _ = StoreLock.VOTE_FILE.hold(store(member))) {
       assertTimerWorks();
       acquire(member, "later", LONG_TTL);
     }
@@ -209,7 +208,7 @@ final class BlockedStoreIT {
   void leadersTimeoutsDoNotWaitForAnExpiryScan() {
     start("n1");
     acquire(member, "expiring", TIMEOUT);
-    try (Subscription table = StoreLock.TABLE.hold(store(member))) {
+    try (Subscription _ = StoreLock.TABLE.hold(store(member))) {
       assertTimerWorks();
       assertTimerWorks(); // The scan has begun by now.
     }
@@ -229,7 +228,7 @@ final class BlockedStoreIT {
   void followerWithAFullLogQueueKeepsItsLeaseAfterAReadTimesOut() {
     startThree(1);
     Lease lease = acquire(member, "kept", LONG_TTL);
-    try (Subscription held = StoreLock.LOG_SYNC.hold(store(member))) {
+    try (Subscription _ = StoreLock.LOG_SYNC.hold(store(member))) {
       Nodes.await("the log worker's queue is full")
           .atMost(LONG_TTL)
           .until(() -> {
@@ -301,8 +300,8 @@ final class BlockedStoreIT {
     calls.put("page", inspector.listPrefix("", "", 1));
     calls.put("revoke", inspector.revoke("a", 1, "test"));
     calls.put("unsafe revoke", inspector.revokeUnsafely("a", 1, "test"));
-    var unusedWatch = inspector.watchAll(event -> {});
-    member.onLeaderChange(leader -> {}).close();
+    var unusedWatch = inspector.watchAll(_ -> {});
+    member.onLeaderChange(_ -> {}).close();
     return calls;
   }
 
@@ -313,8 +312,8 @@ final class BlockedStoreIT {
     calls.put("health", member.health());
     calls.put("status", admin.status());
     calls.put("transfer", admin.transferLeadership("n2"));
-    calls.put("add", admin.addMember(member.status().members().get(0)));
-    calls.put("remove", admin.removeMember("unknown").exceptionally(invalid -> null));
+    calls.put("add", admin.addMember(member.status().members().getFirst()));
+    calls.put("remove", admin.removeMember("unknown").exceptionally(_ -> null));
     calls.put("snapshot", admin.snapshot("n1"));
     calls.put("digest", admin.digestAt("n1", Long.MAX_VALUE));
     calls.put("backup", admin.backup(root.resolve("backup")));
@@ -324,7 +323,7 @@ final class BlockedStoreIT {
   private static void assertAllEnd(Map<String, CompletionStage<?>> calls) {
     calls.forEach((name, call) ->
         assertThat(
-                call.handle((value, failure) -> {
+                call.handle((_, failure) -> {
                   if (failure != null) {
                     assertThat(Futures.unwrap(failure)).isInstanceOf(LeaseException.class);
                   }
@@ -374,7 +373,7 @@ final class BlockedStoreIT {
               .withStoreCloseTimeout(Duration.ofMillis(200));
       nodes.add(RaftLeases.builder(config).meters(meters).start());
     }
-    member = nodes.get(0);
+    member = nodes.getFirst();
     nodes.forEach(Nodes::awaitServing);
   }
 
@@ -389,7 +388,7 @@ final class BlockedStoreIT {
   private static Lease acquire(RaftLeases node, String name, Duration ttl) {
     Lease lease = node.lease(settings(name, ttl));
     Nodes.await(name + " is acquired")
-        .until(() -> result(() -> lease.acquire().exceptionally(timeout -> false)));
+        .until(() -> result(() -> lease.acquire().exceptionally(_ -> false)));
     return lease;
   }
 

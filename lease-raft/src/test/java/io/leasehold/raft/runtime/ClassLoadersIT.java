@@ -99,7 +99,7 @@ final class ClassLoadersIT {
       serving.complete(true);
       Nodes.close(nodes);
       // Schedules a Ratis timeout after the close, as a request that outlives its server can.
-      TimeoutTimer.getInstance().onTimeout(TimeDuration.ZERO, () -> {}, e -> {});
+      TimeoutTimer.getInstance().onTimeout(TimeDuration.ZERO, () -> {}, _ -> {});
     }
   }
 }

@@ -155,7 +155,7 @@ final class FaultyApplicationIT {
             faulty
                 .lease(LeaseSettings.of("unreachable", "me", TTL))
                 .acquire()
-                .whenComplete((held, timeout) -> unblocked.join());
+                .whenComplete((_, _) -> unblocked.join());
 
         assertThat(get(own).reason()).isEqualTo(LeaseLost.Reason.UNREACHABLE);
         assertThat(get(foreign).reason()).isEqualTo(LeaseLost.Reason.UNREACHABLE);

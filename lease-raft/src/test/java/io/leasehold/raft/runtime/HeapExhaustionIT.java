@@ -51,7 +51,7 @@ final class HeapExhaustionIT {
         Nodes.makeLeader(node);
         Lease lease = node.lease(LeaseSettings.of("printer", "a", Duration.ofSeconds(3)));
         AtomicInteger losses = new AtomicInteger();
-        lease.onLost(lost -> losses.incrementAndGet());
+        lease.onLost(_ -> losses.incrementAndGet());
         Nodes.await("the lease is acquired")
             .ignoreExceptions()
             .until(() -> lease.acquire().toCompletableFuture().join());
@@ -74,7 +74,7 @@ final class HeapExhaustionIT {
           Object[] next = new Object[size];
           next[0] = ballast;
           ballast = next;
-        } catch (OutOfMemoryError e) {
+        } catch (OutOfMemoryError _) {
           if (size > 1) {
             size /= 8;
             start = System.nanoTime();

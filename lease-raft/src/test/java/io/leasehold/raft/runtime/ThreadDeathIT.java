@@ -34,11 +34,11 @@ final class ThreadDeathIT {
 
     @Override
     public void run(Path root) throws Exception {
-      RaftLeases bystander = Nodes.cluster(root, "bystander").get(0);
-      RaftLeases log = Nodes.cluster(root, "log").get(0);
-      RaftLeases cache = Nodes.cluster(root, "cache").get(0);
-      RaftLeases apply = Nodes.cluster(root, "apply").get(0);
-      RaftLeases leader = Nodes.cluster(root, "leader").get(0);
+      RaftLeases bystander = Nodes.cluster(root, "bystander").getFirst();
+      RaftLeases log = Nodes.cluster(root, "log").getFirst();
+      RaftLeases cache = Nodes.cluster(root, "cache").getFirst();
+      RaftLeases apply = Nodes.cluster(root, "apply").getFirst();
+      RaftLeases leader = Nodes.cluster(root, "leader").getFirst();
       List<RaftLeases> three = Nodes.cluster(root, "n1", "n2", "n3");
 
       interrupt("log@.*-SegmentedRaftLogWorker");

@@ -90,7 +90,7 @@ final class BadWorkerSimulation implements SimulatedNode.NodeWatcher {
     nodes =
         // Use up to four nodes from the end of the list, where any remote clients are.
         all.subList(Math.max(0, all.size() - 4), all.size());
-    victim = nodes.get(0);
+    victim = nodes.getFirst();
   }
 
   /** Runs the given fault and then a random one, or throws an error that names the seed. */
@@ -212,11 +212,11 @@ final class BadWorkerSimulation implements SimulatedNode.NodeWatcher {
     SimulatedProcess process = node.process();
     LeaseProvider leases =
         DroppedCallbacks.of(
-            node.leases(), method -> has(node, Fault.DROPS_CALLBACKS) && world.chance(dropRate));
+            node.leases(), _ -> has(node, Fault.DROPS_CALLBACKS) && world.chance(dropRate));
     LeaseSettings settings =
         LeaseSettings.of("orders", deployment.plan().sharedOwners() ? "any" : node.name(), TTL);
     boolean idle = has(node, Fault.TAKES_NO_SHARE);
-    Timer stalled = (delay, task) -> () -> {};
+    Timer stalled = (_, _) -> () -> {};
     var _ =
         Partitions.builder(leases, settings, count)
             .retryInterval(RETRY_INTERVAL)

@@ -131,7 +131,7 @@ final class Fleet {
       Lease lease = client.lease(LeaseSettings.of(name + "/" + i, name, scenario.ttl()));
       leases.add(lease);
       var _ =
-          lease.onLost(loss -> {
+          lease.onLost(_ -> {
             lost.add(lease);
             acquireLater(lease);
           });

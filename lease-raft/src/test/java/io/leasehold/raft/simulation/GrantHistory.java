@@ -44,7 +44,7 @@ final class GrantHistory {
   void onEvent(Event event) {
     if (event instanceof Event.Granted granted) {
       byLease
-          .computeIfAbsent(granted.name(), name -> new ArrayList<>())
+          .computeIfAbsent(granted.name(), _ -> new ArrayList<>())
           .add(new GrantPeriod(granted.holder(), granted.token(), world.nanos()));
     } else if (event instanceof Event.Released released) {
       end(released.name(), released.token());
@@ -69,10 +69,10 @@ final class GrantHistory {
   /** Returns the current grant of a lease. */
   Optional<GrantPeriod> current(String name) {
     List<GrantPeriod> periods = byLease.get(name);
-    if (periods == null || !periods.get(periods.size() - 1).isCurrent()) {
+    if (periods == null || !periods.getLast().isCurrent()) {
       return Optional.empty();
     }
-    return Optional.of(periods.get(periods.size() - 1));
+    return Optional.of(periods.getLast());
   }
 
   /** Returns whether a matching grant was in force at any point since the given time. */

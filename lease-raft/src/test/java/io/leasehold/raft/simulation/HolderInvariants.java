@@ -103,7 +103,7 @@ final class HolderInvariants {
 
   private GrantState state(SimulatedNode node, long token) {
     return states.computeIfAbsent(
-        new GrantKey(node.name(), node.incarnation(), token), key -> new GrantState());
+        new GrantKey(node.name(), node.incarnation(), token), _ -> new GrantState());
   }
 
   private Optional<GrantState> known(SimulatedNode node, long token) {

@@ -75,13 +75,13 @@ enum LoadedLock {
 
   Instance open(LeaseProvider leases, Timer timer, RandomGenerator random) {
     return switch (this) {
-      case LEASE, CANCELLED_LEASE, BRIEF_LEASE -> write -> acquireLease(leases, timer, random);
-      case ONE_NAME, SEVERAL_NAMES -> write -> acquireScope(leases, timer, random);
+      case LEASE, CANCELLED_LEASE, BRIEF_LEASE -> _ -> acquireLease(leases, timer, random);
+      case ONE_NAME, SEVERAL_NAMES -> _ -> acquireScope(leases, timer, random);
       case ONE_PERMIT, FOUR_PERMITS, MANY_PERMITS -> {
         LeaseSemaphore semaphore = LeaseSemaphore.of(leases, SETTINGS, permits, timer, random);
         // Slots are taken modulo the permit count, so that an excess permit conflicts with a valid
         // one.
-        yield write ->
+        yield _ ->
             semaphore
                 .acquireAsync(MAX_WAIT)
                 .thenApply(permit -> Grant.of(List.of(permit.slot() % permits), false, permit));

@@ -64,7 +64,7 @@ final class LockWorkload<R> implements Workload {
       if (!lease.checkAlive()) {
         world.fail(new Violation(Rule.HONEST_GRANT, hold + " was lost before it was returned"));
       }
-      var _ = lease.onLost(loss -> world.count(Occurrence.RECIPE_LOCK_LOST));
+      var _ = lease.onLost(_ -> world.count(Occurrence.RECIPE_LOCK_LOST));
     }
 
     private void failed(Throwable cause) {
@@ -80,7 +80,7 @@ final class LockWorkload<R> implements Workload {
     CompletableFuture<Void> useWithin(long millis) {
       CompletableFuture<Void> done = new CompletableFuture<>();
       var _ =
-          response.whenComplete((lease, failure) ->
+          response.whenComplete((lease, _) ->
               within(
                   process,
                   lease == null ? 0 : millis,

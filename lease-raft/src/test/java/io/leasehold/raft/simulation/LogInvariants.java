@@ -96,7 +96,7 @@ final class LogInvariants implements SimulatedGroup.Observer {
         checkSessionAlive(granted, replica.table());
       }
     }
-    count(batches.get(0), outcome.events());
+    count(batches.getFirst(), outcome.events());
     outcome.changes().forEach(change -> checkQueue(change, outcome.events()));
     outcome.events().forEach(this::noteDeparture);
   }

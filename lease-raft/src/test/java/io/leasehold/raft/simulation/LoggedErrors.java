@@ -66,7 +66,7 @@ final class LoggedErrors extends AppenderBase<ILoggingEvent> implements AutoClos
   /** Throws if an error was logged. */
   void check() {
     if (!errors.isEmpty()) {
-      throw new Violation(Violation.Rule.NO_ERROR, errors.get(0));
+      throw new Violation(Violation.Rule.NO_ERROR, errors.getFirst());
     }
   }
 

@@ -97,7 +97,7 @@ enum PlantedFault {
       EnumSet.of(Rule.NO_ORPHAN),
       client(
           "lease/AcquireOperation",
-          "      client.send(new Command.Leave(holder.name(), acquisitionId), result -> {});\n      return false;",
+          "      client.send(new Command.Leave(holder.name(), acquisitionId), _ -> {});\n      return false;",
           "      return false;")),
 
   LOST_HOLD_NOT_GIVEN_BACK(
@@ -178,10 +178,7 @@ enum PlantedFault {
 
   LAST_COME_FIRST_SERVED(
       EnumSet.of(Rule.FIRST_COME),
-      core(
-          "Grants",
-          "Waiter next = queue.remove(0);",
-          "Waiter next = queue.remove(queue.size() - 1);")),
+      core("Grants", "Waiter next = queue.removeFirst();", "Waiter next = queue.removeLast();")),
 
   BATCH_APPLIED_TWICE(
       EnumSet.of(Rule.EXACTLY_ONCE),

@@ -177,7 +177,7 @@ final class ProgressSimulation implements AutoCloseable {
 
   /** Returns a random member, with a bias towards the leader. */
   private String anyMember() {
-    return group.leader().filter(leader -> world.chance(0.5)).orElse(world.anyOf(MEMBERS));
+    return group.leader().filter(_ -> world.chance(0.5)).orElse(world.anyOf(MEMBERS));
   }
 
   private void partition(String node) {

@@ -87,7 +87,7 @@ final class RoundTripsTest {
     Lease holder = run.held("a");
     CompletionStage<Boolean> next = run.lease("b").acquire(TTL);
     run.world.advance(UNIT.multipliedBy(2));
-    return () -> holder.release().thenCompose(released -> next);
+    return () -> holder.release().thenCompose(_ -> next);
   }
 
   private static CompletionStage<?> firstEvent(Run run) {
@@ -281,7 +281,7 @@ final class RoundTripsTest {
           "shop",
           () -> 0,
           store(),
-          new ClientRuntime(member, member, member, member, error -> {}),
+          new ClientRuntime(member, member, member, member, _ -> {}),
           new ClientSettings(0.2, TTL, TTL, TTL, 1_000),
           new Random(world.random().nextLong()));
     }

@@ -52,7 +52,7 @@ final class Routes {
     if (model == PortCpu.Model.QUARTER_CORE) {
       port.logCost = batch -> appendEverywhere(port, batch.commands().size());
     }
-    return cpus.computeIfAbsent(port, any -> new PortCpu(group.world(), model));
+    return cpus.computeIfAbsent(port, _ -> new PortCpu(group.world(), model));
   }
 
   /** Charges every member, and completes when the proposer has paid. */
@@ -92,8 +92,6 @@ final class Routes {
       int next = seed == Seed.GATEWAY ? group.world().random().nextInt(1 << 20) : connections++;
       return Optional.of(members.get(next % members.size()));
     }
-    return Optional.of(address.host())
-        .filter(members::contains)
-        .filter(any -> seed != Seed.GATEWAY);
+    return Optional.of(address.host()).filter(members::contains).filter(_ -> seed != Seed.GATEWAY);
   }
 }

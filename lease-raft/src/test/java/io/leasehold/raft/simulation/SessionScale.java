@@ -74,7 +74,7 @@ final class SessionScale {
         SimulatedDialer.startClient(group, process(name), ClientDriver.Options.DEFAULT);
     for (int i = 0; i < LEASES_PER_CLIENT; i++) {
       Lease lease = client.lease(LeaseSettings.of(name + "/" + i, name, TTL));
-      var unusedHandler = lease.onLost(lost -> losses++);
+      var unusedHandler = lease.onLost(_ -> losses++);
       var unusedGrant = lease.acquire();
       leases.add(lease);
     }
@@ -97,7 +97,7 @@ final class SessionScale {
   private int size(SimulatedLog.LogEntry logged) {
     List<ByteString> parts =
         logged.batches().stream().map(codec::encode).map(ByteString::copyFrom).toList();
-    int body = (parts.size() == 1 ? parts.get(0) : CombinedCodec.join(parts)).size();
+    int body = (parts.size() == 1 ? parts.getFirst() : CombinedCodec.join(parts)).size();
     Stamp stamp =
         new Stamp(
             logged.entry().stampNanos(), logged.entry().stampTerm(), logged.entry().tokenFloor());

@@ -159,7 +159,7 @@ public final class SimulatedGroup {
 
   /** Starts a member from its persisted state. */
   SimulatedReplica start(SimulatedProcess process) {
-    MapLeaseTable durable = disks.computeIfAbsent(process.node(), node -> new MapLeaseTable());
+    MapLeaseTable durable = disks.computeIfAbsent(process.node(), _ -> new MapLeaseTable());
     SimulatedReplica replica = new SimulatedReplica(this, process, durable.copy());
     replicas.put(process.node(), replica);
     ports.remove(process.node());
@@ -249,7 +249,7 @@ public final class SimulatedGroup {
             network.send(
                 from,
                 to,
-                () -> inProcess(to, leader -> leader.receive(List.of(expiry), (reply, e) -> {}))));
+                () -> inProcess(to, leader -> leader.receive(List.of(expiry), (_, _) -> {}))));
   }
 
   /** Proposes the expiry of every lease, waiter and session, regardless of renewals. */
@@ -268,7 +268,7 @@ public final class SimulatedGroup {
       }
     }
     leader.table().sessions().forEach(each -> all.add(new Command.ExpireSession(each.id())));
-    leader.receive(List.of(Batch.ofStore(all)), (reply, failure) -> {});
+    leader.receive(List.of(Batch.ofStore(all)), (_, _) -> {});
   }
 
   void notifyApplied(SimulatedReplica replica, SimulatedLog.LogEntry entry, EntryOutcome outcome) {

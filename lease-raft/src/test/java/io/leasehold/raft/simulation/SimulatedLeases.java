@@ -54,7 +54,7 @@ public final class SimulatedLeases implements LeaseProvider {
     if (!stopped.isDone()) {
       var unusedLimit = timer.schedule(work.limit(), () -> stopped.complete(null));
     }
-    return stopped.thenCompose(done -> holder.close(work.hasStopped()));
+    return stopped.thenCompose(_ -> holder.close(work.hasStopped()));
   }
 
   @Override

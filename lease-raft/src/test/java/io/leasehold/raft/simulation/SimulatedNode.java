@@ -169,7 +169,7 @@ final class SimulatedNode {
     closed.run(() -> {
       watchers.forEach(watcher -> watcher.closing(this));
       CompletableFuture<Void> _ =
-          leases.shutDown(closed).thenAccept(confirmed -> closed.execute(() -> end(closed)));
+          leases.shutDown(closed).thenAccept(_ -> closed.execute(() -> end(closed)));
     });
   }
 

@@ -50,8 +50,7 @@ final class SimulatedPort implements Backend {
   private Duration replyDelay = Duration.ZERO;
 
   /** Completes when the members have spent a batch's CPU time. */
-  Function<Batch, CompletableFuture<Void>> logCost =
-      batch -> CompletableFuture.completedFuture(null);
+  Function<Batch, CompletableFuture<Void>> logCost = _ -> CompletableFuture.completedFuture(null);
 
   private long proposals;
   private int connections;
@@ -139,11 +138,11 @@ final class SimulatedPort implements Backend {
     CompletableFuture<BatchReply> reply =
         logCost
             .apply(batch)
-            .thenCompose(paid -> store.proposeCombined(batch, 0, maxDelay))
+            .thenCompose(_ -> store.proposeCombined(batch, 0, maxDelay))
             .thenCompose(this::delayed);
     long number = proposals++;
     forwarded.put(number, reply);
-    return reply.whenComplete((value, failure) -> forwarded.remove(number));
+    return reply.whenComplete((_, _) -> forwarded.remove(number));
   }
 
   private CompletableFuture<BatchReply> delayed(BatchReply reply) {

@@ -112,7 +112,7 @@ final class SimulatedReplica {
     if (applied >= index) {
       reader.accept(table);
     } else {
-      readers.computeIfAbsent(index, waiting -> new ArrayList<>()).add(reader);
+      readers.computeIfAbsent(index, _ -> new ArrayList<>()).add(reader);
     }
   }
 
@@ -167,7 +167,7 @@ final class SimulatedReplica {
           if (failure != null) {
             result.completeExceptionally(failure);
           } else {
-            result.complete(reply.get(0));
+            result.complete(reply.getFirst());
           }
         });
     group.mayForward(node, batch);

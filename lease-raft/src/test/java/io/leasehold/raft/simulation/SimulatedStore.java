@@ -56,7 +56,7 @@ final class SimulatedStore implements MinimalStore, Combiner.Log {
 
   @Override
   public CompletionStage<BatchReply> propose(Batch batch, int attempt) {
-    return submit(List.of(batch), attempt).thenApply(replies -> replies.get(0));
+    return submit(List.of(batch), attempt).thenApply(replies -> replies.getFirst());
   }
 
   @Override
@@ -148,7 +148,7 @@ final class SimulatedStore implements MinimalStore, Combiner.Log {
                     .run(() ->
                         result.completeExceptionally(
                             new ProposeException("this replica is too far behind", true, null))));
-    replica.readAt(index, table -> result.complete(new TableReading()));
+    replica.readAt(index, _ -> result.complete(new TableReading()));
     return result;
   }
 
@@ -225,7 +225,7 @@ final class SimulatedStore implements MinimalStore, Combiner.Log {
 
     @Override
     public ClaimPage claims(SessionId session, Optional<Claim> after, int limit) {
-      after.ifPresent(cursor -> group.world().count(Occurrence.LARGE_SESSION_CLAIMS_PAGED));
+      after.ifPresent(_ -> group.world().count(Occurrence.LARGE_SESSION_CLAIMS_PAGED));
       return WholeTableReading.super.claims(session, after, limit);
     }
   }

@@ -204,13 +204,13 @@ public final class Simulation implements SimulatedNode.NodeWatcher {
   }
 
   private void checkReplicas() {
-    MapLeaseTable.Contents first = group.replica(nodes.get(0).name()).table().contents();
+    MapLeaseTable.Contents first = group.replica(nodes.getFirst().name()).table().contents();
     for (SimulatedNode node : nodes.subList(0, plan.nodes())) {
       MapLeaseTable.Contents other = group.replica(node.name()).table().contents();
       if (other.appliedIndex() == first.appliedIndex() && !other.equals(first)) {
         throw new Violation(
             Rule.SAME_REPLICAS,
-            "%s has %s, %s has %s".formatted(nodes.get(0).name(), first, node.name(), other));
+            "%s has %s, %s has %s".formatted(nodes.getFirst().name(), first, node.name(), other));
       }
     }
   }

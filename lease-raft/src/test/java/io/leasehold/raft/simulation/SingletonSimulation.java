@@ -91,7 +91,7 @@ final class SingletonSimulation implements SimulatedNode.NodeWatcher {
     if (running.size() != 1) {
       throw new Violation(Rule.LIVENESS, "expected exactly one running task among " + users);
     }
-    long token = running.get(0).running().orElseThrow().token();
+    long token = running.getFirst().running().orElseThrow().token();
     Optional<GrantHistory.GrantPeriod> current = history.current(SingletonUser.LEASE);
     if (current.isEmpty() || current.get().token != token) {
       throw new Violation(

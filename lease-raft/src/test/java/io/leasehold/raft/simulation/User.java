@@ -164,7 +164,7 @@ final class User {
     world.log(() -> "%s calls release of %s".formatted(this, token));
     CompletionStage<Void> released = lease.release();
     token.ifPresent(given -> invariants.released(node, given));
-    return released.whenComplete((done, failure) -> {
+    return released.whenComplete((_, failure) -> {
       if (failure instanceof LeaseIndeterminateException) {
         world.count(Occurrence.RELEASE_UNKNOWN);
       }

@@ -154,7 +154,7 @@ final class ApplicationConvertersTest {
     @Bean
     @ConfigurationPropertiesBinding
     static Converter<String, Duration> alwaysAnHour() {
-      return text -> Duration.ofHours(1);
+      return _ -> Duration.ofHours(1);
     }
   }
 }

@@ -120,7 +120,7 @@ final class AutoRoleIT {
   void builderPassesItsOptionsToEitherRole() {
     for (String id : List.of("n1", "n4")) {
       Map<String, String> properties = properties(id);
-      properties.put("leasehold.members", members.get(0).text());
+      properties.put("leasehold.members", members.getFirst().text());
       properties.remove("leasehold.connect");
       properties.put("leasehold.client-port", port(seed));
       SimpleMeterRegistry meters = new SimpleMeterRegistry();
@@ -140,7 +140,7 @@ final class AutoRoleIT {
           .succeedsWithin(LIMIT)
           .isEqualTo(true);
 
-      closing(leases.inspector().watch(id, event -> {}));
+      closing(leases.inspector().watch(id, _ -> {}));
       await().atMost(LIMIT).until(() -> callbacks.get() > 0);
       await().until(() -> meters.find("leasehold.acquires").tag("lease", id).timer() != null);
     }
@@ -156,10 +156,10 @@ final class AutoRoleIT {
                 .properties(new HashMap<String, Object>(properties(atBuild)))
                 .properties("spring.main.banner-mode=off")
                 .initializers(it ->
-                    it.addBeanFactoryPostProcessor(beans ->
+                    it.addBeanFactoryPostProcessor(_ ->
                         TestPropertyValues.of(
                                 "leasehold.id=" + atRun,
-                                "leasehold.members=" + members.get(0).text(),
+                                "leasehold.members=" + members.getFirst().text(),
                                 "leasehold.request-timeout=1s")
                             .applyTo(it)))
                 .run());

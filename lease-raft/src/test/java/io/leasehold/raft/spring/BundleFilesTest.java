@@ -121,7 +121,7 @@ final class BundleFilesTest {
         config(files),
         files,
         new AddressBook(() -> MEMBERS),
-        (host, reason) -> {},
+        (_, _) -> {},
         new VirtualTime(),
         wallClock.withZone(ZoneOffset.UTC));
   }

@@ -87,7 +87,7 @@ final class JobShutdownTest {
   @Test
   void shortPhaseWarnsAtTheStartAndCancelsBeforeOtherBeansStop() {
     runner("2s")
-        .run(context -> {
+        .run(_ -> {
           assertThat(started).succeedsWithin(LIMIT);
           assertThat(log.warningsWith("gets only 1 s of its shutdownGrace of 10 min"))
               .singleElement()

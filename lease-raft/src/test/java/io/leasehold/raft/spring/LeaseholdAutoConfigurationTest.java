@@ -89,7 +89,7 @@ final class LeaseholdAutoConfigurationTest {
     List<FailureAnalyzer> analyzers =
         SpringFactoriesLoader.forDefaultResourceLocation()
             // Skips the analyzers that cannot be created without a bean factory.
-            .load(FailureAnalyzer.class, (type, name, some) -> {});
+            .load(FailureAnalyzer.class, (_, _, _) -> {});
     return analyzers.stream()
         .filter(analyzer -> analyzer.getClass().getName().startsWith("io.leasehold."))
         .map(analyzer -> analyzer.analyze(failure))
@@ -105,12 +105,12 @@ final class LeaseholdAutoConfigurationTest {
       LeaseSettings settings = LeaseSettings.of("orders", "n1", Duration.ofSeconds(10));
       ApplicationContextRunner withWorker =
           application.withBean(
-              Partitions.class, () -> Partitions.builder(leases, settings, 1).start(task -> {}));
+              Partitions.class, () -> Partitions.builder(leases, settings, 1).start(_ -> {}));
 
       withWorker.run(context -> assertThat(context).hasNotFailed());
       withWorker
           .withBean(MeterRegistry.class, () -> registry)
-          .run(context -> assertThat(registry.getMeters()).hasSize(10));
+          .run(_ -> assertThat(registry.getMeters()).hasSize(10));
 
       assertThat(registry.getMeters()).isEmpty();
     }
@@ -250,7 +250,7 @@ final class LeaseholdAutoConfigurationTest {
   @Test
   void applicationsOwnShedLockProviderIsUsed() {
     withLeases
-        .withBean(LockProvider.class, () -> configuration -> Optional.empty())
+        .withBean(LockProvider.class, () -> _ -> Optional.empty())
         .run(context -> assertThat(context).doesNotHaveBean(LeaseLockProvider.class));
   }
 
@@ -281,10 +281,10 @@ final class LeaseholdAutoConfigurationTest {
       LeaseSettings orders = LeaseSettings.of("orders", "n1", Duration.ofSeconds(10));
       withLeases
           .withPropertyValues("leasehold.enabled=" + value)
-          .withBean(Partitions.class, () -> Partitions.builder(leases, orders, 1).start(task -> {}))
+          .withBean(Partitions.class, () -> Partitions.builder(leases, orders, 1).start(_ -> {}))
           .withBean(
               Singleton.class,
-              () -> Singleton.builder(leases, orders.withName("poller")).start(task -> {}))
+              () -> Singleton.builder(leases, orders.withName("poller")).start(_ -> {}))
           .run(context ->
               assertThat(
                       List.<Class<?>>of(

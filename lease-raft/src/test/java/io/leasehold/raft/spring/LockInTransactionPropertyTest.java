@@ -62,7 +62,7 @@ final class LockInTransactionPropertyTest {
     try (InMemoryLeases leases = InMemoryLeases.create()) {
       withProvider(decorated(leases))
           .withPropertyValues(PROPERTY + "=true", "leasehold.enabled=false")
-          .run(context -> assertThat(isAllowed(kind, leases)).isTrue());
+          .run(_ -> assertThat(isAllowed(kind, leases)).isTrue());
 
       assertThat(isAllowed(kind, leases)).isFalse();
     }
@@ -89,14 +89,14 @@ final class LockInTransactionPropertyTest {
         Proxy.newProxyInstance(
             LeaseProvider.class.getClassLoader(),
             new Class<?>[] {LeaseProvider.class},
-            (proxy, method, arguments) ->
+            (_, method, arguments) ->
                 method.getName().equals("close") ? null : method.invoke(leases, arguments));
   }
 
   private static boolean isAllowed(ExclusiveLock kind, LeaseProvider leases) {
     try {
       new TransactionTemplate(new PseudoTransactionManager())
-          .executeWithoutResult(status -> kind.run(leases, () -> {}));
+          .executeWithoutResult(_ -> kind.run(leases, () -> {}));
       return true;
     } catch (IllegalStateException rejected) {
       assertThat(rejected).hasMessageContaining(PROPERTY);
@@ -120,7 +120,7 @@ final class LockInTransactionPropertyTest {
   private static boolean locksInTransaction(ApplicationContext context) {
     Lock lock = context.getBean(LeaseLockRegistry.class).obtain("printer");
     return new TransactionTemplate(new PseudoTransactionManager())
-        .execute(status -> {
+        .execute(_ -> {
           boolean locked = lock.tryLock();
           lock.unlock();
           return locked;

@@ -91,7 +91,7 @@ final class MissingProviderAnalyzerTest {
                 FailureAnalyzer.class,
                 ArgumentResolver.of(BeanFactory.class, context.getBeanFactory())
                     .and(Environment.class, context.getEnvironment()),
-                (type, name, missingLibrary) -> {});
+                (_, _, _) -> {});
     return analyzers.stream()
         .map(analyzer -> analyzer.analyze(failure))
         .filter(Objects::nonNull)

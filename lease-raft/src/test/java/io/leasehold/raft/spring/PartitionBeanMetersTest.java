@@ -39,7 +39,7 @@ final class PartitionBeanMetersTest {
     LeaseSettings settings = LeaseSettings.of(group, "a", Duration.ofSeconds(10));
     return Partitions.builder(cluster.node("a"), settings, 1)
         .timer(time)
-        .startAsync(context -> CompletableFuture.completedFuture(null));
+        .startAsync(_ -> CompletableFuture.completedFuture(null));
   }
 
   @Test
@@ -47,6 +47,6 @@ final class PartitionBeanMetersTest {
     runner
         .withBean("lazy", Partitions.class, () -> start("lazy"), it -> it.setLazyInit(true))
         .withBean("each", Partitions.class, () -> start("each"), it -> it.setScope("prototype"))
-        .run(context -> assertThat(started).containsExactly("orders"));
+        .run(_ -> assertThat(started).containsExactly("orders"));
   }
 }

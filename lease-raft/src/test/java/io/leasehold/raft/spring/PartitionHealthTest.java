@@ -111,7 +111,7 @@ final class PartitionHealthTest {
     assertThat(new HealthReport("UP", Map.of("warning", "slow disk")).withTasksOf(beans).details())
         .containsEntry("warning", "slow disk; " + warning());
     assertThat(gauge("unowned")).isEqualTo(3);
-    assertThat(workers.describe().get(0))
+    assertThat(workers.describe().getFirst())
         .containsEntry("unowned", worker.unassigned())
         .containsEntry("owned", worker.owned());
 
@@ -132,7 +132,7 @@ final class PartitionHealthTest {
 
     assertThat(warning()).contains("failing partitions: 2 (");
     assertThat(gauge("failing")).isOne();
-    assertThat(workers.describe().get(0)).containsEntry("failing", List.of(2));
+    assertThat(workers.describe().getFirst()).containsEntry("failing", List.of(2));
 
     blocked.complete(null);
     time.advance(Duration.ofMinutes(10));
@@ -176,7 +176,7 @@ final class PartitionHealthTest {
 
     assertThat(warning()).contains("stuck partitions: 3 (");
     assertThat(gauge("stuck")).isOne();
-    assertThat(workers.describe().get(0))
+    assertThat(workers.describe().getFirst())
         .containsEntry("stuck", List.of(3))
         .containsEntry("started", false);
 

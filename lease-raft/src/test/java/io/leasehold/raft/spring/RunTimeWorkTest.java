@@ -249,7 +249,7 @@ final class RunTimeWorkTest {
     context.refresh();
     registry
         .config()
-        .onMeterAdded(meter -> {
+        .onMeterAdded(_ -> {
           throw new IllegalArgumentException("planned");
         });
 

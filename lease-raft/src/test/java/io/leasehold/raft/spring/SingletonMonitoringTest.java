@@ -37,7 +37,7 @@ final class SingletonMonitoringTest {
 
   private static final Duration TTL = Duration.ofSeconds(10);
   private static final AsyncSingletonTask THROWS =
-      context -> CompletableFuture.failedFuture(new IOException("planned"));
+      _ -> CompletableFuture.failedFuture(new IOException("planned"));
 
   private final VirtualTime time = new VirtualTime();
   private final InMemoryCluster cluster = InMemoryCluster.onVirtualTime(time);
@@ -72,7 +72,7 @@ final class SingletonMonitoringTest {
         .withBean(MeterRegistry.class, () -> registry)
         .withBean("poller", Singleton.class, () -> start("poller", THROWS))
         .withBean("lazy", Singleton.class, () -> start("lazy", THROWS), it -> it.setLazyInit(true))
-        .run(context -> {
+        .run(_ -> {
           time.advance(TTL.multipliedBy(2));
           assertThat(registry.getMeters())
               .map(meter -> meter.getId().getTag("singleton"))
@@ -90,7 +90,7 @@ final class SingletonMonitoringTest {
         Singleton.builder(leases, LeaseSettings.of("report", "a", TTL))
             .timer(time)
             .every(Duration.ofMinutes(1))
-            .startAsync(run -> first.isDone() ? second : first);
+            .startAsync(_ -> first.isDone() ? second : first);
     runner
         .withBean(MeterRegistry.class, () -> registry)
         .withBean("report", Singleton.class, () -> job)
@@ -106,7 +106,7 @@ final class SingletonMonitoringTest {
           assertThat(
                   registry.get("leasehold.singleton.runs").functionTimer().mean(TimeUnit.SECONDS))
               .isEqualTo(7.0);
-          assertThat(new SingletonReport(context.getBeanFactory()).describe().get(0))
+          assertThat(new SingletonReport(context.getBeanFactory()).describe().getFirst())
               .containsEntry("lastSuccess", "1970-01-01T00:00:07Z")
               .containsEntry("runningTick", "1970-01-01T00:01:00Z")
               .containsEntry("nextTick", "1970-01-01T00:02:00Z");
@@ -170,7 +170,7 @@ final class SingletonMonitoringTest {
           assertThat(health(context).details().get("warning"))
               .asString()
               .startsWith("singleton \"poller\": failing task (");
-          assertThat(new SingletonReport(context.getBeanFactory()).describe().get(0))
+          assertThat(new SingletonReport(context.getBeanFactory()).describe().getFirst())
               .containsEntry("name", "poller")
               .containsEntry("started", true)
               .containsEntry("failing", true)
@@ -182,7 +182,7 @@ final class SingletonMonitoringTest {
   void stuckTaskIsAWarningUntilItStops() {
     CompletableFuture<Void> blocked = new CompletableFuture<>();
     runner
-        .withBean(Singleton.class, () -> start("poller", context -> blocked))
+        .withBean(Singleton.class, () -> start("poller", _ -> blocked))
         .run(context -> {
           time.advance(TTL);
           var _ = context.getBean(Singleton.class).stop();
@@ -191,7 +191,7 @@ final class SingletonMonitoringTest {
           assertThat(health(context).details().get("warning"))
               .asString()
               .startsWith("singleton \"poller\": stuck task (");
-          assertThat(new SingletonReport(context.getBeanFactory()).describe().get(0))
+          assertThat(new SingletonReport(context.getBeanFactory()).describe().getFirst())
               .containsEntry("state", "STOPPING")
               .containsEntry("stuck", true);
           blocked.complete(null);

@@ -193,7 +193,6 @@ final class SpringNodeIT {
   }
 
   @Test
-  @SuppressWarnings("try") // The hold only needs to be closed.
   void lockedLogShowsInTheIndicatorButLeavesLivenessCorrect() {
     try (ConfigurableApplicationContext application = run(PlainApplication.class)) {
       HealthIndicator health =
@@ -201,7 +200,7 @@ final class SpringNodeIT {
       await("the node is healthy").until(() -> isUp(health));
       MemberInternals member = RaftLeases.internalsOf(application.getBean(RaftLeases.class));
 
-      try (Subscription held = StoreLock.LOG_WRITE.hold(member.store().store())) {
+      try (Subscription _ = StoreLock.LOG_WRITE.hold(member.store().store())) {
         await("the indicator names the cause")
             .atMost(Duration.ofSeconds(40))
             .untilAsserted(() ->

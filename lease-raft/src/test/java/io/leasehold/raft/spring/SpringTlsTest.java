@@ -218,7 +218,7 @@ final class SpringTlsTest {
   @Test
   void applicationsAdvisorDecryptsThePassword() {
     with(client, "tls.key=classpath:tls/ec.p12 tls.trusted=classpath:tls/ca.crt tls.password=ENC")
-        .withBean(ConfigurationPropertiesBindHandlerAdvisor.class, () -> parent -> new Decryption())
+        .withBean(ConfigurationPropertiesBindHandlerAdvisor.class, () -> _ -> new Decryption())
         .run(context -> assertThat(context).hasNotFailed());
   }
 

@@ -215,8 +215,7 @@ final class WorkLifecycleTest {
     var stuck = new CompletableFuture<Void>();
     TestPropertyValues.of("spring.lifecycle.timeout-per-shutdown-phase=10ms").applyTo(context);
     context.registerBean(
-        Singleton.class,
-        () -> singleton().buildAsync(work -> task(work).thenCompose(cancelled -> stuck)));
+        Singleton.class, () -> singleton().buildAsync(work -> task(work).thenCompose(_ -> stuck)));
     refresh();
 
     assertThat(during(context::restart)).containsExactly("stop task");

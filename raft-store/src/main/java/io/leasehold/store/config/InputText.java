@@ -61,7 +61,7 @@ public final class InputText {
     try {
       // Guava allows brackets only around IPv6, but a template for both families always has them.
       address = HostAndPort.fromString(text.replaceFirst("^\\[([^:\\]]+)]:", "$1:"));
-    } catch (IllegalArgumentException e) {
+    } catch (IllegalArgumentException _) {
       throw failure.apply(text.matches(".*:\\d{5,}") ? badPort : "is malformed");
     }
     if (!address.hasPort() || !address.getHost().matches("[^\\[\\]]+")) {

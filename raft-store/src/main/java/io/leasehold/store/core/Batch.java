@@ -67,10 +67,10 @@ public record Batch(Optional<Origin> origin, List<Command> commands) {
   }
 
   boolean abandonsSession() {
-    return commands.size() == 1 && commands.get(0) instanceof Command.AbandonSession;
+    return commands.size() == 1 && commands.getFirst() instanceof Command.AbandonSession;
   }
 
   boolean opensSession() {
-    return commands.size() == 1 && commands.get(0) instanceof Command.OpenSession;
+    return commands.size() == 1 && commands.getFirst() instanceof Command.OpenSession;
   }
 }

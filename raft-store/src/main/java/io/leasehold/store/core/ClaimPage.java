@@ -23,7 +23,7 @@ public record ClaimPage(Reply.Held held, Optional<Claim> next) {
       List<Claim> claims, int limit, Function<String, Optional<HeldLease>> leases) {
     return new ClaimPage(
         resolve(claims, leases),
-        claims.size() < limit ? Optional.empty() : Optional.of(claims.get(claims.size() - 1)));
+        claims.size() < limit ? Optional.empty() : Optional.of(claims.getLast()));
   }
 
   static Reply.Held resolve(List<Claim> claims, Function<String, Optional<HeldLease>> leases) {

@@ -43,7 +43,7 @@ final class Grants {
 
     List<Waiter> queue = new ArrayList<>(lease.queue());
     while (!queue.isEmpty()) {
-      Waiter next = queue.remove(0);
+      Waiter next = queue.removeFirst();
       if (isLiving(next)) {
         grant(lease.name(), next, queue, false);
         return;

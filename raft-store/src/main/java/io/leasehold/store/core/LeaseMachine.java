@@ -32,7 +32,7 @@ public final class LeaseMachine {
    */
   public Outcome apply(LeaseView table, Batch batch, Entry entry) {
     EntryOutcome outcome = applyAll(table, List.of(batch), entry);
-    return new Outcome(outcome.replies().get(0), outcome.changes(), outcome.events());
+    return new Outcome(outcome.replies().getFirst(), outcome.changes(), outcome.events());
   }
 
   /**
@@ -74,7 +74,7 @@ public final class LeaseMachine {
   }
 
   private static Step answered(BatchReply reply) {
-    return (transaction, entry) -> reply;
+    return (_, _) -> reply;
   }
 
   private Step admit(Transaction transaction, Grants grants, Batch batch, Entry entry) {
@@ -91,7 +91,7 @@ public final class LeaseMachine {
     Optional<Session> known = transaction.session(origin.session());
     if (known.isEmpty()) {
       return batch.opensSession()
-          ? open(transaction, (Command.OpenSession) batch.commands().get(0), origin, entry)
+          ? open(transaction, (Command.OpenSession) batch.commands().getFirst(), origin, entry)
           : withoutEffect(BatchReply.Status.SESSION_UNKNOWN, entry);
     }
     Session session = known.get();

@@ -159,7 +159,7 @@ final class LeaseRules {
     return transaction
         .lease(command.name())
         .filter(lease -> lease.isValidFor(session, command.token()))
-        .<Reply>map(lease -> new Reply.Confirmed())
+        .<Reply>map(_ -> new Reply.Confirmed())
         .orElseGet(Reply.NotHeld::new);
   }
 
@@ -247,7 +247,7 @@ final class LeaseRules {
     transaction
         .session(id)
         .filter(session -> !session.outlives(session.ttlNanos(), transaction.leaseTimeNanos()))
-        .filter(session -> transaction.claims(id).isEmpty())
+        .filter(_ -> transaction.claims(id).isEmpty())
         .ifPresent(this::endSession);
   }
 

@@ -83,7 +83,7 @@ public final class AuditLog {
     attributed.add(revoke);
     return CompletableFuture.completedFuture(request)
         .thenCompose(Supplier::get)
-        .whenComplete((value, failure) -> attributed.remove(revoke));
+        .whenComplete((_, _) -> attributed.remove(revoke));
   }
 
   /** Whether a command is an operator's request. */

@@ -39,7 +39,7 @@ public final class NameIndex<W> {
     (prefix ? byPrefix : byName)
         .computeIfPresent(
             name,
-            (any, watchers) -> {
+            (_, watchers) -> {
               if (watchers.size() == 1) {
                 return watchers.contains(watcher) ? null : watchers;
               }
@@ -47,7 +47,7 @@ public final class NameIndex<W> {
               return watchers;
             });
     if (prefix) {
-      prefixLengths.computeIfPresent(name.length(), (any, count) -> count == 1 ? null : count - 1);
+      prefixLengths.computeIfPresent(name.length(), (_, count) -> count == 1 ? null : count - 1);
     }
   }
 

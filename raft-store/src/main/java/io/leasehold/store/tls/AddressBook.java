@@ -26,7 +26,7 @@ public final class AddressBook {
 
   public void add(Member member) {
     nodes
-        .computeIfAbsent(key(member.host(), member.port()), any -> ConcurrentHashMap.newKeySet())
+        .computeIfAbsent(key(member.host(), member.port()), _ -> ConcurrentHashMap.newKeySet())
         .add(member.id());
   }
 

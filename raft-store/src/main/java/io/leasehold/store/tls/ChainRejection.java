@@ -52,7 +52,7 @@ record ChainRejection(String cause, String remedy) {
     try {
       List<String> usages = certificate.getExtendedKeyUsage();
       return usages == null || usages.stream().anyMatch(CLIENT_USAGE_OIDS::contains);
-    } catch (CertificateParsingException e) {
+    } catch (CertificateParsingException _) {
       return true; // left to the trust manager
     }
   }
@@ -89,14 +89,14 @@ record ChainRejection(String cause, String remedy) {
         .map(issuer ->
             new ChainRejection(
                 "the name constraints of %s do not permit a name of %s"
-                    .formatted(NodeNames.subject(issuer), NodeNames.describe(chain.get(0))),
+                    .formatted(NodeNames.subject(issuer), NodeNames.describe(chain.getFirst())),
                 "issue it with only permitted DNS or SPIFFE names, and set an identity mapping (tls.identity, client-identity)"));
   }
 
   /** Returns the name of the first issuer that is neither in the chain nor trusted. */
   private static Optional<String> missingIssuer(PemFiles pem) {
     List<X509Certificate> rest = new ArrayList<>(pem.chain());
-    X509Certificate last = rest.remove(0);
+    X509Certificate last = rest.removeFirst();
     while (Validity.issuer(last, pem.trusted()).isEmpty()) {
       Optional<X509Certificate> next = Validity.issuer(last, rest);
       if (next.isEmpty()) {

@@ -58,7 +58,7 @@ final class ExpiringClients {
     client
         .validity()
         .upcoming(now)
-        .filter(warning -> isDue(client.identity(), now))
+        .filter(_ -> isDue(client.identity(), now))
         .ifPresent(warning ->
             LOG.warn(
                 "node {}: client {} is connected, and {}, unless that was done after it connected",

@@ -70,7 +70,7 @@ public final class FileWatch implements AutoCloseable {
     while (closed.getCount() > 0) {
       try {
         watch(poll);
-      } catch (InterruptedException | OutOfMemoryError ignored) {
+      } catch (InterruptedException | OutOfMemoryError _) {
         // Keep polling until close(). Do not log, because that would need memory.
       }
     }
@@ -106,7 +106,7 @@ public final class FileWatch implements AutoCloseable {
         stamps.add(attributes.lastModifiedTime());
         stamps.add(attributes.size());
         stamps.add(String.valueOf(attributes.fileKey()));
-      } catch (IOException e) {
+      } catch (IOException _) {
         stamps.add("missing");
       }
     }

@@ -21,8 +21,7 @@ public final class HandshakeThreads {
    * The number of threads. Leaves at least half of two or more processors to established
    * connections.
    */
-  public static final int COUNT =
-      Math.max(1, Math.min(4, Runtime.getRuntime().availableProcessors() / 2));
+  public static final int COUNT = Math.clamp(Runtime.getRuntime().availableProcessors() / 2, 1, 4);
 
   private final Executor pool;
   private final Deque<Runnable> first = new ArrayDeque<>();

@@ -123,7 +123,7 @@ public final class HttpsCertificate implements AutoCloseable {
       if (problem.isPresent()) {
         throw new IOException(problem.get());
       }
-      List<String> usages = pem.chain().get(0).getExtendedKeyUsage();
+      List<String> usages = pem.chain().getFirst().getExtendedKeyUsage();
       if (usages != null && Collections.disjoint(usages, SERVER_USAGES)) {
         throw new IOException(
             "the certificate in %s is not for servers; issue one with the extended key usage serverAuth"

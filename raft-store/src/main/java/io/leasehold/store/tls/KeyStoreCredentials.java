@@ -133,6 +133,6 @@ final class KeyStoreCredentials implements Credentials {
           "it contains %s private keys; export a key store with only this node's key"
               .formatted(aliases.size()));
     }
-    return aliases.get(0);
+    return aliases.getFirst();
   }
 }

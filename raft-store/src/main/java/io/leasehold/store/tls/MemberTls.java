@@ -203,7 +203,7 @@ public final class MemberTls implements AutoCloseable {
     try {
       List<X509Certificate> chain =
           Stream.of(session.getPeerCertificates()).map(X509Certificate.class::cast).toList();
-      String identity = NodeNames.requireClient(chain.get(0), config);
+      String identity = NodeNames.requireClient(chain.getFirst(), config);
       List<X509Certificate> trusted = loaded.trusted();
       return clients.connected(
           identity, Validity.of(chain, "that it presented", trusted, files), wallClock.instant());

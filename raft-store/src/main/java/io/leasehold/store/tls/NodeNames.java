@@ -149,7 +149,7 @@ public final class NodeNames {
           .filter(name -> TYPES.containsKey(name.get(0)))
           .map(name -> TYPES.get(name.get(0)) + name.get(1))
           .toList();
-    } catch (CertificateParsingException e) {
+    } catch (CertificateParsingException _) {
       return List.of();
     }
   }

@@ -40,7 +40,7 @@ final class PemCredentials implements Credentials {
       return fromPkcs8(Asn1Depth.checked(bytes));
     }
     // Like OpenSSL, take the first key.
-    PemBlock key = keys.get(0);
+    PemBlock key = keys.getFirst();
     byte[] der = key.der(); // Here, so that the password is not blamed for a malformed block.
     return key.label().equals(PKCS8) ? fromPkcs8(der) : converted(key);
   }

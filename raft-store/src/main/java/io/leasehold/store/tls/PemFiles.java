@@ -115,7 +115,7 @@ public record PemFiles(PrivateKey key, List<X509Certificate> chain, X509TrustMan
       signature.initVerify(certificate.getPublicKey());
       signature.update((byte) 0);
       return signature.verify(signed);
-    } catch (InvalidKeyException | SignatureException e) {
+    } catch (InvalidKeyException | SignatureException _) {
       return false; // a different key type
     } catch (NoSuchAlgorithmException e) {
       throw new IOException("this JVM has no signature algorithm for " + key.getAlgorithm(), e);
@@ -209,7 +209,7 @@ public record PemFiles(PrivateKey key, List<X509Certificate> chain, X509TrustMan
   /** Omits the private key. */
   @Override
   public String toString() {
-    return chain.get(0).getSubjectX500Principal().toString();
+    return chain.getFirst().getSubjectX500Principal().toString();
   }
 
   private interface Part<T> {

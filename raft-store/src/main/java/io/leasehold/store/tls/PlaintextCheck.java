@@ -66,7 +66,7 @@ public final class PlaintextCheck {
   private static List<InetAddress> addresses(String host) {
     try {
       return List.of(InetAddress.getAllByName(host));
-    } catch (UnknownHostException e) {
+    } catch (UnknownHostException _) {
       return List.of();
     }
   }

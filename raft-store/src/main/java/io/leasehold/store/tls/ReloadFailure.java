@@ -30,7 +30,7 @@ public final class ReloadFailure {
    */
   public synchronized Optional<String> record(Optional<String> failure, Instant now) {
     Instant since = failingSince.filter(now::isAfter).orElse(now);
-    failingSince = failure.map(any -> since);
+    failingSince = failure.map(_ -> since);
     warning = now.isBefore(since.plus(GRACE)) ? Optional.empty() : failure.map(this::describe);
     return log.due(failure, now);
   }

@@ -35,7 +35,7 @@ record Renewal(PemFiles previous, PemFiles next, TlsFiles files, Instant now) {
   private Optional<String> clientRejection(PemFiles pem, String cluster) {
     return failure(pem, pem)
         .map(failure -> ChainRejection.ofClient(pem, failure))
-        .or(() -> ChainRejection.ofClientCertificate(pem.chain().get(0)))
+        .or(() -> ChainRejection.ofClientCertificate(pem.chain().getFirst()))
         .or(() -> memberName(pem, cluster))
         .map(rejection -> rejection.describe(files))
         .or(() -> HandshakeLimits.chainProblem(pem, files).map(Quoted::line));
@@ -43,7 +43,7 @@ record Renewal(PemFiles previous, PemFiles next, TlsFiles files, Instant now) {
 
   /** Other names cannot be checked, because only the members have the clients' identity mapping. */
   private static Optional<ChainRejection> memberName(PemFiles pem, String cluster) {
-    return NodeNames.hasMemberUri(pem.chain().get(0), cluster)
+    return NodeNames.hasMemberUri(pem.chain().getFirst(), cluster)
         ? Optional.of(new ChainRejection("it names a member", "install a client's certificate"))
         : Optional.empty();
   }
@@ -53,15 +53,15 @@ record Renewal(PemFiles previous, PemFiles next, TlsFiles files, Instant now) {
    * still be loaded, as after the previous certificate has expired.
    */
   Optional<String> clientDefect() {
-    return ChainRejection.ofClientCertificate(next.chain().get(0))
+    return ChainRejection.ofClientCertificate(next.chain().getFirst())
         .map(rejection -> rejection.describe(files));
   }
 
   /** Returns why a member should keep its previous files, although it would start with the new. */
   Optional<String> memberProblem() {
     return HandshakeLimits.chainProblem(next, files)
-        .filter(any -> mayKeepPrevious())
-        .filter(any -> HandshakeLimits.chainProblem(previous, files).isEmpty());
+        .filter(_ -> mayKeepPrevious())
+        .filter(_ -> HandshakeLimits.chainProblem(previous, files).isEmpty());
   }
 
   /** An invalid certificate is not worth keeping, and a removed CA must not stay trusted. */

@@ -40,7 +40,7 @@ public final class TlsCheck {
   public static Optional<String> chainWarning(TlsFiles files) {
     try {
       return HandshakeLimits.chainProblem(PemFiles.readOwn(files), files);
-    } catch (IOException e) {
+    } catch (IOException _) {
       return Optional.empty(); // ofMember reports it
     }
   }
@@ -48,7 +48,7 @@ public final class TlsCheck {
   /** Checks that the certificate names this member, is valid and is signed by a trusted CA. */
   static void requireOwn(PemFiles pem, StoreConfig config, TlsFiles files, Instant now)
       throws IOException {
-    X509Certificate certificate = pem.chain().get(0);
+    X509Certificate certificate = pem.chain().getFirst();
     if (!NodeNames.in(certificate, config).contains(config.nodeId())) {
       throw new IOException(
           "the certificate in %s %s"

@@ -106,7 +106,7 @@ public final class Validity {
       List<X509Certificate> trusted,
       TlsFiles files) {
     List<X509Certificate> rest = new ArrayList<>(certificates);
-    X509Certificate last = rest.remove(0);
+    X509Certificate last = rest.removeFirst();
     List<Period> chain = new ArrayList<>(List.of(Period.of("the certificate " + where, last)));
     Optional<X509Certificate> authority = issuer(last, trusted);
     while (authority.isEmpty()) {
@@ -139,14 +139,14 @@ public final class Validity {
     try {
       certificate.verify(issuer.getPublicKey());
       return true;
-    } catch (GeneralSecurityException e) {
+    } catch (GeneralSecurityException _) {
       return false;
     }
   }
 
   /** Returns the first expiry. */
   public Instant until() {
-    return byExpiry.get(0).until();
+    return byExpiry.getFirst().until();
   }
 
   /** Returns why peers reject the certificate. The JDK ignores the dates of a trusted CA. */
@@ -157,7 +157,8 @@ public final class Validity {
   /** Returns the problem, or a warning about an expired CA or an {@link #upcoming} expiry. */
   public Optional<String> warning(Instant now) {
     return problem(now)
-        .or(() -> now.isAfter(until()) ? Optional.of(byExpiry.get(0).expired()) : upcoming(now));
+        .or(() ->
+            now.isAfter(until()) ? Optional.of(byExpiry.getFirst().expired()) : upcoming(now));
   }
 
   /**

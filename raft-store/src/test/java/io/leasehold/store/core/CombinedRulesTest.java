@@ -30,7 +30,7 @@ final class CombinedRulesTest {
 
     EntryOutcome outcome = apply(batch(B, queue("b", 1)), batch(A, release(1)));
 
-    BatchReply waiter = outcome.replies().get(0);
+    BatchReply waiter = outcome.replies().getFirst();
     assertThat(waiter.replies()).containsExactly(new Reply.Queued());
     assertThat(waiter.news()).containsExactly(granted(B, "b", 2, 1));
     assertThat(waiter.heldDigest()).isEqualTo(Session.digestWith(0, 2));
@@ -40,7 +40,8 @@ final class CombinedRulesTest {
 
   @Test
   void replyDoesNotConfirmAGrantThatALaterBatchEnded() {
-    BatchReply first = apply(batch(A, acquire("a", 1)), batch(B, reclaim("a", 1))).replies().get(0);
+    BatchReply first =
+        apply(batch(A, acquire("a", 1)), batch(B, reclaim("a", 1))).replies().getFirst();
 
     assertThat(first.news()).containsExactly(takenOver(A, "a", 1, B, "a"));
     assertThat(first.heldDigest()).isZero();
@@ -60,7 +61,7 @@ final class CombinedRulesTest {
   void sessionsAreRenewedBeforeAnyCommandRuns() {
     scenario.with(A, acquire("a", 1)).at(10_000);
 
-    assertThat(apply(batch(B, acquire("b", 1)), batch(A)).replies().get(0).replies())
+    assertThat(apply(batch(B, acquire("b", 1)), batch(A)).replies().getFirst().replies())
         .containsExactly(new Reply.HeldByOther(TestData.holder(A, "a"), 1));
   }
 
@@ -71,7 +72,7 @@ final class CombinedRulesTest {
 
     EntryOutcome outcome = apply(batch(B, queue("b", 1)), batch(A, release(1)));
 
-    assertThat(outcome.replies().get(0)).isEqualTo(original);
+    assertThat(outcome.replies().getFirst()).isEqualTo(original);
     assertThat(scenario.table().news(B)).containsExactly(granted(B, "b", 2, 1));
     assertThat(outcome.concernsOthers()).isTrue();
   }

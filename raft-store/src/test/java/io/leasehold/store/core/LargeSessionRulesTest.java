@@ -75,7 +75,7 @@ final class LargeSessionRulesTest {
   void abandoningMustBeTheOnlyCommand() {
     Outcome outcome = scenario.send(A, ABANDON, TestData.confirm(1));
 
-    assertThat(outcome.reply().replies().get(0)).isInstanceOf(Reply.Refused.class);
+    assertThat(outcome.reply().replies().getFirst()).isInstanceOf(Reply.Refused.class);
     assertThat(expireDue()).isEmpty();
   }
 

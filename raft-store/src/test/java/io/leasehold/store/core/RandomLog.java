@@ -158,7 +158,7 @@ public final class RandomLog {
           new Command.Revoke(
               name, someToken(nodes.get(random.nextInt(nodes.size())), name), "why", flip(4));
       case 12 -> random.nextInt(8) == 0 ? new Command.CloseSession() : acquire(node, name, flip(2));
-      default -> invalidCommands(1).get(0);
+      default -> invalidCommands(1).getFirst();
     };
   }
 

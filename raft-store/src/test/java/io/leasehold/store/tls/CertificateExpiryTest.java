@@ -418,6 +418,6 @@ final class CertificateExpiryTest {
   }
 
   private static X509Certificate leaf(TlsFiles files) throws IOException {
-    return PemFiles.read(files).chain().get(0);
+    return PemFiles.read(files).chain().getFirst();
   }
 }

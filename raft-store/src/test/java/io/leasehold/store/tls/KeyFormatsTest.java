@@ -121,6 +121,6 @@ final class KeyFormatsTest {
   private static String subjectOf(TlsFiles files) throws IOException {
     PemFiles read = PemFiles.read(files);
     read.requireTrusted(files);
-    return read.chain().get(0).getSubjectX500Principal().getName();
+    return read.chain().getFirst().getSubjectX500Principal().getName();
   }
 }

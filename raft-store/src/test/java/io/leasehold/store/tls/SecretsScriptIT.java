@@ -204,7 +204,7 @@ final class SecretsScriptIT {
         new TlsFiles(in.resolve(owner + ".key"), in.resolve(owner + ".crt"), in.resolve("ca.crt"));
     PemFiles pem = PemFiles.read(files);
     pem.requireTrusted(files);
-    return pem.chain().get(0).getSubjectAlternativeNames().iterator().next().get(1).toString();
+    return pem.chain().getFirst().getSubjectAlternativeNames().iterator().next().get(1).toString();
   }
 
   private String mode(String file) throws IOException {

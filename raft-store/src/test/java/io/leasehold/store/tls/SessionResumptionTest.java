@@ -130,7 +130,7 @@ final class SessionResumptionTest {
   @EnumSource
   void resumptionEndsWhenThePeersCertificateOrIntermediateExpires(Side side) throws IOException {
     connectAndResume(side);
-    now = PemFiles.read(ofMember.get(0)).chain().get(1).getNotAfter().toInstant();
+    now = PemFiles.read(ofMember.getFirst()).chain().get(1).getNotAfter().toInstant();
     assertThat(resumes()).isTrue();
     X509Certificate renewed = present(side, 1);
     now = now.plusMillis(1);
@@ -160,7 +160,7 @@ final class SessionResumptionTest {
     reload("own", ownRenewed.key(), ownRenewed.certificates());
 
     assertThat(connect().getSession().getLocalCertificates())
-        .containsExactly(PemFiles.read(ownRenewed).chain().get(0));
+        .containsExactly(PemFiles.read(ownRenewed).chain().getFirst());
     assertThat(resumes()).isTrue();
   }
 
@@ -237,7 +237,7 @@ final class SessionResumptionTest {
   private X509Certificate present(Side side, int index) throws IOException {
     PemFiles pem = PemFiles.read((side == Side.CLIENT_PORT ? ofClient : ofMember).get(index));
     peerKeys.updateIdentityCredentials(pem.chain().toArray(X509Certificate[]::new), pem.key());
-    return pem.chain().get(0);
+    return pem.chain().getFirst();
   }
 
   private void reload(String name, Path... parts) throws IOException {

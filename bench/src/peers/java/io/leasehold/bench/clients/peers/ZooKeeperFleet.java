@@ -49,7 +49,7 @@ public final class ZooKeeperFleet implements FleetStore {
     int number = 0;
     for (Member member : plan.members()) {
       number++;
-      lines.add("server." + number + "=" + member.address() + ":" + FreePorts.find(1).get(0));
+      lines.add("server." + number + "=" + member.address() + ":" + FreePorts.find(1).getFirst());
       Path data = Files.createDirectory(plan.folder().resolve(member.id()));
       Files.writeString(data.resolve("myid"), Integer.toString(number));
       identities.add(member.id());

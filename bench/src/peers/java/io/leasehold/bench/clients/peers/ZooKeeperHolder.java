@@ -76,7 +76,7 @@ final class ZooKeeperHolder implements FleetStore.Client {
     long sent = System.nanoTime();
     session.multi(
         operations,
-        (code, path, context, results) -> {
+        (code, _, _, _) -> {
           // NODEEXISTS: an earlier attempt succeeded, but its response was lost.
           boolean done = code == Code.OK.intValue() || code == Code.NODEEXISTS.intValue();
           if (done) {

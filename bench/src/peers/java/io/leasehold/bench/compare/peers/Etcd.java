@@ -134,7 +134,7 @@ public final class Etcd implements Peer {
                   response ->
                       response.getEvents().stream()
                           .filter(event -> event.getEventType() == EventType.PUT)
-                          .forEach(event -> onGrant.run()));
+                          .forEach(_ -> onGrant.run()));
     }
 
     private static ByteSequence key(String name) {

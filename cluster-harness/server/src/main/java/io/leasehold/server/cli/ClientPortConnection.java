@@ -107,7 +107,7 @@ final class ClientPortConnection implements Connection {
     List<LeaseStatus> all = new ArrayList<>();
     List<LeaseStatus> page;
     do {
-      String after = all.isEmpty() ? "" : all.get(all.size() - 1).name();
+      String after = all.isEmpty() ? "" : all.getLast().name();
       page = await(inspector().listPrefix(prefix, after, PAGE_SIZE));
       all.addAll(page);
     } while (page.size() == PAGE_SIZE);
@@ -165,7 +165,7 @@ final class ClientPortConnection implements Connection {
     await(admin().removeMember(id));
     try {
       return members().without(id);
-    } catch (LeaseException e) {
+    } catch (LeaseException _) {
       return before.without(id);
     }
   }
@@ -239,7 +239,7 @@ final class ClientPortConnection implements Connection {
 
     @Override
     public void read(String lease) {
-      await(inspector().find(lease).handle((status, failure) -> true));
+      await(inspector().find(lease).handle((_, _) -> true));
     }
   }
 }

@@ -22,7 +22,7 @@ final class EventQueue {
       while (!closed && !queued) {
         queued = queue.offer(Optional.of(event), 1, TimeUnit.SECONDS);
       }
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
   }

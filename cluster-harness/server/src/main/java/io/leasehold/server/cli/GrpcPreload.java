@@ -47,7 +47,7 @@ final class GrpcPreload {
   /** Guesses without parsing. A wrong guess costs only time. */
   static boolean expectsClientPort(List<String> args, Map<String, String> environment) {
     return !args.isEmpty()
-        && !args.get(0).equals("node")
+        && !args.getFirst().equals("node")
         && !hasOption(args, "--http")
         && (hasOption(args, "--connect") || environment.containsKey("LEASEHOLD_CONNECT"));
   }

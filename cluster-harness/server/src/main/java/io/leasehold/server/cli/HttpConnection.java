@@ -39,7 +39,7 @@ final class HttpConnection implements Connection {
 
   HttpConnection(List<NodeClient> clients, Optional<String> token) {
     nodes = clients.stream().map(client -> token.map(client::withToken).orElse(client)).toList();
-    node = nodes.get(0);
+    node = nodes.getFirst();
   }
 
   @Override
@@ -47,7 +47,7 @@ final class HttpConnection implements Connection {
     StatusView status = await(node.status());
     // The rest of the status is useful even if the tolerance request fails.
     CompletableFuture<OptionalInt> tolerance =
-        node.failureTolerance().exceptionally(failure -> OptionalInt.empty());
+        node.failureTolerance().exceptionally(_ -> OptionalInt.empty());
     // The tolerance check waits for unresponsive members, which must not delay this node's status.
     if (!needsTolerance) {
       tolerance = tolerance.completeOnTimeout(OptionalInt.empty(), 1, TimeUnit.SECONDS);

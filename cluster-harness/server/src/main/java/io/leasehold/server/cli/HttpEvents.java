@@ -61,7 +61,7 @@ final class HttpEvents implements EventSource {
               sawHeartbeat.set(true);
               reportGap.run();
             });
-    var _ = ended.whenComplete((done, failure) -> events.wake());
+    var _ = ended.whenComplete((_, _) -> events.wake());
     return new Attempt(events, sawHeartbeat, ended);
   }
 
@@ -104,7 +104,7 @@ final class HttpEvents implements EventSource {
       reconnecting = true;
       warnings.accept("lost the connection to " + node.at() + "; reconnecting");
     }
-    reportAccessProblem(attempt.ended().handle((done, failure) -> failure).join());
+    reportAccessProblem(attempt.ended().handle((_, failure) -> failure).join());
     LockSupport.parkNanos(RETRY_DELAY.toNanos());
     attempt = connect(true);
   }

@@ -94,7 +94,7 @@ public final class LeaseholdCommand implements Callable<Integer> {
         .ifPresent(node -> node.registerConverter(Path.class, Path::of));
     commandLine
         .getCommandSpec()
-        .preprocessor((arguments, spec, option, info) -> {
+        .preprocessor((arguments, _, _, _) -> {
           LocaleInput.checkArguments(commandLine, arguments);
           return false;
         });
@@ -143,7 +143,7 @@ public final class LeaseholdCommand implements Callable<Integer> {
     if (unmatched.isEmpty()) {
       return String.valueOf(e.getMessage());
     }
-    String first = unmatched.get(0);
+    String first = unmatched.getFirst();
     if (first.startsWith("-")) {
       return "unknown option " + first;
     }

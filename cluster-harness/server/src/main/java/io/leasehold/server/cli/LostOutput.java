@@ -46,7 +46,7 @@ final class LostOutput {
       return exitCode;
     }
     List<CommandLine> commands = root.getParseResult().asCommandLineList();
-    CommandLine last = commands.get(commands.size() - 1);
+    CommandLine last = commands.getLast();
     Object command = last.getCommand();
     if (command instanceof RunCommand) {
       return exitCode; // It has closed System.out, and passed stdout to its command.

@@ -85,7 +85,7 @@ final class NodeSources {
       explicit.override(ConfigFile.read(file, ignored::add));
     }
     if (fromEnvironment) {
-      explicit.override(SettingFlags.variables(environment, name -> true));
+      explicit.override(SettingFlags.variables(environment, _ -> true));
     }
     TextSource given =
         flags.given((setting, text) -> setting.syntax().isPath() ? text : InputText.strip(text));

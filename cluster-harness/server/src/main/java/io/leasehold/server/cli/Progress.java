@@ -50,7 +50,7 @@ final class Progress implements AutoCloseable {
     try {
       String target = Files.readSymbolicLink(Path.of("/proc/self/fd/2")).toString();
       return target.matches("/dev/(pts/|tty)\\d*") && !"dumb".equals(System.getenv("TERM"));
-    } catch (IOException e) {
+    } catch (IOException _) {
       return false;
     }
   }

@@ -84,7 +84,7 @@ final class RevokeCommand implements Callable<Integer> {
       json.print(
           spec,
           List.of(response),
-          colors ->
+          _ ->
               "Revoked %s, token %s%s. %s"
                       .formatted(Quoted.text(name), token, holder, outcome(connection, token))
                   + "\n");
@@ -105,7 +105,7 @@ final class RevokeCommand implements Callable<Integer> {
         return "That hold has ended.";
       }
       expiry = " in " + DurationFormat.roundedUp(Duration.ofMillis(after.remainingMillis()));
-    } catch (LeaseException | NodeCallException e) {
+    } catch (LeaseException | NodeCallException _) {
       // The revocation has succeeded, so report it without the time until expiry.
     }
     return "It stays held until its holder gives it up, or until it expires"
@@ -122,7 +122,7 @@ final class RevokeCommand implements Callable<Integer> {
     public Long convert(String text) {
       try {
         return Long.valueOf(text);
-      } catch (NumberFormatException e) {
+      } catch (NumberFormatException _) {
         throw new TypeConversionException(
             "a fencing token is a number, as `leases` shows it; pass a bearer token with --token-file");
       }

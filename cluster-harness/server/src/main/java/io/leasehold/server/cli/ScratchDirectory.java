@@ -51,7 +51,7 @@ final class ScratchDirectory implements AutoCloseable {
     delete();
     try {
       Runtime.getRuntime().removeShutdownHook(hook);
-    } catch (IllegalStateException e) {
+    } catch (IllegalStateException _) {
       // The JVM is already shutting down.
     }
   }

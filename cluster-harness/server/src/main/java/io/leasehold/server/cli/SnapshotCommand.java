@@ -49,8 +49,7 @@ final class SnapshotCommand implements Callable<Integer> {
       json.print(
           spec,
           List.of(taken),
-          colors ->
-              "The newest snapshot of " + taken.node() + " is at index " + taken.index() + ".\n");
+          _ -> "The newest snapshot of " + taken.node() + " is at index " + taken.index() + ".\n");
       return 0;
     }
   }

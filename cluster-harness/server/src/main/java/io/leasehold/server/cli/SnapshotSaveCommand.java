@@ -76,7 +76,7 @@ final class SnapshotSaveCommand implements Callable<Integer> {
       PlatformFiles.CURRENT.force(download);
       PlatformFiles.CURRENT.publish(download, file);
       return source;
-    } catch (FileAlreadyExistsException e) {
+    } catch (FileAlreadyExistsException _) {
       throw alreadyExists();
     } catch (IOException e) {
       throw new CommandFailedException(

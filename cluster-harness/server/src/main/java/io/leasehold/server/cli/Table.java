@@ -70,7 +70,7 @@ final class Table {
   }
 
   String text(Colors colors) {
-    int columns = rows.get(0).length;
+    int columns = rows.getFirst().length;
     int[] widths = new int[columns];
     for (Cell[] row : rows) {
       for (int i = 0; i < columns; i++) {

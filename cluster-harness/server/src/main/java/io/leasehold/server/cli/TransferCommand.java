@@ -50,7 +50,7 @@ final class TransferCommand implements Callable<Integer> {
           json.print(
               spec,
               List.of(new TransferAnswer(true, candidate)),
-              colors -> candidate + " is now the leader.\n");
+              _ -> candidate + " is now the leader.\n");
           return 0;
         }
         failures.add(failure.get());

@@ -77,7 +77,7 @@ final class WatchCommand implements Callable<Integer> {
         }
         print(out, event, colored(event));
       }
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
     return 0;

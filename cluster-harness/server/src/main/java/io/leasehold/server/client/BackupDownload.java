@@ -45,7 +45,7 @@ final class BackupDownload implements BodyHandler<String> {
     public CompletionStage<String> getBody() {
       return target
           .getBody()
-          .whenComplete((path, failure) -> deleteIf(created && failure != null))
+          .whenComplete((_, failure) -> deleteIf(created && failure != null))
           .thenApply(Path::toString);
     }
 

@@ -80,7 +80,7 @@ public final class Digests {
 
     @Override
     public void read(String lease) {
-      NodeClient.await(nodes.get(0).find(lease).handle((row, failure) -> true));
+      NodeClient.await(nodes.getFirst().find(lease).handle((_, _) -> true));
     }
   }
 }

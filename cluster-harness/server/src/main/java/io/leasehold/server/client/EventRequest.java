@@ -30,8 +30,7 @@ record EventRequest(NodeTransport node, String prefix) {
     BodyHandler<String> body =
         info ->
             NodeResponses.isOk(info.statusCode(), info.headers(), NodeResponses.EVENTS)
-                ? BodySubscribers.fromLineSubscriber(
-                    lines, done -> "", StandardCharsets.UTF_8, null)
+                ? BodySubscribers.fromLineSubscriber(lines, _ -> "", StandardCharsets.UTF_8, null)
                 : BodySubscribers.ofString(StandardCharsets.UTF_8);
     CompletableFuture<HttpResponse<String>> sent = node.http().sendAsync(request, body);
     var unusedResponse =
@@ -46,7 +45,7 @@ record EventRequest(NodeTransport node, String prefix) {
           }
         });
     var unusedCancel =
-        ended.whenComplete((done, failure) -> {
+        ended.whenComplete((_, _) -> {
           if (ended.isCancelled()) {
             lines.cancel();
             sent.cancel(true);

@@ -29,7 +29,7 @@ record LeasePages(NodeTransport node) {
     all.addAll(page);
     return page.size() < PAGE_SIZE
         ? CompletableFuture.completedFuture(List.copyOf(all))
-        : page(prefix, page.get(page.size() - 1).name(), PAGE_SIZE)
+        : page(prefix, page.getLast().name(), PAGE_SIZE)
             .thenCompose(next -> collect(prefix, next, all));
   }
 }

@@ -226,7 +226,7 @@ public final class NodeClient {
    * @param file must not exist
    */
   public CompletableFuture<Path> backup(Path file) {
-    return backup(file, (written, total) -> {});
+    return backup(file, (_, _) -> {});
   }
 
   /** Like {@link #backup(Path)}, and reports the progress of the download. */

@@ -66,7 +66,7 @@ final class NodeResponses {
     JsonNode body;
     try {
       body = Wire.tree(response.body().getBytes(StandardCharsets.UTF_8));
-    } catch (IOException e) {
+    } catch (IOException _) {
       return foreign(node, response.statusCode());
     }
     String error = body.path("error").asString("");

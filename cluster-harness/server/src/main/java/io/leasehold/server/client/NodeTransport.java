@@ -84,7 +84,7 @@ record NodeTransport(
           } else if (NodeResponses.isOk(response.statusCode(), response.headers(), contentType)) {
             try {
               result.complete(requireNonNull(reader.apply(response.body())));
-            } catch (RuntimeException e) {
+            } catch (RuntimeException _) {
               result.completeExceptionally(NodeResponses.foreign(at, response.statusCode()));
             }
           } else {
@@ -92,7 +92,7 @@ record NodeTransport(
           }
         });
     var unusedCancel =
-        result.whenComplete((done, failure) -> {
+        result.whenComplete((_, _) -> {
           if (result.isCancelled()) {
             sent.cancel(true);
           }

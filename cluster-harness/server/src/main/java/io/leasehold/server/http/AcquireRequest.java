@@ -79,7 +79,7 @@ final class AcquireRequest {
       handle.grants++;
       exchange.then(
           lookUp(settings.name()).thenCompose(AcquireRequest::afterPendingInput),
-          (stored, none) -> {
+          (stored, _) -> {
             granted(handle, Objects.requireNonNullElse(stored, Optional.empty()));
             handles.release(handle, exchange);
           });
@@ -98,7 +98,7 @@ final class AcquireRequest {
     return CompletableFuture.completedFuture(name)
         .thenCompose(inspector::find)
         .orTimeout(LOOKUP_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
-        .exceptionally(failure -> Optional.empty());
+        .exceptionally(_ -> Optional.empty());
   }
 
   private void granted(Handle handle, Optional<LeaseStatus> stored) {
@@ -132,7 +132,7 @@ final class AcquireRequest {
     }
     exchange.then(
         inspector.find(exchange.name()),
-        (found, failure) ->
+        (found, _) ->
             exchange.answer(
                 new AcquireAnswer(
                     false,

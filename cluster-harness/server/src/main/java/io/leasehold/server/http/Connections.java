@@ -19,7 +19,7 @@ import java.util.function.Consumer;
 final class Connections<C> {
 
   /** A quarter of the process' file descriptors, but at least 200 and at most 2,000. */
-  static final int OPEN_MAX = (int) Math.max(200, Math.min(2_000, descriptorLimit() / 4));
+  static final int OPEN_MAX = Math.clamp(descriptorLimit() / 4, 200, 2_000);
 
   /**
    * The idle connections that are kept, so that new ones do not evict each other before their first

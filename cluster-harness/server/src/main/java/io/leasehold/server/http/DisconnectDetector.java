@@ -39,7 +39,7 @@ final class DisconnectDetector {
               Collectors.toUnmodifiableMap(
                   option -> NioChannelOption.of((SocketOption<Integer>) option),
                   option -> values.getOrDefault(option.name(), 0)));
-    } catch (IOException e) {
+    } catch (IOException _) {
       return Map.of();
     }
   }

@@ -79,14 +79,14 @@ final class EventFeed {
     if (member.isPresent()) {
       subscribe(exchange, prefix);
       // Counts the stream against the budget for about as long as the watch's first read takes.
-      exchange.then(inspector.listPrefix(prefix, "", 1), (page, failure) -> {});
+      exchange.then(inspector.listPrefix(prefix, "", 1), (_, _) -> {});
       return;
     }
     // A watch does not report a missing permission, so test the permission with a read. Other
     // failures of the read are ignored, because the watch retries by itself.
     exchange.then(
         inspector.listPrefix(prefix, "", 1),
-        (page, failure) -> {
+        (_, failure) -> {
           if (failure != null && Futures.unwrap(failure) instanceof LeaseDeniedException) {
             exchange.refuse(failure);
           } else {

@@ -94,7 +94,7 @@ final class EventStream {
     }
     var _ = response.write(batch.toString());
     if (response.writeQueueFull()) {
-      response.drainHandler(room -> drain());
+      response.drainHandler(_ -> drain());
     } else {
       loop.execute(this::drain);
     }

@@ -54,7 +54,7 @@ public final class Exchange {
     this.query = query;
     this.body = body;
     this.disconnected = request.response().closed();
-    request.response().closeHandler(closed -> onDisconnect());
+    request.response().closeHandler(_ -> onDisconnect());
   }
 
   /** Returns when the request was read, as a unique {@link HttpPort#nanos}. It may start later. */
@@ -247,7 +247,7 @@ public final class Exchange {
             .putHeader("Content-Length", Integer.toString(bytes.length()))
             .putHeader("Cache-Control", "no-store")
             .end(content)
-            .onComplete(sent -> unsent.close());
+            .onComplete(_ -> unsent.close());
   }
 
   /**
@@ -265,7 +265,7 @@ public final class Exchange {
             .putHeader("Content-Type", contentType)
             .putHeader("Cache-Control", "no-store")
             .sendFile(file.toString())
-            .onComplete(done -> sent.run());
+            .onComplete(_ -> sent.run());
   }
 
   /** Responds with the error that corresponds to a failure. */

@@ -74,7 +74,7 @@ final class Handles {
   void release(Handle handle, Exchange exchange) {
     OptionalLong token = handle.lease.fencingToken();
     if (handle.requests == 1 && token.isPresent() && handle.reportedToken != token.getAsLong()) {
-      exchange.then(handle.lease.release(), (done, failure) -> release(handle, exchange));
+      exchange.then(handle.lease.release(), (_, _) -> release(handle, exchange));
       return;
     }
     handle.requests--;

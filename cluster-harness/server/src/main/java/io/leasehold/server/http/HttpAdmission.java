@@ -126,7 +126,7 @@ final class HttpAdmission {
   }
 
   void run(Exchange exchange, Work work, Runnable request) {
-    admit(exchange, work, Optional.empty(), place -> request.run());
+    admit(exchange, work, Optional.empty(), _ -> request.run());
   }
 
   private void admit(

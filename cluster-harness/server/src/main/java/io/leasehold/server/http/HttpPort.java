@@ -242,7 +242,7 @@ public final class HttpPort implements Executor, AutoCloseable {
   @Override
   public void execute(Runnable task) {
     try {
-      context.runOnContext(ignored -> task.run());
+      context.runOnContext(_ -> task.run());
     } catch (RejectedExecutionException e) {
       LOG.debug("the event loop has stopped; dropping a late task", e);
     }
@@ -250,7 +250,7 @@ public final class HttpPort implements Executor, AutoCloseable {
 
   /** Runs a task on the event loop after a delay. */
   public Timer.Cancellable later(Duration delay, Runnable task) {
-    long timer = vertx.setTimer(delay.toMillis(), fired -> execute(task));
+    long timer = vertx.setTimer(delay.toMillis(), _ -> execute(task));
     return () -> vertx.cancelTimer(timer);
   }
 
@@ -267,7 +267,7 @@ public final class HttpPort implements Executor, AutoCloseable {
 
   /** Runs a task on the event loop periodically, until this port is closed. */
   public void every(Duration period, Runnable task) {
-    vertx.setPeriodic(period.toMillis(), timer -> execute(task));
+    vertx.setPeriodic(period.toMillis(), _ -> execute(task));
   }
 
   private void opened(Channel connection) {
@@ -276,7 +276,7 @@ public final class HttpPort implements Executor, AutoCloseable {
     DisconnectDetector.keepAlive(connection);
     tls.ifPresent(layer -> layer.secure(connection));
     connections.opened(connection);
-    connection.closeFuture().addListener(end -> connections.closed(connection));
+    connection.closeFuture().addListener(_ -> connections.closed(connection));
   }
 
   static Channel channelOf(HttpConnection connection) {
@@ -302,7 +302,7 @@ public final class HttpPort implements Executor, AutoCloseable {
         var _ = request.connection().close();
       }
     });
-    request.endHandler(end -> {
+    request.endHandler(_ -> {
       // From here on, a request is served even if its caller leaves: it may be a release.
       if (!request.response().ended() && !request.response().closed()) {
         long arrival = Math.max(lastArrival + 1, nanos());
@@ -315,7 +315,7 @@ public final class HttpPort implements Executor, AutoCloseable {
             () -> serve(request, arrival, denial, body, service));
       }
     });
-    request.exceptionHandler(failure -> rejectMalformed(request));
+    request.exceptionHandler(_ -> rejectMalformed(request));
   }
 
   /** A denial is final: the request has no ordering key, even if its token becomes valid. */
@@ -347,7 +347,7 @@ public final class HttpPort implements Executor, AutoCloseable {
       return;
     }
     connections.requestStarted(channelOf(request.connection()));
-    request.response().endHandler(end -> connections.requestEnded(channelOf(request.connection())));
+    request.response().endHandler(_ -> connections.requestEnded(channelOf(request.connection())));
     Exchange current = new Exchange(request, arrival, this, List.of(), Map.of(), new byte[0]);
     if (denial.isPresent()) {
       current.refuse(denial.get());
@@ -383,7 +383,7 @@ public final class HttpPort implements Executor, AutoCloseable {
             .putHeader("Content-Type", "application/json; charset=utf-8")
             .putHeader("Connection", "close")
             .end(text)
-            .onComplete(sent -> request.connection().close());
+            .onComplete(_ -> request.connection().close());
   }
 
   /** Stops listening, and gives pending responses one second to complete. Idempotent. */
@@ -401,7 +401,7 @@ public final class HttpPort implements Executor, AutoCloseable {
       step.get(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
     } catch (ExecutionException | TimeoutException e) {
       LOG.warn("the HTTP server did not shut down gracefully", e);
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
   }

@@ -66,7 +66,7 @@ final class HttpUsage {
       connections.put(connection, identity);
       accounts.add(identity, Resource.CONNECTIONS, 1);
       if (!wasCounted) {
-        connection.closeFuture().addListener(closed -> disconnect(connection));
+        connection.closeFuture().addListener(_ -> disconnect(connection));
       }
     }
     return rejection;

@@ -104,7 +104,7 @@ public final class IdentityTokens implements AutoCloseable {
       if (fault.isPresent()) {
         throw new IOException("line %s %s".formatted(number, fault.get()));
       }
-      if (!parsed.computeIfAbsent(hash(token), any -> identity).equals(identity)) {
+      if (!parsed.computeIfAbsent(hash(token), _ -> identity).equals(identity)) {
         throw new IOException(
             "line %s has the token of another identity; give each its own".formatted(number));
       }
@@ -124,7 +124,7 @@ public final class IdentityTokens implements AutoCloseable {
     }
     return sharedToken
         .filter(token::equals)
-        .map(same -> "has the token of --http-token-file, which permits everything; use another");
+        .map(_ -> "has the token of --http-token-file, which permits everything; use another");
   }
 
   private static String hash(String token) {

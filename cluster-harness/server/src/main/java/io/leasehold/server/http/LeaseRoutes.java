@@ -222,7 +222,7 @@ final class LeaseRoutes {
     handle.reportedToken = 0; // The grant has ended locally, whatever the store responds.
     exchange.then(
         released,
-        (done, failure) -> {
+        (_, failure) -> {
           handles.release(handle, exchange);
           if (failure != null) {
             exchange.refuse(failure);

@@ -71,14 +71,14 @@ final class Listings {
     CompletionStage<Void> read = CompletableFuture.completedFuture(null);
     for (String prefix : prefixes) {
       read =
-          read.thenCompose(done ->
+          read.thenCompose(_ ->
               rows.size() == limit
                   ? CompletableFuture.completedFuture(null)
                   : inspector
                       .listPrefix(prefix, after, limit - rows.size())
                       .thenAccept(rows::addAll));
     }
-    return read.thenApply(done -> rows);
+    return read.thenApply(_ -> rows);
   }
 
   /** Encodes row by row, because one text would need several copies of the whole listing. */

@@ -62,7 +62,7 @@ final class MemberRoutes {
       throw Refusal.invalid("address", e.getMessage() == null ? "is invalid" : e.getMessage());
     }
     exchange.onSuccess(
-        forCaller(exchange).addMember(added).thenApply(done -> member.status()),
+        forCaller(exchange).addMember(added).thenApply(_ -> member.status()),
         status -> exchange.answer(StatusView.of(status)));
   }
 
@@ -74,7 +74,7 @@ final class MemberRoutes {
     exchange.requireNoArguments();
     String removed = exchange.name();
     exchange.onSuccess(
-        forCaller(exchange).removeMember(removed).thenApply(done -> member.status()),
+        forCaller(exchange).removeMember(removed).thenApply(_ -> member.status()),
         status -> exchange.answer(StatusView.of(status).without(removed)));
   }
 

@@ -29,7 +29,7 @@ public final class RequestFields {
     JsonNode tree;
     try {
       tree = Wire.tree(body);
-    } catch (IOException | RuntimeException e) {
+    } catch (IOException | RuntimeException _) {
       throw Refusal.invalid("body", "body is not valid JSON, or has a duplicate field");
     }
     if (!tree.isObject()) {

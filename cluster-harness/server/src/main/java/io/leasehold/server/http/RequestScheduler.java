@@ -82,7 +82,7 @@ final class RequestScheduler {
 
   private void resume() {
     long away = ticker.nanos() - pausedNanos;
-    long slice = Math.max(SLICE.toNanos(), Math.min(away, SLICE_MAX.toNanos()));
+    long slice = Math.clamp(away, SLICE.toNanos(), SLICE_MAX.toNanos());
     usedNanos = 0;
     started = 0;
     try {

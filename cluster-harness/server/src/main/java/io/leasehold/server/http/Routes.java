@@ -112,7 +112,7 @@ final class Routes {
 
   /** Joins the segments of a lease name, because some proxies decode {@code %2F}. */
   private List<String> withWholeName(HttpMethod method, List<String> path) {
-    if (path.size() < 3 || !path.get(0).equals("leases") || path.contains("")) {
+    if (path.size() < 3 || !path.getFirst().equals("leases") || path.contains("")) {
       return path;
     }
     int last = path.size() - 1;

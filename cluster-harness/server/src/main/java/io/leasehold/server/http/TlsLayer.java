@@ -83,7 +83,7 @@ final class TlsLayer {
     // A caller may send close_notify, and then wait for this side to close the socket.
     handler
         .sslCloseFuture()
-        .addListener(closed -> connection.eventLoop().execute(() -> closeIfOpen(connection)));
+        .addListener(_ -> connection.eventLoop().execute(() -> closeIfOpen(connection)));
   }
 
   private static void closeIfOpen(Channel connection) {
@@ -114,7 +114,7 @@ final class TlsLayer {
     }
     try {
       var _ = awaited.await(LOOP_WAIT_MAX.toNanos(), TimeUnit.NANOSECONDS);
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
   }
@@ -144,7 +144,7 @@ final class TlsLayer {
           new HandshakeAdmission.Hello(
               () -> runPaced(step), () -> connection.eventLoop().execute(this::reject));
       handshakes.offer(hello, connection.remoteAddress(), true);
-      connection.closeFuture().addListener(closed -> handshakes.withdraw(hello));
+      connection.closeFuture().addListener(_ -> handshakes.withdraw(hello));
     }
 
     private void reject() {

@@ -53,9 +53,9 @@ final class UrlText {
           .newDecoder()
           .decode(ISO_8859_1.newEncoder().encode(CharBuffer.wrap(bytes)))
           .toString();
-    } catch (IllegalArgumentException e) {
+    } catch (IllegalArgumentException _) {
       throw Refusal.invalid(field, field + " has a % that is not followed by two hex digits");
-    } catch (CharacterCodingException e) {
+    } catch (CharacterCodingException _) {
       throw Refusal.invalid(field, field + " is not UTF-8 once decoded");
     }
   }

@@ -34,7 +34,7 @@ public final class Journal {
       String stream =
           Files.getAttribute(output, "unix:dev") + ":" + Files.getAttribute(output, "unix:ino");
       return new Journal(stream.equals(journalStream));
-    } catch (IOException | UnsupportedOperationException e) {
+    } catch (IOException | UnsupportedOperationException _) {
       return new Journal(false);
     }
   }

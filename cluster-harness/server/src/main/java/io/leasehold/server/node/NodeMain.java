@@ -85,7 +85,7 @@ public final class NodeMain {
         exitIfFailed(node);
       }
       never.await();
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
     return 0;
@@ -102,7 +102,7 @@ public final class NodeMain {
         return false;
       }
       NodeLog.toFile(process.directory().resolve(NodeLog.FILE), process.logLevel());
-    } catch (IOException e) {
+    } catch (IOException _) {
       // Continue without a log. Starting the store will report what is wrong with the directory.
       NodeLog.silent();
     }

@@ -39,7 +39,7 @@ final class ReadyFile {
     var _ =
         CompletableFuture.supplyAsync(check, delayed)
             .thenCompose(result -> result)
-            .exceptionally(failure -> false)
+            .exceptionally(_ -> false)
             .thenAccept(serves -> {
               if (serves) {
                 delayed.execute(() -> create(file));

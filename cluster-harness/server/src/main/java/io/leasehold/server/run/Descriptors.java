@@ -72,7 +72,7 @@ final class Descriptors {
         return "";
       }
       return " " + number + (mode == O_RDONLY ? "<" : mode == O_WRONLY ? ">>" : "<>") + link;
-    } catch (IOException e) {
+    } catch (IOException _) {
       return ""; // closed since it was listed, like the listing's own descriptor
     }
   }

@@ -38,7 +38,7 @@ final class GroupWitness implements AutoCloseable {
     try {
       shell =
           Tools.startScript(List.of(), SCRIPT, Tools.concat(List.of("leasehold-witness"), numbers));
-    } catch (IOException e) {
+    } catch (IOException _) {
       // Continue without a witness. The Watchdog reports a missing shell.
       shell = null;
     }
@@ -73,7 +73,7 @@ final class GroupWitness implements AutoCloseable {
           return response.toString().replace(".", "");
         }
       }
-    } catch (IOException e) {
+    } catch (IOException _) {
       // The witness was killed.
     }
     close();

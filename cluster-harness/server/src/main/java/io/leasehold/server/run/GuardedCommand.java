@@ -219,7 +219,7 @@ public final class GuardedCommand {
       if (signals.isCancelled() || !attempt.isCompletedExceptionally()) {
         return attempt;
       }
-      Throwable failure = attempt.handle((grant, thrown) -> thrown).join();
+      Throwable failure = attempt.handle((_, thrown) -> thrown).join();
       String cause = causeOf(failure);
       Duration spent = RETRY_DELAY.plusNanos(System.nanoTime() - startNanos);
       boolean patient = spent.compareTo(patience) < 0;
@@ -273,7 +273,7 @@ public final class GuardedCommand {
   /** Waits until the future completes or a signal cancels the run. */
   private static void await(CompletableFuture<?> future, Signals signals) {
     Thread waiter = Thread.currentThread();
-    var _ = future.whenComplete((result, failure) -> LockSupport.unpark(waiter));
+    var _ = future.whenComplete((_, _) -> LockSupport.unpark(waiter));
     while (!future.isDone() && !signals.isCancelled()) {
       Wrapper.reapOrphans();
       LockSupport.parkNanos(WAIT_POLL_NANOS);
@@ -298,7 +298,7 @@ public final class GuardedCommand {
     }
     AtomicBoolean started = new AtomicBoolean();
     String lostTick = "; the tick of " + tick.time() + " is not repeated";
-    int exitCode = runHolding(claim, grant, lostTick, loss -> started.set(true), wrapper);
+    int exitCode = runHolding(claim, grant, lostTick, _ -> started.set(true), wrapper);
     if (!started.get()) {
       tick.release();
     } else {
@@ -349,10 +349,10 @@ public final class GuardedCommand {
               .join();
       report(claim, "was lost, so the command was stopped: " + reason + afterLoss);
       return LOST;
-    } catch (ProcessTree.TooLateException e) {
+    } catch (ProcessTree.TooLateException _) {
       return reportLossBeforeStart(claim);
     } catch (IOException e) {
-      messages.accept("cannot start " + Quoted.text(command.get(0)) + ": " + causeOf(e));
+      messages.accept("cannot start " + Quoted.text(command.getFirst()) + ": " + causeOf(e));
       return ENOENT.matcher(causeOf(e)).find() ? NOT_FOUND : NOT_EXECUTABLE;
     }
   }

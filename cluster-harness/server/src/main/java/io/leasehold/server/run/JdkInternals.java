@@ -50,7 +50,7 @@ final class JdkInternals {
         Proxy.newProxyInstance(
             JdkInternals.class.getClassLoader(),
             new Class<?>[] {handlerType},
-            (proxy, method, arguments) -> {
+            (_, _, _) -> {
               action.run();
               return null;
             });

@@ -82,6 +82,6 @@ final class PermitClaim implements Claim {
       return "is not available, because other owners came first";
     }
     String count = held.size() == 1 ? "1 is held, by " : held.size() + " are held, one by ";
-    return "is not available: " + count + Claim.holderOf(held.get(0));
+    return "is not available: " + count + Claim.holderOf(held.getFirst());
   }
 }

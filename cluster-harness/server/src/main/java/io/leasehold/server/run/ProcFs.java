@@ -92,7 +92,7 @@ final class ProcFs {
   static String read(Path file) {
     try {
       return Files.readString(file, ISO_8859_1);
-    } catch (IOException e) {
+    } catch (IOException _) {
       return "";
     }
   }
@@ -100,7 +100,7 @@ final class ProcFs {
   static List<Path> list(String directory) {
     try (Stream<Path> entries = Files.list(Path.of(directory))) {
       return entries.toList();
-    } catch (IOException e) {
+    } catch (IOException _) {
       return List.of();
     }
   }

@@ -89,7 +89,7 @@ final class ProcessTree implements Job, AutoCloseable {
     // A process that sets its title overwrites its environment, but keeps its resource limits.
     // Linux no longer enforces the limit on file locks, so that one can carry the marker too.
     List<String> marking = Tools.prefix("prlimit", "--locks=" + marker + ":", "--");
-    String program = command.command().get(0);
+    String program = command.command().getFirst();
     // Start the program without the wrapper tools if it is not executable, so that Java reports the
     // cause, or if env would mistake a name that contains = for an assignment.
     if (Tools.isExecutable(program) && !(marking.isEmpty() && program.contains("="))) {
@@ -230,7 +230,7 @@ final class ProcessTree implements Job, AutoCloseable {
 
   @Override
   public boolean isGone() {
-    return hasExited() && !isAnyRunning(process -> true);
+    return hasExited() && !isAnyRunning(_ -> true);
   }
 
   /** Scans twice, because a scan misses a process that forks and exits while it runs. */

@@ -134,7 +134,7 @@ final class TickClaim {
         .release()
         .toCompletableFuture()
         .completeOnTimeout(null, RELEASE_SECONDS, TimeUnit.SECONDS)
-        .exceptionally(failure -> null)
+        .exceptionally(_ -> null)
         .join();
   }
 }

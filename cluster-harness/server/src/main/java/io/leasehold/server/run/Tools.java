@@ -79,9 +79,9 @@ final class Tools {
         return false;
       }
       return tool.exitValue() == 0;
-    } catch (IOException e) {
+    } catch (IOException _) {
       return false;
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
       return false;
     }

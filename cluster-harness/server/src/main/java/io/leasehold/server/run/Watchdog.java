@@ -147,7 +147,7 @@ final class Watchdog implements AutoCloseable {
   synchronized boolean hasFired() {
     try {
       return shell != null && shell.getInputStream().available() > 0;
-    } catch (IOException e) {
+    } catch (IOException _) {
       return false;
     }
   }
@@ -188,7 +188,7 @@ final class Watchdog implements AutoCloseable {
     closed = true;
     try {
       send("end");
-    } catch (IOException e) {
+    } catch (IOException _) {
       // The watchdog has already exited.
     }
   }

@@ -230,7 +230,7 @@ final class HttpDefaultsIT {
                 "--cluster=test",
                 "--id=n2",
                 "--dir=" + directory.resolve("data"),
-                "--http=" + new HostPort(words.get(0), at.port())));
+                "--http=" + new HostPort(words.getFirst(), at.port())));
     if (!words.contains("--role=client")) {
       all.add("--members=n2=127.0.0.1:" + FreePorts.next());
     }

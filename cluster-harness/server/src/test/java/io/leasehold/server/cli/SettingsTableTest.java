@@ -46,8 +46,8 @@ final class SettingsTableTest {
       List<Map<String, String>> results =
           SOURCES.stream().map(source -> read(source, settings, member)).toList();
 
-      assertThat(results).as("seed %s: %s", seed, settings).containsOnly(results.get(0));
-      accepted += results.get(0).isEmpty() ? 0 : 1;
+      assertThat(results).as("seed %s: %s", seed, settings).containsOnly(results.getFirst());
+      accepted += results.getFirst().isEmpty() ? 0 : 1;
     }
     assertThat(accepted).as("valid configurations of seed %s", seed).isBetween(50, 145);
   }

@@ -187,8 +187,7 @@ final class WatchCommandTest {
     try (FakeServer server =
             new FakeServer(exchange -> sendLeader(exchange, requests.incrementAndGet()));
         HttpEvents events =
-            new HttpEvents(
-                NodeClient.of(server.address()), "", line -> {}, Duration.ofSeconds(2))) {
+            new HttpEvents(NodeClient.of(server.address()), "", _ -> {}, Duration.ofSeconds(2))) {
       assertThat(List.of(events.next(), events.next(), events.next()))
           .map(EventView::event)
           .containsExactly("leader", "resumed", "leader");

@@ -34,7 +34,7 @@ final class StalledResponseTest {
   @Test
   void stalledBackupFailsAndLeavesNeitherFileNorConnection() throws IOException {
     CompletableFuture<Path> saved =
-        client.backup(directory.resolve("a.zip"), (written, total) -> {}, Duration.ofSeconds(1));
+        client.backup(directory.resolve("a.zip"), (_, _) -> {}, Duration.ofSeconds(1));
     try (Socket node = respondInPart(NodeResponses.ZIP)) {
       assertFailsAfterSilence(saved);
 

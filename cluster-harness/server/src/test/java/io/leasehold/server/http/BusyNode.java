@@ -138,7 +138,7 @@ final class BusyNode implements AutoCloseable {
         Proxy.newProxyInstance(
             getClass().getClassLoader(),
             new Class<?>[] {type},
-            (proxy, method, arguments) -> {
+            (_, method, arguments) -> {
               if (statusBlocks && method.getName().equals("status")) {
                 blocked.complete(null);
                 unblocked.join();
@@ -160,7 +160,7 @@ final class BusyNode implements AutoCloseable {
       return result;
     }
     delayed.incrementAndGet();
-    CompletionStage<?> late = end.thenCompose(ended -> (CompletionStage<?>) result);
+    CompletionStage<?> late = end.thenCompose(_ -> (CompletionStage<?>) result);
     return late;
   }
 

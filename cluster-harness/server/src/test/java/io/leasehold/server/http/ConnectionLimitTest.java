@@ -60,7 +60,9 @@ final class ConnectionLimitTest {
       }
     }
 
-    assertThat(isClosed(idleSockets.get(0))).as("the oldest idle connection is closed").isTrue();
+    assertThat(isClosed(idleSockets.getFirst()))
+        .as("the oldest idle connection is closed")
+        .isTrue();
     assertThat(NodeClient.await(n1.status()).node()).isEqualTo("n1");
     NodeClient.await(nodes.client("n2").release("printer", "b"));
     assertThat(waiting).succeedsWithin(Duration.ofSeconds(10)).matches(AcquireAnswer::acquired);
@@ -124,7 +126,7 @@ final class ConnectionLimitTest {
   private static boolean isClosed(Socket socket) {
     try {
       return socket.getInputStream().read() < 0;
-    } catch (java.net.SocketTimeoutException e) {
+    } catch (java.net.SocketTimeoutException _) {
       return false;
     } catch (IOException reset) {
       return true;

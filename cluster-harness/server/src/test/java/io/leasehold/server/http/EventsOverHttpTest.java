@@ -55,8 +55,8 @@ final class EventsOverHttpTest {
     read(n1, seen);
 
     awaitEvents(seen, 1);
-    assertThat(seen.get(0).event()).isEqualTo("current");
-    assertThat(seen.get(0).owner()).isEqualTo("a");
+    assertThat(seen.getFirst().event()).isEqualTo("current");
+    assertThat(seen.getFirst().owner()).isEqualTo("a");
   }
 
   @Test
@@ -71,9 +71,9 @@ final class EventsOverHttpTest {
     await("the last event").until(() -> seen.stream().anyMatch(e -> "other".equals(e.name())));
     List<EventView> losses = seen.stream().filter(e -> e.event().equals("lost")).toList();
     assertThat(losses).hasSize(1);
-    assertThat(losses.get(0).reason()).isEqualTo("REVOKED");
-    assertThat(losses.get(0).fencingToken()).isEqualTo(1);
-    assertThat(losses.get(0).node()).isEqualTo("n1");
+    assertThat(losses.getFirst().reason()).isEqualTo("REVOKED");
+    assertThat(losses.getFirst().fencingToken()).isEqualTo(1);
+    assertThat(losses.getFirst().node()).isEqualTo("n1");
   }
 
   @Test

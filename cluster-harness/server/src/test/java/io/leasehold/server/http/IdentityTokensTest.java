@@ -55,6 +55,6 @@ final class IdentityTokensTest {
   }
 
   private IdentityTokens load() throws IOException {
-    return new IdentityTokens(Path.of("identities"), file -> text, Optional.of(SHARED));
+    return new IdentityTokens(Path.of("identities"), _ -> text, Optional.of(SHARED));
   }
 }

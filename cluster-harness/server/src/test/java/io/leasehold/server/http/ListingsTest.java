@@ -38,7 +38,7 @@ final class ListingsTest {
 
           @Override
           public void serve(Exchange exchange) {
-            exchange.identify(request -> HttpCaller.unrestricted(false));
+            exchange.identify(_ -> HttpCaller.unrestricted(false));
             listings.serve(exchange);
           }
         });

@@ -77,7 +77,7 @@ final class OpenApiTest {
             RENAMED.getOrDefault(name, name.replaceAll("View|Row", "").replace("Answer", "Result"));
         for (RecordComponent field : type.reflect().getRecordComponents()) {
           if (!field.getAccessor().isAnnotationPresent(JsonUnwrapped.class)) {
-            fields.computeIfAbsent(schema, key -> new TreeSet<>()).add(field.getName());
+            fields.computeIfAbsent(schema, _ -> new TreeSet<>()).add(field.getName());
           }
         }
       }

@@ -49,7 +49,7 @@ final class RequestOrderTest {
 
   @BeforeEach
   void start(@TempDir Path directory) throws IOException {
-    tokens = new IdentityTokens(directory.resolve("ids"), file -> tokenFile, Optional.of(SHARED));
+    tokens = new IdentityTokens(directory.resolve("ids"), _ -> tokenFile, Optional.of(SHARED));
     node = new BusyNode(HttpAccess.of(HttpNodes.ANY_PORT, Optional.of(SHARED), tokens));
     first = node.connect(BILLING);
     second = node.connect(BILLING);

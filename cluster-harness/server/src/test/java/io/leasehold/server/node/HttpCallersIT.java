@@ -183,7 +183,7 @@ final class HttpCallersIT {
 
     save("a");
 
-    assertThat(CompletableFuture.runAsync(() -> withdrawn.forEach(line -> {})))
+    assertThat(CompletableFuture.runAsync(() -> withdrawn.forEach(_ -> {})))
         .failsWithin(Duration.ofSeconds(40))
         .withThrowableOfType(ExecutionException.class)
         .withCauseInstanceOf(UncheckedIOException.class);

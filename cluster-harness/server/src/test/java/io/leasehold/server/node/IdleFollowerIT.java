@@ -334,7 +334,7 @@ final class IdleFollowerIT {
   void renewalsAreNotAnnouncedEvenWithAWatch(Caller caller) {
     LeaseProvider leases = provider(caller);
     Lease lease = leases.lease(settings("me").withRenewalInterval(Duration.ofMillis(1_200)));
-    watch = leases.inspector().watch(name, event -> {});
+    watch = leases.inspector().watch(name, _ -> {});
     try {
       assertThat(get(lease.acquire())).isTrue();
 

@@ -111,7 +111,7 @@ final class ServerNodeIT {
 
     StringWriter err = new StringWriter();
     CommandLine cli = LeaseholdCommand.commandLine().setErr(new PrintWriter(err, true));
-    String connect = "--connect=" + remote.seeds().get(0);
+    String connect = "--connect=" + remote.seeds().getFirst();
     assertThat(
             CompletableFuture.supplyAsync(
                 () -> cli.execute("watch", "--prefix=b", "--cluster=test", connect)))
@@ -121,7 +121,6 @@ final class ServerNodeIT {
   }
 
   @Test
-  @SuppressWarnings("try") // The lock only needs to be closed.
   void probesAndScrapesRespondWhileTheLogIsLocked() throws Exception {
     try (ServerNode member = startMember()) {
       Awaitility.await()
@@ -214,7 +213,7 @@ final class ServerNodeIT {
       await(api.revoke("a", 1L, "why", false));
       await(api.revoke("a", 1L, "why", true));
       await(api.transfer("n1"));
-      await(api.addMember("n1", config.members().get(0).address()));
+      await(api.addMember("n1", config.members().getFirst().address()));
       assertThatThrownBy(() -> await(api.removeMember("n9"))).hasMessageContaining("n9");
       await(api.snapshot());
       await(api.backup(directory.resolve("backup.zip")));
@@ -248,7 +247,7 @@ final class ServerNodeIT {
       BackupSender sender = ((LocalMember) member.backend()).backupSender();
       // One is in progress, and these leave one of the eight places in the queue.
       for (int i = 0; i < 8; i++) {
-        var _ = sender.sendFile(file -> writing, (part, timeout) -> false);
+        var _ = sender.sendFile(_ -> writing, (_, _) -> false);
       }
       List<CompletableFuture<?>> requests =
           List.of(

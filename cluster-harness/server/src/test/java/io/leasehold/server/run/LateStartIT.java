@@ -87,7 +87,7 @@ final class LateStartIT {
     Grant grant = new Grant(lease, pausing);
     return new GuardedCommand(touch(), TTL, messages::add)
         .runHolding(
-            new GrantedClaim(grant), grant, "", loss -> started.set(true), Wrapper.inSharedJvm());
+            new GrantedClaim(grant), grant, "", _ -> started.set(true), Wrapper.inSharedJvm());
   }
 
   private List<String> touch() {

@@ -120,8 +120,6 @@ final class TickClaimTest {
   private static <T> T returning(Class<T> type, Supplier<?> results) {
     return type.cast(
         Proxy.newProxyInstance(
-            type.getClassLoader(),
-            new Class<?>[] {type},
-            (proxy, method, arguments) -> results.get()));
+            type.getClassLoader(), new Class<?>[] {type}, (_, _, _) -> results.get()));
   }
 }

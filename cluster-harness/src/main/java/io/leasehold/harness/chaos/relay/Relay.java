@@ -110,7 +110,7 @@ public final class Relay implements AutoCloseable {
         Socket near = listening.accept();
         InetSocketAddress target = targets.get();
         start("relay-connect", () -> connect(near, target));
-      } catch (IOException e) {
+      } catch (IOException _) {
         // The relay was closed, or a single accept failed.
       }
     }
@@ -129,7 +129,7 @@ public final class Relay implements AutoCloseable {
       near.setTcpNoDelay(true);
       far.setTcpNoDelay(true);
       connection.pass();
-    } catch (IOException e) {
+    } catch (IOException _) {
       connection.reset();
     }
   }
@@ -147,7 +147,7 @@ public final class Relay implements AutoCloseable {
   public void close() {
     try {
       listening.close();
-    } catch (IOException e) {
+    } catch (IOException _) {
       // The socket accepts no more connections either way.
     }
     drop();
@@ -177,7 +177,7 @@ public final class Relay implements AutoCloseable {
     void halfClose() {
       try {
         near.shutdownOutput();
-      } catch (IOException e) {
+      } catch (IOException _) {
         // The socket is already closed.
       }
     }
@@ -188,7 +188,7 @@ public final class Relay implements AutoCloseable {
         try {
           socket.setSoLinger(true, 0);
           socket.close();
-        } catch (IOException e) {
+        } catch (IOException _) {
           // The socket is already closed.
         }
       }
@@ -235,7 +235,7 @@ public final class Relay implements AutoCloseable {
               new Chunk(
                   ByteBuffer.wrap(Arrays.copyOf(buffer, Math.max(0, length))), System.nanoTime()));
         } while (length > 0);
-      } catch (IOException e) {
+      } catch (IOException _) {
         connection.reset();
       }
     }
@@ -262,9 +262,9 @@ public final class Relay implements AutoCloseable {
           next = take();
         }
         to.shutdownOutput();
-      } catch (IOException e) {
+      } catch (IOException _) {
         connection.reset();
-      } catch (InterruptedException e) {
+      } catch (InterruptedException _) {
         Thread.currentThread().interrupt();
       }
     }

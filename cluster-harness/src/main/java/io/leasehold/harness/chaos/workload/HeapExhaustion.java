@@ -74,7 +74,7 @@ final class HeapExhaustion {
       while (size > 0 && !ended) {
         try {
           retain(new Object[] {this, new byte[size]});
-        } catch (OutOfMemoryError e) {
+        } catch (OutOfMemoryError _) {
           size >>= 9;
         }
       }

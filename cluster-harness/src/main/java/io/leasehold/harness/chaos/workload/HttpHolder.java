@@ -104,7 +104,7 @@ final class HttpHolder {
         wait,
         response -> {
           if (response.required("acquired").asBoolean()) {
-            Hold hold = new Hold(handle, sent, response, token -> {});
+            Hold hold = new Hold(handle, sent, response, _ -> {});
             recorder.write(Return.granted(recorder.now(), call, hold.token));
             hold.tick();
           } else {
@@ -246,7 +246,7 @@ final class HttpHolder {
           id,
           Duration.ZERO,
           response -> onRenewal(sent, response),
-          failure -> renewalDue = sent);
+          _ -> renewalDue = sent);
     }
 
     private void onRenewal(long sent, JsonNode response) {

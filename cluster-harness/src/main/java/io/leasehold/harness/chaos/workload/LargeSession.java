@@ -73,7 +73,7 @@ final class LargeSession {
 
   private List<CompletableFuture<Boolean>> acquire(int first, int count, Duration wait) {
     return IntStream.range(first, first + count)
-        .mapToObj(n -> handle(n).acquire(wait).toCompletableFuture().exceptionally(e -> false))
+        .mapToObj(n -> handle(n).acquire(wait).toCompletableFuture().exceptionally(_ -> false))
         .toList();
   }
 

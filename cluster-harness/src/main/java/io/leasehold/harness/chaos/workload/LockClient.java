@@ -75,7 +75,7 @@ final class LockClient {
       var _ =
           recipe
               .apply(waitsLong ? LONG_WAIT : mix.wait(ttl))
-              .whenComplete((acquired, failure) -> later(Duration.ZERO, () -> hold(acquired)));
+              .whenComplete((acquired, _) -> later(Duration.ZERO, () -> hold(acquired)));
     }
   }
 

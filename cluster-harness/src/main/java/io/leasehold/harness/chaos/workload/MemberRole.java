@@ -99,8 +99,8 @@ final class MemberRole implements Role {
           leases
               .inspector()
               .find(id)
-              .thenCompose(first -> leases.inspector().find(id))
-              .handle((second, failure) -> failure == null)
+              .thenCompose(_ -> leases.inspector().find(id))
+              .handle((_, failure) -> failure == null)
               .toCompletableFuture();
     }
     return committed.getNow(false);

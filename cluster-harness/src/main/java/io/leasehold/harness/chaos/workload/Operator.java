@@ -102,7 +102,7 @@ final class Operator {
               recorder.write(new Read(at, before, operator, token));
               var unusedTask = timer.schedule(Duration.ZERO, () -> revokeIfDue(operator, token));
             })
-            .whenComplete((done, failure) -> readLater());
+            .whenComplete((_, _) -> readLater());
   }
 
   private void planRevocation() {

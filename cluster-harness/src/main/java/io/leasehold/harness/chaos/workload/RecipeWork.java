@@ -108,7 +108,7 @@ final class RecipeWork {
     if (partitions == null) {
       future.cancel(false);
     }
-    return future.whenComplete((held, failure) -> {
+    return future.whenComplete((_, _) -> {
       HeapExhaustion.awaitEnd();
       pending.remove(future);
     });

@@ -100,7 +100,7 @@ final class RecordedLease implements Lease {
     recorder.write(Invoke.release(recorder.now(), call, handle));
     CompletionStage<Void> stage = lease.release();
     long handedAt = recorder.now();
-    return stage.whenComplete((done, failure) -> {
+    return stage.whenComplete((_, failure) -> {
       Return end =
           failure == null
               ? Return.answered(recorder.now(), call, true)

@@ -93,7 +93,7 @@ final class RepeatedAcquire {
             onEnd.accept(sent, null);
           }
         },
-        failure -> unanswered.run());
+        _ -> unanswered.run());
   }
 
   private void recordPossibleGrant(long sent, Duration wait) {
@@ -119,7 +119,7 @@ final class RepeatedAcquire {
                 endedToken != 0 && response.path("fencingToken").asLong() == endedToken
                     ? granted(call, response)
                     : unknown(call)),
-        failure -> recorder.write(unknown(call)));
+        _ -> recorder.write(unknown(call)));
   }
 
   private Map<String, String> body(Duration wait) {

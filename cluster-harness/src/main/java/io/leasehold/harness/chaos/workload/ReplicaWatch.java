@@ -60,7 +60,7 @@ final class ReplicaWatch {
                         digest.leaseTimeNanos(),
                         digest.lastToken(),
                         digest.sha256())))
-            .handle((done, unreadable) -> true)
+            .handle((_, _) -> true)
             .toCompletableFuture()
             .join();
     nextPoll = before + Math.min(REST_NANOS_MAX, REST_PER_DIGEST_TIME * (recorder.now() - before));

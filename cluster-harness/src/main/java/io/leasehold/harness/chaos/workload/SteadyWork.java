@@ -44,8 +44,8 @@ final class SteadyWork {
 
   void start() {
     // Both stay subscribed until the process exits. A subscription also records the losses.
-    var unusedHeld = held.onLost(loss -> later(this::hold));
-    var unusedProbe = probe.onLost(loss -> {});
+    var unusedHeld = held.onLost(_ -> later(this::hold));
+    var unusedProbe = probe.onLost(_ -> {});
     hold();
     probe();
   }
@@ -74,7 +74,7 @@ final class SteadyWork {
   }
 
   private void after(CompletionStage<?> call, Runnable action) {
-    var _ = call.whenComplete((result, failure) -> later(action));
+    var _ = call.whenComplete((_, _) -> later(action));
   }
 
   private void later(Runnable action) {

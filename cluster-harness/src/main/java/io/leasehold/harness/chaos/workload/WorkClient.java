@@ -61,7 +61,7 @@ final class WorkClient {
   }
 
   void start() {
-    var _ = lease.onLost(loss -> lost()); // Stays subscribed until the process exits.
+    var _ = lease.onLost(_ -> lost()); // Stays subscribed until the process exits.
     think();
   }
 
@@ -90,7 +90,7 @@ final class WorkClient {
     CompletionStage<Boolean> stage;
     try {
       stage = lease.acquire(wait);
-    } catch (RuntimeException e) {
+    } catch (RuntimeException _) {
       return; // The provider is closed.
     }
     var _ =
@@ -159,7 +159,7 @@ final class WorkClient {
     sample();
     CompletionStage<Void> stage = lease.release();
     sample();
-    var _ = stage.whenComplete((done, failure) -> later(Duration.ZERO, this::think));
+    var _ = stage.whenComplete((_, _) -> later(Duration.ZERO, this::think));
   }
 
   private void think() {

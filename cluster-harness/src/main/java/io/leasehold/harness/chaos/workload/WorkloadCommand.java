@@ -329,7 +329,7 @@ public final class WorkloadCommand implements Callable<Integer> {
     private static void startUnlessClosed(Runnable start) {
       try {
         start.run();
-      } catch (IllegalStateException e) {
+      } catch (IllegalStateException _) {
         // A graceful restart has closed the provider meanwhile. Rules L4 and L5 report other
         // causes.
       }

@@ -106,7 +106,7 @@ public final class HistoryReader {
     try {
       var _ = HistoryJson.header(line);
       return true;
-    } catch (JacksonException e) {
+    } catch (JacksonException _) {
       return false;
     }
   }

@@ -137,15 +137,15 @@ final class HttpHolderTest {
                     sent,
                     DurationText.parseMillis(body.get("wait")),
                     body.getOrDefault("requestId", ""));
-            case "renew" -> delay().thenApply(arrived -> renew(sent, body.get("holdId")));
-            default -> delay().thenApply(arrived -> release());
+            case "renew" -> delay().thenApply(_ -> renew(sent, body.get("holdId")));
+            default -> delay().thenApply(_ -> release());
           };
       return response.thenApply(fields -> Wire.read(Wire.text(fields), JsonNode.class));
     }
 
     private CompletionStage<Map<String, Object>> acquire(long sent, Duration wait, String id) {
       return delay()
-          .thenCompose(arrived -> {
+          .thenCompose(_ -> {
             boolean repeated =
                 !id.isEmpty()
                     && id.equals(grantedTo)

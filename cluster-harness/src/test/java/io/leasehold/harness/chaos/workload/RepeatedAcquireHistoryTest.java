@@ -76,8 +76,8 @@ final class RepeatedAcquireHistoryTest {
               TTL,
               recorder,
               new Mix(SEED, Duration.ZERO),
-              (body, wait, onResponse, onFailure) -> requests.add(onResponse))
-          .start((sent, grant) -> {});
+              (_, _, onResponse, _) -> requests.add(onResponse))
+          .start((_, _) -> {});
       time.advance(Duration.ofSeconds(1));
       recorder.write(
           new Watched(recorder.now(), "c1", 1, Kind.GRANTED, "printer", HANDLE.owner(), "c1", 7));

@@ -61,14 +61,13 @@ public final class EndpointAdmin implements ClusterAdmin {
 
   @Override
   public CompletionStage<Void> addMember(Member member) {
-    return call(AdminRequest.newBuilder().setAdd(AdminCodec.toProto(member)), response -> true)
-        .thenAccept(done -> {});
+    return call(AdminRequest.newBuilder().setAdd(AdminCodec.toProto(member)), _ -> true)
+        .thenAccept(_ -> {});
   }
 
   @Override
   public CompletionStage<Void> removeMember(String id) {
-    return call(AdminRequest.newBuilder().setRemove(bounded(id)), response -> true)
-        .thenAccept(done -> {});
+    return call(AdminRequest.newBuilder().setRemove(bounded(id)), _ -> true).thenAccept(_ -> {});
   }
 
   @Override

@@ -76,12 +76,12 @@ public record ConfigReader(SettingValues values) {
     List<Member> members = read(MEMBERS, Member::parseAll);
     // Each step validates one more setting, so that an error names the setting that caused it.
     String first =
-        read(MEMBERS, text -> StoreConfig.of("any", members.get(0).id(), members, dir)).nodeId();
+        read(MEMBERS, _ -> StoreConfig.of("any", members.getFirst().id(), members, dir)).nodeId();
     String cluster = read(CLUSTER, text -> StoreConfig.of(text, first, members, dir)).cluster();
     String id = read(ID, text -> text);
     MemberConfig config;
     try {
-      config = read(ID, text -> MemberConfig.of(cluster, id, members, dir));
+      config = read(ID, _ -> MemberConfig.of(cluster, id, members, dir));
     } catch (IllegalArgumentException unlisted) {
       throw new UnlistedIdException(unlisted, values.source());
     }
@@ -195,7 +195,7 @@ public record ConfigReader(SettingValues values) {
           "%s contradicts the configuration of a %s; change it, or use Leasehold.start"
               .formatted(values.describe(List.of(ROLE)), role));
     }
-    values.checkSyntax(it -> true);
+    values.checkSyntax(_ -> true);
     var _ = values.get(CONNECT, Address::parseAll);
   }
 

@@ -40,7 +40,7 @@ final class PrefixRules {
                 .formatted(Quoted.text(rule)));
       }
       prefixes
-          .computeIfAbsent(InputText.strip(sides[0]), identity -> new HashSet<>())
+          .computeIfAbsent(InputText.strip(sides[0]), _ -> new HashSet<>())
           .add(decode(InputText.strip(sides[1])));
     }
     return prefixes;

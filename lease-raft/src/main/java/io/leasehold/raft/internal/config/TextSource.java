@@ -49,7 +49,7 @@ public final class TextSource implements SettingSource {
    * @param spelling gives the name under which an error message reports a missing setting
    */
   public TextSource(Function<Setting, String> spelling) {
-    this(spelling, name -> true);
+    this(spelling, _ -> true);
   }
 
   private TextSource(Function<Setting, String> spelling, Predicate<String> reportsUnknown) {
@@ -60,11 +60,11 @@ public final class TextSource implements SettingSource {
   /** Only a near miss of a setting counts as unknown, because other programs set variables too. */
   public static TextSource ofVariables(Map<String, String> variables) {
     return new TextSource(Setting::variable, SettingNames::isNearMiss)
-        .addAll(variables, key -> "the environment");
+        .addAll(variables, _ -> "the environment");
   }
 
   public static TextSource ofProperties(Map<String, String> properties) {
-    return of(properties, Setting::property, key -> "the properties");
+    return of(properties, Setting::property, _ -> "the properties");
   }
 
   /** Takes the entries that have the prefix. A blank value counts as unset. */

@@ -115,7 +115,7 @@ final class HoldAcquisition extends HoldRequest {
     timeOutAfter(context.settings().requestTimeout());
     runtime.continueWith(
         context.batches().close(session, sessionTtl()),
-        (confirmed, never) -> {
+        (confirmed, _) -> {
           if (Boolean.TRUE.equals(confirmed)) {
             result.complete(Optional.empty());
           }

@@ -52,7 +52,7 @@ final class HoldBatches {
   void afterBarrier(BooleanSupplier wanted, LongConsumer next) {
     runtime.continueWith(
         send(BARRIER, wanted),
-        (reply, never) -> requireNonNull(reply).ifPresent(applied -> next.accept(applied.index())));
+        (reply, _) -> requireNonNull(reply).ifPresent(applied -> next.accept(applied.index())));
   }
 
   /**
@@ -79,7 +79,7 @@ final class HoldBatches {
                     (barrier, own) -> new Replies(own, barrier));
     runtime.continueWith(
         RetriedBatch.send(runtime, propose, wanted),
-        (replies, never) ->
+        (replies, _) ->
             requireNonNull(replies)
                 .ifPresent(both -> next.accept(seen(both.own()), both.barrier().index())));
   }
@@ -99,7 +99,7 @@ final class HoldBatches {
         () ->
             runtime.continueWith(
                 send(Batch.of(session, index + 1, commands), wanted),
-                (reply, never) -> requireNonNull(reply).ifPresent(next));
+                (reply, _) -> requireNonNull(reply).ifPresent(next));
     if (index == 0) {
       closes.open(wanted, send);
     } else {

@@ -128,7 +128,7 @@ abstract sealed class HoldRequest permits HoldAcquisition, RepeatableAcquisition
             lease.reclaim(),
             lease.value(),
             identity
-                .filter(any -> lease.reclaim())
+                .filter(_ -> lease.reclaim())
                 .map(caller -> ClientProtocol.node(caller, ""))
                 .orElse(""));
     send(

@@ -130,7 +130,7 @@ public final class Holds implements AutoCloseable {
     request.start();
     runtime.continueWith(
         request.result,
-        (hold, failure) -> {
+        (_, _) -> {
           acquisitions.remove(request);
           request.cleanUp();
         });
@@ -197,7 +197,7 @@ public final class Holds implements AutoCloseable {
                       new LeaseIndeterminateException(context.unanswered(action, name, limit))));
       runtime.continueWith(
           result,
-          (value, failure) -> {
+          (_, _) -> {
             timeout.cancel();
             calls.remove(result);
           });
@@ -248,7 +248,7 @@ public final class Holds implements AutoCloseable {
       List.copyOf(acquisitions).forEach(each -> each.abort(message));
       List.copyOf(calls)
           .forEach(each -> each.completeExceptionally(new LeaseIndeterminateException(message)));
-      runtime.continueWith(batches.flushCloses(), (ended, never) -> stopped.complete(null));
+      runtime.continueWith(batches.flushCloses(), (_, _) -> stopped.complete(null));
     });
     return stopped;
   }
@@ -258,9 +258,9 @@ public final class Holds implements AutoCloseable {
   public void close() {
     try {
       stop(ClientRuntime.CLOSED).get(CLOSE_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
-    } catch (ExecutionException | TimeoutException e) {
+    } catch (ExecutionException | TimeoutException _) {
       LOG.info(
           "No quorum confirmed that this member's waiters have left; they expire after their TTL");
     }

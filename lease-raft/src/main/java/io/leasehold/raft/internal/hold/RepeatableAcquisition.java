@@ -178,7 +178,7 @@ final class RepeatableAcquisition extends HoldRequest {
     } else {
       runtime.continueWith(
           admitSession.get(),
-          (admitted, failure) -> {
+          (_, failure) -> {
             if (failure != null) {
               result.completeExceptionally(Futures.unwrap(failure));
             } else if (!result.isDone()) {

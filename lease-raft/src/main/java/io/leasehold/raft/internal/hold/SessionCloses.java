@@ -43,7 +43,7 @@ final class SessionCloses {
           inFlight++;
           runtime.continueWith(
               send.get(),
-              (confirmed, never) -> {
+              (confirmed, _) -> {
                 inFlight--;
                 pending.remove(session);
                 closed.complete(Boolean.TRUE.equals(confirmed));

@@ -17,7 +17,7 @@ final class SessionWatchers {
   private final Map<SessionId, List<LongConsumer>> watchers = new ConcurrentHashMap<>();
 
   Subscription watch(SessionId session, LongConsumer watcher) {
-    List<LongConsumer> ofSession = watchers.computeIfAbsent(session, first -> new ArrayList<>());
+    List<LongConsumer> ofSession = watchers.computeIfAbsent(session, _ -> new ArrayList<>());
     ofSession.add(watcher);
     return () -> {
       if (ofSession.remove(watcher) && ofSession.isEmpty()) {

@@ -450,7 +450,7 @@ final class AcquireOperation implements QueuedAcquire.Outcome {
       return true;
     }
     if (state == State.REQUESTING || state == State.QUEUED) {
-      client.send(new Command.Leave(holder.name(), acquisitionId), result -> {});
+      client.send(new Command.Leave(holder.name(), acquisitionId), _ -> {});
       return false;
     }
     return true;

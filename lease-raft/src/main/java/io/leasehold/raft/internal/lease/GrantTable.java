@@ -45,8 +45,7 @@ final class GrantTable {
   }
 
   void add(Grant grant) {
-    List<Grant> grants =
-        byValidity.computeIfAbsent(grant.validityNanos(), validity -> new ArrayList<>());
+    List<Grant> grants = byValidity.computeIfAbsent(grant.validityNanos(), _ -> new ArrayList<>());
     grants.add(grant);
     grant.slot = grants.size() - 1;
     watch.cover(grant);
@@ -58,7 +57,7 @@ final class GrantTable {
   void remove(Grant grant) {
     List<Grant> grants = byValidity.get(grant.validityNanos());
     if (grants != null && grant.slot >= 0) {
-      Grant last = grants.remove(grants.size() - 1);
+      Grant last = grants.removeLast();
       if (last != grant) {
         last.slot = grant.slot;
         grants.set(last.slot, last);
@@ -127,7 +126,7 @@ final class GrantTable {
   }
 
   private @Nullable Grant nearest() {
-    return byValidity.isEmpty() ? null : byValidity.firstEntry().getValue().get(0);
+    return byValidity.isEmpty() ? null : byValidity.firstEntry().getValue().getFirst();
   }
 
   private void scheduleDeadlineCheck() {

@@ -241,7 +241,7 @@ final class LeaseState extends Lockable implements AcquireOperation.Owner {
                             .formatted(
                                 name, owner, DurationText.of(client.config().requestTimeout())))));
     CompletableFuture<Void> _ =
-        pending.whenComplete((released, failure) -> {
+        pending.whenComplete((_, failure) -> {
           timeout.cancel();
           if (failure == null) {
             future.answer(null);

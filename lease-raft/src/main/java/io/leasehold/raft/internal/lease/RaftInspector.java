@@ -195,7 +195,7 @@ final class RaftInspector implements LeaseInspector, AcquireAndList {
     return transport
         .viewAt(barrier)
         .thenCompose(query)
-        .whenComplete((rows, failure) -> {
+        .whenComplete((_, failure) -> {
           // A failed barrier says nothing about the replica.
           if (!barrier.index().toCompletableFuture().isCompletedExceptionally()) {
             readFailed = failure != null;

@@ -97,12 +97,11 @@ final class RaftTimedLease implements TimedLease {
         .whenComplete((held, failure) ->
             new CallMetrics.OfRelease(client, meterTag, Boolean.TRUE.equals(held), calledNanos)
                 .answered(null, failure))
-        .thenAccept(held -> {});
+        .thenAccept(_ -> {});
   }
 
   private CompletionStage<Boolean> enqueue(Supplier<CompletionStage<Boolean>> operation) {
-    lastOperation =
-        lastOperation.exceptionally(failure -> false).thenCompose(previous -> operation.get());
+    lastOperation = lastOperation.exceptionally(_ -> false).thenCompose(_ -> operation.get());
     return lastOperation;
   }
 
@@ -111,7 +110,7 @@ final class RaftTimedLease implements TimedLease {
     TimedSession session = calls.newSession(ttl);
     return session
         .open(call::isAwaited)
-        .thenCompose(opened -> {
+        .thenCompose(_ -> {
           if (!call.isAwaited()) {
             return discardEmpty(session);
           }
@@ -125,7 +124,7 @@ final class RaftTimedLease implements TimedLease {
     return session
         .send(List.of(acquireCommand(ttl, 1, false)))
         .thenCompose(replies -> {
-          Reply reply = replies.isEmpty() ? null : replies.get(0);
+          Reply reply = replies.isEmpty() ? null : replies.getFirst();
           if (reply instanceof Reply.Granted granted
               && call.isAwaited()
               && isWithin(ttl, sentNanos)) {
@@ -213,7 +212,7 @@ final class RaftTimedLease implements TimedLease {
             return discard(session);
           }
           var _ = dropGrant();
-          return session.close().thenApply(closed -> false);
+          return session.close().thenApply(_ -> false);
         });
   }
 
@@ -238,7 +237,7 @@ final class RaftTimedLease implements TimedLease {
   private CompletionStage<Boolean> dropGrant() {
     TimedGrant held = grant;
     grant = null;
-    return held == null ? completedFuture(false) : held.session().close().thenApply(closed -> true);
+    return held == null ? completedFuture(false) : held.session().close().thenApply(_ -> true);
   }
 
   private static CompletionStage<Boolean> discard(TimedSession session) {

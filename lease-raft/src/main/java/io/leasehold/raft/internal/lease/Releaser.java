@@ -36,7 +36,7 @@ final class Releaser {
   /** Releases an unwanted or lost grant, unless its release is already pending. */
   void releaseInBackground(String name, long token) {
     if (releasing.add(token)) {
-      session.send(new Command.Release(name, token), answer -> releasing.remove(token));
+      session.send(new Command.Release(name, token), _ -> releasing.remove(token));
     }
   }
 

@@ -31,8 +31,7 @@ public final class WarmUp {
   /** Returns whether the lease was granted and released. */
   public static boolean run() {
     ClientRuntime runtime =
-        new ClientRuntime(
-            () -> 0, (delay, task) -> () -> {}, Runnable::run, Runnable::run, error -> {});
+        new ClientRuntime(() -> 0, (_, _) -> () -> {}, Runnable::run, Runnable::run, _ -> {});
     LeaseClient client =
         new LeaseClient(
             new Scratch(new ScratchStore()),

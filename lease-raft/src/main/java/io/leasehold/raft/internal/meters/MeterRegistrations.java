@@ -43,7 +43,7 @@ final class MeterRegistrations implements AutoCloseable {
           TimeUnit.SECONDS,
           new LinkedBlockingQueue<>(),
           Threads.daemons("lease-call"),
-          (task, closed) -> task.run());
+          (task, _) -> task.run());
 
   /**
    * @param tags the tags common to all meters

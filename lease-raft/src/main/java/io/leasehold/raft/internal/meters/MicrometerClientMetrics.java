@@ -43,7 +43,7 @@ final class MicrometerClientMetrics implements ClientMetrics {
                   known.containsKey(name) ? name : LeaseTag.of(name), this::register);
     } else {
       Optional<OfLease> all = Optional.of(new OfLease(Tags.empty()));
-      leases = name -> all;
+      leases = _ -> all;
     }
     renewals =
         each(

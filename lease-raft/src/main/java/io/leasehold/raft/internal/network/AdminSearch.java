@@ -107,7 +107,7 @@ final class AdminSearch implements AutoCloseable {
   private List<Address> resolve(Address seed) {
     try {
       return GrpcNetwork.lookUp(seed);
-    } catch (UncheckedIOException e) {
+    } catch (UncheckedIOException _) {
       failures.put(seed, Network.UNKNOWN_HOST);
       return List.of();
     }

@@ -55,7 +55,7 @@ final class ConnectFailures {
         && elapsed.compareTo(ConnectCause.HANDSHAKE_TIME_MAX) >= 0) {
       return ConnectCause.SLOW_HANDSHAKE;
     }
-    return tls.filter(any -> MAY_BE_REJECTION.contains(cause))
+    return tls.filter(_ -> MAY_BE_REJECTION.contains(cause))
         .flatMap(own -> own.problem().or(own::chainProblem))
         .orElseGet(() -> explain(status, fromServer, tls.isPresent()));
   }

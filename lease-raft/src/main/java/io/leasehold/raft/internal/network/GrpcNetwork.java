@@ -188,7 +188,7 @@ public final class GrpcNetwork implements Network {
           "plaintext is allowed only on loopback; give the client TLS files (leasehold.tls.key, --tls-key), or allow plaintext on a trusted network (leasehold.insecure-network, --insecure)");
     }
     return NettyChannelBuilder.forAddress(new InetSocketAddress(ip, address.port()))
-        .proxyDetector(target -> null)
+        .proxyDetector(_ -> null)
         .disableRetry()
         // Disables gRPC's idle timer. Timers and connections take the event loops in turn, so with
         // the timer, connections would use only every second loop.

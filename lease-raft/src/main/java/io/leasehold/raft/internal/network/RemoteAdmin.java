@@ -69,7 +69,7 @@ public final class RemoteAdmin implements AdminEndpoint {
       }
       if (request.hasClients()) {
         // Any member will do, and a monitor may not send the ping of findMember.
-        return search.run(addresses.get(), signed(request), any -> Fit.PREFERRED).response();
+        return search.run(addresses.get(), signed(request), _ -> Fit.PREFERRED).response();
       }
       AdminSearch.Result member = findMember(search, request.getRemove());
       return AdminProtocol.call(member.channel(), signed(request), OPERATION_TIMEOUT)
@@ -151,7 +151,7 @@ public final class RemoteAdmin implements AdminEndpoint {
     }
     return CompletableFuture.completedFuture(operation)
         .thenApplyAsync(this::run, task -> context.daemon("lease-admin", task).start())
-        .whenComplete((response, failure) -> inFlight.release());
+        .whenComplete((_, _) -> inFlight.release());
   }
 
   private AdminResponse run(Operation operation) {

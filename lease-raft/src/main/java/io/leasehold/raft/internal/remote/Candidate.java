@@ -99,7 +99,7 @@ final class Candidate implements MemberStream.Owner {
    */
   private void check() {
     if (stream.isResponsive()) {
-      stream.ping(0, committed -> {});
+      stream.ping(0, _ -> {});
     }
     if (stream.isResponsive()) {
       timeout = dialer.runtime().after(TIMEOUT.dividedBy(2), this::check);

@@ -36,7 +36,7 @@ final class CommandPause {
    */
   void rejected(long spreadNanos) {
     if (nanosLeft() == 0) {
-      lengthNanos = Math.min(DOUBLED_NANOS_MAX, Math.max(FIRST_NANOS, 2 * lengthNanos));
+      lengthNanos = Math.clamp(2 * lengthNanos, FIRST_NANOS, DOUBLED_NANOS_MAX);
       long nanos = Math.max(lengthNanos, Math.min(spreadNanos / 2, SPREAD_NANOS_MAX));
       endNanos = ticker.nanos() + random.nextLong(nanos / 2, nanos);
     }

@@ -26,8 +26,7 @@ final class DelayedRenewal {
     if (!answered && !copied && nowNanos - sentNanos < request.getMaxDelayNanos()) {
       copied = true;
       member.send(
-          Request.newBuilder().setPropose(request.toBuilder().clearMaxDelayNanos()),
-          response -> {});
+          Request.newBuilder().setPropose(request.toBuilder().clearMaxDelayNanos()), _ -> {});
     }
   }
 

@@ -132,7 +132,7 @@ final class MemberAddresses {
             .filter(each -> each.getValue().equals(address) || isCurrent(each.getValue(), address))
             .map(Map.Entry::getKey)
             .toList();
-    return members.size() == 1 ? Optional.of(members.get(0)) : Optional.empty();
+    return members.size() == 1 ? Optional.of(members.getFirst()) : Optional.empty();
   }
 
   /** Whether only a lookup leads to this address, and its member is reported to be elsewhere. */
@@ -169,8 +169,7 @@ final class MemberAddresses {
         var _ =
             network
                 .resolve(name)
-                .whenComplete(
-                    (found, failure) -> runtime.run(() -> lookupEnded(name, found, onFailure)));
+                .whenComplete((found, _) -> runtime.run(() -> lookupEnded(name, found, onFailure)));
       }
     }
   }
@@ -215,7 +214,7 @@ final class MemberAddresses {
         return report.getKey();
       }
     }
-    return members.size() == 1 ? members.get(0) : "";
+    return members.size() == 1 ? members.getFirst() : "";
   }
 
   /** Filters addresses by their {@link #memberAt}. */

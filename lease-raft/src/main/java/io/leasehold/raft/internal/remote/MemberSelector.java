@@ -247,7 +247,10 @@ final class MemberSelector implements MemberSearch.Owner, MemberStream.Owner {
     List<Candidate> others = isResponsive() ? List.of() : search.responsive();
     if (!others.isEmpty()) {
       select(
-          others.stream().filter(each -> each.stream.isReady()).findFirst().orElse(others.get(0)));
+          others.stream()
+              .filter(each -> each.stream.isReady())
+              .findFirst()
+              .orElse(others.getFirst()));
       return;
     }
     MemberStream current = current();

@@ -159,7 +159,7 @@ final class MemberStream {
   void demote() {
     if (!standby) {
       standby = true;
-      sendPing(committed -> {});
+      sendPing(_ -> {});
     }
   }
 
@@ -237,7 +237,7 @@ final class MemberStream {
   /** Sends a ping, and considers the member unresponsive until its next message arrives. */
   void probe(Runnable onResponse) {
     silent = true;
-    sendPing(committed -> onResponse.run());
+    sendPing(_ -> onResponse.run());
   }
 
   private void sendPing(Consumer<Boolean> onResponse) {

@@ -107,7 +107,7 @@ final class ReadQueue {
    * it is sent after all were submitted and asks for the highest of their log indexes.
    */
   private void send(MemberStream member, List<PendingRead<?>> equal) {
-    PendingRead<?> first = equal.get(0);
+    PendingRead<?> first = equal.getFirst();
     long index =
         equal.stream()
             .mapToLong(read -> read.query.getIndex())
@@ -124,7 +124,7 @@ final class ReadQueue {
         response -> {
           equal.forEach(read -> read.onResponse(member, response, early));
           rowsInFlight -= first.rows;
-          inFlight.computeIfPresent(first.key, (key, count) -> count == 1 ? null : count - 1);
+          inFlight.computeIfPresent(first.key, (_, count) -> count == 1 ? null : count - 1);
           flush();
         });
   }
@@ -172,7 +172,7 @@ final class ReadQueue {
 
     void start(Transport.Barrier barrier) {
       runtime.continueWith(barrier.index(), this::onBarrier);
-      runtime.continueWith(barrier.sent(), (sent, never) -> sendEarly());
+      runtime.continueWith(barrier.sent(), (_, _) -> sendEarly());
     }
 
     private void sendEarly() {
@@ -220,7 +220,7 @@ final class ReadQueue {
 
     private void enqueue() {
       if (!result.isDone()) {
-        unsent.computeIfAbsent(key, absent -> new LinkedHashSet<>()).add(this);
+        unsent.computeIfAbsent(key, _ -> new LinkedHashSet<>()).add(this);
       }
     }
 
@@ -287,7 +287,7 @@ final class ReadQueue {
       expiry.cancel();
       slow.cancel();
       unsent.computeIfPresent(
-          key, (same, equal) -> equal.remove(this) && equal.isEmpty() ? null : equal);
+          key, (_, equal) -> equal.remove(this) && equal.isEmpty() ? null : equal);
       result.completeExceptionally(failure);
     }
   }

@@ -25,8 +25,8 @@ public final class RecentFailures {
   /** Returns each reason once, after the addresses that it applies to. */
   public static String summarize(Map<Address, String> failures) {
     Map<String, StringJoiner> byReason = new LinkedHashMap<>();
-    failures.forEach((at, why) ->
-        byReason.computeIfAbsent(why, any -> new StringJoiner(", ")).add(at.toString()));
+    failures.forEach(
+        (at, why) -> byReason.computeIfAbsent(why, _ -> new StringJoiner(", ")).add(at.toString()));
     return byReason.entrySet().stream()
         .map(each -> each.getValue() + ": " + each.getKey())
         .collect(Collectors.joining(". "));

@@ -356,7 +356,7 @@ public final class RemoteTransport implements Transport, AutoCloseable {
   @Override
   public CompletionStage<View> readAt(long index) {
     Barrier known = Barrier.at(index);
-    return reads.submit(known, Read.newBuilder(), response -> new RemoteView(reads, known));
+    return reads.submit(known, Read.newBuilder(), _ -> new RemoteView(reads, known));
   }
 
   /** Returns the view immediately, because each of its queries waits for the barrier. */

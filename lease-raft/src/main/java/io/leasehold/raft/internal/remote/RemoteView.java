@@ -57,7 +57,7 @@ record RemoteView(ReadQueue reads, Transport.Barrier barrier) implements Transpo
               if (chunk.leases().size() < wanted || rows.size() >= limit) {
                 result.complete(new LeaseStore.Moment(chunk.index(), rows));
               } else {
-                readChunk(prefix, rows.get(rows.size() - 1).lease().name(), limit, rows, result);
+                readChunk(prefix, rows.getLast().lease().name(), limit, rows, result);
               }
             })
             .exceptionally(failure -> {

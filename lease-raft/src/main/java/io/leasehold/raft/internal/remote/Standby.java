@@ -170,7 +170,7 @@ final class Standby implements MemberStream.Owner {
     } else if (mayOpen()) {
       // Use the known addresses if the DNS lookup is slow.
       timer = runtime.after(Duration.ofSeconds(1), this::open);
-      addresses.refresh(this::open, (name, reason) -> {});
+      addresses.refresh(this::open, (_, _) -> {});
     } else if (budget.hasDeadline()) {
       checkAfter(Event.PENDING);
     }
@@ -179,7 +179,7 @@ final class Standby implements MemberStream.Owner {
   private void checkHealth(MemberStream spare) {
     checkAfter(random.nextLong(CHECK_NANOS * 2 / 3, CHECK_NANOS));
     if (spare.isResponsive()) {
-      spare.ping(0, committed -> {});
+      spare.ping(0, _ -> {});
     }
     if (spare.member().isEmpty()
         || !(budget.isSlow() || (spare.isResponsive() && spare.isReady()))) {
@@ -226,7 +226,7 @@ final class Standby implements MemberStream.Owner {
     // Seeds come first. A load balancer is retried, since it may be the only reachable address.
     boolean first =
         failed == 0
-            || (others.get(0).equals(inUse.address()) && failed % QUICK_STANDBY_RETRIES != 0);
+            || (others.getFirst().equals(inUse.address()) && failed % QUICK_STANDBY_RETRIES != 0);
     stream =
         dialer.open(
             others.get(first ? 0 : random.nextInt(others.size())),

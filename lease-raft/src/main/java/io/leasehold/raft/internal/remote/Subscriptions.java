@@ -69,8 +69,7 @@ final class Subscriptions {
     }
     NameFilter filter = filters.remove(subscriber);
     if (filter != null
-        && subscribersByFilter.computeIfPresent(
-                filter, (key, count) -> count == 1 ? null : count - 1)
+        && subscribersByFilter.computeIfPresent(filter, (_, count) -> count == 1 ? null : count - 1)
             == null) {
       send(Request.newBuilder().setUnwatch(toProto(filter)));
     }

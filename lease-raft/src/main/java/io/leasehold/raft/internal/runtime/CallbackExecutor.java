@@ -118,7 +118,7 @@ public final class CallbackExecutor implements Executor, AutoCloseable {
     try {
       pool.execute(this::work);
       begun = true;
-    } catch (RejectedExecutionException e) {
+    } catch (RejectedExecutionException _) {
       // The pool has closed.
     } catch (OutOfMemoryError e) {
       LOG.warn(
@@ -261,7 +261,7 @@ public final class CallbackExecutor implements Executor, AutoCloseable {
   private boolean awaitTermination(Duration timeout) {
     try {
       return terminated.await(timeout.toMillis(), TimeUnit.MILLISECONDS);
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
       return false;
     }

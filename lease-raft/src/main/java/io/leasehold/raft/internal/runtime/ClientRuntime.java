@@ -53,7 +53,7 @@ public final class ClientRuntime {
 
     /** For a client that runs on one thread, and so has no deadline thread. */
     public Pools(Executor callbacks, Executor losses, Executor reads) {
-      this(callbacks, losses, reads, new Backstop((delay, task) -> () -> {}, losses));
+      this(callbacks, losses, reads, new Backstop((_, _) -> () -> {}, losses));
     }
   }
 

@@ -95,7 +95,7 @@ public final class Completion<T> extends GrantFuture<T> {
 
   /** Supplies the result, unless the future is already complete. */
   public void answer(@Nullable T value) {
-    answer(value, delivered -> {});
+    answer(value, _ -> {});
   }
 
   /** Supplies a failure, unless the future is already complete. */
@@ -167,7 +167,7 @@ public final class Completion<T> extends GrantFuture<T> {
       try {
         await(new Wait(Long.MAX_VALUE, TimeUnit.NANOSECONDS));
         waited = true;
-      } catch (InterruptedException e) {
+      } catch (InterruptedException _) {
         interrupted = true;
       }
     }

@@ -23,7 +23,7 @@ public final class JvmExitBlocker implements AutoCloseable {
     while (closed.getCount() > 0) {
       try {
         closed.await();
-      } catch (InterruptedException e) {
+      } catch (InterruptedException _) {
         // Only close() ends this thread.
       }
     }
@@ -34,7 +34,7 @@ public final class JvmExitBlocker implements AutoCloseable {
     closed.countDown();
     try {
       thread.join();
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt(); // the thread ends without being joined
     }
   }

@@ -72,7 +72,7 @@ public final class SharedTimer {
 
     private final Timer timer;
     private final Consumer<Throwable> onFatalError;
-    private volatile Consumer<String> onSuspend = why -> {};
+    private volatile Consumer<String> onSuspend = _ -> {};
     private volatile boolean closed;
 
     private Share(Timer timer, Consumer<Throwable> onFatalError) {

@@ -17,8 +17,7 @@ public final class SystemClocks {
   private static final Optional<Ticker> BOOT_TIME = BootTimeTicker.open();
   private static final SharedTimer SHARED =
       new SharedTimer(
-          () -> SharedTimer.Running.onThread("lease-remote-timer"),
-          (timer, onSuspend) -> Optional.empty());
+          () -> SharedTimer.Running.onThread("lease-remote-timer"), (_, _) -> Optional.empty());
   private static final SharedTimer DEADLINES =
       new SharedTimer(() -> DeadlineThread.start(ticker()), SystemClocks::detectSuspends);
 
@@ -51,6 +50,6 @@ public final class SystemClocks {
    * detects suspends.
    */
   public static SharedTimer.Share deadlineTimer() {
-    return DEADLINES.open(error -> {});
+    return DEADLINES.open(_ -> {});
   }
 }

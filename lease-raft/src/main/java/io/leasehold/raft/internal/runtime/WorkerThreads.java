@@ -39,7 +39,7 @@ public final class WorkerThreads {
   }
 
   WorkerThreads(ThreadFactory factory) {
-    this.factories = context -> factory;
+    this.factories = _ -> factory;
   }
 
   /**
@@ -50,7 +50,7 @@ public final class WorkerThreads {
    */
   public synchronized Share open(String name) {
     Pool pool =
-        pools.computeIfAbsent(Thread.currentThread().getContextClassLoader(), loader -> new Pool());
+        pools.computeIfAbsent(Thread.currentThread().getContextClassLoader(), _ -> new Pool());
     pool.users++;
     return new Share(name + "-", pool);
   }

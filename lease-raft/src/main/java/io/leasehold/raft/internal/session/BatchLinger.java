@@ -47,7 +47,7 @@ final class BatchLinger {
    */
   void onReply(int waiting, long sentNanos) {
     repliedNanos = ticker.nanos();
-    windowNanos = Math.max(WINDOW_NANOS_MIN, Math.min(WINDOW_NANOS_MAX, repliedNanos - sentNanos));
+    windowNanos = Math.clamp(repliedNanos - sentNanos, WINDOW_NANOS_MIN, WINDOW_NANOS_MAX);
     int together = isWithinWindow(answeredNanos, repliedNanos) ? answered : 0;
     expected = together > 1 ? together + waiting : 0;
     answered = 0;

@@ -34,7 +34,7 @@ public final class EmptySessions {
   private void proceed() {
     while (queue.size() > (inFlight < IN_FLIGHT_MAX ? 0 : queuedMax)) {
       inFlight++;
-      var _ = queue.remove().close().whenComplete((reply, failure) -> runtime.run(this::ended));
+      var _ = queue.remove().close().whenComplete((_, _) -> runtime.run(this::ended));
     }
   }
 

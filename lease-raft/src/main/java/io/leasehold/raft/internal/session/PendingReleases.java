@@ -49,7 +49,7 @@ public final class PendingReleases {
     var _ =
         RetriedBatch.send(
                 runtime,
-                attempt -> transport.propose(batches.get(0), attempt),
+                attempt -> transport.propose(batches.getFirst(), attempt),
                 () -> !runtime.isClosing())
             .thenAccept(reply -> {
               if (reply.isPresent()) {

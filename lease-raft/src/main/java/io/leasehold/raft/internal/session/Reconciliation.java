@@ -117,7 +117,7 @@ final class Reconciliation {
     return transport
         .readAt(previous)
         .thenRun(() -> runtime.run(() -> journal.caughtUp(previous)))
-        .handle((caughtUp, failure) -> reply);
+        .handle((_, _) -> reply);
   }
 
   /**
@@ -210,7 +210,7 @@ final class Reconciliation {
               (held, failure) -> runtime.run(() -> scanned(started, held, failure, index)));
     } else {
       reconciling = true;
-      sender.send(new PendingCommand(new Command.Reconcile(), answer -> reconciling = false));
+      sender.send(new PendingCommand(new Command.Reconcile(), _ -> reconciling = false));
     }
   }
 
@@ -239,7 +239,7 @@ final class Reconciliation {
       // Adds one, because the scan also covers the acquires that the entry at this index queued.
       listener.held(held, index + 1);
       eventsMissing = false;
-      sender.send(new PendingCommand(Placeholders.BARRIER, answer -> {}));
+      sender.send(new PendingCommand(Placeholders.BARRIER, _ -> {}));
     } finally {
       scan = null;
       sender.resume();

@@ -46,8 +46,8 @@ public final class RenewalSchedule {
   }
 
   public void remove(long intervalNanos, long validityNanos) {
-    intervals.computeIfPresent(intervalNanos, (interval, n) -> n == 1 ? null : n - 1);
-    validities.computeIfPresent(validityNanos, (validity, n) -> n == 1 ? null : n - 1);
+    intervals.computeIfPresent(intervalNanos, (_, n) -> n == 1 ? null : n - 1);
+    validities.computeIfPresent(validityNanos, (_, n) -> n == 1 ? null : n - 1);
   }
 
   /** Notes that an added lease has become, or has ceased to be, a grant or a queue position. */
@@ -104,7 +104,7 @@ public final class RenewalSchedule {
    * Later attempts wait longer, to avoid adding load to a slow cluster.
    */
   long attemptNanos(int attempt) {
-    long third = Math.min(ATTEMPT_NANOS_MAX, Math.max(ATTEMPT_NANOS_MIN, intervalNanos() / 3));
+    long third = Math.clamp(intervalNanos() / 3, ATTEMPT_NANOS_MIN, ATTEMPT_NANOS_MAX);
     return third << Math.min(DOUBLINGS_MAX, attempt / 3);
   }
 }

@@ -75,7 +75,7 @@ public final class RetriedBatch<T> {
     var _ =
         completedFuture(attempt)
             .thenCompose(propose::apply)
-            .whenComplete((reply, failure) -> runtime.run(() -> onAttemptEnd(attempt, reply)));
+            .whenComplete((reply, _) -> runtime.run(() -> onAttemptEnd(attempt, reply)));
   }
 
   private void onAttemptEnd(int attempt, @Nullable T reply) {

@@ -642,7 +642,7 @@ public final class SessionClient implements BatchSender.Owner, Reconciliation.Se
       runtime.run(() -> {
         reconciliation.journal().snapshotInstalled(index);
         // The response to this no-op contains the events that were skipped.
-        send(Placeholders.BARRIER, result -> {});
+        send(Placeholders.BARRIER, _ -> {});
       });
     }
 

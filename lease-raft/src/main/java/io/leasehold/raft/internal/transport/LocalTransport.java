@@ -81,7 +81,7 @@ public record LocalTransport(LeaseStore store, ClientRuntime runtime, Duration r
     if (!read.isDone()) {
       Timer.Cancellable limit =
           runtime.timer().schedule(timeout, () -> read.completeExceptionally(timedOut(timeout)));
-      var _ = read.whenComplete((result, failure) -> limit.cancel());
+      var _ = read.whenComplete((_, _) -> limit.cancel());
     }
     return read;
   }

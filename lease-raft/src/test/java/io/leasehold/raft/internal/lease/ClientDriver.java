@@ -213,7 +213,7 @@ public final class ClientDriver {
   public int registrySizeAfterGc() {
     System.gc();
     int[] count = {0};
-    node.registry().forEach(holder -> count[0]++);
+    node.registry().forEach(_ -> count[0]++);
     return count[0];
   }
 

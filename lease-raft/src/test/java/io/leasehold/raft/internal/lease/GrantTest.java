@@ -92,17 +92,13 @@ final class GrantTest {
     int[] reads = {0};
     ClientRuntime runtime =
         new ClientRuntime(
-            () -> readings[Math.min(reads[0]++, 1)],
-            time,
-            Runnable::run,
-            Runnable::run,
-            error -> {});
+            () -> readings[Math.min(reads[0]++, 1)], time, Runnable::run, Runnable::run, _ -> {});
     ClientSettings config = new ClientSettings(0.2, Duration.ZERO, Duration.ZERO, Duration.ZERO, 1);
     GrantTable grants =
         new GrantTable(
             runtime,
             overdue::add,
-            new DeadlineWatch(runtime, config, action -> {}, new LossNotifier(runtime, config)),
+            new DeadlineWatch(runtime, config, _ -> {}, new LossNotifier(runtime, config)),
             new RenewalSchedule(VALIDITY),
             ClientMetrics.NONE);
     LiveSession renewed = new LiveSession(new SessionId(1, 1), 0);

@@ -153,7 +153,7 @@ final class BusyPortIT {
 
   private static CompletableFuture<ConnectCause> call(ManagedChannel channel) {
     return AdminProtocol.call(channel, AdminRequest.getDefaultInstance(), TIMEOUT)
-        .handle((response, failure) -> ConnectCause.of(Status.fromThrowable(failure)));
+        .handle((_, failure) -> ConnectCause.of(Status.fromThrowable(failure)));
   }
 
   /** Opens a stream, and returns the reason for its end. */
@@ -173,6 +173,6 @@ final class BusyPortIT {
               }
             });
     opened.add(connection::close);
-    return closed.whenComplete((reason, failure) -> connection.close());
+    return closed.whenComplete((_, _) -> connection.close());
   }
 }

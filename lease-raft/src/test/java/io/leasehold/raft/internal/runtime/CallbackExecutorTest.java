@@ -162,7 +162,7 @@ final class CallbackExecutorTest {
     RecordedLog log = RecordedLog.of(CallbackExecutor.class);
     Queue<Runnable> ticks = new ConcurrentLinkedQueue<>();
     Timer timer =
-        (delay, tick) -> {
+        (_, tick) -> {
           ticks.add(tick);
           return () -> {};
         };

@@ -270,7 +270,7 @@ final class CompletionTest {
           new FutureTask<>(() -> {
             try {
               return raced.get(nanos, TimeUnit.NANOSECONDS);
-            } catch (TimeoutException e) {
+            } catch (TimeoutException _) {
               return raced.get();
             }
           });
@@ -299,7 +299,7 @@ final class CompletionTest {
             begun.countDown();
             try {
               return raced.get(nanos, TimeUnit.NANOSECONDS).equals("yes");
-            } catch (TimeoutException e) {
+            } catch (TimeoutException _) {
               return false;
             }
           });

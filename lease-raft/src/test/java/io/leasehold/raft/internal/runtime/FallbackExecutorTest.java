@@ -32,7 +32,7 @@ final class FallbackExecutorTest {
   @Test
   void rejectedTaskRunsOnTheFallback() {
     Executor full =
-        task -> {
+        _ -> {
           throw new RejectedExecutionException("full");
         };
 
@@ -44,7 +44,7 @@ final class FallbackExecutorTest {
   @Test
   void taskRunsOnTheFallbackIfThreadCreationFails() {
     Executor exhausted =
-        task -> {
+        _ -> {
           throw new OutOfMemoryError("unable to create native thread");
         };
 
@@ -73,17 +73,17 @@ final class FallbackExecutorTest {
     losses.execute(() -> ran.add("first"));
     losses.execute(() -> ran.add("second"));
     time.advance(FallbackExecutor.LOSS_WAIT.minusNanos(1));
-    backlog.remove(0).run();
+    backlog.removeFirst().run();
 
     time.advance(Duration.ofNanos(1));
-    backlog.remove(0).run();
+    backlog.removeFirst().run();
 
     assertThat(ran).containsExactly("first", "fallback", "second");
   }
 
   @Test
   void lossHandlerMovesToTheFallbackIfTheExecutorBlocksItsCaller() {
-    Executor blocking = task -> time.advance(FallbackExecutor.LOSS_WAIT);
+    Executor blocking = _ -> time.advance(FallbackExecutor.LOSS_WAIT);
 
     FallbackExecutor.forLosses(blocking, fallback, time).execute(() -> ran.add("task"));
 
@@ -98,7 +98,7 @@ final class FallbackExecutorTest {
     }
     for (int i = 0; i < 4; i++) {
       time.advance(FallbackExecutor.STALL.dividedBy(2));
-      backlog.remove(0).run();
+      backlog.removeFirst().run();
     }
     assertThat(ran).containsOnly("task").hasSize(4);
 
@@ -115,7 +115,7 @@ final class FallbackExecutorTest {
 
     for (int i = 0; i < 10; i++) {
       callbacks.execute(() -> {});
-      backlog.remove(0).run();
+      backlog.removeFirst().run();
       time.advance(FallbackExecutor.STALL.dividedBy(10));
     }
 

@@ -25,7 +25,7 @@ final class SharedTimerTest {
             threads++;
             return new SharedTimer.Running(time, () -> threads--);
           },
-          (timer, onSuspend) -> {
+          (_, onSuspend) -> {
             detectors.add(onSuspend);
             return Optional.of(() -> detectors.remove(onSuspend));
           });
@@ -40,13 +40,13 @@ final class SharedTimerTest {
   void oneThreadAndDetectorServeAllClientsUntilTheLastCloses() {
     SharedTimer.Share first = open("a");
     SharedTimer.Share second = open("b");
-    detectors.get(0).accept("1");
+    detectors.getFirst().accept("1");
 
     first.close();
     first.close();
     time.advance(SECOND);
     assertThat(threads).isOne();
-    detectors.get(0).accept("2");
+    detectors.getFirst().accept("2");
     second.close();
     time.advance(SECOND);
 
@@ -61,7 +61,7 @@ final class SharedTimerTest {
 
     open("b");
     time.advance(SECOND);
-    detectors.get(0).accept("1");
+    detectors.getFirst().accept("1");
 
     assertThat(reported).containsExactly("b 1");
     assertThat(threads).isOne();

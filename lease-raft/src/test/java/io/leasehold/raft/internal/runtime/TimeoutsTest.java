@@ -15,7 +15,7 @@ final class TimeoutsTest {
   private final VirtualTime time = new VirtualTime();
   private final Timeouts timeouts =
       new Timeouts(
-          new ClientRuntime(time, time, Runnable::run, Runnable::run, error -> {}),
+          new ClientRuntime(time, time, Runnable::run, Runnable::run, _ -> {}),
           Duration.ofSeconds(5));
   private final List<String> expired = new ArrayList<>();
 

@@ -139,7 +139,7 @@ final class BatchLingerTest {
     ClientFixture fixture = new ClientFixture();
     List<Lease> leases = acquireInOneBatch(fixture, 3);
 
-    var _ = leases.get(0).release();
+    var _ = leases.getFirst().release();
     assertThat(fixture.store.arrived()).isEmpty();
     fixture.advance(Duration.ofNanos(2 * BatchLinger.PAUSE_NANOS));
 
@@ -152,7 +152,7 @@ final class BatchLingerTest {
     List<Lease> leases = acquireInOneBatch(fixture, 3);
     fixture.advance(ClientFixture.PAST_LINGER);
 
-    var _ = leases.get(0).release();
+    var _ = leases.getFirst().release();
 
     assertThat(fixture.store.next().commands()).hasSize(1);
   }

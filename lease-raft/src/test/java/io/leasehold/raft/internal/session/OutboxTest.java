@@ -23,7 +23,7 @@ final class OutboxTest {
   }
 
   private static PendingCommand call(Command command) {
-    return new PendingCommand(command, answer -> {});
+    return new PendingCommand(command, _ -> {});
   }
 
   private void add(PendingCommand... calls) {

@@ -56,7 +56,7 @@ public final class LeaderDuties {
     try {
       LeaderClock.Reading reading = clock.read();
       return Optional.of(new Reading(reading.nanos(), reading.term()));
-    } catch (LeaderClock.NotLeadingException e) {
+    } catch (LeaderClock.NotLeadingException _) {
       return Optional.empty();
     }
   }

@@ -157,7 +157,7 @@ public final class AwaitedLeases {
     if (claim != null) {
       bySession.computeIfPresent(
           claim.session(),
-          (session, claims) -> {
+          (_, claims) -> {
             claims.remove(claim);
             return claims.isEmpty() ? null : claims;
           });

@@ -309,7 +309,7 @@ public final class ExpiryProposer {
       synchronized (lock) {
         index.observe(
             suspect,
-            first.isEmpty() ? OptionalLong.empty() : OptionalLong.of(first.get(0).ttlNanos()));
+            first.isEmpty() ? OptionalLong.empty() : OptionalLong.of(first.getFirst().ttlNanos()));
       }
     }
   }
@@ -341,7 +341,7 @@ public final class ExpiryProposer {
     var _ =
         CompletableFuture.completedFuture(Batch.ofStore(due))
             .thenCompose(propose)
-            .whenComplete((reply, failure) -> proposed(failure, due.size(), startNanos, ofEpoch));
+            .whenComplete((_, failure) -> proposed(failure, due.size(), startNanos, ofEpoch));
   }
 
   private void proposed(@Nullable Throwable failure, int commands, long startNanos, long ofEpoch) {

@@ -69,7 +69,7 @@ public final class LoopbackWarning {
     try {
       InetAddress bound = resolver.addresses(config.bindHost())[0];
       return !bound.isLoopbackAddress() || checkPeers(bound);
-    } catch (IOException e) {
+    } catch (IOException _) {
       return false;
     }
   }
@@ -88,7 +88,7 @@ public final class LoopbackWarning {
               peer.address());
           return true;
         }
-      } catch (IOException e) {
+      } catch (IOException _) {
         allResolved = false;
       }
     }

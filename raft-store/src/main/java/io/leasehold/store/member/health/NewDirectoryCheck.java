@@ -23,7 +23,7 @@ public final class NewDirectoryCheck {
             : configured;
     return ConfigWarnings.ofDirectory(directory).stream()
         .findFirst()
-        .filter(mistake -> Files.notExists(directory))
+        .filter(_ -> Files.notExists(directory))
         .map(mistake -> mistake + ". If that directory is intended, create it first");
   }
 }

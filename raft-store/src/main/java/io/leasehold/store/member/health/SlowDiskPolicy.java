@@ -110,7 +110,7 @@ public final class SlowDiskPolicy {
       if (now - nextPollNanos >= 0 && syncs.count() >= nextPollSyncs) {
         nextPollNanos = now + POLL_INTERVAL.toNanos();
         nextPollSyncs = syncs.count() + 1;
-        poll = new Poll(flushedIndex, peers.get().exceptionally(failure -> Map.of()));
+        poll = new Poll(flushedIndex, peers.get().exceptionally(_ -> Map.of()));
       }
     } else if (pending.result().isDone()) {
       poll = null;

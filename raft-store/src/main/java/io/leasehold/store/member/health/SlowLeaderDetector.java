@@ -260,7 +260,7 @@ public final class SlowLeaderDetector {
 
   /** Returns what this member tells its peers. Thread-safe. */
   public Optional<LeaderWait> report() {
-    return report.filter(any -> cluster.isFit());
+    return report.filter(_ -> cluster.isFit());
   }
 
   /**

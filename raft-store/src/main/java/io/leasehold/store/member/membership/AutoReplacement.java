@@ -141,7 +141,7 @@ public final class AutoReplacement {
     var _ =
         CompletableFuture.completedFuture(change)
             .thenCompose(due -> changes.replace(due.former(), due.successor()))
-            .whenComplete((done, failure) -> timer.execute(() -> finished(change, failure)));
+            .whenComplete((_, failure) -> timer.execute(() -> finished(change, failure)));
   }
 
   private void finished(Replace change, @Nullable Throwable failure) {

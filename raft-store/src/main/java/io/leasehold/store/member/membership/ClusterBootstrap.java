@@ -219,7 +219,7 @@ final class ClusterBootstrap {
     }
     if (!naming.isEmpty()
         && self.restarted()
-        && !self.proposed().equals(Optional.of(naming.get(0).getGroupId()))) {
+        && !self.proposed().equals(Optional.of(naming.getFirst().getGroupId()))) {
       return Wait.rejected(
           "its data directory is a copy from before the cluster was bootstrapped: if a majority runs without this member, move the directory aside and start it with an empty directory; if not, keep the directory and recover (docs/operations.md, A lost disk)");
     }
@@ -229,7 +229,7 @@ final class ClusterBootstrap {
           "its data directory is from an interrupted bootstrap, and %s: %s; otherwise, if a majority runs without this member, move the directory aside and start it with an empty directory; if not, keep the directory and recover (docs/operations.md, A lost disk)"
               .formatted(refusal.get(), self.permission().advice("it")));
     }
-    return new Enter(choice.get(0), !naming.isEmpty());
+    return new Enter(choice.getFirst(), !naming.isEmpty());
   }
 
   private static Step found(

@@ -56,7 +56,7 @@ public final class JoinCheck {
     MemberLink link = roster.connect(member);
     CompletableFuture<PeerInfo> info = peerInfo(link, 1);
     // Asynchronous, because closing blocks.
-    return info.whenCompleteAsync((done, failure) -> link.close(), background);
+    return info.whenCompleteAsync((_, _) -> link.close(), background);
   }
 
   /** Retries, because the node may still be starting or discovering the cluster. */

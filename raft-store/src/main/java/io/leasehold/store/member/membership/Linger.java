@@ -77,7 +77,7 @@ public final class Linger {
       while (roster.isVoter() && !isOver.getAsBoolean() && !polls.mayLeave()) {
         polls.round();
       }
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
   }

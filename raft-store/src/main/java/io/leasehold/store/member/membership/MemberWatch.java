@@ -172,7 +172,7 @@ public final class MemberWatch {
     Optional<String> problem = wrong.isEmpty() ? problem(answer) : Optional.empty();
     lastResponses.computeIfPresent(
         member,
-        (id, last) -> {
+        (_, last) -> {
           // Without a leader no member serves, so the grace period starts after the election.
           long since =
               local.knowsLeader() ? last.problem().map(Problem::sinceNanos).orElse(now) : now;
@@ -204,7 +204,7 @@ public final class MemberWatch {
 
   public void unanswered(String member, Throwable failure) {
     Optional<String> obstacle = MemberFailures.explain(failure);
-    lastResponses.computeIfPresent(member, (id, last) -> last.failed(obstacle));
+    lastResponses.computeIfPresent(member, (_, last) -> last.failed(obstacle));
   }
 
   private Optional<String> wrong(String member, PeerInfo answer, RaftGroupId group) {
@@ -249,7 +249,7 @@ public final class MemberWatch {
   public Duration quorumSyncTime(List<String> voters, String leader, String self, Duration own) {
     Map<String, Duration> times = new HashMap<>();
     lastResponses.forEach((member, last) -> times.put(member, last.syncTime()));
-    times.replaceAll((member, time) -> time.compareTo(PEER_SYNC_MAX) < 0 ? time : PEER_SYNC_MAX);
+    times.replaceAll((_, time) -> time.compareTo(PEER_SYNC_MAX) < 0 ? time : PEER_SYNC_MAX);
     times.keySet().removeIf(member -> !isHealthy(member));
     times.put(self, own);
     BinaryOperator<Duration> slower = BinaryOperator.maxBy(Duration::compareTo);

@@ -472,8 +472,7 @@ public final class Membership implements AutoCloseable {
   private CompletableFuture<PeerInfo> probe(Member member) {
     MemberLink link = roster.connect(member);
     // Asynchronous, because closing blocks, and so does saving the result.
-    return link.fetchInfo(PROBE_LIMIT)
-        .whenCompleteAsync((info, failure) -> link.close(), background);
+    return link.fetchInfo(PROBE_LIMIT).whenCompleteAsync((_, _) -> link.close(), background);
   }
 
   private void moved(RaftPeerId peer, Member member) {

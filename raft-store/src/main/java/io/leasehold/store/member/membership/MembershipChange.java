@@ -169,7 +169,7 @@ public final class MembershipChange {
           CompletableFuture<Void> added = change(adding.apply(peer, votes));
           return peer.getId().equals(local.division().getId())
               ? added
-              : added.thenCompose(done -> serving.apply(member));
+              : added.thenCompose(_ -> serving.apply(member));
         });
   }
 
@@ -197,7 +197,7 @@ public final class MembershipChange {
     }
     return link.get()
         .fetchInfo(ANSWER_LIMIT)
-        .handle((answer, failure) -> {
+        .handle((answer, _) -> {
           if (answer != null && answer.peer().equals(former)) {
             throw refused(
                 "%s is a member and runs at %s: stop it first, or give the new node another name"
@@ -285,7 +285,7 @@ public final class MembershipChange {
 
   private CompletableFuture<Void> change(Change change) {
     return change(change, ticker.nanos() + RETRY_LIMIT.toNanos(), false)
-        .thenCompose(done -> seen(change, ticker.nanos() + SEEN_LIMIT.toNanos()));
+        .thenCompose(_ -> seen(change, ticker.nanos() + SEEN_LIMIT.toNanos()));
   }
 
   /** Waits until the change is visible locally, so that the caller's next read reflects it. */
@@ -319,7 +319,7 @@ public final class MembershipChange {
     Members after = change.from(now.get());
     return guard
         .requireQuorum(after.voterNames(), after.votersAddedTo(now.get()))
-        .handle((passed, rejection) -> Optional.ofNullable(rejection))
+        .handle((_, rejection) -> Optional.ofNullable(rejection))
         .thenCompose(rejection -> {
           if (!Members.stable(local.division().getRaftConf()).equals(now)) {
             return change(change, untilNanos, mayBeMade);
@@ -428,6 +428,6 @@ public final class MembershipChange {
             () ->
                 reply.completeExceptionally(
                     new TimeoutException("no response within " + DurationText.of(LIMIT))));
-    return reply.whenComplete((answer, failure) -> limit.cancel());
+    return reply.whenComplete((_, _) -> limit.cancel());
   }
 }

@@ -141,7 +141,7 @@ public final class PeerPolls implements PeerNetwork.Polls {
    * @return completes after all responses or timeouts, and after any removal has been reported
    */
   public CompletableFuture<Void> ask() {
-    return poll().thenAccept(answers -> {});
+    return poll().thenAccept(_ -> {});
   }
 
   /** Like {@link #ask()}, but completes with the conditions of the healthy members, by name. */
@@ -183,7 +183,7 @@ public final class PeerPolls implements PeerNetwork.Polls {
             roster.links().values().stream()
                 .map(link -> poll(link, question, timers.response(), answers))
                 .toArray(CompletableFuture[]::new))
-        .thenApply(done -> answers);
+        .thenApply(_ -> answers);
   }
 
   /** Polls one member between the regular rounds, and completes with its response, if any. */
@@ -191,7 +191,7 @@ public final class PeerPolls implements PeerNetwork.Polls {
   public CompletableFuture<Optional<PeerInfo>> poll(MemberLink link, Duration limit) {
     Map<String, PeerInfo> answers = new ConcurrentHashMap<>();
     return poll(link, question(), limit, answers)
-        .handle((done, failure) -> Optional.ofNullable(answers.get(link.member().id())));
+        .handle((_, _) -> Optional.ofNullable(answers.get(link.member().id())));
   }
 
   /**
@@ -213,7 +213,7 @@ public final class PeerPolls implements PeerNetwork.Polls {
             links.stream()
                 .map(link -> poll(link, question, RoundTrips.CONNECT_LIMIT, answers))
                 .toArray(CompletableFuture[]::new))
-        .handle((done, failure) -> {
+        .handle((_, _) -> {
           links.forEach(MemberLink::disconnect);
           return answers.keySet();
         });
@@ -289,6 +289,6 @@ public final class PeerPolls implements PeerNetwork.Polls {
             roster.links().values().stream()
                 .map(link -> link.fetchInfo(question, limit))
                 .toArray(CompletableFuture[]::new))
-        .exceptionally(unreachable -> null);
+        .exceptionally(_ -> null);
   }
 }

@@ -65,7 +65,7 @@ public final class Successors {
     var _ =
         link.fetchInfo(limit)
             .thenAccept(answer -> answers.put(link.member().id(), answer))
-            .whenComplete((done, failure) -> {
+            .whenComplete((_, _) -> {
               Set<String> able = among(Map.copyOf(answers), quorum);
               if (able.isEmpty()) {
                 timer.schedule(PAUSE, () -> poll(link, limit, quorum, answers, found));

@@ -11,6 +11,6 @@ public record Delay(Timer timer, Duration length) {
   public <T> CompletableFuture<T> then(Supplier<CompletableFuture<T>> attempt) {
     CompletableFuture<Void> elapsed = new CompletableFuture<>();
     var _ = timer.schedule(length, () -> elapsed.complete(null));
-    return elapsed.thenCompose(done -> attempt.get());
+    return elapsed.thenCompose(_ -> attempt.get());
   }
 }

@@ -32,7 +32,7 @@ public final class DualStackWarning {
     InetAddress[] all;
     try {
       all = resolver.addresses(member.host());
-    } catch (UnknownHostException e) {
+    } catch (UnknownHostException _) {
       return Optional.empty();
     }
     InetAddress first = all[0];

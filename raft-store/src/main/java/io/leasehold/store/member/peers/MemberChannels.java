@@ -56,7 +56,7 @@ public record MemberChannels(
   ManagedChannel open(Member member, Optional<InetAddress> ip, Consumer<InetAddress> onResponse) {
     NettyChannelBuilder builder =
         NettyChannelBuilder.forTarget(HostResolverProvider.target(member, ip))
-            .proxyDetector(target -> null)
+            .proxyDetector(_ -> null)
             .disableRetry()
             .directExecutor()
             .maxInboundMessageSize(ANSWER_BYTES_MAX)

@@ -341,7 +341,7 @@ public final class MemberLink implements AutoCloseable {
   private static void awaitTermination(ManagedChannel channel) {
     try {
       var _ = channel.awaitTermination(1, TimeUnit.SECONDS);
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
   }

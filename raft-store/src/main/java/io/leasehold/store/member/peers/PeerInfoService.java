@@ -141,7 +141,7 @@ public final class PeerInfoService {
   private static Optional<Member> member(String text) {
     try {
       return Optional.of(Member.parse(text));
-    } catch (IllegalArgumentException e) {
+    } catch (IllegalArgumentException _) {
       return Optional.empty();
     }
   }
@@ -164,7 +164,7 @@ public final class PeerInfoService {
     PeerQuestion question;
     try {
       question = question(request);
-    } catch (RuntimeException e) {
+    } catch (RuntimeException _) {
       answer.onError(
           Status.INVALID_ARGUMENT
               .withDescription("the caller's description of itself is malformed")

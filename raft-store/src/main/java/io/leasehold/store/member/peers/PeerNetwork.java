@@ -92,7 +92,7 @@ public record PeerNetwork(
   private CompletableFuture<Optional<PeerInfo>> ask(
       Member member, ManagedChannel channel, Duration limit) {
     return MemberChannels.ask(channel, channels.routes().pin(member), PeerQuestion.PLAIN, limit)
-        .handle((answer, failure) -> Optional.ofNullable(answer));
+        .handle((answer, _) -> Optional.ofNullable(answer));
   }
 
   /**
@@ -158,7 +158,7 @@ public record PeerNetwork(
       // This node's description tells an empty node that the cluster exists. A stray need not know.
       PeerQuestion question = route.isEmpty() ? polls.question() : PeerQuestion.PLAIN;
       return PeerInfoService.ask(channel, question, timers.response().multipliedBy(2))
-          .handle((info, failure) -> Optional.ofNullable(info))
+          .handle((info, _) -> Optional.ofNullable(info))
           .join()
           .flatMap(
               info -> Optional.ofNullable(reached.get()).map(ip -> new Found(route, ip, info)));

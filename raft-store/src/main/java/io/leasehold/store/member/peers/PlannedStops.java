@@ -50,7 +50,7 @@ public final class PlannedStops {
     long soon = ticker.nanos() + PeerLivenessLog.SILENT.toNanos();
     stops.computeIfPresent(
         member.peer(),
-        (peer, stop) ->
+        (_, stop) ->
             stop.run() == member.run().id() || stop.untilNanos() - soon <= 0
                 ? stop
                 : new Stop(stop.run(), soon));

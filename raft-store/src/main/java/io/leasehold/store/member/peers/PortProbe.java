@@ -33,7 +33,7 @@ public enum PortProbe {
     try {
       addresses =
           ip.isPresent() ? new InetAddress[] {ip.get()} : InetAddress.getAllByName(member.host());
-    } catch (UnknownHostException e) {
+    } catch (UnknownHostException _) {
       return UNKNOWN;
     }
     boolean refused = false;
@@ -42,7 +42,7 @@ public enum PortProbe {
       try (Socket socket = new Socket(Proxy.NO_PROXY)) {
         socket.connect(new InetSocketAddress(address, member.port()), (int) timeout.toMillis());
         return OPEN;
-      } catch (ConnectException e) {
+      } catch (ConnectException _) {
         refused = true;
       } catch (IOException e) {
         // An address without a route, such as IPv6 on an IPv4 network, is no evidence either way.

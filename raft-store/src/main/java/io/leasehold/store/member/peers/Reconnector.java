@@ -204,7 +204,7 @@ public final class Reconnector {
       }
     }
     return CompletableFuture.allOf(checks.toArray(CompletableFuture[]::new))
-        .thenApply(done -> confirmed);
+        .thenApply(_ -> confirmed);
   }
 
   private static boolean isCongested(Connection connection, Optional<LeaderView> lead) {
@@ -321,7 +321,7 @@ public final class Reconnector {
               ? EnumSet.allOf(Connection.class)
               : EnumSet.of(Connection.REQUESTS);
       checks.keySet().retainAll(used);
-      used.forEach(connection -> checks.computeIfAbsent(connection, any -> new Checks()));
+      used.forEach(connection -> checks.computeIfAbsent(connection, _ -> new Checks()));
     }
 
     private boolean votes() {
@@ -353,7 +353,7 @@ public final class Reconnector {
     }
 
     CompletableFuture<Boolean> check(Connection connection, boolean congested, Duration limit) {
-      Checks current = checks.computeIfAbsent(connection, any -> new Checks());
+      Checks current = checks.computeIfAbsent(connection, _ -> new Checks());
       boolean measures = !congested && votes() && isReady(connection);
       long start = ticker.nanos();
       current.pending++;
@@ -387,7 +387,7 @@ public final class Reconnector {
         // connection shares the link, and TCP may take long to resume it after a partition. A
         // snapshot transfer would start over, so it gets the longer limit.
         of.result = Result.STALLED;
-        checks.computeIfAbsent(Connection.ENTRIES, any -> new Checks()).result = Result.STALLED;
+        checks.computeIfAbsent(Connection.ENTRIES, _ -> new Checks()).result = Result.STALLED;
       }
       publish();
     }

@@ -72,7 +72,7 @@ public final class Routes {
     routes.keySet().retainAll(members);
     List<String> names = members.stream().map(Member::id).toList();
     for (Member member : members) {
-      Map<String, Hint> hints = routes.computeIfAbsent(member, any -> new Route()).hints;
+      Map<String, Hint> hints = routes.computeIfAbsent(member, _ -> new Route()).hints;
       hints.keySet().retainAll(names);
       hints.values().removeIf(hint -> hasExpired(hint.nanos()));
     }
@@ -144,8 +144,7 @@ public final class Routes {
   /** Makes a pinned address a mere hint again, and returns whether there was one. */
   synchronized boolean unpin(Member member) {
     Optional<InetAddress> ip = pinned(member);
-    ip.filter(any -> callsFrom(member).isEmpty())
-        .ifPresent(last -> hint(member.id(), member, last));
+    ip.filter(_ -> callsFrom(member).isEmpty()).ifPresent(last -> hint(member.id(), member, last));
     setPin(member, Optional.empty());
     return ip.isPresent();
   }
@@ -199,7 +198,7 @@ public final class Routes {
   /** Returns where a member last responded, unless it is missing or listed by IP address. */
   public synchronized Optional<InetAddress> lastReached(Member member) {
     return lastResponse(member)
-        .filter(any -> !isMissing(member) && !InetAddresses.isInetAddress(member.host()))
+        .filter(_ -> !isMissing(member) && !InetAddresses.isInetAddress(member.host()))
         .map(ProcessResponse::ip);
   }
 

@@ -57,7 +57,7 @@ public final class FormatTags implements OutgoingRequests {
     try {
       var data = entry.getStateMachineLogEntry().getLogData();
       return LogEntryProto.parseFrom(data).getFormat() >= EntryCodec.FORMAT;
-    } catch (InvalidProtocolBufferException e) {
+    } catch (InvalidProtocolBufferException _) {
       return true; // Release 15 cannot read it either.
     }
   }

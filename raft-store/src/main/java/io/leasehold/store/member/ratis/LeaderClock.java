@@ -78,7 +78,7 @@ public final class LeaderClock {
     }
     try {
       return OptionalLong.of(read().nanos());
-    } catch (NotLeadingException e) {
+    } catch (NotLeadingException _) {
       return OptionalLong.empty();
     }
   }
@@ -86,7 +86,7 @@ public final class LeaderClock {
   @GuardedBy("lock")
   private void advance() {
     long nanos = ticker.nanos();
-    leaseTimeNanos += Math.max(0, Math.min(nanos - readAtNanos, STEP_MAX.toNanos()));
+    leaseTimeNanos += Math.clamp(nanos - readAtNanos, 0, STEP_MAX.toNanos());
     readAtNanos = nanos;
   }
 

@@ -78,7 +78,7 @@ public record LeaderStamp(
       return proposed.batches();
     }
     List<Batch> contents = CombinedCodec.decodeBatches(batches, bytes);
-    if (contents.get(0).origin().isEmpty()) {
+    if (contents.getFirst().origin().isEmpty()) {
       throw new RefusedBatchException("only the leader itself proposes batches without a session");
     }
     return contents;

@@ -118,7 +118,7 @@ public final class ProposalThread implements AutoCloseable {
         if (next != null) {
           make(next);
         }
-      } catch (InterruptedException e) {
+      } catch (InterruptedException _) {
         // Only stop() ends this thread.
       } catch (Throwable e) {
         fatal.accept(e);
@@ -172,7 +172,7 @@ public final class ProposalThread implements AutoCloseable {
     stop();
     try {
       thread.join(CLOSE_LIMIT.toMillis());
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
   }

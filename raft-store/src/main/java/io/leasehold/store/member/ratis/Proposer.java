@@ -76,7 +76,7 @@ public final class Proposer {
   /** Like {@link #propose(Batch, int)}, for a batch that is already encoded. */
   public CompletableFuture<BatchReply> propose(Batch batch, ByteString bytes, int attempt) {
     return route(new ProposedMessage(List.of(batch), bytes), batch.origin(), attempt)
-        .thenApply(replies -> replies.get(0));
+        .thenApply(replies -> replies.getFirst());
   }
 
   /** Makes one attempt with a combined entry; see {@code Combiner.Log.proposeAll}. */
@@ -100,7 +100,7 @@ public final class Proposer {
           new ProposeException("no leader is known: try again shortly", true, null));
     }
     return deliver(message, target)
-        .whenComplete((replies, failure) -> {
+        .whenComplete((_, failure) -> {
           Throwable cause = failure == null ? null : Futures.unwrap(failure).getCause();
           if (failure == null) {
             targets.committed(target.member());
@@ -123,7 +123,7 @@ public final class Proposer {
   /** Makes one attempt through the local server. */
   public CompletableFuture<BatchReply> proposeHere(Batch batch) {
     return submit(new ProposedMessage(List.of(batch), encode(batch)))
-        .thenApply(replies -> replies.get(0));
+        .thenApply(replies -> replies.getFirst());
   }
 
   /** Forwards a batch only to see whether it commits. */

@@ -364,7 +364,7 @@ public final class Combiner implements LeaseStore.Watcher {
 
   private CompletionStage<List<BatchReply>> proposeEntry(List<Request> requests, int attempt) {
     if (requests.size() == 1) {
-      Request only = requests.get(0);
+      Request only = requests.getFirst();
       return log.propose(only.batch(), only.bytes(), attempt).thenApply(List::of);
     }
     return log.proposeAll(

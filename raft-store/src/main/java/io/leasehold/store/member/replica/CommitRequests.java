@@ -46,7 +46,7 @@ final class CommitRequests {
   /** Asks until the read ends or this replica knows that the index is committed. */
   void waiting(long index, CompletableFuture<?> read) {
     Timer.Cancellable first = timer.schedule(DELAY, () -> check(index, read));
-    var _ = read.whenComplete((done, failure) -> first.cancel());
+    var _ = read.whenComplete((_, _) -> first.cancel());
   }
 
   private void check(long index, CompletableFuture<?> read) {
@@ -65,7 +65,7 @@ final class CommitRequests {
       var _ =
           CompletableFuture.completedFuture(askLeader)
               .thenCompose(Supplier::get)
-              .handle((response, failure) -> timer.schedule(DELAY, this::ended));
+              .handle((_, _) -> timer.schedule(DELAY, this::ended));
     }
   }
 

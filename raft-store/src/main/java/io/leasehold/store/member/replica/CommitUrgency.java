@@ -37,7 +37,7 @@ enum CommitUrgency {
         return true;
       }
       if (change instanceof Change.PutNews put && !put.news().isEmpty()) {
-        String node = put.news().get(0).holder().node();
+        String node = put.news().getFirst().holder().node();
         if (node.equals(member) || !isMember.test(node)) {
           return true;
         }

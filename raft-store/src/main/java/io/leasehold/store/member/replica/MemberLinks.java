@@ -38,7 +38,7 @@ public record MemberLinks(Roster roster, Routes routes, PeerTimers timers)
   private boolean refusesNow(Member member) {
     try {
       return PortProbe.of(member, routes.pinned(member), timers.leaderProbe()) == PortProbe.REFUSED;
-    } catch (RuntimeException e) {
+    } catch (RuntimeException _) {
       return false;
     }
   }

@@ -33,7 +33,7 @@ public final class NodeTimer implements Timer, Executor, AutoCloseable {
             1,
             task -> {
               Thread created = Threads.daemon(name, task);
-              created.setUncaughtExceptionHandler((ended, e) -> fatal.accept(e));
+              created.setUncaughtExceptionHandler((_, e) -> fatal.accept(e));
               return created;
             });
     thread.setRemoveOnCancelPolicy(true);
@@ -48,7 +48,7 @@ public final class NodeTimer implements Timer, Executor, AutoCloseable {
       return () -> {
         var _ = scheduled.cancel(false);
       };
-    } catch (RejectedExecutionException e) {
+    } catch (RejectedExecutionException _) {
       return () -> {};
     }
   }
@@ -69,7 +69,7 @@ public final class NodeTimer implements Timer, Executor, AutoCloseable {
   public void execute(Runnable task) {
     try {
       thread.execute(guarded(task));
-    } catch (RejectedExecutionException e) {
+    } catch (RejectedExecutionException _) {
       task.run();
     }
   }
@@ -103,7 +103,7 @@ public final class NodeTimer implements Timer, Executor, AutoCloseable {
     thread.shutdown();
     try {
       var _ = thread.awaitTermination(1, TimeUnit.SECONDS);
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
   }

@@ -73,8 +73,8 @@ final class Operations implements MembershipChange.Leading {
       return confirmed(to, ticker.nanos() + limit.toNanos());
     }
     return requireAnswer(to)
-        .thenCompose(answered -> guard.requireAbleToLead(to))
-        .thenCompose(able -> {
+        .thenCompose(_ -> guard.requireAbleToLead(to))
+        .thenCompose(_ -> {
           long untilNanos = ticker.nanos() + limit.toNanos();
           return transfer(to, untilNanos)
               .thenCompose(done ->
@@ -114,7 +114,7 @@ final class Operations implements MembershipChange.Leading {
                             + " does not respond: check that it is running and reachable",
                         true,
                         null)));
-    var _ = answer.whenComplete((done, failure) -> limit.cancel());
+    var _ = answer.whenComplete((_, _) -> limit.cancel());
     return answer;
   }
 
@@ -122,7 +122,7 @@ final class Operations implements MembershipChange.Leading {
   private CompletableFuture<Void> reach(String member, long untilNanos) {
     return proposer
         .reach(member)
-        .thenAccept(anyReply -> {})
+        .thenAccept(_ -> {})
         .exceptionallyCompose(failure ->
             ticker.nanos() - untilNanos >= 0
                 ? CompletableFuture.failedFuture(failure)
@@ -160,6 +160,6 @@ final class Operations implements MembershipChange.Leading {
   private CompletableFuture<Boolean> transferHere(String to, Duration limit) {
     CompletableFuture<Boolean> done = local.transfer(to, limit);
     Timer.Cancellable timeout = timer.schedule(limit, () -> done.complete(false));
-    return done.whenComplete((result, failure) -> timeout.cancel());
+    return done.whenComplete((_, _) -> timeout.cancel());
   }
 }

@@ -310,7 +310,7 @@ public final class Replica implements LeaseStore, AutoCloseable {
   @Override
   public CompletionStage<Void> addMember(Member member) {
     return changingMembers(() -> parts.membershipChange.add(member))
-        .thenCompose(added ->
+        .thenCompose(_ ->
             member.id().equals(node())
                 ? administration.requireServing()
                 : CompletableFuture.completedFuture(null));

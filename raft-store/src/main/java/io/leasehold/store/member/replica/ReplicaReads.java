@@ -60,7 +60,7 @@ final class ReplicaReads {
 
   /** See {@link io.leasehold.store.protocol.LeaseStore#readAt}. */
   CompletableFuture<Reading> readAt(long index) {
-    return reached(index).thenApply(done -> new TableReading());
+    return reached(index).thenApply(_ -> new TableReading());
   }
 
   /**
@@ -72,7 +72,7 @@ final class ReplicaReads {
     Thread caller = Thread.currentThread();
     return reached(index)
         .<Optional<TableReader>>thenApply(
-            done -> Thread.currentThread().equals(caller) ? Optional.empty() : Optional.of(open()))
+            _ -> Thread.currentThread().equals(caller) ? Optional.empty() : Optional.of(open()))
         .thenApplyAsync(
             view -> readAndClose(view.orElseGet(this::open), TableReader::digest), digests);
   }
@@ -91,7 +91,7 @@ final class ReplicaReads {
     CompletableFuture<Void> reached = waiting.await(index);
     if (!reached.isDone()) {
       Timer.Cancellable limit = timer.schedule(config.readTimeout(), () -> giveUp(index, reached));
-      var _ = reached.whenComplete((done, failure) -> limit.cancel());
+      var _ = reached.whenComplete((_, _) -> limit.cancel());
       commits.waiting(index, reached);
     }
     return reached;

@@ -156,7 +156,7 @@ record ReplicaReport(
         // still lists it as healthy, which shows a membership change that it can append.
         problem()
             .or(() ->
-                missingFiles.warning().map(why -> "has lost files that it needs for a restart")),
+                missingFiles.warning().map(_ -> "has lost files that it needs for a restart")),
         syncTimes.slowest(),
         syncTimes.median(),
         diskStalls.avoidsLeadership() || hasDamagedTable(),
@@ -183,7 +183,7 @@ record ReplicaReport(
     } else if (leader.isEmpty()) {
       return Optional.of("knows no leader");
     }
-    return leader.filter(membership.watch()::isSilent).map(silent -> "cannot reach the leader");
+    return leader.filter(membership.watch()::isSilent).map(_ -> "cannot reach the leader");
   }
 
   /** Returns the view as of the latest poll; empty unless the replica is running in a group. */
@@ -233,14 +233,14 @@ record ReplicaReport(
             .polls()
             .connectToVoters()
             .thenCompose(reconnector::confirm)
-            .exceptionally(closing -> Set.of())
+            .exceptionally(_ -> Set.of())
             .thenApply(this::quorum);
   }
 
   /** See {@link io.leasehold.store.protocol.LeaseStore#failureTolerance}. */
   int failureTolerance() {
     return quorum()
-        .filter(view -> leader().isPresent() && waitsFor().isEmpty())
+        .filter(_ -> leader().isPresent() && waitsFor().isEmpty())
         .map(view -> view.failureTolerance(counted(view)))
         .orElse(QuorumView.NO_QUORUM);
   }

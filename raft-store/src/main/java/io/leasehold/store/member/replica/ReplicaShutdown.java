@@ -172,9 +172,9 @@ final class ReplicaShutdown {
     }
     try {
       announced.get(limit.toMillis(), TimeUnit.MILLISECONDS);
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
-    } catch (ExecutionException | TimeoutException e) {
+    } catch (ExecutionException | TimeoutException _) {
       LOG.debug("node {}: the stop was not announced to all members", config.nodeId());
     }
     if (!led) {
@@ -198,9 +198,9 @@ final class ReplicaShutdown {
               .thenComposeAsync(able -> local.yieldLeadership(able, limit), timer)
               .get(limit.toMillis(), TimeUnit.MILLISECONDS);
       LOG.debug("node {}: leadership transferred: {}", config.nodeId(), done);
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
-    } catch (ExecutionException | TimeoutException e) {
+    } catch (ExecutionException | TimeoutException _) {
       LOG.info("node {}: leadership was not transferred before the close timeout", config.nodeId());
     }
   }

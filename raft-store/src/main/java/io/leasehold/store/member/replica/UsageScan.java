@@ -41,7 +41,7 @@ final class UsageScan {
           tally.identities().isEmpty() ? List.of() : view.page("", "", PAGE_SIZE);
       while (!page.isEmpty()) {
         page.forEach(row -> tally.addForNode(row.lease().holder().node(), Resource.LEASES, 1));
-        page = view.page("", page.get(page.size() - 1).lease().name(), PAGE_SIZE);
+        page = view.page("", page.getLast().lease().name(), PAGE_SIZE);
       }
     } catch (TableException e) {
       // Expected when the node closes, or installs a snapshot, which starts another scan.

@@ -405,7 +405,7 @@ public final class DataDirectory implements AutoCloseable {
       PlatformFiles.CURRENT.replace(probe, new byte[1]);
       PlatformFiles.CURRENT.delete(probe);
       return isWritable(raft()) && isWritable(table());
-    } catch (IOException | UncheckedIOException e) {
+    } catch (IOException | UncheckedIOException _) {
       return FileDescriptors.areExhausted(); // which a restart cures
     }
   }

@@ -88,7 +88,8 @@ public final class DirectoryEntries {
                 .formatted(String.join(" and ", names), Remedies.LOST_STATE)
             : remedy;
     throw new StoreStartException(
-        "data directory %s %s (it contains %s): %s".formatted(root, problem, names.get(0), advice),
+        "data directory %s %s (it contains %s): %s"
+            .formatted(root, problem, names.getFirst(), advice),
         null);
   }
 

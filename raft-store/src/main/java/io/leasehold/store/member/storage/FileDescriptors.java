@@ -31,11 +31,10 @@ public final class FileDescriptors {
     return Files.isReadable(NULL_DEVICE) && !canOpen(FREE_MIN);
   }
 
-  @SuppressWarnings("try") // The stream only holds a descriptor.
   private static boolean canOpen(int count) {
-    try (FileInputStream held = new FileInputStream(NULL_DEVICE.toFile())) {
+    try (FileInputStream _ = new FileInputStream(NULL_DEVICE.toFile())) {
       return count == 1 || canOpen(count - 1);
-    } catch (IOException e) {
+    } catch (IOException _) {
       return false;
     }
   }

@@ -99,7 +99,7 @@ public final class FolderLock implements AutoCloseable {
     FileLock lock = null;
     try {
       lock = channel.tryLock();
-    } catch (OverlappingFileLockException e) {
+    } catch (OverlappingFileLockException _) {
       // Held by this process, so also in use.
     } catch (IOException e) {
       throw new Volume.UnsupportedException(file.resolveSibling(".").normalize(), "lock a file", e);

@@ -89,7 +89,7 @@ public final class LockHeartbeat implements AutoCloseable {
   private static boolean remains(Path file, byte[] content) throws IOException {
     try {
       var _ = new CountDownLatch(1).await(WATCH_MILLIS, TimeUnit.MILLISECONDS);
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
       throw new InterruptedIOException("interrupted while watching " + file);
     }
@@ -152,7 +152,7 @@ public final class LockHeartbeat implements AutoCloseable {
   private boolean awaitClose() {
     try {
       return closed.await(INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       return false;
     }
   }

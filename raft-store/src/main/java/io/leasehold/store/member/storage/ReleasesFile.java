@@ -63,7 +63,7 @@ public final class ReleasesFile {
     }
     try {
       writer.join(WRITE_MILLIS_MAX);
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
   }

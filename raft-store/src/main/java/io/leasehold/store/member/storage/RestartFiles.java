@@ -117,7 +117,7 @@ public final class RestartFiles {
       return in.read() > 0
           ? Optional.empty()
           : Optional.of(file.resolveSibling(file.getFileName() + EMPTIED));
-    } catch (IOException e) {
+    } catch (IOException _) {
       return Optional.empty(); // A purged or unreadable file must not hide the other results.
     }
   }

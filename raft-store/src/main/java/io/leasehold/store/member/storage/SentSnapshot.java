@@ -82,10 +82,10 @@ final class SentSnapshot implements SnapshotInfo {
       List<FileInfo> intact = verified().get(WAIT_MAX.toMillis(), TimeUnit.MILLISECONDS);
       awaited = false;
       return intact;
-    } catch (TimeoutException | ExecutionException e) {
+    } catch (TimeoutException | ExecutionException _) {
       throw new NotSentException(
           this + (damaged ? " is damaged and must be replaced" : " is still being verified"));
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
       throw new NotSentException(this + " is no longer needed");
     }

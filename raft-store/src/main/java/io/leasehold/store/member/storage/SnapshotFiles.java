@@ -138,7 +138,7 @@ public final class SnapshotFiles implements StateMachineStorage {
 
   private synchronized void refresh() throws IOException {
     List<Snapshot> all = all();
-    latest = all.isEmpty() ? null : all.get(0);
+    latest = all.isEmpty() ? null : all.getFirst();
     hasSurplus = all.size() > RETAINED_MAX;
   }
 
@@ -218,8 +218,8 @@ public final class SnapshotFiles implements StateMachineStorage {
   private boolean hasAnotherOnDisk() {
     try {
       List<Snapshot> all = all();
-      return !all.isEmpty() && !latest().equals(Optional.of(all.get(0).at()));
-    } catch (IOException e) {
+      return !all.isEmpty() && !latest().equals(Optional.of(all.getFirst().at()));
+    } catch (IOException _) {
       return false;
     }
   }
@@ -283,7 +283,7 @@ public final class SnapshotFiles implements StateMachineStorage {
   private static void linkOrCopy(Path file, Path target) throws IOException {
     try {
       Files.createLink(target, file);
-    } catch (UnsupportedOperationException | FileSystemException e) {
+    } catch (UnsupportedOperationException | FileSystemException _) {
       Files.copy(file, target); // The file system has no hard links; any other cause recurs here.
     }
   }

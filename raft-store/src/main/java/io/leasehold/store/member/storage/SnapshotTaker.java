@@ -141,7 +141,7 @@ public final class SnapshotTaker implements AutoCloseable {
       }
       turn = rested;
     }
-    return turn.thenCompose(now -> take());
+    return turn.thenCompose(_ -> take());
   }
 
   /**
@@ -171,7 +171,7 @@ public final class SnapshotTaker implements AutoCloseable {
       schedule.begun();
     }
     Timer.Cancellable limit = timer.schedule(LIMIT, () -> overdue(taken));
-    var _ = taken.whenComplete((index, e) -> limit.cancel());
+    var _ = taken.whenComplete((_, _) -> limit.cancel());
     return taken;
   }
 
@@ -267,7 +267,7 @@ public final class SnapshotTaker implements AutoCloseable {
     if (!missing.isEmpty()) {
       String why =
           "no snapshot can be taken, because the table has lost %s, so the log keeps growing: do not restart this member (docs/operations.md, Deleted files)"
-              .formatted(missing.get(0));
+              .formatted(missing.getFirst());
       degrade(why);
       throw new ProposeException(why, true, null);
     }
@@ -336,7 +336,7 @@ public final class SnapshotTaker implements AutoCloseable {
         }
         try {
           lock.wait(POLL_MILLIS);
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
           throw new InterruptedIOException("interrupted");
         }
       }
@@ -365,7 +365,7 @@ public final class SnapshotTaker implements AutoCloseable {
     if (last != null && last != Thread.currentThread()) {
       try {
         last.join(LIMIT.toMillis());
-      } catch (InterruptedException e) {
+      } catch (InterruptedException _) {
         Thread.currentThread().interrupt();
       }
     }

@@ -54,7 +54,7 @@ public final class StartFailures {
     try (ServerSocket socket = new ServerSocket()) {
       socket.bind(new InetSocketAddress(InetAddress.getByName(host), 0));
       return true;
-    } catch (IOException e) {
+    } catch (IOException _) {
       return false;
     }
   }
@@ -134,7 +134,7 @@ public final class StartFailures {
       return found.map(segments ->
           "has stale or missing log segments in %s (%s): if this is a new copy on which every start has failed, copy the stopped original again with rsync -a --delete --checksum; otherwise %s"
               .formatted(root, segments, Remedies.lostState(root)));
-    } catch (IOException | UncheckedIOException | StoreStartException e) {
+    } catch (IOException | UncheckedIOException | StoreStartException _) {
       return Optional.empty();
     }
   }

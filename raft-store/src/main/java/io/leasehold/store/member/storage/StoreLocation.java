@@ -97,16 +97,16 @@ public final class StoreLocation {
     List<Store> all = stores(configured);
     List<Store> used = all.stream().filter(Store::hasData).toList();
     if (used.isEmpty()) {
-      return all.isEmpty() ? configured : all.get(0).root();
+      return all.isEmpty() ? configured : all.getFirst().root();
     }
-    Store nearest = used.get(0);
+    Store nearest = used.getFirst();
     if (nearest.identity().isEmpty()) {
       // Select the store even though its identity is unreadable: another may have older data.
       return nearest.root();
     }
     Optional<String> wanted = cluster.or(nearest::cluster);
     List<Store> own = used.stream().filter(store -> store.cluster().equals(wanted)).toList();
-    Store chosen = own.isEmpty() ? nearest : own.get(0);
+    Store chosen = own.isEmpty() ? nearest : own.getFirst();
     for (Store other : own) {
       if (!other.groupId().equals(chosen.groupId())) {
         throw new StoreStartException(
@@ -135,7 +135,7 @@ public final class StoreLocation {
   private static Optional<Store> read(Path root, Path shown) {
     try {
       return Optional.of(new Store(shown, Optional.of(NodeIdentity.summary(root))));
-    } catch (IOException | StoreStartException e) {
+    } catch (IOException | StoreStartException _) {
       // A node.properties alone may belong to another program.
       return TRACES.stream().map(root::resolve).anyMatch(Files::exists)
           ? Optional.of(new Store(shown, Optional.empty()))

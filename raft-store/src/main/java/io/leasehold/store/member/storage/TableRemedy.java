@@ -27,7 +27,7 @@ final class TableRemedy {
     try (Stream<Path> entries = Files.list(Layout.raft(root))) {
       List<Path> groups = entries.filter(entry -> Files.exists(entry.resolve("current"))).toList();
       if (groups.size() == 1) {
-        return of(root, groups.get(0));
+        return of(root, groups.getFirst());
       }
     } catch (IOException | RuntimeException e) {
       LOG.debug("Cannot verify the snapshots in {}", root, e);
@@ -39,7 +39,7 @@ final class TableRemedy {
     List<Path> newestFirst = List.copyOf(SnapshotNames.inGroup(group).descendingMap().values());
     boolean wholeLog = LogTail.firstIndex(group).orElse(-1) == 0;
     // A start uses only the newest snapshot, whereas a recovery tries all of them.
-    if (newestFirst.isEmpty() ? wholeLog : isIntact(newestFirst.get(0))) {
+    if (newestFirst.isEmpty() ? wholeLog : isIntact(newestFirst.getFirst())) {
       return "the table can be rebuilt from %s: stop this node, rename %s to table.damaged, and start the node again"
           .formatted(
               newestFirst.isEmpty() ? "the log" : "a verified snapshot and the log",

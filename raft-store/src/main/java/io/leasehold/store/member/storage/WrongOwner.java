@@ -44,7 +44,7 @@ final class WrongOwner {
       return Optional.empty();
     } catch (IOException e) {
       return remedy(e);
-    } catch (UncheckedIOException e) {
+    } catch (UncheckedIOException _) {
       return Optional.empty();
     }
   }
@@ -57,7 +57,7 @@ final class WrongOwner {
           : Optional.of(
               "%s belongs to %s, and this process runs as %s; make sure that the data directory exists and belongs to the process's user (chown -R, on the data directory only)"
                   .formatted(path, owner, user.equals(UNNAMED) ? "an unnamed user" : user));
-    } catch (IOException | UnsupportedOperationException e) {
+    } catch (IOException | UnsupportedOperationException _) {
       return Optional.empty();
     }
   }

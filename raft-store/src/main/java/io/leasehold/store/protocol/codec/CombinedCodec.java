@@ -104,7 +104,7 @@ public final class CombinedCodec {
       }
       parts.add(part);
     }
-    return parts.size() == 1 ? parts.get(0) : join(parts);
+    return parts.size() == 1 ? parts.getFirst() : join(parts);
   }
 
   /**

@@ -126,7 +126,7 @@ final class PlainBatches {
   static @Nullable Batch decode(ByteString bytes, int commandsMax) {
     try {
       return batch(bytes.newCodedInput(), commandsMax);
-    } catch (IOException | MalformedFieldException e) {
+    } catch (IOException | MalformedFieldException _) {
       return null;
     }
   }

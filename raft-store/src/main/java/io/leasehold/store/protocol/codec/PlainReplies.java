@@ -96,7 +96,7 @@ final class PlainReplies {
   static @Nullable BatchReply decode(ByteString bytes) {
     try {
       return batch(bytes.newCodedInput());
-    } catch (IOException | MalformedFieldException e) {
+    } catch (IOException | MalformedFieldException _) {
       return null;
     }
   }

@@ -41,7 +41,7 @@ public final class ScratchStore implements LeaseView {
     StampedBatch entry = entries.decode(++index, ByteString.copyFrom(header).concat(bytes));
     EntryOutcome outcome = machine.applyAll(this, entry.batches(), entry.entryAt(1, index));
     outcome.changes().forEach(this::store);
-    return replies.decode(ByteString.copyFrom(replies.encode(outcome.replies().get(0))));
+    return replies.decode(ByteString.copyFrom(replies.encode(outcome.replies().getFirst())));
   }
 
   private void store(Change change) {

@@ -75,7 +75,7 @@ final class ExpiryIndexTest {
   void removedClaimIsDiscoveredAtItsDueTime() {
     index.apply(List.of(put(A, 0, 1_000), claim(A, "gone", 200), claim(A, "stays", 500)));
 
-    ExpiryIndex.Suspect suspect = index.dueBy(200).get(0);
+    ExpiryIndex.Suspect suspect = index.dueBy(200).getFirst();
     index.observe(suspect, OptionalLong.of(500));
 
     assertThat(index.nextDueNanos()).hasValue(500);
@@ -84,7 +84,7 @@ final class ExpiryIndexTest {
   @Test
   void observationIsIgnoredIfAClaimWasAddedMeanwhile() {
     index.apply(List.of(put(A, 0, 1_000), claim(A, "gone", 200)));
-    ExpiryIndex.Suspect suspect = index.dueBy(200).get(0);
+    ExpiryIndex.Suspect suspect = index.dueBy(200).getFirst();
 
     index.apply(List.of(claim(A, "new", 300)));
     index.observe(suspect, OptionalLong.empty());

@@ -37,7 +37,7 @@ final class ExpiryTableTest {
   void readErrorStopsTheMember() {
     TableException failure = new TableException("Input/output error");
 
-    failScan(view -> {
+    failScan(_ -> {
       throw failure;
     });
 
@@ -48,7 +48,7 @@ final class ExpiryTableTest {
   void closedTableDoesNot() {
     table.close();
 
-    failScan(view -> List.of());
+    failScan(_ -> List.of());
 
     assertThat(stops).isEmpty();
   }
@@ -67,7 +67,7 @@ final class ExpiryTableTest {
 
   @Test
   void damageDoesNot() {
-    failScan(view -> {
+    failScan(_ -> {
       TableException damage = TableException.corrupt("checksum mismatch", null);
       table.recordDamage(damage);
       throw damage;

@@ -14,8 +14,8 @@ public final class ScanFaults {
     field.setAccessible(true);
     ExpiryProposer.Table real = (ExpiryProposer.Table) field.get(proposer);
     ExpiryProposer.Table failing =
-        question ->
-            real.look(view -> {
+        _ ->
+            real.look(_ -> {
               throw new TableException("Input/output error");
             });
     field.set(proposer, failing);

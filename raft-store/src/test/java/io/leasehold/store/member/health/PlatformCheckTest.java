@@ -24,7 +24,7 @@ final class PlatformCheckTest {
 
   @Test
   void windowsIsAcceptedOnLoopback() {
-    assertThat(PlatformCheck.of(WINDOWS, CONFIG, host -> true)).isEmpty();
+    assertThat(PlatformCheck.of(WINDOWS, CONFIG, _ -> true)).isEmpty();
   }
 
   @ParameterizedTest

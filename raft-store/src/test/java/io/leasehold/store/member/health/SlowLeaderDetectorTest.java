@@ -202,7 +202,7 @@ final class SlowLeaderDetectorTest {
 
   private void assertOneElectionBetween(long earliestMillis, long latestMillis) {
     assertThat(elections).hasSize(1);
-    assertThat(elections.get(0).toMillis()).isBetween(earliestMillis, latestMillis);
+    assertThat(elections.getFirst().toMillis()).isBetween(earliestMillis, latestMillis);
   }
 
   @Test
@@ -226,7 +226,7 @@ final class SlowLeaderDetectorTest {
     assertThat(nodes.values().stream().skip(1))
         .allSatisfy(follower -> {
           assertThat(follower.campaigns).hasSize(1);
-          assertThat(elections.get(0).minus(follower.campaigns.get(0)).toMillis())
+          assertThat(elections.getFirst().minus(follower.campaigns.getFirst()).toMillis())
               .as("all start their turns together")
               .isBetween(45L, 50L);
           assertThat(follower.detector.replacements()).isOne();

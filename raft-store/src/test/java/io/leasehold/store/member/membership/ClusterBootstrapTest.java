@@ -61,8 +61,7 @@ final class ClusterBootstrapTest {
       return step;
     }
     Map<String, PeerInfo> agreed = new HashMap<>(responses);
-    agreed.replaceAll(
-        (name, each) -> PeerInfos.proposing(each, propose.group().getUuid().toString()));
+    agreed.replaceAll((_, each) -> PeerInfos.proposing(each, propose.group().getUuid().toString()));
     return ClusterBootstrap.next(self(self, true, Optional.of(propose.group())), members, agreed);
   }
 
@@ -403,7 +402,7 @@ final class ClusterBootstrapTest {
         }
       }
 
-      RaftGroup group = nodes.get(0).group.orElseThrow();
+      RaftGroup group = nodes.getFirst().group.orElseThrow();
       assertThat(nodes).as("seed %s", seed).allMatch(node -> node.votesIn(group));
     }
   }

@@ -29,7 +29,7 @@ final class MemberProblemsTest {
           new PauseDetector("n1", time),
           time,
           RaftPeerId::valueOf,
-          (name, info) -> "was wiped",
+          (_, _) -> "was wiped",
           _ -> false);
   private boolean knowsLeader = true;
 

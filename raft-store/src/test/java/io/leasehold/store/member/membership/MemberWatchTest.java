@@ -155,8 +155,7 @@ final class MemberWatchTest {
   void warningEndsAsSoonAsTheMemberIsReplaced() {
     RaftPeerId[] member = {RaftPeerId.valueOf("n3")};
     MemberWatch replacing =
-        new MemberWatch(
-            pauses, time, name -> member[0], MemberWatchTest::otherDirectory, _ -> false);
+        new MemberWatch(pauses, time, _ -> member[0], MemberWatchTest::otherDirectory, _ -> false);
     replacing.asked(List.of("n3"));
     replacing.answered("n3", peerInfo("n3-new", Optional.empty()), GROUP);
     assertThat(replacing.warnings(Optional.empty(), 0)).containsOnlyKeys("n3");

@@ -76,7 +76,7 @@ final class OutdatedMemberIT {
     if (hasMethod) {
       service.addMethod(
           PeerInfoService.INTRODUCE,
-          ServerCalls.asyncUnaryCall((question, response) -> {
+          ServerCalls.asyncUnaryCall((_, response) -> {
             response.onNext(withoutRun());
             response.onCompleted();
           }));

@@ -31,7 +31,7 @@ final class QuorumSyncTimeTest {
           new PauseDetector("n1", time),
           time,
           RaftPeerId::valueOf,
-          (name, info) -> "was wiped",
+          (_, _) -> "was wiped",
           _ -> false);
 
   @ParameterizedTest(name = "{0}")

@@ -49,7 +49,7 @@ final class ReplacementPolicyTest {
   private static final Duration LONG = Duration.ofDays(1);
 
   private final VirtualTime time = new VirtualTime();
-  private final ReplacementLimit limit = new ReplacementLimit(time, name -> true);
+  private final ReplacementLimit limit = new ReplacementLimit(time, _ -> true);
   private final ReplacementPolicy policy =
       new ReplacementPolicy(Duration.ofSeconds(DELAY_SECONDS), limit, time);
   private final Map<String, ConfiguredMember> others = new TreeMap<>();

@@ -39,7 +39,7 @@ final class SuccessorsTest {
   private static PeerInfo reaching(String... members) {
     return info(
         Stream.of(members)
-            .collect(toMap(id -> new Member(id, id, 1), id -> InetAddress.getLoopbackAddress())));
+            .collect(toMap(id -> new Member(id, id, 1), _ -> InetAddress.getLoopbackAddress())));
   }
 
   private static PeerInfo info(Map<Member, InetAddress> connected) {

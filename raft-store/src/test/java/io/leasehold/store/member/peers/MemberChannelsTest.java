@@ -21,8 +21,7 @@ final class MemberChannelsTest {
     PeerInfo info = PeerInfos.of(RaftPeerId.valueOf("n2"), false, 0, Optional.empty());
     Server peer =
         NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
-            .addService(
-                PeerInfoService.service(question -> info, (caller, listed, source) -> {}, () -> {}))
+            .addService(PeerInfoService.service(_ -> info, (_, _, _) -> {}, () -> {}))
             .build()
             .start();
     ManagedChannel channel =

@@ -31,7 +31,7 @@ final class MemberLocatorTest {
   private final List<Member> probed = new ArrayList<>();
   private final List<Member> found = new ArrayList<>();
   private final MemberLocator locator =
-      new MemberLocator(List.of(LISTED), this::probe, (peer, member) -> found.add(member), time);
+      new MemberLocator(List.of(LISTED), this::probe, (_, member) -> found.add(member), time);
 
   @BeforeEach
   void report() {

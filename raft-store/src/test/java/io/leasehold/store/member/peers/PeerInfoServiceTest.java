@@ -62,7 +62,7 @@ final class PeerInfoServiceTest {
                       received.set(asked);
                       return node;
                     },
-                    (caller, listed, source) -> {},
+                    (_, _, _) -> {},
                     () -> {}))
             .build()
             .start();

@@ -457,8 +457,7 @@ final class ReconnectorTest {
     @Override
     public Optional<LeaderView> lead() {
       var follower = new LeaderView.Follower("n2", true, silence, 0);
-      return Optional.of(new LeaderView(Duration.ofHours(1), List.of(follower)))
-          .filter(any -> leads);
+      return Optional.of(new LeaderView(Duration.ofHours(1), List.of(follower))).filter(_ -> leads);
     }
 
     @Override
@@ -469,8 +468,7 @@ final class ReconnectorTest {
     @Override
     public CompletableFuture<Boolean> check(Member member, Connection connection, Duration limit) {
       checks++;
-      InetAddress to =
-          connections.computeIfAbsent(connection, any -> routes.pinned(N2).orElse(dns));
+      InetAddress to = connections.computeIfAbsent(connection, _ -> routes.pinned(N2).orElse(dns));
       CompletableFuture<Boolean> responds = new CompletableFuture<>();
       used.add(to);
       FakeProcess process = processes.get(to);

@@ -257,7 +257,7 @@ final class RefusedPeersIT {
                 "expired", "ca", "leasehold:test/n2", "-startdate", "-2d", "-validity", "1")));
 
     assertRefused(PeerRefusal.CERTIFICATE, 2);
-    assertThat(refusals().get(0))
+    assertThat(refusals().getFirst())
         .contains("the certificate of \"URI:leasehold:test/n2\" expired at 2");
   }
 
@@ -554,7 +554,7 @@ final class RefusedPeersIT {
           sent.incrementAndGet();
           try {
             new CountDownLatch(1).await();
-          } catch (InterruptedException e) {
+          } catch (InterruptedException _) {
             throw new InterruptedIOException("the test is over");
           }
         }
@@ -716,7 +716,7 @@ final class RefusedPeersIT {
         while (socket.getInputStream().read() >= 0) {
           // until the node closes the connection
         }
-      } catch (IOException e) {
+      } catch (IOException _) {
         // The node may close the connection during the write.
       }
       requireThatHoldersAreServed();

@@ -109,8 +109,8 @@ final class RoutesTest {
         NettyServerBuilder.forAddress(new InetSocketAddress(loopback, 0))
             .addService(
                 PeerInfoService.service(
-                    question -> info.get(),
-                    (any, listed, ip) -> caller.complete(List.of(listed, ip)),
+                    _ -> info.get(),
+                    (_, listed, ip) -> caller.complete(List.of(listed, ip)),
                     () -> {}))
             .build()
             .start();

@@ -161,7 +161,7 @@ final class SilentConnectionsIT {
     private static InetAddress ownAddress() {
       try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.2"))) {
         return socket.getInetAddress();
-      } catch (IOException e) {
+      } catch (IOException _) {
         return InetAddress.getLoopbackAddress();
       }
     }
@@ -181,7 +181,7 @@ final class SilentConnectionsIT {
         if (sockets.size() > KEPT) {
           sockets.remove().close();
         }
-      } catch (IOException e) {
+      } catch (IOException _) {
         // The next run retries.
       }
     }
@@ -200,9 +200,9 @@ final class SilentConnectionsIT {
           while (socket.getInputStream().read(new byte[1_000]) >= 0) {
             // Skips the node's initial bytes.
           }
-        } catch (SocketTimeoutException e) {
+        } catch (SocketTimeoutException _) {
           open++;
-        } catch (IOException e) {
+        } catch (IOException _) {
           // The node has closed the connection.
         }
       }

@@ -746,7 +746,7 @@ final class LeaseStateMachineTest {
       List<Path> found =
           files.filter(file -> String.valueOf(file.getFileName()).matches(name)).toList();
       assertThat(found).hasSize(1);
-      return found.get(0);
+      return found.getFirst();
     }
   }
 
@@ -952,7 +952,7 @@ final class LeaseStateMachineTest {
     assertThatThrownBy(machine::reinitialize).isInstanceOf(IllegalStateException.class);
 
     assertThat(listener.calls).hasSize(1);
-    assertThat(listener.calls.get(0))
+    assertThat(listener.calls.getFirst())
         .startsWith("failed: this member cannot install the leader's snapshot");
   }
 
@@ -977,7 +977,7 @@ final class LeaseStateMachineTest {
   /** A follower's response is empty, so the reply comes from the listener. */
   private BatchReply follow(long index, Batch batch) {
     assertThat(apply(index, batch)).isEqualTo(Message.EMPTY);
-    return listener.replies.get(listener.replies.size() - 1);
+    return listener.replies.getLast();
   }
 
   private Message apply(long index, ByteString logData) {
@@ -1000,7 +1000,7 @@ final class LeaseStateMachineTest {
   }
 
   private static BatchReply reply(Message message) {
-    return ((ReplyMessage) message).replies().get(0);
+    return ((ReplyMessage) message).replies().getFirst();
   }
 
   private static Stamp stampOf(TransactionContext started) {
@@ -1028,7 +1028,7 @@ final class LeaseStateMachineTest {
         Proxy.newProxyInstance(
             RaftServer.class.getClassLoader(),
             new Class<?>[] {RaftServer.class},
-            (self, method, arguments) -> RaftPeerId.valueOf("n1"));
+            (_, _, _) -> RaftPeerId.valueOf("n1"));
   }
 
   private static final class RecordingListener implements LeaseStateMachine.Listener {

@@ -23,15 +23,13 @@ final class LocalServerTest {
     RaftLog closed =
         stub(
             RaftLog.class,
-            (log, method, arguments) -> {
+            (_, _, _) -> {
               throw new IllegalStateException("the log is closed");
             });
-    RaftServer.Division division =
-        stub(RaftServer.Division.class, (self, method, arguments) -> closed);
+    RaftServer.Division division = stub(RaftServer.Division.class, (_, _, _) -> closed);
     LocalServer server =
-        new LocalServer(RaftPeerId::valueOf, new ProposalThread("n1", () -> 0, error -> {}));
-    server.bind(
-        stub(RaftServer.class, (self, method, arguments) -> division), RaftGroupId.randomId());
+        new LocalServer(RaftPeerId::valueOf, new ProposalThread("n1", () -> 0, _ -> {}));
+    server.bind(stub(RaftServer.class, (_, _, _) -> division), RaftGroupId.randomId());
 
     assertThat(
             server.isCutBy(

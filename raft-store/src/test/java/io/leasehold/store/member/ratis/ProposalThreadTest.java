@@ -44,7 +44,7 @@ final class ProposalThreadTest {
 
     unblocked.complete(null);
 
-    assertThat(queued.get(queued.size() - 1)).succeedsWithin(LIMIT);
+    assertThat(queued.getLast()).succeedsWithin(LIMIT);
     assertThat(made).hasSameSizeAs(queued).isSorted();
   }
 

@@ -422,7 +422,7 @@ final class CombinerTest {
     @Override
     public CompletionStage<BatchReply> propose(Batch batch, ByteString encoded, int attempt) {
       assertThat(codec.decode(encoded)).isEqualTo(batch);
-      return record(1).thenApply(replies -> replies.get(0));
+      return record(1).thenApply(replies -> replies.getFirst());
     }
 
     @Override

@@ -64,7 +64,7 @@ final class CommitRequestsTest {
   void readThatHasTimedOutStopsAsking() {
     requests.waiting(5, read);
     time.advance(DELAY);
-    sent.get(0).complete(null);
+    sent.getFirst().complete(null);
     read.completeExceptionally(new ProposeException("timeout", true, null));
     time.advance(LONG);
 

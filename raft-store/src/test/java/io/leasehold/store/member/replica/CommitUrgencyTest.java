@@ -40,9 +40,9 @@ final class CommitUrgencyTest {
     EntryOutcome handOver =
         new EntryOutcome(List.of(), List.of(new Change.PutNews(SESSION, GRANT)), GRANT);
 
-    assertThat(CommitUrgency.concerns(handOver, "follower", node -> true)).isTrue();
-    assertThat(CommitUrgency.concerns(handOver, "other", node -> true)).isFalse();
-    assertThat(CommitUrgency.concerns(handOver, "other", node -> false)).isTrue();
+    assertThat(CommitUrgency.concerns(handOver, "follower", _ -> true)).isTrue();
+    assertThat(CommitUrgency.concerns(handOver, "other", _ -> true)).isFalse();
+    assertThat(CommitUrgency.concerns(handOver, "other", _ -> false)).isTrue();
   }
 
   @Test

@@ -22,10 +22,10 @@ final class ReplicaReadsTest {
     CompletableFuture<Void> allRequested = new CompletableFuture<>();
     try (RocksLeaseTable table = RocksLeaseTable.open(folder)) {
       VirtualTime time = new VirtualTime();
-      CommitRequests commits = new CommitRequests(index -> true, CompletableFuture::new, time);
+      CommitRequests commits = new CommitRequests(_ -> true, CompletableFuture::new, time);
       ReplicaReads reads = new ReplicaReads(config, table::reader, commits, time);
       List<CompletableFuture<Thread>> threads =
-          Stream.generate(() -> reads.digestAt(5).thenApply(digest -> threadAfter(allRequested)))
+          Stream.generate(() -> reads.digestAt(5).thenApply(_ -> threadAfter(allRequested)))
               .limit(3)
               .toList();
 

@@ -29,7 +29,7 @@ final class WatchHubTest {
         Proxy.newProxyInstance(
             Watcher.class.getClassLoader(),
             new Class<?>[] {Watcher.class},
-            (self, method, arguments) -> {
+            (_, _, _) -> {
               throw failure;
             });
   }

@@ -34,7 +34,7 @@ final class SnapshotTakerTest implements SnapshotTaker.Log {
     SnapshotSchedule schedule = new SnapshotSchedule(1 << 20, Duration.ofHours(1), time);
     taker =
         new SnapshotTaker(
-            "n1", () -> table, files, schedule, this, (what, cause) -> fatal.add(cause), time);
+            "n1", () -> table, files, schedule, this, (_, cause) -> fatal.add(cause), time);
   }
 
   @AfterEach

@@ -122,9 +122,10 @@ final class FixturesTest {
         file,
         samples,
         entry -> {
-          byte[] batch = batches.encode(entry.batches().get(0));
+          byte[] batch = batches.encode(entry.batches().getFirst());
           byte[] header =
-              entries.header(entry.stamp(), batches.format(entry.batches().get(0)), batch.length);
+              entries.header(
+                  entry.stamp(), batches.format(entry.batches().getFirst()), batch.length);
           return ByteBuffer.allocate(header.length + batch.length).put(header).put(batch).array();
         },
         bytes -> entries.decode(1, ByteBuffer.wrap(bytes)));

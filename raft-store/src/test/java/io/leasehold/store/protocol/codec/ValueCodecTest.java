@@ -41,7 +41,7 @@ final class ValueCodecTest {
 
   @Test
   void explicitEmptyValueCannotEnterAFormat1Entry() {
-    var proto = CommandFields.toProto(batch("", "").commands().get(0)).toBuilder();
+    var proto = CommandFields.toProto(batch("", "").commands().getFirst()).toBuilder();
     proto.getAcquireBuilder().setValue("");
 
     assertThatThrownBy(() -> CommandFields.command(proto.build()))

@@ -46,7 +46,7 @@ public final class AdminService {
 
   /** Returns the service for the Raft port, on which {@link CallerGuard} admits only members. */
   public ServerServiceDefinition forMembers() {
-    return define((call, headers) ->
+    return define((call, _) ->
         new Exchange(call, requests) {
           @Override
           CompletableFuture<AdminResponse> execute(AdminRequest request) {
@@ -59,7 +59,7 @@ public final class AdminService {
   public ServerServiceDefinition forClients(StoreConfig store, BackupSender backups) {
     // Monitors have their own limit, so that their requests cannot block an admin.
     Semaphore monitorRequests = new Semaphore(AdminProtocol.IN_FLIGHT_MAX);
-    return define((call, headers) -> {
+    return define((call, _) -> {
       Caller caller = Caller.of(call, store);
       boolean isAdmin = caller.isIn(store.clients().admins());
       if (!isAdmin && !caller.isIn(store.clients().monitors())) {

@@ -143,7 +143,7 @@ public final class Administration {
     return changes
         .track(quorum.run(timeout))
         .toCompletableFuture()
-        .exceptionally(closed -> Optional.of("the node is closed"));
+        .exceptionally(_ -> Optional.of("the node is closed"));
   }
 
   private AdminResponse report(Optional<String> noQuorum, Optional<QuorumView> view) {
@@ -165,7 +165,7 @@ public final class Administration {
             .map(member -> entry(member, own.listeners().contains(member.id())))
             .toList();
     return CompletableFuture.allOf(entries.toArray(CompletableFuture<?>[]::new))
-        .thenApply(done ->
+        .thenApply(_ ->
             response()
                 .setStatus(
                     ClusterReport.newBuilder()
@@ -261,8 +261,8 @@ public final class Administration {
             case STATUS -> status();
             case USAGE -> forwarded(request);
             case CLIENTS -> usage.ofCluster().thenApply(all -> response().setClients(all).build());
-            case ADD -> addMember(member(request.getAdd())).thenApply(added -> done(true));
-            case REMOVE -> removeMember(request.getRemove()).thenApply(removed -> done(true));
+            case ADD -> addMember(member(request.getAdd())).thenApply(_ -> done(true));
+            case REMOVE -> removeMember(request.getRemove()).thenApply(_ -> done(true));
             case TRANSFER -> transferLeadership(request.getTransfer()).thenApply(Session::done);
             case SNAPSHOT -> snapshot(request);
             case DIGEST -> on(request.getDigest().getMember(), request);
@@ -334,7 +334,7 @@ public final class Administration {
       return respond(() ->
           checkQuorum(CONFIRM_TIMEOUT)
               .thenCompose(noQuorum -> backup(file, noQuorum.isEmpty()))
-              .thenApply(index -> {
+              .thenApply(_ -> {
                 long bytes = file.toFile().length();
                 progress.accept(bytes, bytes);
                 return BackupSender.header(file);

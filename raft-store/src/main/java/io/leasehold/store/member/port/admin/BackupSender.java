@@ -72,7 +72,7 @@ public final class BackupSender {
    * caller must send, or on success with a response without a body.
    */
   CompletableFuture<AdminResponse> send(AdminEndpoint source, Receiver client) {
-    return start(file -> source.backup(file, (written, total) -> {}).join(), client);
+    return start(file -> source.backup(file, (_, _) -> {}).join(), client);
   }
 
   /**
@@ -118,7 +118,7 @@ public final class BackupSender {
         .thenApplyAsync(
             to -> sendNow(source, to),
             task -> Threads.daemon("leasehold-" + node + "-backup-sender", task).start())
-        .whenComplete((last, failure) -> queue.leave());
+        .whenComplete((_, _) -> queue.leave());
   }
 
   private AdminResponse sendNow(Function<Path, AdminResponse> source, Receiver client) {

@@ -73,10 +73,10 @@ public final class ClientUsage {
     calls.put(node, CompletableFuture.completedFuture(ofMember()));
     for (Member member : members.get()) {
       calls.computeIfAbsent(
-          member.id(), id -> peers.call(member, request, AdminProtocol.REPORT_TIMEOUT));
+          member.id(), _ -> peers.call(member, request, AdminProtocol.REPORT_TIMEOUT));
     }
     return CompletableFuture.allOf(calls.values().toArray(CompletableFuture<?>[]::new))
-        .thenApply(done -> merge(calls));
+        .thenApply(_ -> merge(calls));
   }
 
   private static ClusterUsage merge(Map<String, CompletableFuture<AdminResponse>> calls) {

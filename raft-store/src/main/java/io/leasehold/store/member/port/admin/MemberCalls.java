@@ -38,7 +38,7 @@ public final class MemberCalls implements Administration.Peers {
       Member member, AdminRequest request, Duration timeout) {
     ManagedChannel channel = channels.open(member);
     return AdminProtocol.call(channel, request, timeout)
-        .whenComplete((response, failure) -> channel.shutdown())
+        .whenComplete((_, _) -> channel.shutdown())
         .exceptionally(failure -> {
           Status status = Status.fromThrowable(failure);
           String message =

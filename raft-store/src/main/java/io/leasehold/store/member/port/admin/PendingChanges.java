@@ -20,7 +20,7 @@ final class PendingChanges {
     CompletableFuture<T> result = change.toCompletableFuture().copy();
     Object key = new Object();
     pending.put(key, result);
-    var _ = result.whenComplete((value, failure) -> pending.remove(key));
+    var _ = result.whenComplete((_, _) -> pending.remove(key));
     if (closed) {
       close();
     }

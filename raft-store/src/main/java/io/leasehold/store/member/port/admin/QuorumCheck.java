@@ -33,7 +33,7 @@ final class QuorumCheck {
             timeout,
             () -> result.complete(Optional.of(CheckTimeout.explain(timeout, replica.figures()))));
     attempt(result);
-    return result.whenComplete((outcome, failure) -> timeLimit.cancel());
+    return result.whenComplete((_, _) -> timeLimit.cancel());
   }
 
   private void attempt(CompletableFuture<Optional<String>> result) {
@@ -46,7 +46,7 @@ final class QuorumCheck {
         replica
             .propose(Placeholders.PROBE, 0)
             .thenCompose(reply -> replica.readAt(reply.index()))
-            .whenComplete((applied, failure) -> {
+            .whenComplete((_, failure) -> {
               if (failure == null) {
                 result.complete(Optional.empty());
               } else {

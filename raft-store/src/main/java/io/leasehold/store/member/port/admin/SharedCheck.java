@@ -45,7 +45,7 @@ final class SharedCheck<T> {
   }
 
   private CompletableFuture<T> runAfter(CompletableFuture<Void> turn) {
-    return turn.thenCompose(now -> check.get()).whenComplete((result, failure) -> ended());
+    return turn.thenCompose(_ -> check.get()).whenComplete((_, _) -> ended());
   }
 
   private void ended() {

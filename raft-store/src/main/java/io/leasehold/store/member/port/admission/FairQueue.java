@@ -50,10 +50,10 @@ public final class FairQueue<R extends FairQueue.Request> {
   }
 
   public void add(R request) {
-    groups.computeIfAbsent(request.identity(), any -> new Group()).requests.add(request);
+    groups.computeIfAbsent(request.identity(), _ -> new Group()).requests.add(request);
     request
         .orderingKey()
-        .ifPresent(key -> ordered.computeIfAbsent(key, any -> new LinkedHashSet<>()).add(request));
+        .ifPresent(key -> ordered.computeIfAbsent(key, _ -> new LinkedHashSet<>()).add(request));
     size++;
   }
 

@@ -258,7 +258,7 @@ final class ClientHub implements LeaseStore.Watcher {
       if (!recipients.isEmpty()) {
         EventProto proto = ClientCodec.toProto(event);
         recipients.forEach(
-            out -> selected.computeIfAbsent(out, any -> Events.newBuilder()).addEvents(proto));
+            out -> selected.computeIfAbsent(out, _ -> Events.newBuilder()).addEvents(proto));
         recipients.clear();
       }
     }

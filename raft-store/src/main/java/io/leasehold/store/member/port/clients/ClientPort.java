@@ -81,7 +81,7 @@ public final class ClientPort implements AutoCloseable {
                 ClientProtocol.CONNECT.toBuilder()
                     .setRequestMarshaller(new RequestParser())
                     .build(),
-                (call, headers) -> new ClientStream(port, hub, call, Caller.of(call, store)))
+                (call, _) -> new ClientStream(port, hub, call, Caller.of(call, store)))
             .build();
     int clientsMax = new Capacity(config.maxConnections(), 0).ceiling();
     this.server =
@@ -176,7 +176,7 @@ public final class ClientPort implements AutoCloseable {
     server.shutdown();
     try {
       hub.drain(CLOSING).get(Drain.DURATION_MAX.toNanos(), TimeUnit.NANOSECONDS);
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     } catch (ExecutionException | TimeoutException e) {
       LOG.debug("Disconnecting the remaining clients at once", e);
@@ -196,7 +196,7 @@ public final class ClientPort implements AutoCloseable {
         server.shutdown().awaitTermination(SHUTDOWN_MILLIS, TimeUnit.MILLISECONDS);
         server.shutdownNow().awaitTermination(SHUTDOWN_MILLIS, TimeUnit.MILLISECONDS);
       }
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     } finally {
       threads.close();

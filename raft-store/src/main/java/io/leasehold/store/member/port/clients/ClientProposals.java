@@ -80,8 +80,7 @@ final class ClientProposals {
   /** Completes on the port's thread. */
   CompletableFuture<Response.Builder> propose(Propose request) {
     long number = order.start();
-    return check(request, number)
-        .whenComplete((response, failure) -> order.end(number, OptionalLong.empty()));
+    return check(request, number).whenComplete((_, _) -> order.end(number, OptionalLong.empty()));
   }
 
   private CompletableFuture<Response.Builder> check(Propose request, long number) {
@@ -107,14 +106,13 @@ final class ClientProposals {
 
   private CompletableFuture<Response.Builder> propose(Propose request, Batch batch, long number) {
     int attempt = Math.max(0, request.getAttempt());
-    Duration delay =
-        Duration.ofNanos(Math.max(0, Math.min(request.getMaxDelayNanos(), DELAY_NANOS_MAX)));
+    Duration delay = Duration.ofNanos(Math.clamp(request.getMaxDelayNanos(), 0, DELAY_NANOS_MAX));
     CompletableFuture<BatchReply> reply =
         quota.fits(batch) || inFlight.containsKey(batch)
             ? admit(batch, attempt, delay)
             : afterCloses()
-                .thenCompose(closed -> recount())
-                .thenCompose(counted -> admit(batch, attempt, delay));
+                .thenCompose(_ -> recount())
+                .thenCompose(_ -> admit(batch, attempt, delay));
     return reply
         .thenApply(applied -> {
           order.end(number, OptionalLong.of(applied.index()));
@@ -136,7 +134,7 @@ final class ClientProposals {
     Timer.Cancellable timeout = port.timer().schedule(CLOSE_WAIT, () -> closed.complete(null));
     var _ =
         CompletableFuture.allOf(closes.values().toArray(CompletableFuture<?>[]::new))
-            .whenComplete((done, failure) -> {
+            .whenComplete((_, _) -> {
               timeout.cancel();
               closed.complete(null);
             });
@@ -150,7 +148,7 @@ final class ClientProposals {
   private CompletableFuture<Void> recount() {
     return count.isDone()
         ? startOrJoinCount()
-        : count.exceptionally(failure -> null).thenCompose(outdated -> startOrJoinCount());
+        : count.exceptionally(_ -> null).thenCompose(_ -> startOrJoinCount());
   }
 
   private CompletableFuture<Void> startOrJoinCount() {
@@ -160,10 +158,9 @@ final class ClientProposals {
           onLoop(
                   port.backend()
                       .readAt(quota.index())
-                      .thenApplyAsync(
-                          reached -> port.backend().usage(policy.sessions()), port.counter()))
-              .whenComplete((usage, failure) -> quota.counted(usage))
-              .thenAccept(usage -> {});
+                      .thenApplyAsync(_ -> port.backend().usage(policy.sessions()), port.counter()))
+              .whenComplete((usage, _) -> quota.counted(usage))
+              .thenAccept(_ -> {});
     }
     return count;
   }
@@ -202,7 +199,7 @@ final class ClientProposals {
     inFlight.put(batch, restricted);
     CompletableFuture<BatchReply> result =
         commit(restricted, delay)
-            .whenComplete((reply, failure) -> {
+            .whenComplete((reply, _) -> {
               inFlight.remove(batch);
               addPending(use, -1);
               quota.completed(restricted, reply);
@@ -213,7 +210,7 @@ final class ClientProposals {
     addPending(use, 1); // after the proposal, which may throw
     if (batch.commands().contains(new Command.CloseSession())) {
       closes.put(batch, result);
-      var _ = result.whenComplete((reply, failure) -> closes.remove(batch, result));
+      var _ = result.whenComplete((_, _) -> closes.remove(batch, result));
     }
     return result.thenApply(
         reply -> policy.explain(batch, reply, attempt > 0, identityLimit, rejected));
@@ -222,7 +219,7 @@ final class ClientProposals {
   private CompletableFuture<BatchReply> commit(Batch batch, Duration delay) {
     CompletableFuture<BatchReply> reply = onLoop(port.backend().propose(batch, delay));
     Throttle.Request request = work.proposed(delay);
-    return reply.whenComplete((applied, failure) -> request.end(failure == null));
+    return reply.whenComplete((_, failure) -> request.end(failure == null));
   }
 
   /** Credits the batch's releases, so that an identity at its limit can exchange leases. */

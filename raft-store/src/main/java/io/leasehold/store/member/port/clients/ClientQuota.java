@@ -133,7 +133,7 @@ final class ClientQuota {
   }
 
   private static int atLeastZero(long room) {
-    return (int) Math.max(0, Math.min(Integer.MAX_VALUE, room));
+    return Math.clamp(room, 0, Integer.MAX_VALUE);
   }
 
   /**

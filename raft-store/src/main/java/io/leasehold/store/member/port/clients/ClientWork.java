@@ -73,6 +73,6 @@ final class ClientWork {
     return CompletableFuture.completedFuture(task)
         .thenCompose(Task::get)
         .exceptionally(Failures::of)
-        .whenComplete((response, never) -> place.close());
+        .whenComplete((_, _) -> place.close());
   }
 }

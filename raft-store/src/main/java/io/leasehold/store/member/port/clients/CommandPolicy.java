@@ -122,7 +122,7 @@ record CommandPolicy(SessionRange sessions, Rights rights, String name, int leas
 
   private String reason(Command command, boolean isRetry, Optional<String> identityLimit) {
     return obstacle(command)
-        .or(() -> identityLimit.filter(any -> command instanceof Command.Acquire))
+        .or(() -> identityLimit.filter(_ -> command instanceof Command.Acquire))
         .orElseGet(
             () -> isRetry || !(command instanceof Command.Acquire) ? unknownReason() : overLimit());
   }

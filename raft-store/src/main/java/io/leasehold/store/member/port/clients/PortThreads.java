@@ -50,7 +50,7 @@ final class PortThreads implements Executor, Timer, AutoCloseable {
   public void execute(Runnable task) {
     try {
       loop.execute(task);
-    } catch (RejectedExecutionException ignored) {
+    } catch (RejectedExecutionException _) {
       // The port is closed, and so are the streams that the task would serve.
     }
   }

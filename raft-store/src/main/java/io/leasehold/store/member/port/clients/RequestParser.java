@@ -50,7 +50,7 @@ final class RequestParser implements MethodDescriptor.Marshaller<Request> {
     try {
       return batch.size() < CHECKED_BYTES_MIN
           || BATCHES.parseFrom(batch).getSerializedSize() == batch.size();
-    } catch (InvalidProtocolBufferException e) {
+    } catch (InvalidProtocolBufferException _) {
       return false;
     }
   }

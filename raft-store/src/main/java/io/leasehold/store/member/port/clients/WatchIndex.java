@@ -36,7 +36,7 @@ final class WatchIndex<C> {
 
   /** Returns false if the client has reached its limit. */
   boolean add(C client, String name, boolean prefix) {
-    Set<Key> own = byClient.computeIfAbsent(client, any -> new HashSet<>());
+    Set<Key> own = byClient.computeIfAbsent(client, _ -> new HashSet<>());
     Key key = new Key(name, prefix);
     if (own.contains(key)) {
       return true;
@@ -62,7 +62,7 @@ final class WatchIndex<C> {
       unlink(client, key);
     } else if (unindexed.containsKey(client)) {
       counted.accept(client, -1);
-      unindexed.computeIfPresent(client, (any, count) -> count == 1 ? null : count - 1);
+      unindexed.computeIfPresent(client, (_, count) -> count == 1 ? null : count - 1);
     }
   }
 

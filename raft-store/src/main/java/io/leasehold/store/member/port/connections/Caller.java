@@ -34,7 +34,7 @@ public interface Caller {
   /** Returns the caller of a call that has passed {@link ConnectionFilter#forClients}. */
   static Caller of(ServerCall<?, ?> call, StoreConfig config) {
     Connection connection = requireNonNull(call.getAttributes().get(Connection.ATTRIBUTE));
-    Optional<String> identity = config.tls().map(files -> certified(call, config));
+    Optional<String> identity = config.tls().map(_ -> certified(call, config));
     return new Caller() {
       @Override
       public Optional<String> identity() {

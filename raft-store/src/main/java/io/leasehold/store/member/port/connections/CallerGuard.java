@@ -227,7 +227,7 @@ public final class CallerGuard implements ServerInterceptor {
           session != null && session.getPeerCertificates()[0] instanceof X509Certificate certificate
               ? NodeNames.in(certificate, config)
               : Set.of());
-    } catch (SSLPeerUnverifiedException e) {
+    } catch (SSLPeerUnverifiedException _) {
       return Optional.of(Set.of());
     }
   }
@@ -301,7 +301,7 @@ public final class CallerGuard implements ServerInterceptor {
     String name = PeerIdentity.nameOf(RaftPeerId.valueOf(peer.getId()));
     try {
       group.expect(Member.at(name, peer.getAddress()));
-    } catch (IllegalArgumentException e) {
+    } catch (IllegalArgumentException _) {
       // Ratis rejects the invalid member, so there is no address to expect.
     }
   }

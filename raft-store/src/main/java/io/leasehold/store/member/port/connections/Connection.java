@@ -39,7 +39,7 @@ final class Connection {
               ? "established connections have reached the limit"
               : "evicted for a newer connection");
     }
-    var _ = channel.closeFuture().addListener(closed -> limits.closed(this, isKnown));
+    var _ = channel.closeFuture().addListener(_ -> limits.closed(this, isKnown));
     return !isEvicted;
   }
 
@@ -84,7 +84,7 @@ final class Connection {
 
   /** Closes the subscription when the connection ends. */
   void closeAtEnd(Subscription subscription) {
-    var _ = channel.closeFuture().addListener(closed -> subscription.close());
+    var _ = channel.closeFuture().addListener(_ -> subscription.close());
   }
 
   void refused(PeerRefusal kind, String detail) {

@@ -81,7 +81,7 @@ public final class ConnectionFilter {
     this(
         node,
         tls.map(MemberTls::forBeingCalled),
-        session -> () -> {},
+        _ -> () -> {},
         Optional.empty(),
         onConnection,
         CONNECTIONS,
@@ -117,7 +117,7 @@ public final class ConnectionFilter {
         node,
         tls.map(MemberTls::forClients),
         session -> tls.orElseThrow().clientConnected(session),
-        tls.map(any -> admission),
+        tls.map(_ -> admission),
         () -> {},
         bounds,
         refusals,

@@ -113,7 +113,7 @@ final class ConnectionLimits<C> {
   private boolean forget(C connection) {
     Opening opening = unknown.remove(connection);
     if (opening != null) {
-      unknownByHost.computeIfPresent(opening.host, (host, count) -> count == 1 ? null : count - 1);
+      unknownByHost.computeIfPresent(opening.host, (_, count) -> count == 1 ? null : count - 1);
     }
     return opening != null;
   }
@@ -122,7 +122,7 @@ final class ConnectionLimits<C> {
   void handshakeStarted(C connection) {
     synchronized (lock) {
       unknown.computeIfPresent(
-          connection, (key, opening) -> new Opening(opening.host, opening.atNanos, false));
+          connection, (_, opening) -> new Opening(opening.host, opening.atNanos, false));
     }
   }
 

@@ -78,7 +78,7 @@ public final class HandshakeQueue<C> {
 
   private Optional<C> newestOverLimit(Object host) {
     return select(each -> each.host().equals(host) && exceeds(each.limit()))
-        .reduce((older, newer) -> newer);
+        .reduce((_, newer) -> newer);
   }
 
   /** Removes and returns the connections that have waited too long. */
@@ -106,7 +106,7 @@ public final class HandshakeQueue<C> {
   public void remove(C connection) {
     Waiting removed = waiting.remove(connection);
     if (removed != null) {
-      countByHost.computeIfPresent(removed.host(), (host, count) -> count == 1 ? null : count - 1);
+      countByHost.computeIfPresent(removed.host(), (_, count) -> count == 1 ? null : count - 1);
     }
   }
 

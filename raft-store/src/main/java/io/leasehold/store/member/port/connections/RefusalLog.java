@@ -107,7 +107,7 @@ public final class RefusalLog {
    * fault.
    */
   void busy() {
-    counts.computeIfAbsent(PeerRefusal.TOO_MANY, any -> new LongAdder()).increment();
+    counts.computeIfAbsent(PeerRefusal.TOO_MANY, _ -> new LongAdder()).increment();
     if (isToBeLogged(PeerRefusal.TOO_MANY, "any address")) {
       LOG.warn(
           "node {} rejected a connection because too many TLS handshakes are waiting on its client port; if this persists, start fewer clients at once or give the members more CPU; repeats are counted but not logged for a minute",
@@ -122,7 +122,7 @@ public final class RefusalLog {
   }
 
   private void record(PeerRefusal kind, String from, Supplier<String> reason) {
-    counts.computeIfAbsent(kind, any -> new LongAdder()).increment();
+    counts.computeIfAbsent(kind, _ -> new LongAdder()).increment();
     if (isToBeLogged(kind, from)) {
       LOG.warn(
           "node {} rejected {}: {}; repeats from this address are counted but not logged for a minute",

@@ -36,7 +36,7 @@ final class UnknownMethods extends HandlerRegistry {
             .setType(MethodDescriptor.MethodType.UNKNOWN)
             .setFullMethodName(method)
             .build(),
-        (call, headers) -> {
+        (call, _) -> {
           call.close(
               Status.UNIMPLEMENTED.withDescription("there is no such method"), new Metadata());
           return new ServerCall.Listener<>() {};

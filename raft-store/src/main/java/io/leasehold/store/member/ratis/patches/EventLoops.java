@@ -23,7 +23,7 @@ public final class EventLoops {
   private static Stream<SharedResourceHolder.Resource<?>> find(PrivateName group) {
     try {
       return Stream.of((SharedResourceHolder.Resource<?>) group.asField().get(null));
-    } catch (ReflectiveOperationException e) {
+    } catch (ReflectiveOperationException _) {
       return Stream.empty(); // RatisNames has warned.
     }
   }

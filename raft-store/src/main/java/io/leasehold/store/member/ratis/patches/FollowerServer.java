@@ -33,11 +33,11 @@ public interface FollowerServer {
       try {
         done.get(100, TimeUnit.MILLISECONDS);
         return true;
-      } catch (ExecutionException e) {
+      } catch (ExecutionException _) {
         return true;
-      } catch (TimeoutException e) {
+      } catch (TimeoutException _) {
         // The disk may be stalled, or the server closing.
-      } catch (InterruptedException e) {
+      } catch (InterruptedException _) {
         Thread.currentThread().interrupt();
         return false;
       }

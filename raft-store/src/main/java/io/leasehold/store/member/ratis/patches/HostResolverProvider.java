@@ -78,7 +78,7 @@ public final class HostResolverProvider extends NameResolverProvider {
   private static boolean hasUriHost(String address) {
     try {
       return new URI("//" + address).getHost() != null;
-    } catch (URISyntaxException e) {
+    } catch (URISyntaxException _) {
       return false;
     }
   }

@@ -67,7 +67,7 @@ public final class RatisInternals {
       }
     } catch (ReflectiveOperationException e) {
       LOG.debug("Cannot wait for the Raft server to close", e);
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
   }
@@ -154,7 +154,7 @@ public final class RatisInternals {
       Object streams = RatisNames.APPENDER_STREAMS.asField().get(appender);
       return streams == null
           || ((CallStreamObserver<?>) RatisNames.ENTRIES_STREAM.get(streams)).isReady();
-    } catch (ReflectiveOperationException e) {
+    } catch (ReflectiveOperationException _) {
       return true; // RatisNames has warned.
     }
   }

@@ -156,7 +156,7 @@ public final class RatisNames {
     if (!required.isEmpty()) {
       throw new StoreStartException(
           "cannot access Ratis internals that lease safety depends on: " + required + "; " + remedy,
-          required.get(0).failure().orElseThrow());
+          required.getFirst().failure().orElseThrow());
     }
     List<PrivateName> optional = missing(OPTIONAL);
     if (!optional.isEmpty()) {

@@ -56,7 +56,7 @@ public final class ServerClosing {
         thread.join(STEP.toMillis());
         waited += STEP.toMillis();
       }
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
     if (thread.isAlive()) {

@@ -84,7 +84,7 @@ final class TableSalvage {
     PlatformFiles.CURRENT.replace(table.resolve("CURRENT"), List.of(manifest, ""));
     try {
       return RocksLeaseTable.verifyCopy(table).index();
-    } catch (TableException e) {
+    } catch (TableException _) {
       return UNREADABLE;
     }
   }

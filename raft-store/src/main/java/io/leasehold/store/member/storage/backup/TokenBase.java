@@ -36,6 +36,6 @@ public final class TokenBase {
 
   /** Returns an upper bound on the tokens granted in this time. */
   private static long after(long seconds) {
-    return Math.max(0, Math.min(seconds, SECONDS_MAX)) << BITS;
+    return Math.clamp(seconds, 0, SECONDS_MAX) << BITS;
   }
 }

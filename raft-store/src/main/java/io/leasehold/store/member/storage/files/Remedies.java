@@ -47,7 +47,7 @@ public final class Remedies {
     Properties identity = new Properties();
     try (InputStream in = Files.newInputStream(root.resolve(Layout.IDENTITY_FILE))) {
       identity.load(new ByteArrayInputStream(in.readNBytes(IDENTITY_BYTES_MAX)));
-    } catch (IOException | IllegalArgumentException e) {
+    } catch (IOException | IllegalArgumentException _) {
       return false;
     }
     String[] idAndAddress = identity.getProperty("peers", "").split("=", -1);

@@ -20,7 +20,7 @@ public final class CheckpointProbe {
       try {
         database.checkpoint(scratch.resolve("checkpoint"));
         return true;
-      } catch (TableException e) {
+      } catch (TableException _) {
         return false;
       }
     }

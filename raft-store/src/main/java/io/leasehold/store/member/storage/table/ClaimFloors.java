@@ -62,7 +62,7 @@ final class ClaimFloors {
     growing.clear();
     for (SessionId session : due) {
       List<Claim> first = rows.claims(session, of(session), Long.MAX_VALUE, 1);
-      Claim floor = first.isEmpty() ? new Claim(session, Long.MAX_VALUE, "", 0) : first.get(0);
+      Claim floor = first.isEmpty() ? new Claim(session, Long.MAX_VALUE, "", 0) : first.getFirst();
       floors.put(session, KeyLayout.claim(floor));
       removals.remove(session);
     }

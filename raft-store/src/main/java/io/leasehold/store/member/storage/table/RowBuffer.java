@@ -47,7 +47,7 @@ final class RowBuffer {
    * The expiries of revoked leases. They are never read through this buffer; the expiry scan reads
    * them from a RocksDB snapshot.
    */
-  private final Slots<Claim, Long> revoked = new Slots<>(claim -> Optional.empty(), expiry -> 0);
+  private final Slots<Claim, Long> revoked = new Slots<>(_ -> Optional.empty(), _ -> 0);
 
   private final List<Slots<?, ?>> all;
   private final StoredNames names;
@@ -64,7 +64,7 @@ final class RowBuffer {
         new Slots<>(
             names::read,
             lease -> lease.queue().size() + lease.valueChars() / CHARS_PER_TYPICAL_ROW);
-    sessions = new Slots<>(rows::session, session -> 0);
+    sessions = new Slots<>(rows::session, _ -> 0);
     news = new Slots<>(rows::news, List::size);
     lastReplies =
         new Slots<>(rows::lastReply, reply -> reply.replies().size() + reply.news().size());
@@ -146,7 +146,7 @@ final class RowBuffer {
     // Write sessions after leases: deleting a lease's claims could otherwise recreate the
     // ClaimFloors entry of an ended session.
     weight +=
-        sessions.writeOut((id, stored, session) -> {
+        sessions.writeOut((id, _, session) -> {
           if (session == null) {
             floors.forget(id);
           }
@@ -218,7 +218,7 @@ final class RowBuffer {
   private static <K, V> int write(
       WriteBatch batch, Slots<K, V> slots, Function<K, byte[]> keys, Function<V, byte[]> encoding)
       throws RocksDBException {
-    return slots.writeOut((key, stored, value) -> write(batch, keys.apply(key), value, encoding));
+    return slots.writeOut((key, _, value) -> write(batch, keys.apply(key), value, encoding));
   }
 
   private static <V> void write(

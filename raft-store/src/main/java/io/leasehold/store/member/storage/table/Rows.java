@@ -85,7 +85,7 @@ final class Rows {
           view,
           KeyLayout.claims(id),
           from,
-          (key, value) -> {
+          (key, _) -> {
             Claim claim = KeyLayout.claim(key);
             boolean within = claim.ttlNanos() <= ttlNanos;
             if (within) {
@@ -129,7 +129,7 @@ final class Rows {
     database.scan(
         view,
         KeyLayout.LEASES,
-        (key, value) -> {
+        (key, _) -> {
           visitor.accept(KeyLayout.leaseName(key));
           return true;
         });
@@ -148,7 +148,7 @@ final class Rows {
   List<SessionId> sessionIds(SessionId like, int prefixBytes) {
     List<SessionId> ids = new ArrayList<>();
     byte[] prefix = Arrays.copyOf(KeyLayout.session(like), KeyLayout.SESSIONS.length + prefixBytes);
-    database.scan(view, prefix, (key, value) -> ids.add(KeyLayout.sessionId(key)));
+    database.scan(view, prefix, (key, _) -> ids.add(KeyLayout.sessionId(key)));
     return ids;
   }
 

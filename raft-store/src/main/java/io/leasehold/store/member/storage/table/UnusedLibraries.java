@@ -30,7 +30,7 @@ final class UnusedLibraries {
   static void deleteIn(Path parent, Instant now) {
     try (DirectoryStream<Path> copies = Files.newDirectoryStream(parent, PREFIX + "*")) {
       copies.forEach(copy -> deleteIfOld(copy, now));
-    } catch (IOException | DirectoryIteratorException e) {
+    } catch (IOException | DirectoryIteratorException _) {
       // If the directory is unusable, unpacking reports that.
     }
   }
@@ -44,7 +44,7 @@ final class UnusedLibraries {
         Files.deleteIfExists(copy.resolve(DLL));
         Files.delete(copy);
       }
-    } catch (IOException e) {
+    } catch (IOException _) {
       // It is in use, belongs to another user, or another process is deleting it.
     }
   }

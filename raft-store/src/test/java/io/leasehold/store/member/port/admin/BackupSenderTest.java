@@ -33,10 +33,10 @@ final class BackupSenderTest {
 
   @Test
   void sendsTheHeaderAndThenTheFileInChunks() {
-    AdminResponse last = sender.send(new Source(), (next, timeout) -> received.add(next)).join();
+    AdminResponse last = sender.send(new Source(), (next, _) -> received.add(next)).join();
 
     assertThat(last).isEqualTo(AdminResponse.getDefaultInstance());
-    assertThat(received.get(0).getBackup().getBytes()).isEqualTo(SIZE);
+    assertThat(received.getFirst().getBackup().getBytes()).isEqualTo(SIZE);
     assertThat(received.subList(1, received.size()))
         .extracting(each -> each.getChunk().size())
         .containsExactly(AdminProtocol.CHUNK_BYTES, AdminProtocol.CHUNK_BYTES, 1);
@@ -49,10 +49,10 @@ final class BackupSenderTest {
     List<Integer> order = new CopyOnWriteArrayList<>();
     List<CompletableFuture<AdminResponse>> waiting =
         IntStream.range(0, BackupQueue.WAITING_MAX)
-            .mapToObj(i -> sender.send(new Source(), (next, timeout) -> order.add(i)))
+            .mapToObj(i -> sender.send(new Source(), (_, _) -> order.add(i)))
             .toList();
 
-    AdminResponse surplus = sender.send(new Source(), (next, timeout) -> true).join();
+    AdminResponse surplus = sender.send(new Source(), (_, _) -> true).join();
     assertThat(surplus.getFailure().getMessage()).contains("already sending a backup");
     assertThat(waiting).noneMatch(CompletableFuture::isDone);
     timedOut.countDown();
@@ -69,12 +69,12 @@ final class BackupSenderTest {
     BackupSender impatient = new BackupSender("n1", () -> directory.resolve("spool"), brief, brief);
     var stalled = stall(impatient);
 
-    AdminResponse late = impatient.send(new Source(), (next, timeout) -> received.add(next)).join();
+    AdminResponse late = impatient.send(new Source(), (next, _) -> received.add(next)).join();
     timedOut.countDown();
     stalled.join();
 
     assertThat(late.getFailure().getMessage()).contains("already sending a backup", "1 ms");
-    assertThat(impatient.send(new Source(), (next, timeout) -> true).join().hasFailure()).isFalse();
+    assertThat(impatient.send(new Source(), (_, _) -> true).join().hasFailure()).isFalse();
     assertThat(received).isEmpty();
   }
 
@@ -99,7 +99,7 @@ final class BackupSenderTest {
     }
     departures.forEach(Runnable::run);
 
-    var last = sender.send(new Source(), (next, timeout) -> true);
+    var last = sender.send(new Source(), (_, _) -> true);
     timedOut.countDown();
 
     assertThat(last.join().hasFailure()).isFalse();
@@ -110,7 +110,7 @@ final class BackupSenderTest {
   private CompletableFuture<AdminResponse> stall(BackupSender busy) {
     return busy.send(
         new Source(),
-        (next, timeout) -> {
+        (_, _) -> {
           timedOut.await();
           return false;
         });
@@ -125,7 +125,7 @@ final class BackupSenderTest {
               throw new IOException("No space left on device");
             });
 
-    AdminResponse last = broken.send(new Source(), (next, timeout) -> received.add(next)).join();
+    AdminResponse last = broken.send(new Source(), (next, _) -> received.add(next)).join();
 
     assertThat(last.getFailure().getMessage()).contains("No space left", "another member");
     assertThat(received).isEmpty();

@@ -51,7 +51,7 @@ final class QuorumGuardTest {
   private String rejection(CompletableFuture<?> check) {
     time.advance(Duration.ofSeconds(11));
     assertThat(check).isDone();
-    return check.handle((passed, failure) -> failure == null ? "" : failure.getMessage()).join();
+    return check.handle((_, failure) -> failure == null ? "" : failure.getMessage()).join();
   }
 
   private String rejectionOf(String voters) {

@@ -14,7 +14,7 @@ final class SharedCheckTest {
   private final SharedCheck<String> check =
       new SharedCheck<>(() -> {
         runs.add(new CompletableFuture<>());
-        return runs.get(runs.size() - 1);
+        return runs.getLast();
       });
 
   @Test

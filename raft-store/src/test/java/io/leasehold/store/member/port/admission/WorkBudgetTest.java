@@ -120,7 +120,7 @@ final class WorkBudgetTest {
                   running.add(place);
                   throw new IllegalStateException();
                 },
-                message -> {}));
+                _ -> {}));
     call("a1", "a2");
     finish(1);
 

@@ -110,7 +110,7 @@ final class ClientIdentityTest {
     FakeClient first = member.connect(JOBS, "a").open();
     long token = first.hold("a");
     assertRefused(
-        member.connect(JOBS, "b").open().call(acquire("b")).get(0),
+        member.connect(JOBS, "b").open().call(acquire("b")).getFirst(),
         "jobs.leases in the members' client-quotas");
     assertThat(first.call()).isEmpty();
     assertThat(first.call(new Command.Release("a", token), acquire("c")))

@@ -76,7 +76,7 @@ final class ClientLimitsTest {
         .hasExactlyElementsOfTypes(Reply.Granted.class, Reply.Queued.class, Reply.Refused.class);
 
     FakeClient again = member.connect("a");
-    assertRefused(again.call(acquire("c")).get(0), "limit of 2 leases");
+    assertRefused(again.call(acquire("c")).getFirst(), "limit of 2 leases");
     again.call(new Command.Leave("taken", 1));
     assertThat(again.hold("c")).isPositive();
   }
@@ -103,7 +103,7 @@ final class ClientLimitsTest {
     member.partitioned = true;
     client.send(propose(client.batch(acquire("a"), acquire("b"))));
     member.partitioned = false;
-    assertRefused(client.call(acquire("c")).get(0), "limit of 2 leases");
+    assertRefused(client.call(acquire("c")).getFirst(), "limit of 2 leases");
   }
 
   @Test
@@ -141,7 +141,7 @@ final class ClientLimitsTest {
   void clientsLeaveRoomInTheStoreForMembers() {
     member.totals = Optional.of(new StoreState(0, 0, 0, 44_000, 4_400_000));
     assertThat(openAnother(client, 1)).isEqualTo(BatchReply.Status.REFUSED);
-    assertRefused(client.call(acquire("a")).get(0), "nearly full");
+    assertRefused(client.call(acquire("a")).getFirst(), "nearly full");
   }
 
   @Test
@@ -186,7 +186,7 @@ final class ClientLimitsTest {
 
   @Test
   void watchBeyondTheMembersLimitReceivesAllEventsUntilItEnds() {
-    WatchIndex<Integer> index = new WatchIndex<>((watcher, change) -> {});
+    WatchIndex<Integer> index = new WatchIndex<>((_, _) -> {});
     for (int i = 0; i < WatchIndex.TOTAL_MAX; i++) {
       index.add(i, "a", false);
     }

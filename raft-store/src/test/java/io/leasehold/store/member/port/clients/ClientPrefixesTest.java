@@ -52,7 +52,7 @@ final class ClientPrefixesTest {
     member.setRights(ClientPrefixesTest::withRights);
     FakeClient client = member.connect("a").open();
 
-    assertRefused(client.call(acquire("a/1")).get(0), "use TLS");
+    assertRefused(client.call(acquire("a/1")).getFirst(), "use TLS");
     assertThat(client.hold("public/1")).isPositive();
   }
 
@@ -113,7 +113,7 @@ final class ClientPrefixesTest {
         .open()
         .call(
             new Command.Revoke(
-                "b/1", ((Reply.Granted) granted.replies().get(0)).token(), "why", true),
+                "b/1", ((Reply.Granted) granted.replies().getFirst()).token(), "why", true),
             acquire("b/1"));
     assertThat(after.events()).hasExactlyElementsOfTypes(Event.Revoked.class);
   }
@@ -127,7 +127,7 @@ final class ClientPrefixesTest {
     Request.Builder retry = Requests.propose(batch);
     retry.getProposeBuilder().setAttempt(1);
 
-    Reply.Refused stored = (Reply.Refused) Requests.reply(after.ask(retry)).replies().get(0);
+    Reply.Refused stored = (Reply.Refused) Requests.reply(after.ask(retry)).replies().getFirst();
 
     assertThat(stored.reason()).contains("an earlier attempt lacked a right");
     assertThat(Placeholders.isDenial(stored.reason())).isFalse();

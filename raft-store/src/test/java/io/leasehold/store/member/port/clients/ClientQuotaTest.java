@@ -60,7 +60,7 @@ final class ClientQuotaTest {
     }
 
     assertThat(member.counts).isEqualTo(counts);
-    assertRefused(call(0, acquire("more")).get(0), "limit of 3 leases");
+    assertRefused(call(0, acquire("more")).getFirst(), "limit of 3 leases");
   }
 
   @Test
@@ -140,7 +140,7 @@ final class ClientQuotaTest {
 
     member.time.advance(Duration.ofSeconds(1));
 
-    assertRefused(reply(acquired).replies().get(0), "limit of 3 leases");
+    assertRefused(reply(acquired).replies().getFirst(), "limit of 3 leases");
   }
 
   @Test
@@ -184,7 +184,7 @@ final class ClientQuotaTest {
     assertThat(reply(send(new Batch(elsewhere.origin(), List.of()), 1)).replies())
         .hasExactlyElementsOfTypes(Reply.HeldByOther.class);
 
-    assertRefused(call(0, acquire("more")).get(0), "limit of 3 leases");
+    assertRefused(call(0, acquire("more")).getFirst(), "limit of 3 leases");
   }
 
   @Test
@@ -195,7 +195,7 @@ final class ClientQuotaTest {
 
     BatchReply stored = reply(send(new Batch(refused.origin(), List.of()), 1));
 
-    assertRefused(stored.replies().get(0), "limit of 3 leases");
+    assertRefused(stored.replies().getFirst(), "limit of 3 leases");
   }
 
   private void holdInSession(int session) {
@@ -254,7 +254,7 @@ final class ClientQuotaTest {
             SessionRange.derive(secret), port.accounts().rights(Optional.empty()), "a", LEASES_MAX),
         new ClientWork(member.hub.budget, "a"),
         new ProposalOrder(),
-        rejection -> {});
+        _ -> {});
   }
 
   private final class DelayingBackend implements Backend {

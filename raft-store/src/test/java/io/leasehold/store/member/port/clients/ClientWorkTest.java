@@ -64,7 +64,7 @@ final class ClientWorkTest {
     List<Subscription> busy = new ArrayList<>();
     var _ =
         member.hub.budget.admit(
-            Work.of(acquires), "other", new WorkBudget.Demand(), busy::add, message -> {});
+            Work.of(acquires), "other", new WorkBudget.Demand(), busy::add, _ -> {});
     holder.send(propose(acquires));
 
     long next = acquires.origin().orElseThrow().sequence() + 1;
@@ -96,7 +96,7 @@ final class ClientWorkTest {
   void listingsDelayNoReadOfOneLease() {
     var _ =
         member.hub.budget.admit(
-            Work.listing(1, 1), "other", new WorkBudget.Demand(), place -> {}, message -> {});
+            Work.listing(1, 1), "other", new WorkBudget.Demand(), _ -> {}, _ -> {});
     flood.send(Requests.read(Read.newBuilder().setPage(Read.Page.newBuilder().setLimit(100))));
 
     assertThat(flood.ask(Requests.read(Read.newBuilder().setFind("a"))).hasLeases()).isTrue();

@@ -45,10 +45,10 @@ final class DrainTest {
     member.time.advance(Drain.MOVE_TIME.dividedBy(2));
 
     assertThat(asked(clients)).hasSize(Drain.MOVING_MAX);
-    assertThat(asked(clients).get(0).open().hold("a")).isPositive();
+    assertThat(asked(clients).getFirst().open().hold("a")).isPositive();
     assertThat(member.connect("late").closed).contains(Status.Code.UNAVAILABLE);
 
-    asked(clients).get(0).stream.onCancel();
+    asked(clients).getFirst().stream.onCancel();
     assertThat(asked(clients)).hasSize(Drain.MOVING_MAX + 1);
     assertThat(done).isNotDone();
 
@@ -92,7 +92,7 @@ final class DrainTest {
     CompletableFuture<Void> done = drain();
     member.time.advance(Duration.ofSeconds(6));
 
-    assertThat(clients.get(0).open().hold("a")).isPositive();
+    assertThat(clients.getFirst().open().hold("a")).isPositive();
     assertThat(done).isNotDone();
     member.time.advance(Duration.ofSeconds(2));
     assertThat(done).isDone();

@@ -57,7 +57,7 @@ public final class FakeClient extends ServerCall<Request, Response> implements C
   }
 
   Response last() {
-    return received.get(received.size() - 1);
+    return received.getLast();
   }
 
   FakeClient open() {
@@ -80,7 +80,7 @@ public final class FakeClient extends ServerCall<Request, Response> implements C
   }
 
   long hold(String name) {
-    return ((Reply.Granted) call(Requests.acquire(name)).get(0)).token();
+    return ((Reply.Granted) call(Requests.acquire(name)).getFirst()).token();
   }
 
   List<Event> events() {

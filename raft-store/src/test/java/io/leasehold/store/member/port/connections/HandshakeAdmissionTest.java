@@ -66,7 +66,7 @@ final class HandshakeAdmissionTest {
             task -> {
               requireThreads();
               Thread thread = new Thread(task);
-              thread.setUncaughtExceptionHandler((ended, expected) -> {});
+              thread.setUncaughtExceptionHandler((_, _) -> {});
               started.add(thread);
               return thread;
             });
@@ -79,7 +79,7 @@ final class HandshakeAdmissionTest {
       port.offer(early, null, true);
       noThreads = true;
       end.completeExceptionally(new IllegalStateException("ends the thread"));
-      started.get(0).join();
+      started.getFirst().join();
       port.withdraw(early);
       noThreads = false;
 

@@ -118,11 +118,11 @@ final class PeerGuardTest {
 
     void receive(Object... messages) {
       Listener<Object> listener =
-          new PeerGuard(SELF, (from, to) -> {}, () -> passesGate)
+          new PeerGuard(SELF, (_, _) -> {}, () -> passesGate)
               .interceptCall(
                   this,
                   new Metadata(),
-                  (call, headers) ->
+                  (_, _) ->
                       new Listener<>() {
                         @Override
                         public void onMessage(Object message) {

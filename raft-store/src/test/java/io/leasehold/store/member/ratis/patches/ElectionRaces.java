@@ -112,7 +112,7 @@ public final class ElectionRaces implements AutoCloseable {
     CompletableFuture<Void> stall = new CompletableFuture<>();
     CodeInjectionForTesting.put(
         TAKES_OFFICE,
-        (local, remote, arguments) -> {
+        (_, _, _) -> {
           if (Thread.holdsLock(server)) {
             stall.join();
           }

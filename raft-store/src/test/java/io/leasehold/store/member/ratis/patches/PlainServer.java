@@ -89,7 +89,7 @@ final class PlainServer implements AutoCloseable {
     RaftServerConfigKeys.setStorageDir(properties, List.of(folder.toFile()));
     GrpcConfigKeys.Server.setHost(properties, "127.0.0.1");
     GrpcConfigKeys.Server.setPort(
-        properties, Integer.parseInt(three.get(0).getAddress().replaceFirst(".*:", "")));
+        properties, Integer.parseInt(three.getFirst().getAddress().replaceFirst(".*:", "")));
     RaftServerConfigKeys.Rpc.setTimeoutMin(properties, timeout);
     RaftServerConfigKeys.Rpc.setTimeoutMax(properties, timeout.multiply(1.1));
     RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(properties, NEVER);
@@ -97,7 +97,7 @@ final class PlainServer implements AutoCloseable {
     RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(properties, false); // as in Leasehold
     server =
         RaftServer.newBuilder()
-            .setServerId(three.get(0).getId())
+            .setServerId(three.getFirst().getId())
             .setGroup(group)
             .setProperties(properties)
             .setOption(RaftStorage.StartupOption.RECOVER)
@@ -171,7 +171,7 @@ final class PlainServer implements AutoCloseable {
   /** Returns the only chunk of a snapshot from a term's leader. */
   InstallSnapshotRequestProto snapshot(long term, TermIndex last, LogEntryProto configuration) {
     String name = last.getTerm() + "_" + last.getIndex();
-    return in(term).snapshot(name, last, Map.of(name, new byte[1]), configuration).get(0);
+    return in(term).snapshot(name, last, Map.of(name, new byte[1]), configuration).getFirst();
   }
 
   /** Has no state. A snapshot is any file whose name is {@code <term>_<index>}. */
@@ -186,7 +186,7 @@ final class PlainServer implements AutoCloseable {
 
     @Override
     public @Nullable SnapshotInfo getLatestSnapshot() {
-      File[] files = file("sm").toFile().listFiles((dir, name) -> name.matches("\\d+_\\d+"));
+      File[] files = file("sm").toFile().listFiles((_, name) -> name.matches("\\d+_\\d+"));
       return Arrays.stream(Objects.requireNonNullElse(files, new File[0]))
           .<SnapshotInfo>map(file ->
               new FileListSnapshotInfo(

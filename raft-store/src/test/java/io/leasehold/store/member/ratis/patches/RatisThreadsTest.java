@@ -129,6 +129,6 @@ final class RatisThreadsTest {
         Proxy.newProxyInstance(
             type.getClassLoader(),
             new Class<?>[] {type},
-            (self, method, arguments) -> answers.get(method.getName())));
+            (_, method, _) -> answers.get(method.getName())));
   }
 }

@@ -42,7 +42,7 @@ final class ServerStartTest {
         ServerStart.build(
             "n1",
             builder,
-            group -> {
+            _ -> {
               groupFailed.set(true);
               throw new NoSuchMethodError("simulated");
             })) {

@@ -346,7 +346,7 @@ final class BackupFileTest {
 
     long done =
         writing.stream()
-            .filter(each -> each.handle((index, failure) -> failure == null).join())
+            .filter(each -> each.handle((_, failure) -> failure == null).join())
             .count();
 
     assertThat(done).isEqualTo(1);

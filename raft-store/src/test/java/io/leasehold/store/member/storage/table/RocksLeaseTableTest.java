@@ -151,7 +151,7 @@ final class RocksLeaseTableTest {
         try (RocksLeaseTable found = RocksLeaseTable.open(crashed)) {
           applied = found.appliedIndex();
         }
-      } catch (IOException | TableException e) {
+      } catch (IOException | TableException _) {
         applied = 0; // copied while a file was being replaced
       }
     }

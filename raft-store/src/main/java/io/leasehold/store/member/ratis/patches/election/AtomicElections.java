@@ -88,7 +88,7 @@ public final class AtomicElections {
     return Proxy.newProxyInstance(
         view.getType().getClassLoader(),
         new Class<?>[] {view.getType()},
-        (proxy, method, arguments) -> {
+        (_, method, arguments) -> {
           if (RatisNames.ROUND_TIMEOUT.isNamed(method.getName())
               && RatisNames.SKIP_PRE_VOTE.failure().isEmpty()) {
             // A round has begun, on the election thread.

@@ -151,7 +151,7 @@ public record ConfigurationFile(Path group) {
       LogEntryProto saved =
           LogEntryProto.parseFrom(Files.exists(file()) ? Files.readAllBytes(file()) : new byte[0]);
       return Optional.of(saved).filter(LogEntryProto::hasConfigurationEntry);
-    } catch (InvalidProtocolBufferException e) {
+    } catch (InvalidProtocolBufferException _) {
       return Optional.empty();
     }
   }

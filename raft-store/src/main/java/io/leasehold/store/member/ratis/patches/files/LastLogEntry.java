@@ -41,7 +41,7 @@ public final class LastLogEntry {
           lock.unlock();
         }
       }
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
     return known;
@@ -55,7 +55,7 @@ public final class LastLogEntry {
   private static @Nullable Lock readLock(RaftLogBase log) {
     try {
       return ((ReadWriteLock) RatisNames.LOG_LOCK.get(log)).readLock();
-    } catch (ReflectiveOperationException e) {
+    } catch (ReflectiveOperationException _) {
       return null; // RatisNames has warned.
     }
   }

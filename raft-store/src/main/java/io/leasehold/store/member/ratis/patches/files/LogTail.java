@@ -178,7 +178,7 @@ public final class LogTail {
           LogEntryProto.parser()
               .parseDelimitedFrom(
                   new ByteArrayInputStream(bytes, position, bytes.length - position)));
-    } catch (InvalidProtocolBufferException e) {
+    } catch (InvalidProtocolBufferException _) {
       return Optional.empty();
     }
   }

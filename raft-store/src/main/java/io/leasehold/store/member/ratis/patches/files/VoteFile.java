@@ -184,7 +184,7 @@ public final class VoteFile {
     BasicFileAttributes before = checked;
     try {
       checked = Files.readAttributes(file, BasicFileAttributes.class);
-    } catch (IOException e) {
+    } catch (IOException _) {
       checked = null;
       return false; // the full check handles a missing file
     }
@@ -219,7 +219,7 @@ public final class VoteFile {
     Properties properties = new Properties();
     try {
       properties.load(new StringReader(text));
-    } catch (IllegalArgumentException e) {
+    } catch (IllegalArgumentException _) {
       return Optional.empty();
     }
     String term = properties.getProperty(TERM, "");

@@ -50,7 +50,7 @@ public final class AppendCompletions extends ThreadPoolExecutor {
       pool.set(division, replacement);
       original.shutdown();
       return replacement;
-    } catch (ReflectiveOperationException e) {
+    } catch (ReflectiveOperationException _) {
       return null; // RatisNames has warned.
     }
   }

@@ -53,7 +53,7 @@ final class AppenderStart {
     try {
       Object daemon = RatisNames.APPENDER_DAEMON.get(appender);
       return Optional.of((Thread) RatisNames.APPENDER_THREAD.get(daemon));
-    } catch (ReflectiveOperationException e) {
+    } catch (ReflectiveOperationException _) {
       return Optional.empty(); // RatisNames has warned.
     }
   }

@@ -31,7 +31,7 @@ public final class PeerTimers {
 
   /** Records the duration of a request to a voter over an established connection. */
   public synchronized void record(String voter, Duration sample) {
-    Deque<Duration> latest = samples.computeIfAbsent(voter, any -> new ArrayDeque<>());
+    Deque<Duration> latest = samples.computeIfAbsent(voter, _ -> new ArrayDeque<>());
     latest.addLast(sample);
     if (latest.size() > SAMPLES) {
       latest.removeFirst();

@@ -46,7 +46,7 @@ final class AtomicAppendsTest {
 
     call.from(
             guard,
-            request -> {
+            _ -> {
               assertThat(Thread.holdsLock(member.lock)).isTrue();
               call.reply(success(9));
             })
@@ -60,7 +60,7 @@ final class AtomicAppendsTest {
   /** Becoming a follower waits for the candidacy to end, which must not happen under the lock. */
   @Test
   void nonFollowerFirstBecomesAFollowerThroughAnEmptyAppend() {
-    call.from(guard, request -> call.reply(success(9))).onMessage(append(5));
+    call.from(guard, _ -> call.reply(success(9))).onMessage(append(5));
 
     assertThat(member.requests)
         .singleElement()
@@ -77,7 +77,7 @@ final class AtomicAppendsTest {
   void memberThatDoesNotBecomeAFollowerAppendsNothing() {
     member.follows = false;
 
-    call.from(guard, request -> fail("appended")).onMessage(append(5));
+    call.from(guard, _ -> fail("appended")).onMessage(append(5));
 
     assertThat(call.closed).containsExactly(Status.Code.INTERNAL);
     call.end();
@@ -94,7 +94,7 @@ final class AtomicAppendsTest {
     ServerCall.Listener<AppendEntriesRequestProto> server =
         call.from(
             guard,
-            request -> {
+            _ -> {
               appending.countDown();
               await().atMost(LIMIT).until(() -> proceed.getCount() == 0);
               call.reply(success(voted.get() == 0 ? 9 : 99));
@@ -124,9 +124,9 @@ final class AtomicAppendsTest {
         new Call<>(RaftServerProtocolServiceGrpc.getRequestVoteMethod());
     Thread other =
         new Thread(() -> {
-          call.from(guard, request -> handled.incrementAndGet())
+          call.from(guard, _ -> handled.incrementAndGet())
               .onMessage(append(5).toBuilder().clearEntries().build());
-          vote.from(guard, request -> handled.incrementAndGet())
+          vote.from(guard, _ -> handled.incrementAndGet())
               .onMessage(RequestVoteRequestProto.getDefaultInstance());
         });
 
@@ -217,7 +217,7 @@ final class AtomicAppendsTest {
   /** Starts an append on a separate call and thread. */
   private Thread appending(AtomicInteger appended) {
     ServerCall.Listener<AppendEntriesRequestProto> server =
-        appends().from(guard, request -> appended.incrementAndGet());
+        appends().from(guard, _ -> appended.incrementAndGet());
     Thread append = new Thread(() -> server.onMessage(append(5)));
     append.start();
     return append;
@@ -230,7 +230,7 @@ final class AtomicAppendsTest {
     member.flushed = 8;
     call.from(
             guard,
-            request -> {
+            _ -> {
               call.reply(success(8));
               call.reply(success(9));
               call.reply(success(8));
@@ -247,7 +247,7 @@ final class AtomicAppendsTest {
     member.flushed = 8;
     call.from(
             guard,
-            request -> {
+            _ -> {
               call.reply(success(9).toBuilder().setResult(AppendResult.INCONSISTENCY).build());
               call.reply(success(9).toBuilder().setIsHearbeat(true).build());
             })
@@ -375,7 +375,7 @@ final class AtomicAppendsTest {
       return guard.interceptCall(
           this,
           new Metadata(),
-          (call, headers) -> {
+          (call, _) -> {
             guarded = call;
             return new Listener<>() {
               @Override

@@ -36,7 +36,7 @@ final class DistantElectionTest {
       election.time.advance(Duration.ofSeconds(5));
 
       assertThat(election.candidates).as("seed %s", seed).hasSize(1);
-      assertThat(election.candidates.get(0).lastIndex)
+      assertThat(election.candidates.getFirst().lastIndex)
           .as("seed %s", seed)
           .isEqualTo(Math.max(n1.lastIndex, n2.lastIndex));
     }
@@ -118,7 +118,7 @@ final class DistantElectionTest {
 
     @Override
     public Optional<String> leader() {
-      return Optional.of(LEADER).filter(any -> term == 0);
+      return Optional.of(LEADER).filter(_ -> term == 0);
     }
 
     @Override
