@@ -10,7 +10,7 @@ import io.leasehold.Lease;
 import io.leasehold.LeaseSettings;
 import io.leasehold.store.TestCertificates;
 import io.leasehold.store.TlsFiles;
-import io.leasehold.store.member.port.connections.RefusalLog;
+import io.leasehold.store.member.connections.RefusalLog;
 import io.leasehold.testing.RecordedLog;
 import java.io.IOException;
 import java.nio.file.Files;

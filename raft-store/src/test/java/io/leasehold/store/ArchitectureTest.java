@@ -172,15 +172,15 @@ final class ArchitectureTest {
                 "member.port.admission",
                 "member.membership",
                 "member.peers",
-                "member.port.connections",
+                "member.connections",
                 "member.storage.backup",
                 "member.storage",
-                "member.ratis.patches.election",
-                "member.ratis.patches.replication",
-                "member.ratis.patches.files",
-                "member.ratis.patches",
-                "member.storage.files",
-                "member.ratis.meters",
+                "member.patches.election",
+                "member.patches.replication",
+                "member.patches.files",
+                "member.patches",
+                "member.files",
+                "member.meters",
                 "member.storage.table",
                 "protocol..",
                 "tls",
@@ -209,7 +209,7 @@ final class ArchitectureTest {
     @Override
     public SliceIdentifier getIdentifierOf(JavaClass type) {
       return type.getPackageName()
-              .matches("io.leasehold.store.member.(?!port|storage.table|ratis.meters).+")
+              .matches("io.leasehold.store.member.(?!port|connections|storage.table|meters).+")
           ? SliceIdentifier.of(type.getName().replaceFirst("[$].*", ""))
           : SliceIdentifier.ignore();
     }

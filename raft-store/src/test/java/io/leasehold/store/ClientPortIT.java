@@ -21,7 +21,7 @@ import io.leasehold.store.core.HeldLease;
 import io.leasehold.store.core.Reply;
 import io.leasehold.store.core.SessionId;
 import io.leasehold.store.member.StoreNode;
-import io.leasehold.store.member.port.connections.ConnectionFilter;
+import io.leasehold.store.member.connections.ConnectionFilter;
 import io.leasehold.store.protocol.ClientProtocol;
 import io.leasehold.store.protocol.codec.ClientCodec;
 import io.leasehold.store.protocol.proto.ClientProtos.Endpoint;

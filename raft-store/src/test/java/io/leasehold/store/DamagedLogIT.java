@@ -11,7 +11,7 @@ import static org.awaitility.Awaitility.await;
 import io.leasehold.store.StoreCluster.Client;
 import io.leasehold.store.config.StoreConfig;
 import io.leasehold.store.member.StoreNode;
-import io.leasehold.store.member.ratis.patches.replication.LogAppenders;
+import io.leasehold.store.member.patches.replication.LogAppenders;
 import io.leasehold.testing.RecordedLog;
 import java.io.IOException;
 import java.io.RandomAccessFile;

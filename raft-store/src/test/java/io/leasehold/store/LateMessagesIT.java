@@ -1,18 +1,18 @@
 package io.leasehold.store;
 
 import static io.leasehold.store.StoreCluster.LIMIT;
-import static io.leasehold.store.member.ratis.patches.ScriptedPeer.START;
-import static io.leasehold.store.member.ratis.patches.ScriptedPeer.at;
-import static io.leasehold.store.member.ratis.patches.ScriptedPeer.configuration;
-import static io.leasehold.store.member.ratis.patches.ScriptedPeer.entries;
-import static io.leasehold.store.member.ratis.patches.ScriptedPeer.entry;
+import static io.leasehold.store.member.patches.ScriptedPeer.START;
+import static io.leasehold.store.member.patches.ScriptedPeer.at;
+import static io.leasehold.store.member.patches.ScriptedPeer.configuration;
+import static io.leasehold.store.member.patches.ScriptedPeer.entries;
+import static io.leasehold.store.member.patches.ScriptedPeer.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import io.leasehold.store.member.StoreNode;
-import io.leasehold.store.member.ratis.patches.ScriptedPeer;
+import io.leasehold.store.member.patches.ScriptedPeer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

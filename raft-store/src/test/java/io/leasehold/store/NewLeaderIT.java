@@ -4,11 +4,11 @@ import static io.leasehold.store.StoreCluster.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.leasehold.store.member.ratis.patches.ElectionRaces;
-import io.leasehold.store.member.ratis.patches.RatisInternals;
-import io.leasehold.store.member.ratis.patches.ServerView;
-import io.leasehold.store.member.ratis.patches.election.ElectionTrigger;
-import io.leasehold.store.member.ratis.patches.replication.PeerTimers;
+import io.leasehold.store.member.patches.ElectionRaces;
+import io.leasehold.store.member.patches.RatisInternals;
+import io.leasehold.store.member.patches.ServerView;
+import io.leasehold.store.member.patches.election.ElectionTrigger;
+import io.leasehold.store.member.patches.replication.PeerTimers;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package io.leasehold.store;
 
 import io.leasehold.store.RaftTap.Kind;
-import io.leasehold.store.member.ratis.patches.RatisInternals;
+import io.leasehold.store.member.patches.RatisInternals;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.HashMap;

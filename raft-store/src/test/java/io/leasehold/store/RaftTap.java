@@ -1,7 +1,7 @@
 package io.leasehold.store;
 
-import io.leasehold.store.member.port.connections.CallerGuard;
-import io.leasehold.store.member.port.connections.FormatTag;
+import io.leasehold.store.member.connections.CallerGuard;
+import io.leasehold.store.member.connections.FormatTag;
 import io.leasehold.store.member.storage.PeerIdentity;
 import java.lang.reflect.Field;
 import java.util.Arrays;

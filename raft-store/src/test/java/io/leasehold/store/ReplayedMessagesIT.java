@@ -13,7 +13,7 @@ import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.Command;
 import io.leasehold.store.core.Seeds;
 import io.leasehold.store.member.StoreNode;
-import io.leasehold.store.member.ratis.patches.RatisInternals;
+import io.leasehold.store.member.patches.RatisInternals;
 import io.leasehold.testing.FreePorts;
 import java.nio.file.Path;
 import java.time.Duration;

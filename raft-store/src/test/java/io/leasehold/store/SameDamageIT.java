@@ -10,7 +10,7 @@ import io.leasehold.store.core.BatchReply;
 import io.leasehold.store.core.Command;
 import io.leasehold.store.core.Reply;
 import io.leasehold.store.member.StoreNode;
-import io.leasehold.store.member.storage.files.SnapshotNames;
+import io.leasehold.store.member.files.SnapshotNames;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

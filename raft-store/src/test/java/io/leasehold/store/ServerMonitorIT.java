@@ -1,16 +1,16 @@
 package io.leasehold.store;
 
 import static io.leasehold.store.StoreCluster.LIMIT;
-import static io.leasehold.store.member.ratis.patches.ScriptedPeer.START;
-import static io.leasehold.store.member.ratis.patches.ScriptedPeer.at;
-import static io.leasehold.store.member.ratis.patches.ScriptedPeer.configuration;
-import static io.leasehold.store.member.ratis.patches.ScriptedPeer.entry;
+import static io.leasehold.store.member.patches.ScriptedPeer.START;
+import static io.leasehold.store.member.patches.ScriptedPeer.at;
+import static io.leasehold.store.member.patches.ScriptedPeer.configuration;
+import static io.leasehold.store.member.patches.ScriptedPeer.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.leasehold.store.member.ratis.patches.ElectionRaces;
-import io.leasehold.store.member.ratis.patches.RatisInternals;
-import io.leasehold.store.member.ratis.patches.ScriptedPeer;
+import io.leasehold.store.member.patches.ElectionRaces;
+import io.leasehold.store.member.patches.RatisInternals;
+import io.leasehold.store.member.patches.ScriptedPeer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

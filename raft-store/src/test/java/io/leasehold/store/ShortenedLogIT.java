@@ -9,7 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.leasehold.store.StoreCluster.Client;
 import io.leasehold.store.config.StoreConfig;
 import io.leasehold.store.member.StoreNode;
-import io.leasehold.store.member.storage.files.IndexRecord;
+import io.leasehold.store.member.files.IndexRecord;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;

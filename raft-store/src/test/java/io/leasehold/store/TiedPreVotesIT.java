@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.leasehold.store.StoreCluster.Client;
 import io.leasehold.store.member.StoreNode;
-import io.leasehold.store.member.ratis.patches.ScriptedPeer;
+import io.leasehold.store.member.patches.ScriptedPeer;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;

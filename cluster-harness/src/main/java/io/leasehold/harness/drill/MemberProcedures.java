@@ -6,7 +6,7 @@ import io.leasehold.raft.ClusterAdmin;
 import io.leasehold.raft.ClusterStatus;
 import io.leasehold.store.Member;
 import io.leasehold.store.StoreStatus;
-import io.leasehold.store.member.storage.files.Layout;
+import io.leasehold.store.member.files.Layout;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

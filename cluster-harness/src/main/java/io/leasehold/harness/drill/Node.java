@@ -4,7 +4,7 @@ import io.leasehold.raft.MemberConfig;
 import io.leasehold.raft.RaftLeases;
 import io.leasehold.store.Member;
 import io.leasehold.store.StoreStatus;
-import io.leasehold.store.member.storage.files.Layout;
+import io.leasehold.store.member.files.Layout;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

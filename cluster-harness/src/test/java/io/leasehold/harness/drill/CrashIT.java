@@ -9,7 +9,7 @@ import io.leasehold.harness.process.FreePorts;
 import io.leasehold.raft.MemberConfig;
 import io.leasehold.raft.RaftLeases;
 import io.leasehold.store.Member;
-import io.leasehold.store.member.storage.files.Layout;
+import io.leasehold.store.member.files.Layout;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

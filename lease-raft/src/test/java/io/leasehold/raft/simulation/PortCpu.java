@@ -1,6 +1,6 @@
 package io.leasehold.raft.simulation;
 
-import io.leasehold.store.member.port.connections.HandshakeQueue;
+import io.leasehold.store.member.connections.HandshakeQueue;
 import java.util.Optional;
 
 /**

@@ -1,6 +1,6 @@
 package io.leasehold.store.tls;
 
-import io.leasehold.store.member.port.connections.HandshakeQueue;
+import io.leasehold.store.member.connections.HandshakeQueue;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;

@@ -2,7 +2,7 @@ package io.leasehold.store.protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leasehold.store.member.ratis.patches.replication.PeerTimers;
+import io.leasehold.store.member.patches.replication.PeerTimers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -7,7 +7,7 @@ import io.leasehold.store.Member;
 import io.leasehold.store.TestCertificates;
 import io.leasehold.store.TlsFiles;
 import io.leasehold.store.config.StoreConfig;
-import io.leasehold.store.member.port.connections.RefusalLog;
+import io.leasehold.store.member.connections.RefusalLog;
 import io.leasehold.time.VirtualTime;
 import java.io.IOException;
 import java.net.Socket;

@@ -1,7 +1,7 @@
 package io.leasehold.server.http;
 
 import io.leasehold.store.logging.QueuedLogger;
-import io.leasehold.store.member.port.connections.HandshakeAdmission;
+import io.leasehold.store.member.connections.HandshakeAdmission;
 import io.leasehold.time.Timer;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;

@@ -8,7 +8,7 @@ import io.leasehold.server.HostPort;
 import io.leasehold.server.client.NodeClient;
 import io.leasehold.server.wire.ReleaseAnswer;
 import io.leasehold.store.TlsFiles;
-import io.leasehold.store.member.port.connections.HandshakeAdmission;
+import io.leasehold.store.member.connections.HandshakeAdmission;
 import io.leasehold.store.tls.HttpsCertificate;
 import io.leasehold.testing.RecordedLog;
 import io.vertx.core.http.HttpServerRequest;

@@ -9,7 +9,7 @@ import io.leasehold.raft.internal.remote.StreamFailure;
 import io.leasehold.store.PeerRefusal;
 import io.leasehold.store.TestCertificates;
 import io.leasehold.store.TlsFiles;
-import io.leasehold.store.member.port.connections.PausablePort;
+import io.leasehold.store.member.connections.PausablePort;
 import io.leasehold.store.protocol.AdminProtocol;
 import io.leasehold.store.protocol.ConnectCause;
 import io.leasehold.store.protocol.proto.AdminProtos.AdminRequest;
@@ -51,7 +51,7 @@ final class BusyPortIT {
   private final List<AutoCloseable> opened = new ArrayList<>();
 
   @AutoClose
-  private final RecordedLog log = RecordedLog.of("io.leasehold.store.member.port.connections");
+  private final RecordedLog log = RecordedLog.of("io.leasehold.store.member.connections");
 
   @AutoClose private PausablePort port;
   private GrpcNetwork network;

@@ -1,9 +1,9 @@
 package io.leasehold.store.member.health;
 
+import io.leasehold.store.member.files.RecentDurations;
+import io.leasehold.store.member.files.SyncTimes;
 import io.leasehold.store.member.peers.LeaderView;
 import io.leasehold.store.member.peers.ReplicaCondition;
-import io.leasehold.store.member.storage.files.RecentDurations;
-import io.leasehold.store.member.storage.files.SyncTimes;
 import io.leasehold.time.Ticker;
 import java.time.Duration;
 import java.util.Comparator;

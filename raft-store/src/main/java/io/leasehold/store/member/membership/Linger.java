@@ -2,11 +2,11 @@ package io.leasehold.store.member.membership;
 
 import io.leasehold.store.Member;
 import io.leasehold.store.logging.QueuedLogger;
+import io.leasehold.store.member.patches.replication.PeerTimers;
 import io.leasehold.store.member.peers.MemberLink;
 import io.leasehold.store.member.peers.PeerInfo;
 import io.leasehold.store.member.peers.Roster;
 import io.leasehold.store.member.peers.WorkState;
-import io.leasehold.store.member.ratis.patches.replication.PeerTimers;
 import io.leasehold.time.Ticker;
 import java.time.Duration;
 import java.util.HashSet;

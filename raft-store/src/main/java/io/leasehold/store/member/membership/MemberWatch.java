@@ -1,10 +1,10 @@
 package io.leasehold.store.member.membership;
 
 import io.leasehold.internal.text.DurationText;
+import io.leasehold.store.member.connections.MemberFailures;
 import io.leasehold.store.member.peers.LeaderView;
 import io.leasehold.store.member.peers.PauseDetector;
 import io.leasehold.store.member.peers.PeerInfo;
-import io.leasehold.store.member.port.connections.MemberFailures;
 import io.leasehold.time.Ticker;
 import java.time.Duration;
 import java.util.Collection;

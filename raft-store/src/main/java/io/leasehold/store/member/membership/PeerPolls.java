@@ -1,6 +1,8 @@
 package io.leasehold.store.member.membership;
 
 import io.leasehold.store.config.StoreConfig;
+import io.leasehold.store.member.patches.ServerView;
+import io.leasehold.store.member.patches.replication.PeerTimers;
 import io.leasehold.store.member.peers.ConfiguredMember;
 import io.leasehold.store.member.peers.LeaderWait;
 import io.leasehold.store.member.peers.MemberLink;
@@ -12,8 +14,6 @@ import io.leasehold.store.member.peers.PlannedStops;
 import io.leasehold.store.member.peers.ReplicaCondition;
 import io.leasehold.store.member.peers.Roster;
 import io.leasehold.store.member.peers.Routes;
-import io.leasehold.store.member.ratis.patches.ServerView;
-import io.leasehold.store.member.ratis.patches.replication.PeerTimers;
 import io.leasehold.store.member.storage.PeerIdentity;
 import io.leasehold.store.protocol.RoundTrips;
 import io.leasehold.time.Ticker;

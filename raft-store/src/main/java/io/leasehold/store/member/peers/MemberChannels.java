@@ -2,8 +2,8 @@ package io.leasehold.store.member.peers;
 
 import io.leasehold.internal.text.Quoted;
 import io.leasehold.store.Member;
-import io.leasehold.store.member.port.connections.CallerGuard;
-import io.leasehold.store.member.ratis.patches.HostResolverProvider;
+import io.leasehold.store.member.connections.CallerGuard;
+import io.leasehold.store.member.patches.HostResolverProvider;
 import io.leasehold.store.protocol.codec.EntryCodec;
 import java.net.InetAddress;
 import java.time.Duration;

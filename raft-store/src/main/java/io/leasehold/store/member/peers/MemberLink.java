@@ -2,7 +2,7 @@ package io.leasehold.store.member.peers;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.leasehold.store.Member;
-import io.leasehold.store.member.ratis.patches.ReplySanitizer;
+import io.leasehold.store.member.patches.ReplySanitizer;
 import io.leasehold.time.Ticker;
 import java.net.ConnectException;
 import java.net.UnknownHostException;

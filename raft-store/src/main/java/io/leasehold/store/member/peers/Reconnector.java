@@ -3,7 +3,7 @@ package io.leasehold.store.member.peers;
 import static java.util.stream.Collectors.toSet;
 
 import io.leasehold.store.Member;
-import io.leasehold.store.member.ratis.patches.replication.PeerTimers;
+import io.leasehold.store.member.patches.replication.PeerTimers;
 import io.leasehold.store.protocol.RoundTrips;
 import io.leasehold.time.Ticker;
 import java.net.InetAddress;

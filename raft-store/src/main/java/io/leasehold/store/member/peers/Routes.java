@@ -1,7 +1,7 @@
 package io.leasehold.store.member.peers;
 
 import io.leasehold.store.Member;
-import io.leasehold.store.member.ratis.patches.HostResolverProvider;
+import io.leasehold.store.member.patches.HostResolverProvider;
 import io.leasehold.time.Ticker;
 import java.net.InetAddress;
 import java.time.Duration;

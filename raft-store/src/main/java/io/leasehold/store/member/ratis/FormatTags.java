@@ -1,7 +1,7 @@
 package io.leasehold.store.member.ratis;
 
-import io.leasehold.store.member.port.connections.FormatTag;
-import io.leasehold.store.member.ratis.patches.replication.OutgoingRequests;
+import io.leasehold.store.member.connections.FormatTag;
+import io.leasehold.store.member.patches.replication.OutgoingRequests;
 import io.leasehold.store.protocol.codec.EntryCodec;
 import io.leasehold.store.protocol.proto.LogEntryProto;
 import java.util.function.BooleanSupplier;

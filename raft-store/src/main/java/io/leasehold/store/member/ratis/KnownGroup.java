@@ -1,9 +1,9 @@
 package io.leasehold.store.member.ratis;
 
 import io.leasehold.store.Member;
+import io.leasehold.store.member.connections.CallerGuard;
 import io.leasehold.store.member.peers.Callers;
 import io.leasehold.store.member.peers.Roster;
-import io.leasehold.store.member.port.connections.CallerGuard;
 import io.leasehold.store.member.storage.NodeIdentity;
 import io.leasehold.store.member.storage.PeerIdentity;
 import io.leasehold.store.tls.AddressBook;

@@ -1,15 +1,15 @@
 package io.leasehold.store.member.ratis;
 
 import io.leasehold.store.config.StoreConfig;
-import io.leasehold.store.member.port.connections.CallerGuard;
-import io.leasehold.store.member.port.connections.ConnectionFilter;
-import io.leasehold.store.member.ratis.patches.LiteralProperties;
-import io.leasehold.store.member.ratis.patches.OutgoingTlsFactory;
-import io.leasehold.store.member.ratis.patches.RoleThreads;
-import io.leasehold.store.member.ratis.patches.election.PreVoteFilter;
-import io.leasehold.store.member.ratis.patches.election.SentVotes;
-import io.leasehold.store.member.ratis.patches.replication.AtomicAppends;
-import io.leasehold.store.member.storage.files.Layout;
+import io.leasehold.store.member.connections.CallerGuard;
+import io.leasehold.store.member.connections.ConnectionFilter;
+import io.leasehold.store.member.files.Layout;
+import io.leasehold.store.member.patches.LiteralProperties;
+import io.leasehold.store.member.patches.OutgoingTlsFactory;
+import io.leasehold.store.member.patches.RoleThreads;
+import io.leasehold.store.member.patches.election.PreVoteFilter;
+import io.leasehold.store.member.patches.election.SentVotes;
+import io.leasehold.store.member.patches.replication.AtomicAppends;
 import io.leasehold.store.tls.MemberTls;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,15 +1,15 @@
 package io.leasehold.store.member.replica;
 
+import io.leasehold.store.member.connections.MemberFailures;
+import io.leasehold.store.member.patches.replication.LogAppenders;
 import io.leasehold.store.member.peers.ConfiguredMember;
 import io.leasehold.store.member.peers.MemberLink;
 import io.leasehold.store.member.peers.PeerInfo;
 import io.leasehold.store.member.peers.Roster;
-import io.leasehold.store.member.port.connections.MemberFailures;
 import io.leasehold.store.member.ratis.LeaderStamp;
 import io.leasehold.store.member.ratis.LeaseStateMachine;
 import io.leasehold.store.member.ratis.LocalServer;
 import io.leasehold.store.member.ratis.Proposer;
-import io.leasehold.store.member.ratis.patches.replication.LogAppenders;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

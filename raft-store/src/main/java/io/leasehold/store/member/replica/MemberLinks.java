@@ -2,12 +2,12 @@ package io.leasehold.store.member.replica;
 
 import io.leasehold.internal.concurrent.Threads;
 import io.leasehold.store.Member;
+import io.leasehold.store.member.patches.election.LeaderWatch;
+import io.leasehold.store.member.patches.replication.PeerTimers;
 import io.leasehold.store.member.peers.MemberLink;
 import io.leasehold.store.member.peers.PortProbe;
 import io.leasehold.store.member.peers.Roster;
 import io.leasehold.store.member.peers.Routes;
-import io.leasehold.store.member.ratis.patches.election.LeaderWatch;
-import io.leasehold.store.member.ratis.patches.replication.PeerTimers;
 import java.util.concurrent.CompletableFuture;
 
 /** Implements {@link LeaderWatch}'s network with real connections. */

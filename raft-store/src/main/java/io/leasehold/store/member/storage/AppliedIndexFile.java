@@ -1,7 +1,7 @@
 package io.leasehold.store.member.storage;
 
 import io.leasehold.store.logging.QueuedLogger;
-import io.leasehold.store.member.storage.files.IndexRecord;
+import io.leasehold.store.member.files.IndexRecord;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,9 +1,9 @@
 package io.leasehold.store.member.storage;
 
 import io.leasehold.store.StoreStartException;
-import io.leasehold.store.member.ratis.patches.files.FlushedIndexFile;
-import io.leasehold.store.member.storage.files.Layout;
-import io.leasehold.store.member.storage.files.Remedies;
+import io.leasehold.store.member.files.Layout;
+import io.leasehold.store.member.files.Remedies;
+import io.leasehold.store.member.patches.files.FlushedIndexFile;
 import java.io.IOException;
 import java.nio.file.AccessMode;
 import java.nio.file.Files;

@@ -1,7 +1,7 @@
 package io.leasehold.store.member.storage;
 
 import io.leasehold.store.StoreStartException;
-import io.leasehold.store.member.storage.files.Layout;
+import io.leasehold.store.member.files.Layout;
 import io.leasehold.store.member.storage.table.TableException;
 import java.io.File;
 import java.io.IOException;

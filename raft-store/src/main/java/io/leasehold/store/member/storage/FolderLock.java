@@ -5,7 +5,7 @@ import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 import io.leasehold.store.logging.QueuedLogger;
-import io.leasehold.store.member.storage.files.Layout;
+import io.leasehold.store.member.files.Layout;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;

@@ -1,7 +1,7 @@
 package io.leasehold.store.member.storage;
 
-import io.leasehold.store.member.ratis.patches.files.VoteFile;
-import io.leasehold.store.member.storage.files.SnapshotNames;
+import io.leasehold.store.member.files.SnapshotNames;
+import io.leasehold.store.member.patches.files.VoteFile;
 import io.leasehold.store.member.storage.table.RocksLeaseTable;
 import java.io.IOException;
 import java.io.InputStream;

@@ -2,10 +2,10 @@ package io.leasehold.store.member.storage;
 
 import io.leasehold.store.StoreStartException;
 import io.leasehold.store.config.StoreConfig;
-import io.leasehold.store.member.ratis.patches.files.ConfigurationFile;
-import io.leasehold.store.member.ratis.patches.files.LogSegment;
-import io.leasehold.store.member.storage.files.Layout;
-import io.leasehold.store.member.storage.files.Remedies;
+import io.leasehold.store.member.files.Layout;
+import io.leasehold.store.member.files.Remedies;
+import io.leasehold.store.member.patches.files.ConfigurationFile;
+import io.leasehold.store.member.patches.files.LogSegment;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,8 +1,8 @@
 package io.leasehold.store.member.storage;
 
 import io.leasehold.store.logging.QueuedLogger;
-import io.leasehold.store.member.ratis.patches.files.LogTail;
-import io.leasehold.store.member.storage.files.SnapshotNames;
+import io.leasehold.store.member.files.SnapshotNames;
+import io.leasehold.store.member.patches.files.LogTail;
 import io.leasehold.store.member.storage.table.TableException;
 import java.io.IOException;
 import java.nio.file.Path;

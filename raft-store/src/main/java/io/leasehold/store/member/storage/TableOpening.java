@@ -2,7 +2,7 @@ package io.leasehold.store.member.storage;
 
 import io.leasehold.store.StoreStartException;
 import io.leasehold.store.logging.QueuedLogger;
-import io.leasehold.store.member.storage.files.Remedies;
+import io.leasehold.store.member.files.Remedies;
 import io.leasehold.store.member.storage.table.RocksLeaseTable;
 import io.leasehold.store.protocol.codec.RowCodec;
 import java.io.IOException;

@@ -1,10 +1,10 @@
 package io.leasehold.store.member.storage;
 
 import io.leasehold.store.logging.QueuedLogger;
-import io.leasehold.store.member.ratis.patches.files.LogTail;
-import io.leasehold.store.member.storage.files.Layout;
-import io.leasehold.store.member.storage.files.Remedies;
-import io.leasehold.store.member.storage.files.SnapshotNames;
+import io.leasehold.store.member.files.Layout;
+import io.leasehold.store.member.files.Remedies;
+import io.leasehold.store.member.files.SnapshotNames;
+import io.leasehold.store.member.patches.files.LogTail;
 import io.leasehold.store.member.storage.table.TableException;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.store.Member;
 import io.leasehold.store.config.StoreConfig;
+import io.leasehold.store.member.files.SyncTimes;
 import io.leasehold.store.member.peers.LeaderView;
 import io.leasehold.store.member.ratis.FlushingServer;
-import io.leasehold.store.member.storage.files.SyncTimes;
 import io.leasehold.time.VirtualTime;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.leasehold.store.Member;
-import io.leasehold.store.member.ratis.patches.HostResolverProvider;
+import io.leasehold.store.member.patches.HostResolverProvider;
 import io.leasehold.time.VirtualTime;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

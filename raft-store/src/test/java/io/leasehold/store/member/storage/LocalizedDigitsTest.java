@@ -3,7 +3,7 @@ package io.leasehold.store.member.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.leasehold.store.member.ratis.patches.files.TermFile;
+import io.leasehold.store.member.patches.files.TermFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.leasehold.store.member.port.clients;
 
+import io.leasehold.store.member.connections.Caller;
 import io.leasehold.store.member.port.admission.PermittedNames;
-import io.leasehold.store.member.port.connections.Caller;
 import io.leasehold.store.protocol.ClientProtocol;
 import io.leasehold.store.protocol.proto.ClientProtos.Request;
 import io.leasehold.store.protocol.proto.ClientProtos.Response;

@@ -1,18 +1,18 @@
 package io.leasehold.store.member.storage.backup;
 
 import io.leasehold.internal.platform.PlatformFiles;
-import io.leasehold.store.member.ratis.patches.files.FlushedIndexFile;
-import io.leasehold.store.member.ratis.patches.files.LogSalvage;
-import io.leasehold.store.member.ratis.patches.files.LogSegment;
+import io.leasehold.store.member.files.IndexRecord;
+import io.leasehold.store.member.files.Layout;
+import io.leasehold.store.member.files.SnapshotNames;
+import io.leasehold.store.member.patches.files.FlushedIndexFile;
+import io.leasehold.store.member.patches.files.LogSalvage;
+import io.leasehold.store.member.patches.files.LogSegment;
 import io.leasehold.store.member.storage.AppliedIndexFile;
 import io.leasehold.store.member.storage.DirectoryEntries;
 import io.leasehold.store.member.storage.FolderLock;
 import io.leasehold.store.member.storage.LockHeartbeat;
 import io.leasehold.store.member.storage.NodeIdentity;
 import io.leasehold.store.member.storage.Volume;
-import io.leasehold.store.member.storage.files.IndexRecord;
-import io.leasehold.store.member.storage.files.Layout;
-import io.leasehold.store.member.storage.files.SnapshotNames;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;

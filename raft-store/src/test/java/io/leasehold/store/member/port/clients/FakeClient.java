@@ -8,7 +8,7 @@ import io.leasehold.store.core.Command;
 import io.leasehold.store.core.Event;
 import io.leasehold.store.core.Reply;
 import io.leasehold.store.core.SessionId;
-import io.leasehold.store.member.port.connections.Caller;
+import io.leasehold.store.member.connections.Caller;
 import io.leasehold.store.protocol.ClientProtocol;
 import io.leasehold.store.protocol.codec.ClientCodec;
 import io.leasehold.store.protocol.proto.ClientProtos.Request;

@@ -1,5 +1,0 @@
-/** Corrects and shortens Ratis' elections. See docs/internals/ratis.md. */
-@NullMarked
-package io.leasehold.store.member.ratis.patches.election;
-
-import org.jspecify.annotations.NullMarked;

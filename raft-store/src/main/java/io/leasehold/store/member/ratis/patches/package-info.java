@@ -1,8 +1,0 @@
-/**
- * Workarounds for defects and gaps in Apache Ratis. docs/internals/ratis.md lists each one with its
- * test.
- */
-@NullMarked
-package io.leasehold.store.member.ratis.patches;
-
-import org.jspecify.annotations.NullMarked;

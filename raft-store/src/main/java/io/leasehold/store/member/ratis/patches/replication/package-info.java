@@ -1,5 +1,0 @@
-/** Corrects and paces Ratis' appends and snapshot transfers. See docs/internals/ratis.md. */
-@NullMarked
-package io.leasehold.store.member.ratis.patches.replication;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** File names and formats shared by the data directory and the Ratis workarounds. */
-@NullMarked
-package io.leasehold.store.member.storage.files;
-
-import org.jspecify.annotations.NullMarked;
