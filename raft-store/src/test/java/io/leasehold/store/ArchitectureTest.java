@@ -133,7 +133,10 @@ final class ArchitectureTest {
           .resideInAPackage("io.leasehold.store.member.storage.table..")
           .should()
           .dependOnClassesThat()
-          .resideInAnyPackage("io.leasehold.store.member.ratis..", "org.apache.ratis..")
+          .resideInAnyPackage(
+              "io.leasehold.store.member.ratis..",
+              "io.leasehold.store.member.patches..",
+              "org.apache.ratis..")
           .because("the table is tested without a server");
 
   @ArchTest
@@ -199,6 +202,11 @@ final class ArchitectureTest {
           .check(classes);
     }
   }
+
+  /** A folder includes its subfolders, which the order above lists separately. */
+  @ArchTest
+  static final ArchRule foldersOfTheMemberAreFreeOfCycles =
+      slices().matching("io.leasehold.store.member.(*)..").should().beFreeOfCycles();
 
   @ArchTest
   static final ArchRule classesAreFreeOfCycles =

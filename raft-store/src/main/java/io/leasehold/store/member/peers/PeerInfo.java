@@ -1,7 +1,6 @@
 package io.leasehold.store.member.peers;
 
 import io.leasehold.store.Member;
-import io.leasehold.store.member.membership.ReplacementLimit;
 import io.leasehold.store.protocol.codec.EntryCodec;
 import java.net.InetAddress;
 import java.time.Duration;
@@ -21,7 +20,7 @@ import org.apache.ratis.protocol.RaftPeerId;
  * @param mayBootstrap whether it may become an initial member of a new cluster
  * @param newcomer whether its data directory has never been a member's, and its group has another
  *     peer of its name
- * @param replacements its {@link ReplacementLimit#ages}
+ * @param replacements its {@code ReplacementLimit.ages()}
  * @param proposal the UUID of the group that it has agreed to bootstrap, or the empty string
  * @param connected its {@link Routes#connected}
  */

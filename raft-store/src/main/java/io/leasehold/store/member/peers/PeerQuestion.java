@@ -1,6 +1,5 @@
 package io.leasehold.store.member.peers;
 
-import io.leasehold.store.member.membership.ReplacementLimit;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -8,7 +7,7 @@ import java.util.Optional;
 /**
  * A request for {@link PeerInfo}.
  *
- * @param replacements the caller's {@link ReplacementLimit#ages}
+ * @param replacements the caller's {@code ReplacementLimit.ages()}
  * @param caller the caller's description of itself, if it polls a member or discovers the cluster
  * @param stopping whether the caller is shutting down gracefully
  */
