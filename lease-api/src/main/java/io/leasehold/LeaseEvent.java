@@ -32,7 +32,7 @@ public record LeaseEvent(
     GRANTED,
     /** Free because its holder released it. */
     RELEASED,
-    /** Free because the holder's session was not renewed in time. */
+    /** Free because its TTL has ended: it was not renewed in time, or was revoked or timed. */
     EXPIRED,
     /** Taken over by another holder, whose {@link #GRANTED} event follows. */
     TAKEN_OVER,

@@ -102,7 +102,7 @@ final class IncidentLogIT {
       assertLogged(
           lines,
           "node %s: %s leads".formatted(id, leader),
-          "'first' did not renew in time: lease 'job', acquired through " + killed);
+          "lease 'job' of 'first', acquired through " + killed);
     }
     awaitLogged(leader, killed + " does not respond", killed + " is responding again");
   }
@@ -121,7 +121,7 @@ final class IncidentLogIT {
     cluster.awaitServing(paused);
 
     for (String id : cluster.ids()) {
-      awaitLogged(id, "'first' did not renew in time: lease 'job', acquired through " + paused);
+      awaitLogged(id, "lease 'job' of 'first', acquired through " + paused);
       assertShort(since(id));
     }
   }

@@ -113,9 +113,10 @@ public final class ExpiryLog {
 
     String text(String holder) {
       String others = count == 1 ? "" : " and " + (count - 1) + " more";
+      // The event has no cause: a revoked or timed lease expires although its holder is healthy.
       // The node is not the subject: for an HTTP caller, it is the member that granted the lease.
-      return "'%s' did not renew in time: lease '%s'%s, acquired through %s, expired and may be granted to others"
-          .formatted(first.holder().owner(), first.name(), others, holder);
+      return "lease '%s' of '%s'%s, acquired through %s, expired and may be granted to others"
+          .formatted(first.name(), first.holder().owner(), others, holder);
     }
   }
 }

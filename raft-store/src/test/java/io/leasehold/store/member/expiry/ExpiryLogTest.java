@@ -42,7 +42,8 @@ final class ExpiryLogTest {
     assertThat(logged.messages())
         .singleElement()
         .asString()
-        .contains("'first' did not renew in time: lease 'job', acquired through");
+        .endsWith(
+            "lease 'job' of 'first', acquired through n2, expired and may be granted to others");
   }
 
   @Test
@@ -65,7 +66,7 @@ final class ExpiryLogTest {
     time.advance(Duration.ofMinutes(1));
     log.applied(22, List.of());
 
-    assertThat(logged.messages()).singleElement().asString().contains("'first' did not renew");
+    assertThat(logged.messages()).singleElement().asString().contains("lease 'job' of 'first'");
   }
 
   @ParameterizedTest
@@ -85,7 +86,7 @@ final class ExpiryLogTest {
     assertThat(logged.messages())
         .singleElement()
         .asString()
-        .contains("'c\\u2028d' did not renew in time: lease 'a\\u202eb'");
+        .contains("lease 'a\\u202eb' of 'c\\u2028d'");
   }
 
   private void expire(long index) {
