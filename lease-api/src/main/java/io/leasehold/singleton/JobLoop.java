@@ -257,7 +257,7 @@ final class JobLoop {
     if (due == null && running == null) {
       freeSlot();
     }
-    if (due != null && takeSlot(due)) {
+    if (due != null && takeSlot(due, now)) {
       JobRecord started = rules.start(reviewed.record(), now);
       setUnsaved(started, it -> rules.takeBack(it, now));
       save(new Change(started, reviewed.reports()));
@@ -269,10 +269,10 @@ final class JobLoop {
     }
   }
 
-  private boolean takeSlot(Instant tick) {
+  private boolean takeSlot(Instant tick, Instant now) {
     if (slot == null) {
       // On the timer, or the ticks that end immediately would nest.
-      slot = job.host.slots.request(tick, this::wakeOnTimer);
+      slot = job.host.slots.request(rules.startBy(tick, now), this::wakeOnTimer);
     }
     return slot.use(job.timer, SLOT_TIME);
   }

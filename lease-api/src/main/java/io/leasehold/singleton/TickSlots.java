@@ -9,14 +9,14 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits the ticks that one provider runs at once. The others wait in the order of their times,
- * with at most one entry per job. Thread-safe.
+ * Limits the ticks that one provider runs at once. The others wait, the most urgent first, with at
+ * most one entry per job. Thread-safe.
  */
 final class TickSlots {
 
   private final NavigableSet<Slot> waiting =
       new TreeSet<>(
-          Comparator.<Slot, Instant>comparing(it -> it.tick).thenComparingLong(it -> it.order));
+          Comparator.<Slot, Instant>comparing(it -> it.startBy).thenComparingLong(it -> it.order));
   private int free;
   private long requests;
 
@@ -29,8 +29,8 @@ final class TickSlots {
    *
    * @param granted runs if the slot is granted later; must not block
    */
-  synchronized Slot request(Instant tick, Runnable granted) {
-    Slot slot = new Slot(tick, requests++, granted);
+  synchronized Slot request(Instant startBy, Runnable granted) {
+    Slot slot = new Slot(startBy, requests++, granted);
     if (free > 0) {
       free--;
       slot.granted = true;
@@ -41,15 +41,15 @@ final class TickSlots {
   }
 
   final class Slot {
-    private final Instant tick;
+    private final Instant startBy;
     private final long order;
     private final Runnable onGrant;
     private volatile boolean granted;
     private volatile Timer.@Nullable Cancellable expiry;
     private boolean closed;
 
-    private Slot(Instant tick, long order, Runnable onGrant) {
-      this.tick = tick;
+    private Slot(Instant startBy, long order, Runnable onGrant) {
+      this.startBy = startBy;
       this.order = order;
       this.onGrant = onGrant;
     }

@@ -336,6 +336,47 @@ final class JobRecordUseTest extends DeployedJobBase {
     assertThat(started).hasSize(258).endsWith(256, 257);
   }
 
+  /** The daily ticks take four rounds of 8 s. */
+  private void deployDailyJobsBeyondTheLimit() {
+    for (int i = 0; i < 1_000; i++) {
+      Singleton.builder(cluster.node("a"), LeaseSettings.of(name + i, "a", ttl))
+          .timer(time)
+          .every(ofHours(24))
+          .startAsync(_ -> after(ofSeconds(8)));
+    }
+    time.runDue();
+  }
+
+  @Test
+  void frequentJobSkipsNoTickBehindManyDailyOnes() {
+    deployDailyJobsBeyondTheLimit();
+    deploy("a", false, it -> it.every(ofSeconds(10)));
+    time.advance(ofSeconds(59));
+    assertThat(ticks).hasSize(6);
+  }
+
+  @Test
+  void tickWithAMaxLatenessStartsBeforeManyWithout() {
+    deployDailyJobsBeyondTheLimit();
+    deploy("a", false, it -> it.every(ofHours(24)).maxLateness(ofSeconds(10)));
+    time.advance(ofSeconds(59));
+    assertThat(ticks).hasSize(1);
+  }
+
+  @Test
+  void frequentJobsThatFillTheLimitDelayADailyTickByTenMinutes() {
+    for (int i = 0; i < 600; i++) {
+      Singleton.builder(cluster.node("a"), LeaseSettings.of(name + i, "a", ttl))
+          .timer(time)
+          .every(ofMinutes(1))
+          .startAsync(_ -> after(ofSeconds(50)));
+    }
+    time.runDue();
+    deploy("a", false, it -> it.every(ofHours(24)));
+    time.advance(ofMinutes(13));
+    assertThat(ticks).hasSize(1);
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void jobRunsOnClaimsUntilTheUpgradeAndThenSavesItsRecord(boolean atLeastOnce) {

@@ -53,6 +53,9 @@ public record JobRules(
   /** Limits the saves and log lines of a frequent job that hangs, or awaits a retry. */
   private static final Duration REPORT_INTERVAL = Duration.ofMinutes(1);
 
+  /** Keeps frequent jobs from starving a rare one. */
+  private static final Duration OVERTAKEN_MAX = Duration.ofMinutes(10);
+
   /** A record to save, and what to log afterwards. */
   public record Change(JobRecord record, List<Report> reports) {}
 
@@ -215,6 +218,19 @@ public record JobRules(
     }
     Instant tick = record.open() != null ? record.open().tick() : record.next();
     return tick.isAfter(now) || isDelayed(record, now) ? null : tick;
+  }
+
+  /**
+   * Returns the time by which a due tick should start, which orders the ticks that wait: before it
+   * can be skipped, and within ten minutes.
+   */
+  public Instant startBy(Instant tick, Instant now) {
+    try {
+      Instant latest = min(timetable.after(tick), now.plus(OVERTAKEN_MAX));
+      return maxLateness != null && isTooLate(tick, latest) ? tick.plus(maxLateness) : latest;
+    } catch (Timetable.FailedException logged) {
+      return tick;
+    }
   }
 
   /** Returns when to review a record that has no {@link #dueTick}, or {@link Timetable#NEVER}. */
