@@ -21,12 +21,18 @@ final class Interrupts {
    * exception means that a cleanup failed, such as a checkpoint in a {@code close} method.
    */
   static boolean explain(Throwable failure) {
-    List<Throwable> causes =
-        Stream.iterate(failure, Objects::nonNull, Throwable::getCause).limit(CAUSES_MAX).toList();
+    List<Throwable> causes = chainOf(failure);
     return causes.stream().anyMatch(Interrupts::isInterrupt)
         && causes.stream()
             .flatMap(cause -> Stream.of(cause.getSuppressed()))
             .allMatch(Interrupts::isInterrupt);
+  }
+
+  /** Returns a failure, followed by its causes. */
+  static List<Throwable> chainOf(Throwable failure) {
+    return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+        .limit(CAUSES_MAX)
+        .toList();
   }
 
   private static boolean isInterrupt(Throwable cause) {

@@ -37,7 +37,7 @@ public final class JobInfo {
    * @param outcome its outcome
    * @param time when it ended or a holder noticed the outcome; its start if no holder has yet
    * @param owner the owner that ran it, or else the one that noticed
-   * @param error the first line of the cause; empty for a success
+   * @param error the first line of the failure, with its root cause; empty for a success
    */
   public record Result(Instant tick, Outcome outcome, Instant time, String owner, String error) {}
 

@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class TickRun {
 
+  /** Leaves half of the 256 bytes that a record keeps to the root cause. */
+  private static final int CHARS_BEFORE_CAUSE = 116;
+
   private final JobPlan job;
   private final TaskRun context;
   private final Duration ttl;
@@ -175,11 +178,21 @@ final class TickRun {
         : new End(Outcome.FAILED, describe(failure));
   }
 
+  /** Returns one line, with the root cause unless the failure's message shows it early. */
   private static String describe(Throwable failure) {
     try {
-      return String.valueOf(failure.toString());
+      String line = firstLineOf(failure);
+      String root = firstLineOf(Interrupts.chainOf(failure).getLast());
+      int quoted = line.indexOf(root);
+      return quoted >= 0 && quoted <= CHARS_BEFORE_CAUSE
+          ? line
+          : line.substring(0, Math.min(line.length(), CHARS_BEFORE_CAUSE)) + "; caused by " + root;
     } catch (RuntimeException ofApplicationCode) {
       return failure.getClass().getName();
     }
+  }
+
+  private static String firstLineOf(Throwable failure) {
+    return String.valueOf(failure.toString()).lines().findFirst().orElse("");
   }
 }

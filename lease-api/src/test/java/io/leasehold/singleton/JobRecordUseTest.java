@@ -377,6 +377,24 @@ final class JobRecordUseTest extends DeployedJobBase {
     assertThat(ticks).hasSize(1);
   }
 
+  @Test
+  void recordedErrorHasItsRootCauseEvenAfterALongMessage() {
+    Exception root = new IllegalStateException("connection refused\nat line 2");
+    task = _ -> failedStage(new Exception("x".repeat(300), new RuntimeException("middle", root)));
+    deploy("a", false, HOURLY);
+    assertThat(record().last().error())
+        .startsWith("java.lang.Exception: xxx")
+        .endsWith("; caused by java.lang.IllegalStateException: connection refused");
+  }
+
+  @Test
+  void recordedErrorDoesNotRepeatACauseThatItsMessageQuotes() {
+    task = _ -> failedStage(new Exception(new IllegalStateException("no rates")));
+    deploy("a", false, HOURLY);
+    assertThat(record().last().error())
+        .isEqualTo("java.lang.Exception: java.lang.IllegalStateException: no rates");
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void jobRunsOnClaimsUntilTheUpgradeAndThenSavesItsRecord(boolean atLeastOnce) {
