@@ -1,4 +1,4 @@
-# An hourly job against members.yaml, which starts at most once per tick. See ../jobs.md.
+# An hourly job against members.yaml, which starts at most once per tick. See ../cron.md.
 apiVersion: batch/v1
 kind: CronJob
 metadata:

@@ -18,6 +18,8 @@ import java.util.concurrent.CompletionStage;
  * <ul>
  *   <li>{@link LeaseNotHeldException} once the grant has ended;
  *   <li>{@link UpgradePendingException}, as reads do, until all members support checkpoints;
+ *   <li>{@link InvalidLeaseArgumentException} if the text is null, malformed or too long;
+ *   <li>{@link LeaseDeniedException} if the client lacks the right to the lease's name;
  *   <li>another {@link LeaseUnavailableException} if the store is full or cannot be reached.
  * </ul>
  *

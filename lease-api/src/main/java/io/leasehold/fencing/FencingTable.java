@@ -29,6 +29,11 @@ import org.jspecify.annotations.Nullable;
  * smaller token waits, and is rejected if this one commits. A successor waits too, even for a
  * paused holder, so limit idle transactions as in docs/fencing.md. Requires row locks and an
  * isolation level of at least read committed. Thread-safe.
+ *
+ * <p>A prepared XA transaction escapes the idle limit, and blocks the successor until you resume
+ * its holder or restart it with its transaction log. PostgreSQL lists these in {@code
+ * pg_prepared_xacts}. Resolving one by hand can leave the other resources with the opposite
+ * outcome.
  */
 public final class FencingTable {
 

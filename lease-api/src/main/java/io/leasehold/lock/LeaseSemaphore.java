@@ -71,6 +71,9 @@ import java.util.stream.IntStream;
  *   <li>If a permit is revoked while reads fail, the first waiter can wait for that permit for up
  *       to its TTL, although another is free.
  * </ul>
+ *
+ * <p>A waiter keeps its ticket if a request fails after more than a second, and makes up to five
+ * attempts within its wait. In an outage, a call can therefore take five request timeouts to fail.
  */
 public final class LeaseSemaphore {
 

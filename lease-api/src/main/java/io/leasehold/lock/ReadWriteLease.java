@@ -57,6 +57,9 @@ import java.util.random.RandomGenerator;
  * on a member with a stalled disk, keeps its place until its wait ends, and so delays others like a
  * holder. So does a waiter whose requests time out, or a writer that cannot list the readers, for
  * up to five attempts at a request.
+ *
+ * <p>A waiter keeps its ticket if a request fails after more than a second, and makes up to five
+ * attempts within its wait. In an outage, a call can therefore take five request timeouts to fail.
  */
 public final class ReadWriteLease {
 

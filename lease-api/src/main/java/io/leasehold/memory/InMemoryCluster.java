@@ -53,7 +53,7 @@ import java.util.function.Consumer;
  * readers queued behind a writer, can overflow the stack; test those in real time.
  *
  * <p>To run a singleton, a job or partitions on virtual time, pass the node's {@link #timer} to the
- * builder and use an asynchronous task. See docs/locks.md.
+ * builder and use an asynchronous task. See docs/unit-tests.md.
  *
  * <p>On the system clock, callbacks run on separate threads and may wait for each other.
  */

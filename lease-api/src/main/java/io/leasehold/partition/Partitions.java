@@ -59,9 +59,30 @@ import org.jspecify.annotations.Nullable;
  * tasks fail. It briefly holds {@code <name>/present/<id>} when another worker joins with the same
  * owner, so that the group does not mistake that join for a restart after a crash.
  *
+ * <p>With a TTL of 10 s and the default retry interval, faults have these effects:
+ *
+ * <ul>
+ *   <li>If one task throws three times in a row, its worker leaves that partition to the others for
+ *       at least 32 s. The partition can resume up to 64 s after the cause has ended.
+ *   <li>If all tasks of one worker throw three times, it gives up its share, and tries one
+ *       partition every 32 to 256 s, which cancels that task elsewhere. One success restores the
+ *       share.
+ *   <li>A cancelled task that does not stop keeps its partition.
+ *   <li>If a worker takes no share, workers below their cap adopt its partitions after 10 to 16 s,
+ *       or later in a large group.
+ *   <li>A process that crashes and restarts with the same owner gets no running partition for 20 s.
+ *       A crash loop can leave its share idle that long per crash, until the group detects it.
+ * </ul>
+ *
  * <p>A task or process that lasts more than six TTLs before each failure does not count as failing
  * repeatedly. If the healthy workers' caps add up to less than the partition count, a failing
  * worker keeps the partitions that they cannot adopt.
+ *
+ * <p>A group has up to 16,384 partitions, and a worker's value up to 960 bytes. A new group of
+ * 1,000 or more partitions first waits for its workers, for 4 to 20 s if it has 10,000. Later moves
+ * are rate-limited, and can each leave a partition idle for one or two seconds on slow cores. Many
+ * workers can need tens of seconds to learn all owners. Until then, an empty {@link #ownerOf} means
+ * unknown, and no work moves away from a failing worker.
  */
 public final class Partitions implements AutoCloseable {
 

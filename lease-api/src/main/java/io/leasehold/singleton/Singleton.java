@@ -61,6 +61,10 @@ import org.jspecify.annotations.Nullable;
  * holder instead runs the task once per tick, and keeps the lease in between. A graceful stop lets
  * a running tick finish within the grace.
  *
+ * <p>The JVM's exit does not wait for a task that has itself called {@code System.exit}. A task
+ * that closes its own provider or Spring context is neither awaited nor interrupted. In both cases,
+ * its lease expires after its TTL.
+ *
  * <p>If an {@link Error}, such as running out of memory, makes the singleton miss a grant, a
  * periodic check starts the task within two renewal intervals.
  *
@@ -397,9 +401,12 @@ public final class Singleton implements AutoCloseable {
      *       again, so that another node gets the next tick.
      *   <li>After a change of the schedule, a tick of the old one that is due still runs. Otherwise
      *       the latest past tick runs only if it is nearer to the old schedule's next tick than to
-     *       its last.
+     *       its last. Earlier ones are only logged, also with {@link #atLeastOnce}.
+     *   <li>A holder's ticks share a fencing token. The lease's value is {@code job}, unless the
+     *       settings have one.
      *   <li>A provider runs at most 256 ticks at once, or its setting {@code ticks-max}. The others
-     *       wait in the order of their times. A run counts only for its first minute.
+     *       wait, and the one that would be skipped first starts first, but none is overtaken for
+     *       over ten minutes. A run counts only for its first minute.
      * </ul>
      *
      * <p>See docs/jobs.md.
@@ -440,8 +447,9 @@ public final class Singleton implements AutoCloseable {
      *
      * <p>The function must pick from fixed times, unlike {@code time -> time.plusHours(1)}, and
      * must not block. It decides about daylight saving. Each node calls it once per tick, one tick
-     * ahead, and more often at the start. While it throws, no tick starts, the job is {@linkplain
-     * SingletonStatistics#failing failing}, and the call is repeated every second.
+     * ahead, and more often at the start. While it throws, the ticks that it has not yet returned
+     * wait, the job is {@linkplain SingletonStatistics#failing failing}, and the call is repeated
+     * every second.
      *
      * <p>A result that does not advance counts as an exception. Spring 7.0 can return one when
      * daylight saving ends by half an hour, as on Lord Howe Island.
@@ -579,6 +587,8 @@ public final class Singleton implements AutoCloseable {
     /**
      * Sets the factory for task threads. The default creates daemon threads with the context class
      * loader of the caller of {@link #build} or {@link #start}, and no inheritable thread-locals.
+     * Interrupting a virtual thread closes the socket that it waits on, and busy virtual threads
+     * delay each other.
      */
     public Builder threadFactory(ThreadFactory factory) {
       this.threads = requireNonNull(factory, "factory");

@@ -62,8 +62,8 @@ final class GuideExampleTest {
   }
 
   private static String example() throws IOException {
-    String guide = Files.readString(Path.of("..", "docs", "locks.md"));
-    int start = guide.indexOf("```java", guide.indexOf("## Test your code")) + "```java".length();
+    String guide = Files.readString(Path.of("..", "docs", "unit-tests.md"));
+    int start = guide.indexOf("```java", guide.indexOf("## A paused holder")) + "```java".length();
     return guide.substring(start, guide.indexOf("```", start));
   }
 

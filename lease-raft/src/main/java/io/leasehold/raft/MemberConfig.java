@@ -31,6 +31,34 @@ import org.jspecify.annotations.Nullable;
  * The configuration of one member; docs/configuration.md has the defaults and limits. Immutable.
  * The {@code with} methods work in any order. An invalid value causes an {@link
  * IllegalArgumentException} that names it.
+ *
+ * <h2>Data directory</h2>
+ *
+ * <p>A node needs 8 MiB and 32 file descriptors to start, and more to run. Below a group-writable
+ * setgid directory, as with Kubernetes' {@code fsGroup}, the umask decides the group's access.
+ * {@code ..} is resolved before links. Outside Linux, reach a path with characters above U+FFFF
+ * through a symbolic link.
+ *
+ * <p>On Windows, the parent's access list applies. Each process leaves an 11 MB DLL in the temp
+ * directory, which a later start deletes. You can delete the data directory after a close, unless
+ * the DLL was unpacked there, or an abandoned snapshot transfer keeps a file open until a garbage
+ * collection.
+ *
+ * <h2>Addresses</h2>
+ *
+ * <p>A host is any name that the JVM resolves, except {@code unix}. If it has several addresses,
+ * the member listens on the first, and its peers try all. {@code networkaddress.cache.ttl}, {@code
+ * jdk.net.hosts.file} and {@code java.net.preferIPv6Addresses} apply. With {@code
+ * java.net.preferIPv4Stack}, every member must listen on IPv4.
+ *
+ * <p>A member that restarts at a new IP address is normally found at once. Members and clients must
+ * wait for DNS, often for tens of seconds, if it has a new data directory or is listed under
+ * different names; if all members have moved together, or no running member has seen it before; or
+ * if its calls come from another address, as behind NAT or a service mesh. Nodes may list different
+ * addresses for a member, such as local proxies.
+ *
+ * <p>The JVM's security policy must allow TLS 1.3 with the members' certificates. Its proxy
+ * settings, default key stores and {@code jdk.tls.*.protocols} have no effect.
  */
 public final class MemberConfig {
 
@@ -58,6 +86,11 @@ public final class MemberConfig {
    * Builds a configuration from the {@code leasehold.*} keys that Spring Boot applications use.
    * {@code leasehold.cluster}, {@code .id}, {@code .members} and {@code .dir} are required. Keys
    * without the prefix are ignored, and a blank value counts as unset.
+   *
+   * <p>A blank value is an error for {@code cluster}, {@code bootstrap} and {@code
+   * client-prefixes}, and where it would leave TLS off. {@code LEASEHOLD_TOKEN_FILE} and the
+   * variables that {@code leasehold run} or a Kubernetes Service sets are ignored. So are Spring's
+   * and Pekko's keys outside those integrations, except SSL bundles.
    *
    * @throws IllegalArgumentException naming the unknown, missing or invalid keys
    */
@@ -453,6 +486,15 @@ public final class MemberConfig {
    * prefixes. An identity that is neither listed nor an admin may use no lease. Give all members
    * the same prefixes.
    *
+   * <p>A denied request fails without waiting, and the client keeps its other leases. A wholly
+   * denied watch logs an error and reports nothing. Singletons and partitions log an error, and
+   * retry after a minute plus the retry interval.
+   *
+   * <p>When a prefix is withdrawn, a client keeps its leases and queue positions until they are
+   * revoked, but cannot change a timed lease's duration. Its waiters for a semaphore or read-write
+   * lease fail, its partition workers leave their group, and a watch on a broader prefix reports
+   * the hidden leases as {@code FREE}.
+   *
    * @param prefixes literal, case-sensitive prefixes by identity; not empty. The empty prefix
    *     matches every name. Those of the identity {@code *} apply to all clients, including
    *     plaintext ones
@@ -472,6 +514,11 @@ public final class MemberConfig {
    * 5000)}. The resources are {@code sessions} and {@code leases} in the cluster, and {@code
    * connections} and {@code watches} on this member. The identity {@code *} stands for each one
    * without a rule of its own.
+   *
+   * <p>Changing a timed lease's duration briefly takes another session and two leases. Leases that
+   * a node renews for HTTP callers count separately on each member, also while the caller waits,
+   * and for up to a minute after a revocation. If the members' limits differ, only the alert shows
+   * reliably that the clients would not fit after one member fails.
    *
    * @throws IllegalArgumentException if a key is malformed, or a limit is not positive
    */

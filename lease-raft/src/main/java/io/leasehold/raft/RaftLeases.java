@@ -89,6 +89,36 @@ import org.jspecify.annotations.Nullable;
  *       has already chosen another.
  * </ul>
  *
+ * <h2>Large sessions</h2>
+ *
+ * <p>When a session with more than 1,000 leases closes or expires, the leader ends them gradually.
+ * On two slow cores, 100,000 leases can take over half a minute, and other requests half a second
+ * meanwhile. Another owner can acquire such a lease immediately, but listings and watches show it
+ * as held, and queued callers wait. If a close leaves any lease to expire, the node releases the
+ * others itself, and those that remain after {@code close-timeout} expire too.
+ *
+ * <p>If more than 100 hand-overs, revocations or expiries affect a session between two of its
+ * requests, the node may have to read all its leases again. It extends no deadline during this
+ * reconciliation, and loses the leases whose deadline passes first.
+ *
+ * <h2>Shared resources</h2>
+ *
+ * <p>At its process' thread limit, such as a container's {@code pids.max}, a member keeps
+ * replicating and renewing, and {@code checkAlive()} stays correct. But it cannot be elected and
+ * may fail to vote. Callbacks wait, including {@code onLost}. Handshakes, snapshots, backups and
+ * administrative requests can fail, and a close has no time limit. The member serves again once
+ * threads are available, without the leases that it could not renew.
+ *
+ * <p>All RocksDB databases of a process share their flush threads. While your own database flushes,
+ * a member's snapshots, backups and close wait, as does a new member's first entry. Writes wait
+ * only after a further 16 MB.
+ *
+ * <h2>Faster starts</h2>
+ *
+ * <p>Run a throwaway member or client once with {@code -XX:ArchiveClassesAtExit=leasehold.jsa}, and
+ * start the real ones with {@code -XX:SharedArchiveFile=leasehold.jsa}. The class path must consist
+ * of jars, and the JVM ignores the archive once the JDK or a jar changes.
+ *
  * <h2>Redeployment</h2>
  *
  * <p>Close every member before undeploying. Netty and protobuf keep thread-locals on the threads
@@ -408,6 +438,13 @@ public final class RaftLeases implements LeaseProvider {
     /**
      * Registers this node's metrics until it is closed; docs/metrics.md lists them. Without a
      * registry they are not recorded.
+     *
+     * <p>Waiters of a semaphore or read-write lease count as waiting and as queued acquires. Their
+     * tickets count in {@code leasehold.leases} and {@code leasehold.events}. A writer counts as
+     * one waiter per reader that it waits for, up to 100.
+     *
+     * <p>Timed leases, such as ShedLock's locks, count in acquires and releases, but not as held,
+     * renewed or lost. A run that ShedLock skips is a {@code refused} acquire.
      */
     public Builder meters(MeterRegistry registry) {
       this.meters = requireNonNull(registry, "registry");
@@ -417,7 +454,9 @@ public final class RaftLeases implements LeaseProvider {
     /**
      * Adds the tag {@code lease} to the meters for acquires, releases, losses and hand-overs. Each
      * lease name adds about two dozen meters until the provider is closed, so use this only with a
-     * small, fixed set of names.
+     * small, fixed set of names. Each permit and partition counts as a name, but the names that a
+     * recipe generates share one tag per kind, such as {@code NAME/readers/}. Providers that share
+     * a registry need the same setting.
      */
     public Builder metersByLease() {
       this.metersByLease = true;
@@ -426,7 +465,8 @@ public final class RaftLeases implements LeaseProvider {
 
     /**
      * Closes the provider from a JVM shutdown hook. The hook first waits up to 20 s for open
-     * scopes, locks and permits (docs/locks.md, Shutdown).
+     * scopes, locks and permits (docs/locks.md, Shutdown), until none has been open for half a
+     * second. Other hooks can take new ones meanwhile. If none is in use, it closes immediately.
      */
     public Builder closeOnJvmShutdown() {
       this.shutdownHook = true;

@@ -48,6 +48,13 @@ import org.jspecify.annotations.Nullable;
  * RemoteLeases leases = RemoteLeases.connect(RemoteLeasesConfig.of("shop", "localhost:7201"));
  * Lease lease = leases.lease(LeaseSettings.of("invoices", leases.name(), Duration.ofSeconds(10)));
  * }</pre>
+ *
+ * <p>A client stays with the first cluster that it reaches. It moves to a recreated one, without
+ * its leases, once most of the old addresses respond as the new cluster, or the old one has been
+ * silent for 30 s.
+ *
+ * <p>The clients in one JVM share their handshake threads, so with hundreds of them a connection
+ * attempt can time out.
  */
 public final class RemoteLeases implements LeaseProvider {
 

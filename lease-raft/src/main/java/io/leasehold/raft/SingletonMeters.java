@@ -16,6 +16,9 @@ import io.micrometer.core.instrument.Tags;
  *
  * <p>The gauge {@code waiting} includes the time in which the store is unavailable or the provider
  * is closed, but not a {@code stepDown} cooldown or the retry interval after a task.
+ *
+ * <p>In Spring, the shared series {@code (others)} has the sum of its recipes' counts and flags,
+ * and the maximum of their times and missed ticks.
  */
 public final class SingletonMeters implements AutoCloseable {
 

@@ -6,11 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.store.ChildJvm;
 import io.leasehold.testing.DocumentedJava;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,7 +25,7 @@ final class ReadmeIT {
   private static final String JAVA_BLOCK = "(?s)```java\n(.*?)```";
 
   @Test
-  void firstProgramRunsAloneAndPrintsAGreaterTokenEachTime(@TempDir Path directory)
+  void firstProgramPrintsOneLineWithAGreaterTokenEachTime(@TempDir Path directory)
       throws Exception {
     String program = find(JAVA_BLOCK, Files.readString(README)).get(0);
     Files.writeString(directory.resolve("Invoices.java"), program);
@@ -52,14 +54,23 @@ final class ReadmeIT {
 
   private static long runAndReadToken(Path directory) throws Exception {
     Path log = Files.createTempFile(directory, "output", ".log");
-    Process process = new ChildJvm(directory).start(log, "Invoices.java");
+    String flags =
+        find("(?m)^java (.*) -cp .* Invoices.java$", Files.readString(README)).getFirst();
+    String withoutLogging =
+        Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
+            .filter(entry -> !entry.matches(".*(logback-|slf4j-jdk-platform-logging-)[^/]*"))
+            .collect(joining(File.pathSeparator));
+    Process process =
+        new ChildJvm(directory)
+            .options(flags.replace("\"", "").split(" "))
+            .options("-cp", withoutLogging)
+            .start(log, "Invoices.java");
     try {
       boolean exited = process.waitFor(3, MINUTES);
       String output = Files.readString(log);
       assertThat(exited && process.exitValue() == 0).as("exits with 0: %s", output).isTrue();
-      List<String> tokens = find("Sent invoices with token (\\d+)", output);
-      assertThat(tokens).as("%s", output).hasSize(1);
-      return Long.parseLong(tokens.get(0));
+      assertThat(output).matches("Sent invoices with token \\d+\\R");
+      return Long.parseLong(output.replaceAll("\\D", ""));
     } finally {
       process.destroyForcibly().waitFor();
     }

@@ -74,7 +74,6 @@ final class ReadmeTest {
         Partitions worker;
         FeedFollower.Feed feed;
         FeedFollower.Receiver receiver;
-        TenantJobs.Tenants tenants;
         Stock stock;
         Work work;
         Report report;
@@ -99,7 +98,7 @@ final class ReadmeTest {
 
       // The server's PrometheusExampleTest has the first library. No module has shedlock-spring.
       // The example applications compile and run ReportService, and the beans for spring-jdbc.
-      // BackendExamplesTest has the clients of etcd and Kubernetes.
+      // BackendExamplesTest has the clients of etcd and Kubernetes, and CheckoutTest runs Checkout.
       Predicate<String> selected =
           code ->
               Stream.of(
@@ -107,6 +106,7 @@ final class ReadmeTest {
                       "EtcdLeases.on(",
                       "KubernetesLeases.on(",
                       "ReportService",
+                      "record Checkout",
                       "FencedTransactions fenced")
                   .noneMatch(code::contains);
 

@@ -41,6 +41,10 @@ import org.jspecify.annotations.Nullable;
  * is no longer valid, or if the update removes a trusted CA. It checks only the dates if its
  * trusted file did not accept the previous certificate either, as when clients have a separate CA.
  *
+ * <p>The warning about an expiry begins seven days before it, but only in the last quarter of a
+ * certificate's lifetime, or the last eighth of a CA's. A member also warns about the certificates
+ * of up to 100 client identities.
+ *
  * @param key the node's private key: RSA, EC or EdDSA
  * @param certificates the node's certificate and any intermediate certificates
  * @param trusted the trusted CA certificates; preferably a CA dedicated to this cluster

@@ -25,7 +25,7 @@ public final class Recovery {
   /** Each run derives its own floor from the clock, and any member may lead first. */
   @SuppressWarnings("InlineFormatString") // Too long to inline.
   private static final String UNCONFIRMED_TOKENS =
-      ". New fencing tokens exceed %s (if you recover several members, only the lowest of their values holds), but this data cannot confirm that they exceed all old ones: if your resources have seen a greater token, set fencing-token-floor (docs/fencing.md, Setting a token floor)";
+      ". New fencing tokens exceed %s (if you recover several members, only the lowest of their values holds), but this data cannot confirm that they exceed all old ones: if your resources have seen a greater token, set fencing-token-floor (docs/operations.md, Setting a token floor)";
 
   private Recovery() {}
 
