@@ -15,8 +15,6 @@ import io.leasehold.store.core.Reply;
 import io.leasehold.store.core.SessionId;
 import io.leasehold.store.logging.QueuedLogger;
 import io.leasehold.store.protocol.LeaseStore;
-import io.leasehold.store.protocol.Work;
-import io.leasehold.time.Timer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
@@ -31,14 +29,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * Opens, renews and closes the client's session, and groups its commands into batches.
  *
- * <p>One batch is in flight at a time. An idle client sends a command immediately, unless more are
- * expected ({@link BatchLinger}). Commands that arrive meanwhile share the next batch, as in group
- * commit. Every batch renews the session; an empty one is sent when a renewal is due.
- *
- * <p>{@link BatchSender} retries a batch, and {@link Reconciliation} applies its response. The
- * commands of a rejected batch are requeued for a new sequence number. Confined to the strand.
+ * <p>{@link BatchPacer} decides when a batch is sent, {@link BatchSender} retries it, and {@link
+ * Reconciliation} applies its response. The commands of a rejected batch are requeued for a new
+ * sequence number. Confined to the strand.
  */
-public final class SessionClient implements BatchSender.Owner, Reconciliation.Sender {
+public final class SessionClient
+    implements BatchPacer.Session, BatchSender.Owner, Reconciliation.Sender {
 
   private static final QueuedLogger LOG = QueuedLogger.of(SessionClient.class);
 
@@ -49,7 +45,7 @@ public final class SessionClient implements BatchSender.Owner, Reconciliation.Se
   private final RenewalSchedule schedule;
   private final ClientMetrics meters;
   private final BatchSender sender;
-  private final BatchLinger linger;
+  private final BatchPacer pacer;
   private final Outbox outbox = new Outbox();
   private final Transport.Deadline deadline;
 
@@ -62,38 +58,15 @@ public final class SessionClient implements BatchSender.Owner, Reconciliation.Se
   @SuppressWarnings("NullAway.Init") // set by start
   private Reconciliation reconciliation;
 
-  private State state = State.NEW;
   private volatile @Nullable LiveSession session;
   private volatile boolean suspendPending;
-  private Timer.@Nullable Cancellable wakeUp;
   private long sequence;
-  private long lastSentNanos;
-  private boolean collecting;
-  private boolean lastRejected;
-  private boolean commandsRejected;
   private long answeredIndex;
   private String stopReason = "";
-
   private boolean closing;
 
   /** The latest attempt to close a large session; null unless one is closing. */
   private @Nullable PendingCommand abandon;
-
-  /** Determines when the next batch may be sent. Opening and closing use the same states. */
-  private enum State {
-    /** Not started; commands are only queued. */
-    NEW,
-    /** Sends as soon as no batch is in flight and a command or renewal is due. */
-    ACTIVE,
-    /** Waits briefly for more commands. */
-    LINGERING,
-    /** Waits after a failure, until the backoff ends or a leader is known. */
-    BACKING_OFF,
-    /** Dispatches a response and collects the resulting commands for one batch. */
-    DISPATCHING,
-    /** Final; every command fails immediately. */
-    STOPPED
-  }
 
   public SessionClient(
       Transport transport,
@@ -108,8 +81,10 @@ public final class SessionClient implements BatchSender.Owner, Reconciliation.Se
     this.meters = meters;
     this.schedule = new RenewalSchedule(settings.sessionTtl().dividedBy(3).toNanos());
     this.deadline = schedule.deadline(runtime::nowNanos);
-    this.linger = new BatchLinger(runtime::nowNanos);
     this.sender = new BatchSender(runtime, schedule, this, meters);
+    this.pacer =
+        new BatchPacer(
+            this, sender, outbox, transport, runtime, schedule, settings.batchSize(), meters);
   }
 
   /**
@@ -121,17 +96,8 @@ public final class SessionClient implements BatchSender.Owner, Reconciliation.Se
     this.listener = listener;
     reconciliation = new Reconciliation(transport, runtime, settings, listener, this, meters);
     Subscription events = transport.watch(new Subscriber());
-    runtime.run(() -> {
-      activateFrom(State.NEW);
-      sendWhenReady();
-    });
+    runtime.run(pacer::start);
     return events;
-  }
-
-  private void activateFrom(State expected) {
-    if (state == expected) {
-      state = State.ACTIVE;
-    }
   }
 
   public RenewalSchedule schedule() {
@@ -140,7 +106,7 @@ public final class SessionClient implements BatchSender.Owner, Reconciliation.Se
 
   /** Returns the time between two batches while there are no commands to send. */
   public long renewalIntervalNanos() {
-    return Math.min(schedule.intervalNanos(), transport.idleNanosMax());
+    return pacer.renewalIntervalNanos();
   }
 
   /** See {@link Transport#notReadyReason}. */
@@ -166,17 +132,11 @@ public final class SessionClient implements BatchSender.Owner, Reconciliation.Se
 
   /** Notes that a caller has completed and may call again soon. */
   public void callerAnswered() {
-    linger.callerAnswered();
-  }
-
-  /** Ends a backoff because a new leader is known. */
-  private void leaderKnown() {
-    if (sender.leaderKnown() && state == State.BACKING_OFF) {
-      sendNextBatch();
-    }
+    pacer.callerAnswered();
   }
 
   /** Returns the session; null until it is open. */
+  @Override
   public @Nullable LiveSession current() {
     return session;
   }
@@ -193,7 +153,7 @@ public final class SessionClient implements BatchSender.Owner, Reconciliation.Se
   public void gateSeenOpen(@Nullable LiveSession readIn) {
     if (readIn != null && readIn == session && !outbox.isGateOpen()) {
       outbox.openGate();
-      sendWhenReady();
+      pacer.sendWhenReady();
     }
   }
 
@@ -222,8 +182,18 @@ public final class SessionClient implements BatchSender.Owner, Reconciliation.Se
   }
 
   @Override
+  public boolean isScanning() {
+    return reconciliation.isScanning();
+  }
+
+  @Override
+  public boolean isReconciling() {
+    return reconciliation.isReconciling();
+  }
+
+  @Override
   public void resume() {
-    sendWhenReady();
+    pacer.sendWhenReady();
   }
 
   public PendingCommand send(Command command, Consumer<CommandResult> onResult) {
@@ -239,18 +209,10 @@ public final class SessionClient implements BatchSender.Owner, Reconciliation.Se
     send(call);
   }
 
-  /**
-   * Returns how much longer the queued commands wait, because the store is overloaded. Nothing is
-   * renewed during a reconciliation, so its command must not wait.
-   */
-  private long commandPauseNanos() {
-    return runtime.isClosing() || reconciliation.isReconciling() ? 0 : transport.pauseNanos();
-  }
-
   /** Queues a command. It receives exactly one result, unless it is withdrawn. */
   @Override
   public void send(PendingCommand call) {
-    if (state == State.STOPPED) {
+    if (pacer.isStopped()) {
       failStopped(call, false);
       return;
     }
@@ -259,18 +221,17 @@ public final class SessionClient implements BatchSender.Owner, Reconciliation.Se
     if (outbox.size() == 1 && sender.isRenewing()) {
       transport.hurry();
     }
-    sendWhenReady();
+    pacer.sendWhenReady();
   }
 
   /** Runs two tasks, and sends no batch in between. */
   void collect(Runnable first, Runnable second) {
-    collecting = true;
+    pacer.beginCollecting();
     try {
       first.run();
       second.run();
     } finally {
-      collecting = false;
-      sendWhenReady();
+      pacer.endCollecting();
     }
   }
 
@@ -302,10 +263,9 @@ public final class SessionClient implements BatchSender.Owner, Reconciliation.Se
    * @param why the cause, appended to error messages
    */
   public void stop(String why) {
-    state = State.STOPPED;
+    pacer.stop();
     stopReason = why;
     reconciliation.cancelScan();
-    cancelWakeUp();
     BatchSender.InFlightBatch sent = sender.abandon();
     if (sent != null) {
       sent.calls.forEach(call -> failStopped(call, true));
@@ -326,77 +286,8 @@ public final class SessionClient implements BatchSender.Owner, Reconciliation.Se
     return last == null ? List.of() : PendingReleases.batchesOf(last.id(), sequence, unfinished);
   }
 
-  private void sendWhenReady() {
-    if ((state != State.ACTIVE && state != State.LINGERING) || collecting || sender.isBusy()) {
-      return;
-    }
-    long pauseNanos = sender.pauseNanos();
-    if (pauseNanos > 0) {
-      scheduleWakeUp(pauseNanos, this::sendNextBatch);
-      state = State.BACKING_OFF; // new commands do not extend the backoff
-    } else if (outbox.isEmpty() || linger.isComplete(outbox.size())) {
-      sendNextBatch();
-    } else if (state != State.LINGERING) {
-      startLinger();
-    }
-  }
-
-  private void startLinger() {
-    scheduleWakeUp(BatchLinger.PAUSE_NANOS, this::onLingerTimeout);
-    state = State.LINGERING;
-  }
-
-  private void onLingerTimeout() {
-    if (state != State.LINGERING) {
-      return;
-    }
-    if (linger.isCompleteAfterPause(outbox.size())) {
-      sendNextBatch();
-    } else {
-      startLinger();
-    }
-  }
-
-  private void sendNextBatch() {
-    if (state == State.STOPPED || sender.isBusy()) {
-      return;
-    }
-    cancelWakeUp();
-    if (reconciliation.isScanning()) {
-      return;
-    }
-    LiveSession open = session;
-    if (open == null && isClosing()) {
-      outbox.drain(call -> call.answer(new CommandResult.SessionGone()));
-      return;
-    }
-    long pauseNanos = commandPauseNanos();
-    if (pauseNanos > 0) {
-      sendDuringPause(open, pauseNanos);
-      return;
-    }
-    if (open == null) {
-      Command opening = new Command.OpenSession(transport.node(), settings.sessionTtl().toNanos());
-      sequence = 0;
-      sendBatch(transport.sessionBeingOpened().orElseGet(newIds), List.of(opening), List.of());
-      return;
-    }
-    // Renews with an empty batch, because the commands may be rejected again.
-    if (commandsRejected && isRenewalDue()) {
-      sendBatch(open.id(), List.of(), List.of());
-      return;
-    }
-    List<PendingCommand> calls = nextCalls();
-    meters.unsent(outbox.size());
-    long untilRenewalNanos = renewalIntervalNanos() - (runtime.nowNanos() - lastSentNanos);
-    if (calls.isEmpty() && untilRenewalNanos > 0 && !lastRejected) {
-      scheduleWakeUp(untilRenewalNanos, this::sendNextBatch);
-      return;
-    }
-    sendCalls(open, calls);
-  }
-
-  private List<PendingCommand> nextCalls() {
+  @Override
+  public List<PendingCommand> nextCalls() {
     if (abandon == null) {
       return outbox.next(settings.batchSize());
     }
@@ -416,32 +307,17 @@ public final class SessionClient implements BatchSender.Owner, Reconciliation.Se
         });
   }
 
-  /** Sends only what a member exempts from its budget. */
-  private void sendDuringPause(@Nullable LiveSession open, long pauseNanos) {
-    List<PendingCommand> calls =
-        open == null || (commandsRejected && isRenewalDue())
-            ? List.of()
-            : outbox.nextDuringPause(Math.min(settings.batchSize(), Work.EXEMPT_COMMANDS_MAX));
-    if (open != null && (!calls.isEmpty() || isRenewalDue())) {
-      meters.unsent(outbox.size());
-      sendCalls(open, calls);
-    } else {
-      scheduleWakeUp(Math.min(pauseNanos, nanosUntilRenewal()), this::sendNextBatch);
+  @Override
+  public long sendBatch(@Nullable LiveSession open, List<PendingCommand> calls) {
+    if (open == null) {
+      Command opening = new Command.OpenSession(transport.node(), settings.sessionTtl().toNanos());
+      sequence = 1;
+      SessionId id = transport.sessionBeingOpened().orElseGet(newIds);
+      return sender.send(Batch.of(id, sequence, List.of(opening)), calls);
     }
-  }
-
-  private void sendCalls(LiveSession open, List<PendingCommand> calls) {
     Command[] commands = new Command[calls.size()];
     Arrays.setAll(commands, i -> calls.get(i).command());
-    sendBatch(open.id(), List.of(commands), calls);
-  }
-
-  private void sendBatch(SessionId id, List<Command> commands, List<PendingCommand> calls) {
-    sequence++;
-    lastRejected = false;
-    commandsRejected = false;
-    meters.batchSent(calls.size());
-    lastSentNanos = sender.send(Batch.of(id, sequence, commands), calls);
+    return sender.send(Batch.of(open.id(), ++sequence, List.of(commands)), calls);
   }
 
   @Override
@@ -455,11 +331,9 @@ public final class SessionClient implements BatchSender.Owner, Reconciliation.Se
   @Override
   public void rejected(BatchSender.InFlightBatch sent) {
     ended(sent, RenewalOutcome.REJECTED);
-    // The rejected batch renewed nothing, so the next one must not wait for a renewal interval.
-    lastRejected = true;
-    commandsRejected = !sent.calls.isEmpty();
+    pacer.rejected(sent);
     requeue(sent.calls);
-    sendWhenReady();
+    pacer.sendWhenReady();
   }
 
   @Override
@@ -471,18 +345,7 @@ public final class SessionClient implements BatchSender.Owner, Reconciliation.Se
 
   @Override
   public boolean prefersRenewal() {
-    return isRenewalDue() || (session != null && commandPauseNanos() > 0);
-  }
-
-  private boolean isRenewalDue() {
-    return nanosUntilRenewal() <= 0;
-  }
-
-  private long nanosUntilRenewal() {
-    LiveSession open = session;
-    return open == null || isClosing()
-        ? Long.MAX_VALUE
-        : schedule.intervalNanos() - (runtime.nowNanos() - open.renewedNanos());
+    return pacer.prefersRenewal();
   }
 
   private void ended(BatchSender.InFlightBatch sent, RenewalOutcome outcome) {
@@ -491,14 +354,7 @@ public final class SessionClient implements BatchSender.Owner, Reconciliation.Se
 
   @Override
   public void onReply(BatchSender.InFlightBatch sent, BatchReply reply) {
-    state = State.DISPATCHING;
-    try {
-      answered(sent, reply);
-    } finally {
-      activateFrom(State.DISPATCHING);
-      linger.onReply(outbox.size(), sent.firstSentNanos);
-      sendWhenReady(); // even after an error, so that renewals continue
-    }
+    pacer.dispatch(sent, () -> answered(sent, reply));
   }
 
   private void answered(BatchSender.InFlightBatch sent, BatchReply reply) {
@@ -552,11 +408,11 @@ public final class SessionClient implements BatchSender.Owner, Reconciliation.Se
     if (current != null && current.id().equals(id)) {
       sessionGone();
       BatchSender.InFlightBatch sent = sender.abandon();
-      cancelWakeUp();
+      pacer.cancelWakeUp();
       if (sent != null) {
         sent.calls.forEach(call -> call.answer(new CommandResult.SessionGone()));
       }
-      sendWhenReady();
+      pacer.sendWhenReady();
     }
   }
 
@@ -579,20 +435,6 @@ public final class SessionClient implements BatchSender.Owner, Reconciliation.Se
     sender.slowDown();
     sent.calls.forEach(call ->
         call.answer(new CommandResult.Applied(new Reply.Refused("the batch was refused"), 0)));
-  }
-
-  private void scheduleWakeUp(long delayNanos, Runnable task) {
-    cancelWakeUp();
-    wakeUp = runtime.wakeAfter(delayNanos, task);
-  }
-
-  private void cancelWakeUp() {
-    activateFrom(State.BACKING_OFF);
-    activateFrom(State.LINGERING);
-    if (wakeUp != null) {
-      wakeUp.cancel();
-      wakeUp = null;
-    }
   }
 
   /** Moves the transport's events for this session onto the strand. */
@@ -649,7 +491,7 @@ public final class SessionClient implements BatchSender.Owner, Reconciliation.Se
     @Override
     public void leaderChanged(Optional<String> leader) {
       if (leader.isPresent()) {
-        runtime.run(SessionClient.this::leaderKnown);
+        runtime.run(pacer::leaderKnown);
       }
     }
 
