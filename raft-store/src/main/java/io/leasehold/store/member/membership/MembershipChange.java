@@ -416,7 +416,7 @@ public final class MembershipChange {
                 .build());
     return roster
         .link(leader.get())
-        .map(link -> link.askToConfigure(request, LIMIT))
+        .map(link -> link.admin().configure(request, LIMIT))
         .orElseGet(() -> here(request));
   }
 

@@ -1,34 +1,20 @@
 package io.leasehold.store.member.peers;
 
+import static io.leasehold.store.member.peers.AdminCalls.CLOSED;
+
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.leasehold.store.Member;
-import io.leasehold.store.member.patches.ReplySanitizer;
 import io.leasehold.time.Ticker;
-import java.net.ConnectException;
-import java.net.UnknownHostException;
 import java.time.Duration;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiConsumer;
 import org.apache.ratis.client.impl.ClientProtoUtils;
-import org.apache.ratis.grpc.GrpcUtil;
-import org.apache.ratis.proto.RaftProtos.RaftClientReplyProto;
-import org.apache.ratis.proto.RaftProtos.RaftClientRequestProto;
-import org.apache.ratis.proto.grpc.AdminProtocolServiceGrpc;
-import org.apache.ratis.proto.grpc.AdminProtocolServiceGrpc.AdminProtocolServiceStub;
-import org.apache.ratis.proto.grpc.RaftClientProtocolServiceGrpc;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftClientRequest;
-import org.apache.ratis.protocol.SetConfigurationRequest;
-import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.thirdparty.io.grpc.ConnectivityState;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
-import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,14 +26,6 @@ import org.jspecify.annotations.Nullable;
  * not-leader response. Here each request is independent, is sent once and has its own outcome.
  */
 public final class MemberLink implements AutoCloseable {
-
-  /**
-   * After this long without a response, the next request reconnects. TCP would take about 15
-   * minutes to detect a vanished host.
-   */
-  private static final Duration SILENCE_MAX = Duration.ofSeconds(2);
-
-  private static final String CLOSED = "the node is closed";
 
   private final Member member;
   private final MemberChannels channels;
@@ -63,7 +41,7 @@ public final class MemberLink implements AutoCloseable {
   private Optional<Routes.Pin> pin = Optional.empty();
 
   @GuardedBy("lock")
-  private @Nullable Stream stream;
+  private @Nullable ProposalStream stream;
 
   @GuardedBy("lock")
   private @Nullable Runnable onBroken;
@@ -92,7 +70,7 @@ public final class MemberLink implements AutoCloseable {
    */
   public CompletableFuture<RaftClientReply> send(RaftClientRequest request) {
     CompletableFuture<RaftClientReply> reply = new CompletableFuture<>();
-    Stream current;
+    ProposalStream current;
     try {
       current = stream(request.getCallId(), reply);
     } catch (RuntimeException e) {
@@ -108,21 +86,21 @@ public final class MemberLink implements AutoCloseable {
     return reply;
   }
 
-  private Stream stream(long callId, CompletableFuture<RaftClientReply> reply) {
+  private ProposalStream stream(long callId, CompletableFuture<RaftClientReply> reply) {
     ManagedChannel suspect = null;
     try {
       synchronized (lock) {
         if (closed) {
           throw new IllegalStateException(CLOSED);
         }
-        Stream current = stream;
+        ProposalStream current = stream;
         if (current != null && current.isSilent()) {
           suspect = channel;
           channel = null;
           current = null;
         }
         if (current == null || !current.add(callId, reply)) {
-          current = new Stream(connect());
+          current = new ProposalStream(member, connect(), ticker, failures);
           stream = current;
           var _ = current.add(callId, reply);
         }
@@ -208,7 +186,7 @@ public final class MemberLink implements AutoCloseable {
 
   /** Fails pending requests after a leader change, so that callers retry with the new leader. */
   public void abandon() {
-    Stream current;
+    ProposalStream current;
     synchronized (lock) {
       current = stream;
     }
@@ -247,78 +225,21 @@ public final class MemberLink implements AutoCloseable {
     return MemberChannels.ask(current, route, question, limit);
   }
 
+  public AdminCalls admin() {
+    return new AdminCalls(this::channel);
+  }
+
   private Optional<ManagedChannel> channel() {
     synchronized (lock) {
       return closed ? Optional.empty() : Optional.of(connect());
     }
   }
 
-  /**
-   * Requests a leadership transfer.
-   *
-   * @return whether it succeeded; if false, it may still happen later
-   */
-  public CompletableFuture<Boolean> askToTransfer(TransferLeadershipRequest request) {
-    return administer(
-            Duration.ofMillis(request.getTimeoutMs()),
-            (admin, answer) ->
-                admin.transferLeadership(
-                    ClientProtoUtils.toTransferLeadershipRequestProto(request), answer))
-        .handle((reply, failure) -> failure == null && reply.isSuccess());
-  }
-
-  /** Requests a membership change from the leader. */
-  public CompletableFuture<RaftClientReply> askToConfigure(
-      SetConfigurationRequest request, Duration limit) {
-    return administer(
-        limit,
-        (admin, answer) ->
-            admin.setConfiguration(
-                ClientProtoUtils.toSetConfigurationRequestProto(request), answer));
-  }
-
-  private CompletableFuture<RaftClientReply> administer(
-      Duration limit,
-      BiConsumer<AdminProtocolServiceStub, StreamObserver<RaftClientReplyProto>> call) {
-    CompletableFuture<RaftClientReply> done = new CompletableFuture<>();
-    Optional<ManagedChannel> current = channel();
-    if (current.isEmpty()) {
-      done.completeExceptionally(new IllegalStateException(CLOSED));
-      return done;
-    }
-    call.accept(
-        AdminProtocolServiceGrpc.newStub(current.get())
-            // Leave the member time to report its own timeout.
-            .withDeadlineAfter(limit.plusMillis(500).toMillis(), TimeUnit.MILLISECONDS),
-        new StreamObserver<RaftClientReplyProto>() {
-          @Override
-          public void onNext(RaftClientReplyProto reply) {
-            try {
-              done.complete(ClientProtoUtils.toRaftClientReply(ReplySanitizer.of(reply)));
-            } catch (RuntimeException e) {
-              done.completeExceptionally(e);
-            }
-          }
-
-          @Override
-          public void onError(Throwable t) {
-            done.completeExceptionally(GrpcUtil.unwrapThrowable(t));
-          }
-
-          @Override
-          public void onCompleted() {
-            done.completeExceptionally(
-                new IllegalStateException("the call ended without a response"));
-          }
-        });
-    return done;
-  }
-
   /** Disconnects permanently and fails pending requests. */
   @Override
   public void close() {
     ManagedChannel toClose;
-    Stream toFail;
+    ProposalStream toFail;
     synchronized (lock) {
       closed = true;
       onBroken = null;
@@ -343,155 +264,6 @@ public final class MemberLink implements AutoCloseable {
       var _ = channel.awaitTermination(1, TimeUnit.SECONDS);
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
-    }
-  }
-
-  /** A stream and its pending requests. */
-  private final class Stream implements StreamObserver<RaftClientReplyProto> {
-
-    private final Object streamLock = new Object();
-
-    @GuardedBy("streamLock")
-    private final Map<Long, CompletableFuture<RaftClientReply>> unanswered = new HashMap<>();
-
-    @GuardedBy("streamLock")
-    private boolean failed;
-
-    /** The start of the current wait for a response. */
-    @GuardedBy("streamLock")
-    private long waitingSinceNanos;
-
-    private final Object sendLock = new Object();
-    private final ManagedChannel on;
-
-    @GuardedBy("sendLock")
-    private @Nullable StreamObserver<RaftClientRequestProto> requests;
-
-    Stream(ManagedChannel on) {
-      this.on = on;
-    }
-
-    boolean add(long callId, CompletableFuture<RaftClientReply> reply) {
-      synchronized (streamLock) {
-        if (failed) {
-          return false;
-        }
-        if (unanswered.isEmpty()) {
-          waitingSinceNanos = ticker.nanos();
-        }
-        unanswered.put(callId, reply);
-        return true;
-      }
-    }
-
-    boolean isSilent() {
-      synchronized (streamLock) {
-        return !unanswered.isEmpty() && ticker.nanos() - waitingSinceNanos > SILENCE_MAX.toNanos();
-      }
-    }
-
-    void send(RaftClientRequestProto request) {
-      synchronized (sendLock) {
-        if (requests == null) {
-          requests = RaftClientProtocolServiceGrpc.newStub(on).unordered(this);
-        }
-        requests.onNext(request);
-      }
-    }
-
-    @Override
-    public void onNext(RaftClientReplyProto proto) {
-      CompletableFuture<RaftClientReply> reply;
-      synchronized (streamLock) {
-        reply = unanswered.remove(proto.getRpcReply().getCallId());
-        waitingSinceNanos = ticker.nanos();
-      }
-      if (reply != null) {
-        complete(reply, proto);
-      }
-    }
-
-    private void complete(CompletableFuture<RaftClientReply> reply, RaftClientReplyProto proto) {
-      RaftClientReply decoded;
-      try {
-        decoded = ClientProtoUtils.toRaftClientReply(ReplySanitizer.of(proto));
-      } catch (RuntimeException e) {
-        reply.completeExceptionally(
-            new LinkException("member " + member.id() + " sent a malformed reply", false, e));
-        return;
-      }
-      reply.complete(decoded);
-    }
-
-    @Override
-    public void onError(Throwable t) {
-      fail(t);
-    }
-
-    @Override
-    public void onCompleted() {
-      fail(new IllegalStateException("the member has ended the stream"));
-    }
-
-    /** gRPC may call this inside {@link #send}, so futures fail on the executor. */
-    void fail(Throwable cause) {
-      synchronized (streamLock) {
-        failed = true;
-      }
-      failUnanswered(cause);
-    }
-
-    void abandon() {
-      failUnanswered(new IllegalStateException("the leader has changed"));
-    }
-
-    private void failUnanswered(Throwable cause) {
-      List<CompletableFuture<RaftClientReply>> toFail;
-      synchronized (streamLock) {
-        toFail = List.copyOf(unanswered.values());
-        unanswered.clear();
-      }
-      if (!toFail.isEmpty()) {
-        LinkException failure = failure(cause);
-        failures.execute(() -> toFail.forEach(reply -> reply.completeExceptionally(failure)));
-      }
-    }
-
-    private LinkException failure(Throwable cause) {
-      boolean neverSent = wasNeverConnected(cause);
-      String message =
-          neverSent
-              ? "member " + member.id() + " cannot be reached at " + member.address()
-              : "the connection to member " + member.id() + " has failed";
-      return new LinkException(message, neverSent, cause);
-    }
-  }
-
-  /** These failures occur only while connecting, so nothing was sent. */
-  private static boolean wasNeverConnected(Throwable cause) {
-    for (Throwable each = cause; each != null; each = each.getCause()) {
-      if (each instanceof ConnectException || each instanceof UnknownHostException) {
-        return true;
-      }
-    }
-    return false;
-  }
-
-  /** A request got no reply. */
-  public static final class LinkException extends RuntimeException {
-
-    private static final long serialVersionUID = 1L;
-
-    private final boolean neverSent;
-
-    LinkException(String message, boolean neverSent, Throwable cause) {
-      super(message, cause);
-      this.neverSent = neverSent;
-    }
-
-    /** Whether the request certainly has not left this node. */
-    public boolean neverSent() {
-      return neverSent;
     }
   }
 }

@@ -4,6 +4,7 @@ import io.leasehold.internal.concurrent.Futures;
 import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.BatchReply;
 import io.leasehold.store.core.Placeholders;
+import io.leasehold.store.member.peers.LinkException;
 import io.leasehold.store.member.peers.MemberLink;
 import io.leasehold.store.member.peers.Roster;
 import io.leasehold.store.member.ratis.AttemptTargets.Target;
@@ -208,7 +209,7 @@ public final class Proposer {
             return replies;
           }
           Throwable cause = Futures.unwrap(failure);
-          boolean neverSent = cause instanceof MemberLink.LinkException link && link.neverSent();
+          boolean neverSent = cause instanceof LinkException link && link.neverSent();
           throw exception(cause, !neverSent);
         });
   }

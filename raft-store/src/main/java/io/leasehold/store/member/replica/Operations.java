@@ -152,7 +152,7 @@ final class Operations implements MembershipChange.Leading {
   private CompletableFuture<Boolean> ask(String leader, String to, Duration limit) {
     return roster
         .link(leader)
-        .map(link -> link.askToTransfer(local.toTransfer(roster.peer(leader), to, limit)))
+        .map(link -> link.admin().transfer(local.toTransfer(roster.peer(leader), to, limit)))
         .orElseGet(() -> transferHere(to, limit));
   }
 
