@@ -218,7 +218,7 @@ public final class DataDirectory implements AutoCloseable {
       identity = NodeIdentity.read(root, config);
     } else {
       DirectoryEntries.requireEmptyForStart(root);
-      begin(NodeIdentity.Origin.NOTHING);
+      begin(ClusterOrigin.NOTHING);
     }
     applied = AppliedIndexFile.open(root);
     flushed = new FlushedIndexFile(root);
@@ -238,7 +238,7 @@ public final class DataDirectory implements AutoCloseable {
     requireRaftState();
     LogTail.repair(raftGroup()); // after the checks, since a recovery may need what it truncates
     configurationFile().repair();
-    if (configurationFile().isLost(!identity().origin().equals(NodeIdentity.Origin.NOTHING))) {
+    if (configurationFile().isLost(!identity().origin().equals(ClusterOrigin.NOTHING))) {
       throw new StoreStartException(
           "node %s cannot read its Raft state in %s (raft-meta.conf is missing or damaged): %s"
               .formatted(config.nodeId(), root, Remedies.LOST_STATE),
@@ -270,7 +270,7 @@ public final class DataDirectory implements AutoCloseable {
   }
 
   /** Writes the identity of a new member, whose cluster may bootstrap from a restored table. */
-  public void begin(NodeIdentity.Origin origin) throws IOException {
+  public void begin(ClusterOrigin origin) throws IOException {
     identity = NodeIdentity.create(root, config, origin);
     try {
       StoreLocation.requireAlone(root);
@@ -290,7 +290,7 @@ public final class DataDirectory implements AutoCloseable {
     Path files = raft().resolve(group.getGroupId().getUuid().toString());
 
     VoteFile votes = new VoteFile(root, files, identity().peer().toString());
-    if (founds && !identity().origin().equals(NodeIdentity.Origin.NOTHING)) {
+    if (founds && !identity().origin().equals(ClusterOrigin.NOTHING)) {
       if (!Files.exists(table())) {
         throw new StoreStartException(
             "data directory %s has lost the table that was restored into it: restore again into a new directory"

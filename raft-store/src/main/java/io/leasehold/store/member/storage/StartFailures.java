@@ -121,7 +121,7 @@ public final class StartFailures {
       return Optional.empty();
     }
     try {
-      Optional<Path> group = NodeIdentity.summary(root).group();
+      Optional<Path> group = IdentityFile.summary(root).group();
       if (group.isEmpty()) {
         return Optional.empty();
       }

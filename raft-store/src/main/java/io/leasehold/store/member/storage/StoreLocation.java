@@ -39,7 +39,7 @@ public final class StoreLocation {
    *
    * @param identity empty if it is unreadable
    */
-  private record Store(Path root, Optional<NodeIdentity.Summary> identity) {
+  private record Store(Path root, Optional<IdentityFile.Summary> identity) {
 
     /** False for a member that has neither entered a group nor been restored. */
     boolean hasData() {
@@ -47,11 +47,11 @@ public final class StoreLocation {
     }
 
     Optional<String> cluster() {
-      return identity.map(NodeIdentity.Summary::cluster);
+      return identity.map(IdentityFile.Summary::cluster);
     }
 
     Optional<Path> groupId() {
-      return identity.flatMap(NodeIdentity.Summary::group).map(Path::getFileName);
+      return identity.flatMap(IdentityFile.Summary::group).map(Path::getFileName);
     }
   }
 
@@ -134,7 +134,7 @@ public final class StoreLocation {
 
   private static Optional<Store> read(Path root, Path shown) {
     try {
-      return Optional.of(new Store(shown, Optional.of(NodeIdentity.summary(root))));
+      return Optional.of(new Store(shown, Optional.of(IdentityFile.summary(root))));
     } catch (IOException | StoreStartException _) {
       // A node.properties alone may belong to another program.
       return TRACES.stream().map(root::resolve).anyMatch(Files::exists)

@@ -179,7 +179,7 @@ enum FuzzTarget {
         return;
       }
       assertThat(NodeIdentity.read(dir, config(dir)).peer()).isEqualTo(identity.peer());
-      assertThat(NodeIdentity.summary(dir).group().isPresent()).isEqualTo(identity.hasGroup());
+      assertThat(IdentityFile.summary(dir).group().isPresent()).isEqualTo(identity.hasGroup());
       if (identity.hasJoined()) {
         assertThat(identity.members().getAllPeers()).isSubsetOf(identity.group().getPeers());
       }

@@ -5,8 +5,8 @@ import io.leasehold.store.BackupContents;
 import io.leasehold.store.BackupReport;
 import io.leasehold.store.StoreStartException;
 import io.leasehold.store.config.StoreConfig;
+import io.leasehold.store.member.storage.ClusterOrigin;
 import io.leasehold.store.member.storage.FailureKind;
-import io.leasehold.store.member.storage.NodeIdentity;
 import io.leasehold.store.member.storage.SnapshotCheck;
 import io.leasehold.store.member.storage.table.RocksLeaseTable;
 import io.leasehold.store.member.storage.table.TableException;
@@ -45,7 +45,7 @@ public final class BackupFile {
   /**
    * The running member to back up.
    *
-   * @param tokenFloor see {@link NodeIdentity.Origin}
+   * @param tokenFloor see {@link ClusterOrigin}
    * @param unconfirmedLog the log to replay onto the copy; empty if a majority has confirmed that
    *     the table is up to date
    */

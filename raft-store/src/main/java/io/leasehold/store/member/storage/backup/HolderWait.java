@@ -2,7 +2,7 @@ package io.leasehold.store.member.storage.backup;
 
 import io.leasehold.LeaseLimits;
 import io.leasehold.internal.text.DurationFormat;
-import io.leasehold.store.member.storage.NodeIdentity;
+import io.leasehold.store.member.storage.ClusterOrigin;
 import io.leasehold.time.Ticker;
 import java.time.Clock;
 import java.time.Duration;
@@ -26,7 +26,7 @@ public final class HolderWait {
   private final long endNanos;
   private final String reason;
 
-  public HolderWait(NodeIdentity.Origin origin, Clock wallClock, Ticker ticker) {
+  public HolderWait(ClusterOrigin origin, Clock wallClock, Ticker ticker) {
     Instant now = wallClock.instant();
     // The restore's time was rounded down. A clock that is now behind it must not extend the wait.
     Duration passed = Duration.between(Instant.ofEpochSecond(origin.restoredAtSeconds() + 1), now);

@@ -3,7 +3,7 @@ package io.leasehold.store.member.storage.backup;
 import io.leasehold.store.RecoveryReport;
 import io.leasehold.store.StoreStartException;
 import io.leasehold.store.config.StoreConfig;
-import io.leasehold.store.member.storage.NodeIdentity;
+import io.leasehold.store.member.storage.IdentityFile;
 import io.leasehold.store.member.storage.StoreLocation;
 import io.leasehold.store.member.storage.table.RocksLeaseTable;
 import io.leasehold.store.member.storage.table.TableException;
@@ -74,7 +74,7 @@ public final class Recovery {
                 .formatted(damage.isEmpty() ? "" : " " + damage));
       }
       table.markRestored();
-      NodeIdentity.Summary old = survivor.identity();
+      IdentityFile.Summary old = survivor.identity();
       long lastToken = Math.max(old.tokenFloor(), replay.lastToken());
       Duration age = Duration.between(old.since(), wallClock.instant());
       long tokenFloor =

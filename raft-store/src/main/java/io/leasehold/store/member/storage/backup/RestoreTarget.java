@@ -3,6 +3,7 @@ package io.leasehold.store.member.storage.backup;
 import io.leasehold.LeaseLimits;
 import io.leasehold.store.config.StoreConfig;
 import io.leasehold.store.core.StoreState;
+import io.leasehold.store.member.storage.ClusterOrigin;
 import io.leasehold.store.member.storage.DataDirectory;
 import io.leasehold.store.member.storage.FolderLock;
 import io.leasehold.store.member.storage.NodeIdentity;
@@ -30,7 +31,7 @@ final class RestoreTarget implements AutoCloseable {
    * Writes the identity file, without which no node starts on this directory.
    *
    * @param state that of the restored table
-   * @param wait see {@link NodeIdentity.Origin#holderWait}
+   * @param wait see {@link ClusterOrigin#holderWait}
    * @return the token floor; see {@link TokenBase#above}
    */
   long commit(
@@ -49,7 +50,7 @@ final class RestoreTarget implements AutoCloseable {
       throw new IOException("TTL " + wait + " is out of range");
     }
     directory.begin(
-        new NodeIdentity.Origin(
+        new ClusterOrigin(
             originName, tokenFloor, wallClock.instant().getEpochSecond(), lastToken, wait));
     if (state.memory().isGateOpen()) {
       directory.identity().passGate();

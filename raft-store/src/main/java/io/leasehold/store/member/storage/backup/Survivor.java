@@ -10,6 +10,7 @@ import io.leasehold.store.member.patches.files.LogSegment;
 import io.leasehold.store.member.storage.AppliedIndexFile;
 import io.leasehold.store.member.storage.DirectoryEntries;
 import io.leasehold.store.member.storage.FolderLock;
+import io.leasehold.store.member.storage.IdentityFile;
 import io.leasehold.store.member.storage.LockHeartbeat;
 import io.leasehold.store.member.storage.NodeIdentity;
 import io.leasehold.store.member.storage.Volume;
@@ -35,7 +36,7 @@ import java.util.stream.Stream;
 final class Survivor implements AutoCloseable {
 
   private final Path root;
-  private final NodeIdentity.Summary identity;
+  private final IdentityFile.Summary identity;
   private final Optional<Path> group;
   private final Closeable lock;
   private final List<String> warnings = new ArrayList<>();
@@ -60,20 +61,20 @@ final class Survivor implements AutoCloseable {
     return new Survivor(root);
   }
 
-  private static NodeIdentity.Summary readIdentity(Path root, List<String> losses)
+  private static IdentityFile.Summary readIdentity(Path root, List<String> losses)
       throws IOException {
     try {
-      NodeIdentity.Summary saved = NodeIdentity.summary(root);
+      IdentityFile.Summary saved = IdentityFile.summary(root);
       if (saved.hasIntactName()) {
         return saved;
       }
       losses.add(lostIdentity("damaged"));
-      return new NodeIdentity.Summary("", saved.tokenFloor(), saved.since(), saved.group(), false);
+      return new IdentityFile.Summary("", saved.tokenFloor(), saved.since(), saved.group(), false);
     } catch (AccessDeniedException e) {
       throw e; // The file may be intact.
     } catch (IOException e) {
       losses.add(lostIdentity(e instanceof NoSuchFileException ? "missing" : "damaged"));
-      return new NodeIdentity.Summary(
+      return new IdentityFile.Summary(
           "", 0, Files.getLastModifiedTime(root).toInstant(), Optional.empty(), false);
     }
   }
@@ -88,7 +89,7 @@ final class Survivor implements AutoCloseable {
    * not if the identity names another group.
    */
   private static Optional<Path> findGroup(
-      Path root, NodeIdentity.Summary identity, List<String> losses) throws IOException {
+      Path root, IdentityFile.Summary identity, List<String> losses) throws IOException {
     if (identity.group().filter(Files::exists).isPresent() || Files.notExists(Layout.raft(root))) {
       return identity.group();
     }
@@ -164,7 +165,7 @@ final class Survivor implements AutoCloseable {
   }
 
   /** Returns the identity, whose cluster name is empty if the file is missing or damaged. */
-  NodeIdentity.Summary identity() {
+  IdentityFile.Summary identity() {
     return identity;
   }
 
