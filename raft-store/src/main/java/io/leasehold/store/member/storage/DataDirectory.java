@@ -5,26 +5,18 @@ import io.leasehold.internal.platform.PrivateFiles;
 import io.leasehold.store.StoreStartException;
 import io.leasehold.store.config.StoreConfig;
 import io.leasehold.store.member.files.Layout;
-import io.leasehold.store.member.files.Remedies;
 import io.leasehold.store.member.patches.files.ConfigurationFile;
 import io.leasehold.store.member.patches.files.FlushedIndexFile;
-import io.leasehold.store.member.patches.files.InstallLeftovers;
-import io.leasehold.store.member.patches.files.LogTail;
 import io.leasehold.store.member.patches.files.VoteFile;
 import io.leasehold.store.member.patches.files.VoteWriter;
 import io.leasehold.store.member.storage.table.RocksLeaseTable;
 import io.leasehold.store.protocol.codec.RowCodec;
-import io.leasehold.store.protocol.codec.UnreadableEntryException;
 import io.leasehold.time.Ticker;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.AccessDeniedException;
 import java.nio.file.AccessMode;
-import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
@@ -32,7 +24,6 @@ import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.server.storage.RaftStorageDirectory;
-import org.apache.ratis.thirdparty.com.google.common.base.Throwables;
 import org.apache.ratis.util.function.CheckedConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -59,11 +50,6 @@ import org.jspecify.annotations.Nullable;
 public final class DataDirectory implements AutoCloseable {
 
   private static final String SNAPSHOTS = RaftStorageDirectory.STATE_MACHINE_DIR_NAME;
-
-  private static final String MAKE_WRITABLE =
-      "check the path and its permissions; "
-          + Remedies.CHECK_VOLUME
-          + "; under systemd, create the directory and add it to the unit's ReadWritePaths=";
 
   private final Path root;
   private final StoreConfig config;
@@ -100,10 +86,7 @@ public final class DataDirectory implements AutoCloseable {
       PrivateFiles.createDirectory(root);
       directory.lock();
     } catch (IOException e) {
-      throw directory.cannotOpen(
-          "data directory %s cannot be written (%s): %s"
-              .formatted(root, reason(e), WrongOwner.remedy(e).orElse(MAKE_WRITABLE)),
-          e);
+      throw DirectoryFailures.cannotCreate(config, e);
     }
     try {
       Volume.requireSync(root);
@@ -112,15 +95,7 @@ public final class DataDirectory implements AutoCloseable {
       return directory;
     } catch (IOException e) {
       directory.close();
-      throw directory.cannotOpen(
-          "data directory %s cannot be read or written (%s): %s"
-              .formatted(
-                  root,
-                  reason(e),
-                  WrongOwner.remedy(e)
-                      .or(() -> WrongOwner.remedyIn(root))
-                      .orElse("check its disk and permissions; " + Remedies.CHECK_VOLUME)),
-          e);
+      throw DirectoryFailures.cannotUse(config, e);
     } catch (RuntimeException e) {
       directory.close();
       throw e;
@@ -128,14 +103,6 @@ public final class DataDirectory implements AutoCloseable {
       directory.close();
       throw StartFailures.explain(config, e);
     }
-  }
-
-  private StoreStartException cannotOpen(String defaultMessage, IOException cause) {
-    if (FailureKind.of(cause, root) != FailureKind.OTHER_IO) {
-      return StartFailures.explain(config, cause);
-    }
-    return new StoreStartException(
-        cause instanceof Volume.UnsupportedException ? reason(cause) : defaultMessage, cause);
   }
 
   public Path root() {
@@ -167,14 +134,7 @@ public final class DataDirectory implements AutoCloseable {
   }
 
   private void lock() throws IOException {
-    lock = FolderLock.take(root).orElseThrow(() -> inUse(root));
-  }
-
-  private static StoreStartException inUse(Path root) {
-    return new StoreStartException(
-        "data directory %s is in use by another node: stop that node, or configure another directory if this is a different member"
-            .formatted(root),
-        null);
+    lock = FolderLock.take(root).orElseThrow(() -> DirectoryFailures.inUse(root));
   }
 
   /** Checks and if necessary restores the lock; false if another process has taken it. */
@@ -225,48 +185,21 @@ public final class DataDirectory implements AutoCloseable {
     PlatformFiles.CURRENT.deleteTree(backups());
     Files.createDirectories(raft());
     if (!identity().hasGroup()) {
-      discardInterruptedEntry();
+      LogChecks.discardInterruptedEntry(root);
       return;
     }
     // Later checks would report a file behind wrong permissions or a dangling link as lost.
     DirectoryEntries.requireAccess(raftGroup(), AccessMode.READ);
     DirectoryEntries.requireAccess(table(), AccessMode.READ);
-    InstallLeftovers.repair(raftGroup().resolve(SNAPSHOTS));
-    opened(flushed).requireCompleteLog(raftGroup());
-    vote = new VoteFile(root, raftGroup(), identity().peer().toString());
-    vote().restore(identity().hasJoined());
-    requireRaftState();
-    LogTail.repair(raftGroup()); // after the checks, since a recovery may need what it truncates
-    configurationFile().repair();
-    if (configurationFile().isLost(!identity().origin().equals(ClusterOrigin.NOTHING))) {
-      throw new StoreStartException(
-          "node %s cannot read its Raft state in %s (raft-meta.conf is missing or damaged): %s"
-              .formatted(config.nodeId(), root, Remedies.LOST_STATE),
-          null);
-    }
-    SupersededLog.delete(raftGroup());
+    vote = logChecks().repair(identity(), config.nodeId(), opened(flushed));
+  }
+
+  LogChecks logChecks() {
+    return new LogChecks(root, raftGroup(), opened(applied));
   }
 
   public ConfigurationFile configurationFile() {
     return new ConfigurationFile(raftGroup());
-  }
-
-  /**
-   * Deletes the group directories left by a crash during {@link #enter}, which Ratis would
-   * otherwise open. Such a crash never leaves a log, so finding one fails the start.
-   */
-  private void discardInterruptedEntry() throws IOException {
-    try (Stream<Path> groups = Files.list(raft())) {
-      for (Path group : groups.toList()) {
-        if (LogTail.firstIndex(group).isPresent()) {
-          throw new StoreStartException(
-              "data directory %s has a log, but its %s predates the cluster: %s"
-                  .formatted(root, NodeIdentity.FILE, Remedies.lostState(root)),
-              null);
-        }
-        PlatformFiles.CURRENT.deleteTree(group);
-      }
-    }
   }
 
   /** Writes the identity of a new member, whose cluster may bootstrap from a restored table. */
@@ -321,30 +254,6 @@ public final class DataDirectory implements AutoCloseable {
     }
   }
 
-  private void requireRaftState() {
-    if (identity().hasJoined() && !vote().exists()) {
-      throw new StoreStartException(
-          "data directory %s belongs to a member but has lost its Raft state: %s"
-              .formatted(root, Remedies.lostState(root)),
-          null);
-    }
-  }
-
-  /**
-   * Checks that the table can be rebuilt from the log alone.
-   *
-   * @throws StoreStartException if the log has been compacted
-   */
-  void requireWholeLog() throws IOException {
-    OptionalLong first = LogTail.firstIndex(raftGroup());
-    if (first.isPresent() && first.getAsLong() > 0) {
-      throw new StoreStartException(
-          "data directory %s has lost its snapshots, and its log only begins at entry %s: %s"
-              .formatted(root, first.getAsLong(), Remedies.lostState(root)),
-          null);
-    }
-  }
-
   /** Returns the callbacks through which Ratis reports log syncs and truncations. */
   public FlushedIndexFile logEvents() {
     return opened(flushed);
@@ -353,30 +262,6 @@ public final class DataDirectory implements AutoCloseable {
   /** Records that an entry is applied and flushed. Waits for the disk; for one thread. */
   public void noteApplied(long index) {
     opened(applied).advanceTo(index);
-  }
-
-  /**
-   * Rejects a log that ends before the last applied entry. The member has acknowledged the lost
-   * entries and could help elect a leader that lacks them.
-   *
-   * @param tableIndex the last entry that the table has on disk
-   * @param snapshotIndex the last entry of the newest snapshot, or -1; the log before it may have
-   *     been purged
-   */
-  void requireLogUpTo(long tableIndex, long snapshotIndex) throws IOException {
-    long had = Math.max(tableIndex, opened(applied).index());
-    if (had <= snapshotIndex) {
-      // The log must not be read after an installation: Ratis is appending, and renames segments.
-      return;
-    }
-    long last = Math.max(snapshotIndex, LogTail.lastIndex(raftGroup()).orElse(-1));
-    if (had > Math.max(0, last)) {
-      throw new StoreStartException(
-          "data directory %s has lost the end of its log, which had entry %s and %s: %s"
-              .formatted(
-                  root, had, last < 0 ? "is missing" : "ends at " + last, Remedies.lostState(root)),
-          null);
-    }
   }
 
   private Path raftGroup() {
@@ -426,42 +311,7 @@ public final class DataDirectory implements AutoCloseable {
 
   /** Appends the cause and the remedy to the description of a failed operation. */
   public String explain(String what, Throwable cause) {
-    if (cause instanceof UnreadableEntryException unreadable) {
-      // The entry passed Ratis' checksum, so the disk is not the cause.
-      return what + ": " + unreadable.getMessage();
-    }
-    Throwable rootCause = Throwables.getRootCause(cause);
-    String remedy =
-        switch (FailureKind.of(cause, root)) {
-          case NO_FILE_DESCRIPTORS -> ": " + FileDescriptors.EXHAUSTED;
-          case DISK_FULL ->
-              ": the disk of %s is full; free some space and start this node again".formatted(root);
-          case NO_SPACE_REPORTED -> ": " + StartFailures.noSpaceReported(root);
-          case LINKAGE -> ": " + StartFailures.CHECK_DEPENDENCIES;
-          case CORRUPT_TABLE ->
-              ": check the disk of %s; its table is damaged: %s"
-                  .formatted(root, TableRemedy.of(root));
-          case CORRUPT_LOG ->
-              ": check the disk of %s; its log is damaged: %s"
-                  .formatted(root, Remedies.lostState(root));
-          case OTHER_IO ->
-              ": fix this I/O error in %s and start this node again".formatted(root)
-                  + StartFailures.accessRemedy(rootCause).map(how -> ": " + how).orElse("");
-          case INTERRUPTED, UNKNOWN -> "";
-        };
-    return what + " (" + reason(rootCause) + ")" + remedy;
-  }
-
-  private static String reason(Throwable e) {
-    if (e instanceof AccessDeniedException denied) {
-      return "access denied to " + denied.getFile(); // getMessage() is only the path
-    } else if (e instanceof FileAlreadyExistsException file) {
-      return file.getFile() + " is a file";
-    } else if (e instanceof NoSuchFileException missing) {
-      return missing.getFile() + " does not exist";
-    }
-    String message = e.getMessage();
-    return message == null || e instanceof Error ? e.toString() : message;
+    return DirectoryFailures.explain(root, what, cause);
   }
 
   /** Releases the directory; idempotent. */

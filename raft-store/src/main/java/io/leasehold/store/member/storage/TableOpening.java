@@ -26,7 +26,7 @@ public record TableOpening(DataDirectory directory, SnapshotFiles snapshots) {
   public RocksLeaseTable open() throws IOException {
     Optional<TermIndex> snapshot = snapshots.latest();
     if (snapshot.isEmpty()) {
-      directory.requireWholeLog();
+      directory.logChecks().requireWholeLog();
     }
     boolean missing = !Files.exists(directory.table());
     RocksLeaseTable opened = null;
@@ -78,6 +78,6 @@ public record TableOpening(DataDirectory directory, SnapshotFiles snapshots) {
                   Remedies.lostState(directory.root())),
           null);
     }
-    directory.requireLogUpTo(opened.appliedIndex(), snapshotIndex);
+    directory.logChecks().requireLogUpTo(opened.appliedIndex(), snapshotIndex);
   }
 }
