@@ -42,7 +42,7 @@ final class MembershipWarningsIT {
   @Test
   void rolloutWithoutVolumesReportsWhoStillHasTheData() throws IOException {
     List<String> ids = List.of("pod1", "pod2", "pod3");
-    try (RecordedLog log = RecordedLog.of(Membership.class);
+    try (RecordedLog log = RecordedLog.of(Membership.class.getPackageName());
         StoreCluster cluster = start(ids)) {
       cluster.leader();
 

@@ -48,7 +48,7 @@ final class ProcedureSequencesIT {
   @Test
   void wipedFirstMemberOfAGrownClusterWaitsToBeReplaced() throws Exception {
     List<Member> alone = three.subList(0, 1);
-    try (RecordedLog log = RecordedLog.of(Membership.class)) {
+    try (RecordedLog log = RecordedLog.of(Membership.class.getPackageName())) {
       acquire(start("n1", alone));
       add("n2", three, "n1");
       add("n3", three, "n1");

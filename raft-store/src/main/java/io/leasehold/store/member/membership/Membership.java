@@ -1,14 +1,11 @@
 package io.leasehold.store.member.membership;
 
-import static java.util.stream.Collectors.joining;
-
 import io.leasehold.store.Member;
 import io.leasehold.store.config.StoreConfig;
 import io.leasehold.store.logging.QueuedLogger;
 import io.leasehold.store.member.patches.ServerView;
 import io.leasehold.store.member.patches.replication.PeerTimers;
 import io.leasehold.store.member.peers.Callers;
-import io.leasehold.store.member.peers.ConfiguredMember;
 import io.leasehold.store.member.peers.DuplicateCallers;
 import io.leasehold.store.member.peers.LeaderView;
 import io.leasehold.store.member.peers.LeaderWait;
@@ -16,37 +13,30 @@ import io.leasehold.store.member.peers.MemberLink;
 import io.leasehold.store.member.peers.MemberLocator;
 import io.leasehold.store.member.peers.PauseDetector;
 import io.leasehold.store.member.peers.PeerInfo;
-import io.leasehold.store.member.peers.PeerInfoService;
 import io.leasehold.store.member.peers.PeerQuestion;
 import io.leasehold.store.member.peers.PlannedStops;
 import io.leasehold.store.member.peers.ReplicaCondition;
 import io.leasehold.store.member.peers.Roster;
 import io.leasehold.store.member.peers.Routes;
 import io.leasehold.store.member.storage.DataDirectory;
-import io.leasehold.store.member.storage.PeerIdentity;
-import io.leasehold.store.member.storage.Peers;
+import io.leasehold.store.member.storage.NodeIdentity;
 import io.leasehold.store.member.storage.backup.HolderWait;
-import io.leasehold.store.protocol.codec.EntryCodec;
 import io.leasehold.time.Ticker;
 import io.leasehold.time.Timer;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
-import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.GroupManagementRequest;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
-import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.apache.ratis.server.RaftConfiguration;
@@ -65,27 +55,20 @@ public final class Membership implements AutoCloseable {
   private final DataDirectory directory;
   private final Server local;
   private final Roster roster;
-  private final Routes routes;
   private final Listener listener;
   private final Callers callers;
-  private final DuplicateCallers duplicates;
-  private final Ticker ticker;
-  private final long startNanos;
-  private final long runId = UUID.randomUUID().getLeastSignificantBits();
   private final PeerDiscovery search;
   private final BackgroundTasks background;
   private final MemberWatch watch;
-  private final Supplier<ReplicaCondition> condition;
   private final BooleanSupplier gateOpen;
-  private final InstantSource wallClock;
   private final ReplacementLimit replacementLimit;
-  private final ReplacementAdvice advice;
+  private final KnownMembers known;
+  private final MembershipWarnings warnings;
+  private final SelfReport report;
+  private final IncomingPolls incoming;
   private final PeerPolls polls;
   private final PlannedStops stops;
   private final Linger linger;
-  private final LostData lostData = new LostData();
-  private String loggedMembers = "";
-  private Optional<String> loggedDataLoss = Optional.empty();
   private volatile boolean closed;
 
   /** The local Raft server. */
@@ -140,26 +123,40 @@ public final class Membership implements AutoCloseable {
     this.directory = directory;
     this.local = local;
     this.roster = roster;
-    this.routes = routes;
-    this.condition = condition;
     this.gateOpen = gateOpen;
     this.listener = listener;
-    this.wallClock = wallClock;
     this.replacementLimit =
         new ReplacementLimit(ticker, name -> roster.configured(name).isPresent());
-    this.advice = new ReplacementAdvice(config.autoReplaceAfter(), replacementLimit);
+    NodeIdentity identity = directory.identity();
+    LostData lostData = new LostData();
+    ReplacementAdvice advice = new ReplacementAdvice(config.autoReplaceAfter(), replacementLimit);
+    this.known = new KnownMembers(config.nodeId(), identity, local, roster);
+    this.warnings =
+        new MembershipWarnings(config, identity, roster, known, lostData, advice, wallClock);
     this.watch =
-        new MemberWatch(pauses, ticker, roster::peer, this::otherDirectory, this::isOutdated);
-    this.callers = new Callers(directory.identity().peer(), ticker);
-    this.duplicates = new DuplicateCallers(config.nodeId(), ticker);
-    this.ticker = ticker;
-    this.startNanos = ticker.nanos();
+        new MemberWatch(pauses, ticker, roster::peer, warnings::otherDirectory, this::isOutdated);
+    this.callers = new Callers(identity.peer(), ticker);
     this.background = new BackgroundTasks("leasehold-" + config.nodeId() + "-members", timer);
     this.search =
-        new PeerDiscovery(
-            config, directory.identity(), holderWait, callers, roster, timer, wallClock);
+        new PeerDiscovery(config, identity, holderWait, callers, roster, timer, wallClock);
     this.stops = new PlannedStops(ticker);
     this.linger = new Linger(config.nodeId(), roster, watch, timers, ticker);
+    this.report =
+        new SelfReport(
+            config,
+            identity,
+            local,
+            local::flushedIndex,
+            roster,
+            routes,
+            known,
+            search,
+            replacementLimit,
+            linger,
+            condition,
+            ticker,
+            ticker.nanos(),
+            UUID.randomUUID().getLeastSignificantBits());
     this.polls =
         new PeerPolls(
             config,
@@ -172,9 +169,23 @@ public final class Membership implements AutoCloseable {
             replacementLimit,
             stops,
             lostData,
-            this::peerInfo,
+            report::peerInfo,
             listener::dismissed,
             ticker);
+    this.incoming =
+        new IncomingPolls(
+            config.nodeId(),
+            identity,
+            local,
+            roster,
+            routes,
+            report,
+            polls,
+            callers,
+            new DuplicateCallers(config.nodeId(), ticker),
+            replacementLimit,
+            stops,
+            listener::waits);
   }
 
   public PeerPolls polls() {
@@ -191,71 +202,20 @@ public final class Membership implements AutoCloseable {
 
   /** Returns a warning while another cluster, or a second process of one member, calls. */
   public Optional<String> callerWarning() {
-    return callers.warning().or(duplicates::warning);
+    return incoming.warning();
   }
 
   PeerInfo peerInfo() {
-    if (!local.isBound()) {
-      return peerInfo(-1, Optional.empty());
-    }
-    // Read this flag first, so that the configuration below is at least as recent.
-    boolean isMember = roster.isMember();
-    RaftConfiguration known = members();
-    return peerInfo(known.getLogEntryIndex(), Optional.of(group(known, isMember)));
+    return report.peerInfo();
   }
 
   public ServerServiceDefinition peerInfoService() {
-    return PeerInfoService.service(
-        question -> {
-          replacementLimit.merge(question.replacements());
-          PeerInfo own = peerInfo();
-          question.caller().ifPresent(caller -> callers.introduced(caller, own.groupId()));
-          question.caller().ifPresent(polls::recordAddresses);
-          if (question.stopping()) {
-            question
-                .caller()
-                .filter(caller -> isOtherMember(caller, own))
-                .ifPresent(this::stopping);
-          }
-          return own;
-        },
-        this::called,
-        callers::outdatedCalled);
-  }
-
-  private boolean isOtherMember(PeerInfo caller, PeerInfo own) {
-    return caller.groupId().equals(own.groupId())
-        && roster.configuredOthers().stream().anyMatch(other -> other.peer().equals(caller.peer()));
-  }
-
-  private void stopping(PeerInfo member) {
-    stops.announced(member);
-    LOG.info("node {}: {} is shutting down", config.nodeId(), PeerIdentity.nameOf(member.peer()));
+    return incoming.service();
   }
 
   /** Whether a member has shut down gracefully, and is expected back. */
   public boolean isRestarting(String member) {
     return stops.isRestarting(roster.peer(member));
-  }
-
-  private void called(PeerInfo caller, Member listed, InetAddress source) {
-    if (!local.isBound() || !caller.groupId().equals(Optional.of(groupId()))) {
-      return;
-    }
-    roster
-        .configured(PeerIdentity.nameOf(caller.peer()))
-        .ifPresent(member -> {
-          duplicates.called(caller, source);
-          if (member.peer().equals(caller.peer()) && member.member().equals(listed)) {
-            routes.hint(listed.id(), listed, source);
-          }
-          if (member.peer().equals(caller.peer())) {
-            caller
-                .condition()
-                .leaderWait()
-                .ifPresent(wait -> listener.waits(member.member().id(), wait));
-          }
-        });
   }
 
   /** Whether the open gate excludes a process. */
@@ -271,89 +231,9 @@ public final class Membership implements AutoCloseable {
     return replacementLimit;
   }
 
-  private PeerInfo peerInfo(long changedAt, Optional<RaftGroup> group) {
-    return new PeerInfo(
-        directory.identity().peer(),
-        config.listener(),
-        changedAt,
-        group,
-        ownClientAddress(),
-        search.mayBootstrap(),
-        group.isPresent() && predecessor().isPresent(),
-        replacementLimit.ages(),
-        directory.identity().proposed().map(id -> id.getUuid().toString()).orElse(""),
-        condition.get(),
-        routes.connected(),
-        new PeerInfo.Run(
-            runId,
-            Duration.ofNanos(ticker.nanos() - startNanos),
-            group.isPresent() ? local.flushedIndex() : -1,
-            linger.work(),
-            EntryCodec.FORMAT));
-  }
-
-  /**
-   * Returns the configured member with this node's name that this node could replace; empty if this
-   * node's data directory is or was a member's. The last configuration that a former member
-   * received either includes that member or, if it removed itself as the leader, has no peer with
-   * its name.
-   *
-   * <p>While a new node catches up, its log may end before its name was added. The membership that
-   * it saved on entering the group then applies.
-   */
-  private Optional<ConfiguredMember> predecessor() {
-    RaftPeerId self = directory.identity().peer();
-    RaftConfiguration known = members();
-    boolean isLogged =
-        known.getLogEntryIndex() >= 0
-            && known.getPeer(self, RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER) != null;
-    return isLogged || directory.identity().isNamed()
-        ? Optional.empty()
-        : roster
-            .configured(config.nodeId())
-            .or(() -> roster.configuredIn(directory.identity().members(), config.nodeId()))
-            .filter(member -> !member.peer().equals(self));
-  }
-
-  private String otherDirectory(String name, PeerInfo answer) {
-    if (dataLoss().isPresent()) {
-      return ReplacementAdvice.ABOUT_OTHER_WITHOUT_MAJORITY;
-    }
-    return advice.aboutOther(
-        roster.configured(name).filter(member -> member.isReplaceableBy(answer, groupId())));
-  }
-
-  private Optional<String> ownClientAddress() {
-    Member self = config.self();
-    return config
-        .clientPort()
-        .map(port ->
-            port.advertisedAddress()
-                .orElseGet(() -> new Member(self.id(), self.host(), port.port()).address()));
-  }
-
   /** Returns the address of a member's client port, as last reported. */
   public Optional<String> clientAddress(String member) {
-    return member.equals(config.nodeId()) ? ownClientAddress() : polls.clientAddress(member);
-  }
-
-  /** Omits this node until it is added, so that peers do not mistake it for a member. */
-  private RaftGroup group(RaftConfiguration known, boolean isMember) {
-    List<RaftPeer> peers =
-        Peers.all(
-            known.getAllPeers(RaftPeerRole.FOLLOWER), known.getAllPeers(RaftPeerRole.LISTENER));
-    if (!isMember) {
-      peers.removeIf(each -> each.getId().equals(directory.identity().peer()));
-    }
-    return RaftGroup.valueOf(directory.identity().groupId(), roster.located(peers));
-  }
-
-  /** Returns Ratis' configuration, or the saved one if that is empty. */
-  private RaftConfiguration members() {
-    RaftConfiguration inLog = local.division().getRaftConf();
-    return inLog.getAllPeers(RaftPeerRole.FOLLOWER).isEmpty()
-        ? directory.identity().members()
-        : inLog;
+    return member.equals(config.nodeId()) ? report.clientAddress() : polls.clientAddress(member);
   }
 
   /**
@@ -411,9 +291,9 @@ public final class Membership implements AutoCloseable {
 
   /** Refreshes the membership. A change takes effect when it is appended, before it commits. */
   public synchronized void follow() {
-    RaftConfiguration members = members();
+    RaftConfiguration members = known.members();
     boolean before = roster.isMember();
-    if (!roster.update(members, isOutside(members))) {
+    if (!roster.update(members, known.isOutside(members))) {
       return;
     }
     listener.membersChanged();
@@ -423,50 +303,17 @@ public final class Membership implements AutoCloseable {
       background.execute(this::note);
     }
     if (roster.isMember()) {
-      logMembers();
+      warnings.logMembers();
     } else if (!before) {
-      loggedDataLoss = dataLoss();
-      LOG.warn("node {} is waiting: {}", config.nodeId(), notAMember());
+      warnings.logWaiting();
     } else if (!local.division().getInfo().isLeader() && !local.isToStay()) {
       listener.dismissed();
     }
   }
 
-  /** Logs that too much data is lost, which a node may learn long after its start. */
+  /** See {@link MembershipWarnings#logDataLoss}. */
   public synchronized void logDataLoss() {
-    Optional<String> loss = dataLoss();
-    if (!loss.equals(loggedDataLoss)) {
-      loggedDataLoss = loss;
-      loss.ifPresent(why -> LOG.warn("node {} is waiting: {}", config.nodeId(), why));
-    }
-  }
-
-  private Optional<String> dataLoss() {
-    return lostData.advice(
-        roster.configured(), config.nodeId(), predecessor().isPresent(), groupId());
-  }
-
-  /** Logs only changes, since every new leader appends the configuration again. */
-  private void logMembers() {
-    String members = roster.members().stream().map(Member::text).collect(joining(", "));
-    if (!members.equals(loggedMembers)) {
-      loggedMembers = members;
-      LOG.info("node {}: the members are {}", config.nodeId(), members);
-      warnOfUnlistedVoters();
-    }
-  }
-
-  private void warnOfUnlistedVoters() {
-    List<String> listed = config.members().stream().map(Member::id).toList();
-    List<String> unlisted =
-        roster.voters().stream().map(Member::id).filter(id -> !listed.contains(id)).toList();
-    boolean mayBootstrap = config.bootstrapRefusal(wallClock.instant()).isEmpty();
-    if (mayBootstrap && !config.listener() && !unlisted.isEmpty()) {
-      LOG.warn(
-          "node {}: its member list omits the voters {} and bootstrap is on, so it could form a second cluster after losing its data: set bootstrap=false, or list all members",
-          config.nodeId(),
-          unlisted);
-    }
+    warnings.logDataLoss();
   }
 
   private CompletableFuture<PeerInfo> probe(Member member) {
@@ -496,15 +343,6 @@ public final class Membership implements AutoCloseable {
     }
   }
 
-  /** Whether neither the log nor the saved membership includes this node. */
-  private boolean isOutside(RaftConfiguration members) {
-    return members.getLogEntryIndex() < 0 && !directory.identity().isNamed();
-  }
-
-  private String notAMember() {
-    return dataLoss().orElseGet(() -> advice.aboutSelf(config.self(), predecessor()));
-  }
-
   public MemberWatch watch() {
     return watch;
   }
@@ -526,7 +364,7 @@ public final class Membership implements AutoCloseable {
     if (!local.isBound()) {
       return Optional.of(search.waitsFor());
     }
-    return roster.isMember() ? Optional.empty() : Optional.of(notAMember());
+    return roster.isMember() ? Optional.empty() : Optional.of(warnings.notAMember());
   }
 
   /**
