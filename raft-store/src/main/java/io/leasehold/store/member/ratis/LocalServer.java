@@ -24,10 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
-import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
-import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
 import org.apache.ratis.protocol.ClientId;
@@ -52,7 +49,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LocalServer
     implements LeaderClock.Leadership,
-        AtomicAppends.Server,
         SnapshotTaker.Log,
         FlushingServer,
         LogProgress,
@@ -61,8 +57,6 @@ public final class LocalServer
         Watchdog.Server {
 
   private static final QueuedLogger LOG = QueuedLogger.of(LocalServer.class);
-
-  private static final String LOG_CLOSED = "the log is closed because the server is shutting down";
 
   /** The log is not retained for members that are unresponsive for longer. */
   private static final Duration RESPONDED_WITHIN = Duration.ofSeconds(5);
@@ -96,6 +90,11 @@ public final class LocalServer
     AtomicElections.install(division(), roleThreads::watchElection);
     appendCompletions = AppendCompletions.install(division());
     RatisInternals.campaignWithoutPenalty(division());
+  }
+
+  /** Returns the view through which {@link AtomicAppends} processes a leader's requests. */
+  public AtomicAppends.Server appendTarget() {
+    return new AppendTarget(this, roleThreads, this::configurations);
   }
 
   public RoleThreads roleThreads() {
@@ -138,109 +137,6 @@ public final class LocalServer
   @Override
   public boolean isAlive() {
     return !isBound() || info().isAlive();
-  }
-
-  @Override
-  public Object lock() {
-    return RatisInternals.lock(division());
-  }
-
-  @Override
-  public boolean isSettledFor(long leaderTerm) {
-    long term = term();
-    RaftPeerRole role = info().getCurrentRole();
-    return term > leaderTerm
-        || (term == leaderTerm
-            && (role == RaftPeerRole.FOLLOWER || role == RaftPeerRole.LISTENER)
-            && !roleThreads.hasUnsavedTerm());
-  }
-
-  /** Whether the request would truncate the log. False once the log is closed. */
-  @Override
-  public boolean isCutBy(AppendEntriesRequestProto request) {
-    try {
-      return firstReplaced(request) < division().getRaftLog().getNextIndex();
-    } catch (IllegalStateException e) {
-      LOG.debug(LOG_CLOSED, e);
-      return false;
-    }
-  }
-
-  /** Returns the first entry that conflicts with the request, or else the log's next index. */
-  private long firstReplaced(AppendEntriesRequestProto request) {
-    RaftLog log = division().getRaftLog();
-    try {
-      long next = log.getNextIndex();
-      for (LogEntryProto entry : request.getEntriesList()) {
-        if (entry.getIndex() >= next) {
-          break;
-        }
-        TermIndex there = log.getTermIndex(entry.getIndex()); // null once it is purged
-        if (there != null && there.getTerm() != entry.getTerm()) {
-          return entry.getIndex();
-        }
-      }
-      return next;
-    } catch (IllegalStateException e) {
-      LOG.debug(LOG_CLOSED, e);
-      return Long.MAX_VALUE;
-    }
-  }
-
-  @Override
-  public CompletableFuture<?> append(AppendEntriesRequestProto request) {
-    return request.getEntriesCount() == 0
-        ? process(request)
-        : configurations().replacingFrom(firstReplaced(request), () -> process(request));
-  }
-
-  private CompletableFuture<?> process(AppendEntriesRequestProto request) {
-    try {
-      return RatisInternals.append(division(), request);
-    } catch (IOException | RuntimeException e) {
-      LOG.debug("cannot append now; the leader will try again", e);
-      return CompletableFuture.failedFuture(e);
-    }
-  }
-
-  @Override
-  public void appending(AppendEntriesRequestProto request, Runnable process) {
-    var _ =
-        configurations()
-            .replacingFrom(
-                firstReplaced(request),
-                () -> {
-                  process.run();
-                  return true;
-                });
-  }
-
-  @Override
-  public void offering(InstallSnapshotRequestProto chunk, Runnable process) {
-    configurations().offering(chunk, process);
-  }
-
-  @Override
-  public Optional<TermIndex> uncommittedEntry(long index) {
-    try {
-      RaftLog log = division().getRaftLog();
-      return index > log.getLastCommittedIndex()
-          ? Optional.ofNullable(log.getTermIndex(index))
-          : Optional.empty();
-    } catch (IllegalStateException e) {
-      LOG.debug(LOG_CLOSED, e);
-      return Optional.empty();
-    }
-  }
-
-  @Override
-  public CompletableFuture<?> truncate(long index) {
-    try {
-      return configurations().truncate(index);
-    } catch (IllegalStateException e) {
-      LOG.debug(LOG_CLOSED, e);
-      return CompletableFuture.failedFuture(e);
-    }
   }
 
   @Override
@@ -448,7 +344,7 @@ public final class LocalServer
     try {
       return lastEntry.read(self.getRaftLog());
     } catch (IllegalStateException e) {
-      LOG.debug(LOG_CLOSED, e);
+      LOG.debug(AppendTarget.LOG_CLOSED, e);
       return null;
     }
   }

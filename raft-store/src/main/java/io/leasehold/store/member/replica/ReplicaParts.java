@@ -538,7 +538,7 @@ final class ReplicaParts {
     RaftProperties properties = RatisSettings.properties(config, directory.raft());
     Parameters parameters =
         RatisSettings.parameters(
-            local,
+            local.appendTarget(),
             List.of(membership.peerInfoService(), admin),
             local.roleThreads(),
             new SentVotes(local::voteSent),

@@ -32,10 +32,12 @@ final class LocalServerTest {
     server.bind(stub(RaftServer.class, (_, _, _) -> division), RaftGroupId.randomId());
 
     assertThat(
-            server.isCutBy(
-                AppendEntriesRequestProto.newBuilder()
-                    .addEntries(LogEntryProto.newBuilder().setTerm(1).setIndex(1))
-                    .build()))
+            server
+                .appendTarget()
+                .isCutBy(
+                    AppendEntriesRequestProto.newBuilder()
+                        .addEntries(LogEntryProto.newBuilder().setTerm(1).setIndex(1))
+                        .build()))
         .isFalse();
     assertThat(server.lastIndex()).isEqualTo(RaftLog.INVALID_LOG_INDEX);
   }
