@@ -1,10 +1,7 @@
 package io.leasehold.raft.internal.remote;
 
 import io.leasehold.raft.internal.runtime.ClientRuntime;
-import io.leasehold.time.Timer;
-import java.time.Duration;
 import java.util.function.LongConsumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Detects that the member does not serve one kind of request, commits or reads, within the failover
@@ -16,14 +13,19 @@ final class ResponseWait {
   private final ClientRuntime runtime;
   private final FailoverBudget budget;
   private final LongConsumer onCheck;
-  private Timer.@Nullable Cancellable timer;
-  private long timerNanos;
-  private long checkNanos;
+  private final LazyAlarm alarm;
+  private Phase phase = Phase.IDLE;
   private long halfNanos;
-  private int halves;
   private long slowUntilNanos;
-  private boolean waiting;
-  private boolean stalled;
+
+  private enum Phase {
+    IDLE,
+    FIRST_HALF,
+    SECOND_HALF,
+    OVERDUE,
+    /** Overdue, and the member serves no other client either. */
+    STALLED
+  }
 
   /**
    * @param onCheck is called after each half of the timeout, and periodically while the request is
@@ -33,33 +35,34 @@ final class ResponseWait {
     this.runtime = runtime;
     this.budget = budget;
     this.onCheck = onCheck;
+    this.alarm = new LazyAlarm(runtime, () -> phase != Phase.IDLE, this::check);
   }
 
   /** Starts the wait unless it is running. A retry does not restart it. */
   void begin() {
-    if (!waiting) {
-      waiting = true;
+    if (phase == Phase.IDLE) {
+      phase = Phase.FIRST_HALF;
       slowUntilNanos = runtime.nowNanos();
       halfNanos = budget.failoverTimeoutNanos() / 2;
-      checkAt(runtime.nowNanos() + halfNanos);
+      alarm.setAt(runtime.nowNanos() + halfNanos);
     }
   }
 
   void end() {
-    waiting = false;
-    stalled = false;
-    halves = 0;
+    phase = Phase.IDLE;
   }
 
   /** Notes that the member has reported that it cannot serve. */
   void expire() {
     begin();
-    halves = 2;
+    if (!isOverdue()) {
+      phase = Phase.OVERDUE;
+    }
     onCheck.accept(halfNanos);
   }
 
   boolean isOverdue() {
-    return halves >= 2;
+    return phase == Phase.OVERDUE || phase == Phase.STALLED;
   }
 
   /**
@@ -71,9 +74,11 @@ final class ResponseWait {
     if (served) {
       slowUntilNanos = runtime.nowNanos() + budget.failoverTimeoutNanos();
     }
-    boolean before = stalled;
-    stalled = isOverdue() && runtime.nowNanos() - slowUntilNanos >= 0;
-    return stalled && !before;
+    boolean before = isStalled();
+    if (isOverdue()) {
+      phase = runtime.nowNanos() - slowUntilNanos >= 0 ? Phase.STALLED : Phase.OVERDUE;
+    }
+    return isStalled() && !before;
   }
 
   /**
@@ -81,32 +86,19 @@ final class ResponseWait {
    * either.
    */
   boolean isStalled() {
-    return stalled;
-  }
-
-  /** An earlier timer is kept, so that a busy client does not set one for each request. */
-  private void checkAt(long nanos) {
-    checkNanos = nanos;
-    if (timer == null || nanos - timerNanos < 0) {
-      if (timer != null) {
-        timer.cancel();
-      }
-      timerNanos = nanos;
-      timer = runtime.after(Duration.ofNanos(Math.max(0, nanos - runtime.nowNanos())), this::check);
-    }
+    return phase == Phase.STALLED;
   }
 
   private void check() {
-    timer = null;
-    long now = runtime.nowNanos();
-    if (waiting && now - checkNanos < 0) {
-      checkAt(checkNanos);
-    } else if (waiting) {
-      long endedNanos = halfNanos;
-      halves++;
-      halfNanos = isOverdue() ? Math.max(halfNanos, budget.stepNanos()) : halfNanos;
-      onCheck.accept(endedNanos);
-      checkAt(runtime.nowNanos() + halfNanos);
-    }
+    long endedNanos = halfNanos;
+    phase =
+        switch (phase) {
+          case FIRST_HALF -> Phase.SECOND_HALF;
+          case SECOND_HALF -> Phase.OVERDUE;
+          case IDLE, OVERDUE, STALLED -> phase;
+        };
+    halfNanos = isOverdue() ? Math.max(halfNanos, budget.stepNanos()) : halfNanos;
+    onCheck.accept(endedNanos);
+    alarm.setAt(runtime.nowNanos() + halfNanos);
   }
 }
