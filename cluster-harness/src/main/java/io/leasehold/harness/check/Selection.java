@@ -53,17 +53,16 @@ final class Selection {
   }
 
   private boolean includes(HistoryEvent event) {
-    if (event instanceof Invoke invoke) {
-      return calls.contains(invoke.call());
-    } else if (event instanceof Return end) {
-      return calls.contains(end.call());
-    } else if (event instanceof Mark mark) {
-      return mark.what() != Mark.What.END;
-    } else if (event instanceof Fault || event instanceof Life) {
-      return true;
-    }
-    String subject = Subjects.of(event);
-    return event.at() >= from && (subject == null || scope.includes().test(subject));
+    return switch (event) {
+      case Invoke invoke -> calls.contains(invoke.call());
+      case Return end -> calls.contains(end.call());
+      case Mark mark -> mark.what() != Mark.What.END;
+      case Fault _, Life _ -> true;
+      default -> {
+        String subject = Subjects.of(event);
+        yield event.at() >= from && (subject == null || scope.includes().test(subject));
+      }
+    };
   }
 
   /** Returns the selected events, or nothing if there are too many. */

@@ -231,12 +231,11 @@ final class AcquireOperation implements QueuedAcquire.Outcome {
   }
 
   private void answered(CommandResult result) {
-    if (result instanceof CommandResult.SessionGone) {
-      sendRequest();
-    } else if (result instanceof CommandResult.Stopped stopped) {
-      fail(failures.stopped(stopped.why(), stopped.mayHaveBeenApplied()));
-    } else if (result instanceof CommandResult.Applied applied) {
-      answered(applied.reply(), applied.index());
+    switch (result) {
+      case CommandResult.SessionGone _ -> sendRequest();
+      case CommandResult.Stopped stopped ->
+          fail(failures.stopped(stopped.why(), stopped.mayHaveBeenApplied()));
+      case CommandResult.Applied applied -> answered(applied.reply(), applied.index());
     }
   }
 

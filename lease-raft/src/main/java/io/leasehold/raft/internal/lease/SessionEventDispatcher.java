@@ -106,36 +106,39 @@ final class SessionEventDispatcher implements SessionListener {
 
   @Override
   public void ended(Event event) {
-    if (event instanceof Event.Expired expired) {
-      lose(
-          expired.name(),
-          expired.holder().owner(),
-          expired.token(),
-          LeaseLost.Reason.EXPIRED,
-          "The lease expired because it was not renewed within its TTL");
-    } else if (event instanceof Event.TakenOver takenOver) {
-      lose(
-          takenOver.name(),
-          takenOver.holder().owner(),
-          takenOver.token(),
-          LeaseLost.Reason.TAKEN_OVER,
-          "The lease is now held by '%s' on node %s"
-              .formatted(takenOver.by().owner(), takenOver.by().node()));
-    } else if (event instanceof Event.Revoked revoked) {
-      revoked(revoked);
-    } else if (event instanceof Event.Skipped skipped) {
-      LeaseState state = registry.find(skipped.name(), skipped.holder().owner());
-      if (state != null) {
-        state.skipped(skipped.acquisitionId());
+    switch (event) {
+      case Event.Expired expired ->
+          lose(
+              expired.name(),
+              expired.holder().owner(),
+              expired.token(),
+              LeaseLost.Reason.EXPIRED,
+              "The lease expired because it was not renewed within its TTL");
+      case Event.TakenOver takenOver ->
+          lose(
+              takenOver.name(),
+              takenOver.holder().owner(),
+              takenOver.token(),
+              LeaseLost.Reason.TAKEN_OVER,
+              "The lease is now held by '%s' on node %s"
+                  .formatted(takenOver.by().owner(), takenOver.by().node()));
+      case Event.Revoked revoked -> revoked(revoked);
+      case Event.Skipped skipped -> {
+        LeaseState state = registry.find(skipped.name(), skipped.holder().owner());
+        if (state != null) {
+          state.skipped(skipped.acquisitionId());
+        }
       }
-    } else if (event instanceof Event.Released released) {
-      // A no-op if this client requested the release, because the grant has already ended.
-      lose(
-          released.name(),
-          released.holder().owner(),
-          released.token(),
-          LeaseLost.Reason.EXPIRED,
-          "The store released the lease without a request from this handle");
+      case Event.Released released -> {
+        // A no-op if this client requested the release, because the grant has already ended.
+        lose(
+            released.name(),
+            released.holder().owner(),
+            released.token(),
+            LeaseLost.Reason.EXPIRED,
+            "The store released the lease without a request from this handle");
+      }
+      case Event.Granted _, Event.SessionOpened _, Event.SessionEnded _ -> {}
     }
   }
 

@@ -152,15 +152,17 @@ public final class AdminClient {
       if (completion.isDone()) {
         return;
       }
-      if (result instanceof CommandResult.Applied applied) {
-        timeout.cancel();
-        completion.complete(applied);
-      } else if (result instanceof CommandResult.Stopped stopped) {
-        unanswered(stopped.why(), stopped.mayHaveBeenApplied());
-      } else if (runtime.isClosing()) {
-        unanswered(ClientRuntime.CLOSED, false); // a closing client opens no new session
-      } else {
-        send();
+      switch (result) {
+        case CommandResult.Applied applied -> {
+          timeout.cancel();
+          completion.complete(applied);
+        }
+        case CommandResult.Stopped stopped ->
+            unanswered(stopped.why(), stopped.mayHaveBeenApplied());
+        // A closing client opens no new session.
+        case CommandResult.SessionGone _ when runtime.isClosing() ->
+            unanswered(ClientRuntime.CLOSED, false);
+        case CommandResult.SessionGone _ -> send();
       }
     }
 

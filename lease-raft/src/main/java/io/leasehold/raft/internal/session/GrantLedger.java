@@ -23,16 +23,13 @@ final class GrantLedger {
   private long digest;
 
   void note(Event event) {
-    if (event instanceof Event.Granted granted) {
-      add(granted.token());
-    } else if (event instanceof Event.Released released) {
-      remove(released.token());
-    } else if (event instanceof Event.Expired expired) {
-      remove(expired.token());
-    } else if (event instanceof Event.TakenOver takenOver) {
-      remove(takenOver.token());
-    } else if (event instanceof Event.Revoked revoked) {
-      remove(revoked.token());
+    switch (event) {
+      case Event.Granted granted -> add(granted.token());
+      case Event.Released released -> remove(released.token());
+      case Event.Expired expired -> remove(expired.token());
+      case Event.TakenOver takenOver -> remove(takenOver.token());
+      case Event.Revoked revoked -> remove(revoked.token());
+      case Event.Skipped _, Event.SessionOpened _, Event.SessionEnded _ -> {}
     }
   }
 

@@ -77,16 +77,20 @@ final class ExpiryIndex {
 
   void apply(List<Change> changes) {
     for (Change change : changes) {
-      if (change instanceof Change.PutSession put) {
-        put(put.session());
-      } else if (change instanceof Change.PutClaim put) {
-        put(put.claim());
-      } else if (change instanceof Change.RemoveSession remove) {
-        remove(remove.id());
-      } else if (change instanceof Change.PutRevoked put) {
-        putRevoked(put.claim(), put.expiryNanos());
-      } else if (change instanceof Change.RemoveRevoked remove) {
-        removeRevoked(remove.claim());
+      switch (change) {
+        case Change.PutSession put -> put(put.session());
+        case Change.PutClaim put -> put(put.claim());
+        case Change.RemoveSession remove -> remove(remove.id());
+        case Change.PutRevoked put -> putRevoked(put.claim(), put.expiryNanos());
+        case Change.RemoveRevoked remove -> removeRevoked(remove.claim());
+        case Change.PutState _,
+            Change.PutLease _,
+            Change.RemoveLease _,
+            Change.PutNews _,
+            Change.PutLastReply _,
+            Change.RemoveClaim _,
+            Change.PutCheckpoint _,
+            Change.RemoveCheckpoint _ -> {}
       }
     }
   }

@@ -105,26 +105,29 @@ public final class AutoReplacement {
   }
 
   private void perform(Step step) {
-    if (step instanceof Waiting waiting) {
-      LOG.warn(
-          "node {}: {} has a new, empty data directory and will be replaced in {} (auto-replace-after), unless it returns with its original one",
-          node,
-          waiting.former().member().id(),
-          DurationText.of(delay));
-    } else if (step instanceof ReplacementPolicy.Interrupted interrupted) {
-      LOG.warn(
-          "node {}: the wait to replace {} is reset, because {}",
-          node,
-          interrupted.former().member().id(),
-          interrupted.reason());
-    } else if (step instanceof Limited limited) {
-      LOG.warn(
-          "node {}: {} has a new, empty data directory, but {}",
-          node,
-          limited.former().member().id(),
-          ReplacementAdvice.limited(limited.former().member(), limited.remaining()));
-    } else if (step instanceof Replace change) {
-      replace(change);
+    switch (step) {
+      case Waiting waiting -> {
+        LOG.warn(
+            "node {}: {} has a new, empty data directory and will be replaced in {} (auto-replace-after), unless it returns with its original one",
+            node,
+            waiting.former().member().id(),
+            DurationText.of(delay));
+      }
+      case ReplacementPolicy.Interrupted interrupted -> {
+        LOG.warn(
+            "node {}: the wait to replace {} is reset, because {}",
+            node,
+            interrupted.former().member().id(),
+            interrupted.reason());
+      }
+      case Limited limited -> {
+        LOG.warn(
+            "node {}: {} has a new, empty data directory, but {}",
+            node,
+            limited.former().member().id(),
+            ReplacementAdvice.limited(limited.former().member(), limited.remaining()));
+      }
+      case Replace change -> replace(change);
     }
   }
 

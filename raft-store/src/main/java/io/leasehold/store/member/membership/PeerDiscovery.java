@@ -252,24 +252,28 @@ final class PeerDiscovery implements AutoCloseable {
       return;
     }
     ClusterBootstrap.Step step = next(answers);
-    if (step instanceof ClusterBootstrap.Enter enter) {
-      waitsForPeers = enter.founds();
-      answers.values().forEach(found::answered);
-      write(() -> enter(enter, found), found);
-    } else if (step instanceof ClusterBootstrap.Propose propose) {
-      write(
-          () -> {
-            identity.propose(propose.group());
-            ask(found);
-          },
-          found);
-    } else if (step instanceof ClusterBootstrap.Wait wait) {
-      boolean hasAsked =
-          rounds.updateAndGet(n -> conclusive ? PATIENT_ROUNDS : Math.min(n + 1, PATIENT_ROUNDS))
-              == PATIENT_ROUNDS;
-      waitsForPeers = hasAsked && !wait.isRejected();
-      report(wait);
-      again(found);
+    switch (step) {
+      case ClusterBootstrap.Enter enter -> {
+        waitsForPeers = enter.founds();
+        answers.values().forEach(found::answered);
+        write(() -> enter(enter, found), found);
+      }
+      case ClusterBootstrap.Propose propose -> {
+        write(
+            () -> {
+              identity.propose(propose.group());
+              ask(found);
+            },
+            found);
+      }
+      case ClusterBootstrap.Wait wait -> {
+        boolean hasAsked =
+            rounds.updateAndGet(n -> conclusive ? PATIENT_ROUNDS : Math.min(n + 1, PATIENT_ROUNDS))
+                == PATIENT_ROUNDS;
+        waitsForPeers = hasAsked && !wait.isRejected();
+        report(wait);
+        again(found);
+      }
     }
   }
 

@@ -45,14 +45,13 @@ public final class ScratchStore implements LeaseView {
   }
 
   private void store(Change change) {
-    if (change instanceof Change.PutState put) {
-      state = rows.state(rows.encode(put.state()));
-    } else if (change instanceof Change.PutSession put) {
-      session = Optional.of(rows.session(put.session().id(), rows.encode(put.session())));
-    } else if (change instanceof Change.PutLease put) {
-      lease = Optional.of(put.lease());
-    } else if (change instanceof Change.RemoveLease) {
-      lease = Optional.empty();
+    switch (change) {
+      case Change.PutState put -> state = rows.state(rows.encode(put.state()));
+      case Change.PutSession put ->
+          session = Optional.of(rows.session(put.session().id(), rows.encode(put.session())));
+      case Change.PutLease put -> lease = Optional.of(put.lease());
+      case Change.RemoveLease _ -> lease = Optional.empty();
+      default -> {}
     }
   }
 

@@ -52,17 +52,14 @@ public final class Tally {
 
   void apply(Event event) {
     String node = event.holder().node();
-    if (event instanceof Event.Granted) {
-      addForNode(node, Resource.LEASES, 1);
-    } else if (event instanceof Event.Released
-        || event instanceof Event.Expired
-        || event instanceof Event.TakenOver
-        || (event instanceof Event.Revoked revoked && revoked.freed())) {
-      addForNode(node, Resource.LEASES, -1);
-    } else if (event instanceof Event.SessionOpened) {
-      addForNode(node, Resource.SESSIONS, 1);
-    } else if (event instanceof Event.SessionEnded) {
-      addForNode(node, Resource.SESSIONS, -1);
+    switch (event) {
+      case Event.Granted _ -> addForNode(node, Resource.LEASES, 1);
+      case Event.Released _, Event.Expired _, Event.TakenOver _ ->
+          addForNode(node, Resource.LEASES, -1);
+      case Event.Revoked revoked when revoked.freed() -> addForNode(node, Resource.LEASES, -1);
+      case Event.SessionOpened _ -> addForNode(node, Resource.SESSIONS, 1);
+      case Event.SessionEnded _ -> addForNode(node, Resource.SESSIONS, -1);
+      case Event.Revoked _, Event.Skipped _ -> {}
     }
   }
 
