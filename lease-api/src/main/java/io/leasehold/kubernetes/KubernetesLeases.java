@@ -5,10 +5,11 @@ import static java.util.Objects.requireNonNull;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.leasehold.LeaseProvider;
 import io.leasehold.internal.claims.StoreLeases;
+import io.leasehold.internal.concurrent.Pools;
 import io.leasehold.internal.concurrent.ThreadContext;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 
 /**
  * Stores leases as Kubernetes {@code coordination.k8s.io/v1} objects, for applications that run on
@@ -81,7 +82,7 @@ public final class KubernetesLeases {
     requireNonNull(client, "client");
     requireNonNull(namespace, "namespace");
     ExecutorService executor =
-        Executors.newCachedThreadPool(ThreadContext.capture().daemons("lease-kubernetes"));
+        Pools.cached(Duration.ofMinutes(1), ThreadContext.capture().daemons("lease-kubernetes"));
     KubernetesStore store =
         new KubernetesStore(
             client,

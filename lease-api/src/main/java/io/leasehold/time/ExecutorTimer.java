@@ -3,6 +3,7 @@ package io.leasehold.time;
 import static java.util.Objects.requireNonNull;
 
 import io.leasehold.Internal;
+import io.leasehold.internal.concurrent.Pools;
 import io.leasehold.internal.concurrent.ShutdownSafeLogger;
 import io.leasehold.internal.concurrent.StackRoom;
 import io.leasehold.internal.concurrent.ThreadContext;
@@ -51,15 +52,7 @@ public final class ExecutorTimer implements Timer, AutoCloseable {
 
   private ExecutorTimer(ThreadFactory threads, Consumer<Throwable> onError) {
     this.onError = requireNonNull(onError, "onError");
-    executor =
-        new ScheduledThreadPoolExecutor(
-            1,
-            work -> {
-              Thread thread = threads.newThread(work);
-              thread.setUncaughtExceptionHandler((_, failure) -> replaceThread(failure));
-              return thread;
-            });
-    executor.setRemoveOnCancelPolicy(true);
+    executor = Pools.timer(threads, this::replaceThread);
     // The JVM allocates when it first links a call, so link this one before the heap can be full.
     LockSupport.parkNanos(0);
   }

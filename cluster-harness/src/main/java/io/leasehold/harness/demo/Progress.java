@@ -17,9 +17,7 @@ final class Progress {
    */
   static void during(Runnable wait, Duration interval, Runnable report) {
     FutureTask<Void> task = new FutureTask<>(wait, null);
-    Thread thread = new Thread(task, "scene-wait");
-    thread.setDaemon(true);
-    thread.start();
+    Thread.ofPlatform().name("scene-wait").daemon().start(task);
     do {
       report.run();
     } while (!endsWithin(task, interval));

@@ -31,11 +31,7 @@ final class PageHttp implements HttpPort.Service, AutoCloseable {
 
   private final HttpPort port = new HttpPort();
   private final ExecutorService control =
-      Executors.newSingleThreadExecutor(task -> {
-        Thread thread = new Thread(task, "up-control");
-        thread.setDaemon(true);
-        return thread;
-      });
+      Executors.newSingleThreadExecutor(Thread.ofPlatform().name("up-control").daemon().factory());
   private final PageAssets assets = PageAssets.load();
   private final PageStreams streams = new PageStreams(port::later);
   private final Overview overview;

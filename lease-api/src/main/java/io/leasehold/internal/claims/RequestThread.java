@@ -1,10 +1,9 @@
 package io.leasehold.internal.claims;
 
+import io.leasehold.internal.concurrent.Pools;
 import io.leasehold.internal.concurrent.ThreadContext;
 import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 
 /**
  * A thread that calls a store's client library. Even an asynchronous call can block, for example in
@@ -19,15 +18,8 @@ final class RequestThread implements Executor, AutoCloseable {
 
   /** The thread starts with the first request. */
   RequestThread(String name) {
-    thread =
-        new ThreadPoolExecutor(
-            1,
-            1,
-            0,
-            TimeUnit.SECONDS,
-            new LinkedBlockingQueue<>(QUEUED_MAX),
-            ThreadContext.capture().daemons(name),
-            new ThreadPoolExecutor.DiscardPolicy());
+    thread = Pools.single(QUEUED_MAX, ThreadContext.capture().daemons(name));
+    thread.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
   }
 
   @Override

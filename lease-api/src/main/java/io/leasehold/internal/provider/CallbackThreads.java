@@ -1,10 +1,10 @@
 package io.leasehold.internal.provider;
 
+import io.leasehold.internal.concurrent.Pools;
 import io.leasehold.internal.concurrent.ThreadContext;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
@@ -18,14 +18,7 @@ public final class CallbackThreads implements Executor, AutoCloseable {
   private static final ThreadLocal<Boolean> IN_CALLBACK = new ThreadLocal<>();
 
   private final ThreadContext context = ThreadContext.capture();
-  private final ThreadPoolExecutor pool =
-      new ThreadPoolExecutor(
-          0,
-          Integer.MAX_VALUE,
-          IDLE.toNanos(),
-          TimeUnit.NANOSECONDS,
-          new SynchronousQueue<>(),
-          this::newThread);
+  private final ThreadPoolExecutor pool = Pools.cached(IDLE, this::newThread);
 
   private Thread newThread(Runnable work) {
     return context.daemon(

@@ -1,15 +1,15 @@
 package io.leasehold.store.tls;
 
 import io.leasehold.Subscription;
+import io.leasehold.internal.concurrent.Pools;
 import io.leasehold.internal.concurrent.Threads;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Computes TLS handshakes outside the event loops. Handshakes that have begun run before new ones,
@@ -38,11 +38,7 @@ public final class HandshakeThreads {
 
   /** The threads start on demand and end after an idle second, so they need no closing. */
   public static HandshakeThreads named(String name) {
-    ThreadPoolExecutor pool =
-        new ThreadPoolExecutor(
-            COUNT, COUNT, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), Threads.daemons(name));
-    pool.allowCoreThreadTimeOut(true);
-    return new HandshakeThreads(pool);
+    return new HandshakeThreads(Pools.limited(COUNT, Duration.ofSeconds(1), Threads.daemons(name)));
   }
 
   /**

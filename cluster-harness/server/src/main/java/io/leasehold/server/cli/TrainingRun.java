@@ -123,9 +123,7 @@ final class TrainingRun {
             "--http=" + ports.get(2),
             "--http-token-file=" + token,
             "--dir=" + directory.resolve(id));
-    Thread thread = new Thread(() -> Main.main(node), "training-node");
-    thread.setDaemon(true);
-    thread.start();
+    Thread.ofPlatform().name("training-node").daemon().start(() -> Main.main(node));
     return new ArrayList<>(List.of("--cluster=training", "--connect=" + address(ports.get(1))));
   }
 

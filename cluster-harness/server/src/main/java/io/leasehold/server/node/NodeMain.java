@@ -159,20 +159,18 @@ public final class NodeMain {
   }
 
   private static void exitWhenStdinCloses() {
-    Thread reader =
-        new Thread(
-            () -> {
-              try {
-                System.in.transferTo(OutputStream.nullOutputStream());
-              } catch (IOException e) {
-                LOG.debug("cannot read stdin", e);
-              }
-              LOG.info("the parent process has exited");
-              System.exit(0);
-            },
-            "node-stdin");
-    reader.setDaemon(true);
-    reader.start();
+    Thread.ofPlatform()
+        .name("node-stdin")
+        .daemon()
+        .start(() -> {
+          try {
+            System.in.transferTo(OutputStream.nullOutputStream());
+          } catch (IOException e) {
+            LOG.debug("cannot read stdin", e);
+          }
+          LOG.info("the parent process has exited");
+          System.exit(0);
+        });
   }
 
   /** Whether the exception's message already gives the cause and the remedy. */

@@ -110,9 +110,7 @@ final class Watchdog implements AutoCloseable {
     } catch (IOException e) {
       failed(e);
     }
-    Thread extender = new Thread(this::extendUntilClosed, "leasehold-run-watchdog");
-    extender.setDaemon(true);
-    extender.start();
+    Thread.ofPlatform().name("leasehold-run-watchdog").daemon().start(this::extendUntilClosed);
   }
 
   private void extendUntilClosed() {

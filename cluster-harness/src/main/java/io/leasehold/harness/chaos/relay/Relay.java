@@ -155,9 +155,7 @@ public final class Relay implements AutoCloseable {
   }
 
   private static void start(String name, Runnable task) {
-    Thread thread = new Thread(task, name);
-    thread.setDaemon(true);
-    thread.start();
+    Thread.ofPlatform().name(name).daemon().start(task);
   }
 
   private final class Connection {

@@ -1,5 +1,6 @@
 package io.leasehold.raft.internal.meters;
 
+import io.leasehold.internal.concurrent.Pools;
 import io.leasehold.internal.concurrent.Threads;
 import io.leasehold.internal.concurrent.VirtualThreads;
 import io.micrometer.core.instrument.Counter;
@@ -15,7 +16,6 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -36,14 +36,7 @@ final class MeterRegistrations implements AutoCloseable {
 
   /** Serves all reads of a scrape from a virtual thread. Queues at most one read per scraper. */
   private final ThreadPoolExecutor reader =
-      new ThreadPoolExecutor(
-          1,
-          1,
-          5,
-          TimeUnit.SECONDS,
-          new LinkedBlockingQueue<>(),
-          Threads.daemons("lease-call"),
-          (task, _) -> task.run());
+      Pools.limited(1, Duration.ofSeconds(5), Threads.daemons("lease-call"));
 
   /**
    * @param tags the tags common to all meters
@@ -51,7 +44,7 @@ final class MeterRegistrations implements AutoCloseable {
   MeterRegistrations(MeterRegistry registry, Tags tags) {
     this.registry = registry;
     this.tags = tags;
-    reader.allowCoreThreadTimeOut(true);
+    reader.setRejectedExecutionHandler((task, _) -> task.run());
   }
 
   /** Reads from the store, which would start a thread for each call of a virtual thread. */

@@ -1,6 +1,7 @@
 package io.leasehold.raft.internal.network;
 
 import io.leasehold.Subscription;
+import io.leasehold.internal.concurrent.Pools;
 import io.leasehold.internal.concurrent.Threads;
 import io.leasehold.raft.internal.remote.Address;
 import io.leasehold.raft.internal.remote.Network;
@@ -20,14 +21,13 @@ import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.concurrent.SynchronousQueue;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
@@ -53,13 +53,7 @@ public final class GrpcNetwork implements Network {
    * dozen connection attempts.
    */
   private static final Executor BLOCKING =
-      new ThreadPoolExecutor(
-          0,
-          Integer.MAX_VALUE,
-          1,
-          TimeUnit.SECONDS,
-          new SynchronousQueue<>(),
-          Threads.daemons("lease-connect"));
+      Pools.cached(Duration.ofSeconds(1), Threads.daemons("lease-connect"));
 
   /** Times connection attempts against Netty's timeouts, which run on real time. */
   final Ticker ticker = System::nanoTime;

@@ -1,14 +1,14 @@
 package io.leasehold.raft.internal.runtime;
 
+import io.leasehold.internal.concurrent.Pools;
 import io.leasehold.internal.concurrent.StackRoom;
 import io.leasehold.internal.concurrent.ThreadContext;
+import java.time.Duration;
 import java.util.IdentityHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
@@ -29,7 +29,7 @@ public final class WorkerThreads {
    */
   public static final WorkerThreads OF_REMOTE_CLIENTS = new WorkerThreads();
 
-  private static final long IDLE_SECONDS = 10;
+  private static final Duration IDLE = Duration.ofSeconds(10);
 
   private final Function<ThreadContext, ThreadFactory> factories;
   private final IdentityHashMap<@Nullable ClassLoader, Pool> pools = new IdentityHashMap<>();
@@ -66,14 +66,7 @@ public final class WorkerThreads {
   private final class Pool {
 
     final ThreadContext context = ThreadContext.capture();
-    final ThreadPoolExecutor threads =
-        new ThreadPoolExecutor(
-            0,
-            Integer.MAX_VALUE,
-            IDLE_SECONDS,
-            TimeUnit.SECONDS,
-            new SynchronousQueue<>(),
-            factories.apply(context));
+    final ThreadPoolExecutor threads = Pools.cached(IDLE, factories.apply(context));
     int users;
   }
 

@@ -1,5 +1,6 @@
 package io.leasehold.store.member.replica;
 
+import io.leasehold.internal.concurrent.Pools;
 import io.leasehold.internal.concurrent.Threads;
 import io.leasehold.store.logging.QueuedLogger;
 import io.leasehold.time.Timer;
@@ -28,15 +29,7 @@ public final class NodeTimer implements Timer, Executor, AutoCloseable {
    */
   NodeTimer(String name, Consumer<Throwable> fatal) {
     this.fatal = fatal;
-    thread =
-        new ScheduledThreadPoolExecutor(
-            1,
-            task -> {
-              Thread created = Threads.daemon(name, task);
-              created.setUncaughtExceptionHandler((_, e) -> fatal.accept(e));
-              return created;
-            });
-    thread.setRemoveOnCancelPolicy(true);
+    thread = Pools.timer(Threads.daemons(name), fatal);
     thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
   }
 

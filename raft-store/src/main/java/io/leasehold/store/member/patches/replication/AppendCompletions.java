@@ -1,10 +1,10 @@
 package io.leasehold.store.member.patches.replication;
 
+import io.leasehold.internal.concurrent.Pools;
 import io.leasehold.internal.concurrent.Threads;
 import io.leasehold.store.member.patches.RatisNames;
 import java.lang.reflect.Field;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -29,9 +29,7 @@ public final class AppendCompletions extends ThreadPoolExecutor {
         TimeUnit.NANOSECONDS,
         new SynchronousQueue<>(),
         original.getThreadFactory());
-    spare =
-        new ThreadPoolExecutor(
-            1, 1, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), Threads.daemons(name));
+    spare = Pools.single(Threads.daemons(name));
     var _ = spare.prestartCoreThread();
   }
 

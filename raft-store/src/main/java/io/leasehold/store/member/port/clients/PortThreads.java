@@ -1,12 +1,12 @@
 package io.leasehold.store.member.port.clients;
 
+import io.leasehold.internal.concurrent.Pools;
 import io.leasehold.internal.concurrent.Threads;
 import io.leasehold.time.Timer;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.thirdparty.io.netty.channel.EventLoopGroup;
@@ -39,8 +39,8 @@ final class PortThreads implements Executor, Timer, AutoCloseable {
                 Math.min(4, Runtime.getRuntime().availableProcessors()),
                 Threads.numberedDaemons(name + "-tls"))
             : loop;
-    this.reader = Executors.newSingleThreadExecutor(Threads.daemons(name + "-reads"));
-    this.counter = Executors.newSingleThreadExecutor(Threads.daemons(name + "-quotas"));
+    this.reader = Pools.single(Threads.daemons(name + "-reads"));
+    this.counter = Pools.single(Threads.daemons(name + "-quotas"));
     // Start the threads now, so that no request depends on the process having one to spare.
     reader.execute(() -> {});
     counter.execute(() -> {});
