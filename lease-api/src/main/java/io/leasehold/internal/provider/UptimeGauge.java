@@ -9,7 +9,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.function.Consumer;
 
-/** Measures suspends by Linux' uptime, which is ahead of the monotonic clock after one. */
+/**
+ * Measures suspends by Linux' uptime, which is ahead of the monotonic clock after one. Reading the
+ * boot time clock instead needs native access, of which the JVM would warn users of etcd and
+ * Kubernetes.
+ */
 final class UptimeGauge implements SuspendDetector.Gauge {
 
   private static final System.Logger LOGGER = ShutdownSafeLogger.of(UptimeGauge.class);
