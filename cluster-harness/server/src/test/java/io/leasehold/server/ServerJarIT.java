@@ -45,10 +45,12 @@ final class ServerJarIT {
   }
 
   @Test
-  void manifestOpensThePackagesThatRunNeeds() throws IOException {
+  void manifestGrantsTheAccessThatTheServerNeeds() throws IOException {
     try (JarFile jar = new JarFile(JAR)) {
       assertThat(jar.getManifest().getMainAttributes().getValue("Add-Opens"))
           .contains("java.base/java.io", "java.base/java.lang", "java.base/sun.nio.fs");
+      assertThat(jar.getManifest().getMainAttributes().getValue("Enable-Final-Field-Mutation"))
+          .isEqualTo("ALL-UNNAMED");
       assertThat(jar.isMultiRelease()).isTrue();
     }
   }

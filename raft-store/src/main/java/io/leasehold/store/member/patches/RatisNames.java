@@ -7,6 +7,7 @@ import static io.leasehold.store.member.patches.PrivateName.methodName;
 import io.leasehold.store.StoreStartException;
 import io.leasehold.store.logging.GrpcLogging;
 import io.leasehold.store.logging.QueuedLogger;
+import java.lang.invoke.MethodHandles;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -146,7 +147,8 @@ public final class RatisNames {
   /**
    * Checks all names, and logs one warning if optional ones are missing.
    *
-   * @throws StoreStartException if a required name is missing
+   * @throws StoreStartException if a required name is missing, or the JVM denies changes to final
+   *     fields
    */
   public static void check() {
     String remedy =
@@ -158,12 +160,29 @@ public final class RatisNames {
           "cannot access Ratis internals that lease safety depends on: " + required + "; " + remedy,
           required.getFirst().failure().orElseThrow());
     }
+    requireFinalFieldMutation();
     List<PrivateName> optional = missing(OPTIONAL);
     if (!optional.isEmpty()) {
       LOG.warn(
           "Cannot access Ratis internals, which may reduce availability or performance: {}; {}",
           optional,
           remedy);
+    }
+  }
+
+  /**
+   * Without this check, a denial (JEP 500) could first show on an election thread. The JVM decides
+   * per module, so one field stands for all. It checks a setter like a write, without an instance.
+   */
+  private static void requireFinalFieldMutation() {
+    try {
+      var _ = MethodHandles.lookup().unreflectSetter(ELECTION_VIEW.asField());
+    } catch (ReflectiveOperationException e) {
+      Module module = RatisNames.class.getModule();
+      throw new StoreStartException(
+          "the JVM denies changes to final fields, and lease safety depends on changing %s; start Java with --enable-final-field-mutation=%s"
+              .formatted(ELECTION_VIEW, module.isNamed() ? module.getName() : "ALL-UNNAMED"),
+          e);
     }
   }
 

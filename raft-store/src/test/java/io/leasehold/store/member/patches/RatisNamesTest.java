@@ -72,18 +72,35 @@ final class RatisNamesTest {
   @MethodSource("required")
   void missingNameThatSafetyNeedsFailsTheStartEvenIfUnsupportedVersionsAreAllowed(
       String name, @TempDir Path directory) throws ReflectiveOperationException {
+    assertStartFails(
+        new Misspelling(name), directory, name + "X", "use Ratis " + RatisVersion.SUPPORTED);
+  }
+
+  /** Java 25 cannot deny the change, but throws the same exception for a closed final field. */
+  @Test
+  void deniedChangeOfAFinalFieldFailsTheStartAndNamesTheFlag(@TempDir Path directory)
+      throws ReflectiveOperationException {
+    Misspelling copies = new Misspelling("no such name");
+    Object view = copies.copyOf(RatisNames.class).getField("ELECTION_VIEW").get(null);
+    ((Field) view.getClass().getMethod("asField").invoke(view)).setAccessible(false);
+
+    assertStartFails(copies, directory, "--enable-final-field-mutation=ALL-UNNAMED");
+  }
+
+  private static void assertStartFails(Misspelling copies, Path directory, String... texts)
+      throws ReflectiveOperationException {
     // Ratis keeps the first class loader that it sees, which must not be this test's.
     var _ = ReflectionUtils.getClassLoader();
     StoreConfig config =
         StoreConfig.of("test", "n1", List.of(new Member("n1", "127.0.0.1", 7001)), directory)
             .withAllowUnsupportedRatis(true);
-    Method run =
-        new Misspelling(name).copyOf(StartChecks.class).getMethod("run", StoreConfig.class);
+    Method run = copies.copyOf(StartChecks.class).getMethod("run", StoreConfig.class);
 
     assertThatThrownBy(() -> run.invoke(null, config))
         .cause()
         .isInstanceOf(StoreStartException.class)
-        .hasMessageContainingAll("lease safety", name + "X", "use Ratis " + RatisVersion.SUPPORTED);
+        .hasMessageContaining("lease safety")
+        .hasMessageContainingAll(texts);
   }
 
   @ParameterizedTest
