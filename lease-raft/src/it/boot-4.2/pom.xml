@@ -33,6 +33,7 @@
       <artifactId>lease-raft</artifactId>
       <version>${leasehold.version}</version>
     </dependency>
+    <!-- In the version that Spring Boot manages, as in users' applications. -->
     <dependency>
       <groupId>com.google.protobuf</groupId>
       <artifactId>protobuf-java</artifactId>
