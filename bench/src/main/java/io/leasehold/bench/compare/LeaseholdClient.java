@@ -1,5 +1,6 @@
 package io.leasehold.bench.compare;
 
+import io.leasehold.TimedLease;
 import io.leasehold.Checkpoint;
 import io.leasehold.Lease;
 import io.leasehold.LeaseEvent;
@@ -46,6 +47,10 @@ public final class LeaseholdClient implements MemberClient {
   @Override
   public Contender contender(String lease) {
     return contender(provider, lease, owner);
+  }
+
+  public Contender timed(String lease) {
+    return new Timed(provider.timedLease(lease, owner).orElseThrow());
   }
 
   public LeaseProvider provider() {
@@ -123,6 +128,24 @@ public final class LeaseholdClient implements MemberClient {
   public void close() {
     watches.forEach(Subscription::close);
     onClose.run();
+  }
+
+  private record Timed(TimedLease lease) implements Contender {
+
+    @Override
+    public CompletionStage<Boolean> acquire() {
+      return lease.acquire(TTL);
+    }
+
+    @Override
+    public CompletionStage<Boolean> acquire(Duration maxWait) {
+      throw new UnsupportedOperationException("a timed lease has no queue");
+    }
+
+    @Override
+    public CompletionStage<?> release() {
+      return lease.release();
+    }
   }
 
   private record Handle(Lease lease) implements Contender {

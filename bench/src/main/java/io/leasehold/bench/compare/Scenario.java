@@ -12,6 +12,7 @@ public enum Scenario {
   SPREAD_256(Workload.SPREAD, 256, Setting.LOOPBACK),
   HANDOVER(Workload.HANDOVER, Site.NODES, Setting.LOOPBACK),
   REMOTE_64(Workload.REMOTE, 64, Setting.LOOPBACK),
+  REMOTE_1(Workload.REMOTE, 1, Setting.LOOPBACK),
   DC_64(Workload.LEADER, 64, Setting.DATA_CENTRE),
   DC_1(Workload.LEADER, 1, Setting.DATA_CENTRE),
   DC_HANDOVER(Workload.HANDOVER, Site.NODES, Setting.DATA_CENTRE),
@@ -59,7 +60,7 @@ public enum Scenario {
     return switch (workload) {
       case LEADER, NEW_NAMES -> leader;
       case SPREAD, HANDOVER -> caller % Site.NODES;
-      case REMOTE -> caller % remoteConnections;
+      case REMOTE -> callers == 1 ? leader : caller % remoteConnections;
     };
   }
 
@@ -69,7 +70,7 @@ public enum Scenario {
           case LEADER -> (callers == 1 ? "1 caller" : callers + " callers") + " on the leader";
           case NEW_NAMES -> callers + " callers, ever-new names";
           case SPREAD -> callers + " callers on three nodes";
-          case REMOTE -> callers + " remote callers";
+          case REMOTE -> callers == 1 ? "1 remote caller" : callers + " remote callers";
           case HANDOVER -> "Hand-overs between nodes";
         };
     return switch (setting) {

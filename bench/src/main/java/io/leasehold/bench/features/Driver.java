@@ -95,7 +95,12 @@ final class Driver {
     }
     IntFunction<MemberClient> connector =
         via == Via.HTTP ? _ -> new HttpCaller(httpPort) : endpoint::connect;
-    return new Workload(size, name, connector, scope).prepare(feature, site.folder());
+    Workload workload = new Workload(size, name, connector, scope);
+    if (via == Via.HTTP && Store.named(site.store()) instanceof Peer peer) {
+      int port = endpoint.clientPorts().get(Patience.until("an election", Trial.LIMIT, endpoint::leader));
+      return workload.cycles(lease -> peer.httpContender(port, lease));
+    }
+    return workload.prepare(feature, site.folder());
   }
 
   private void closeTrial() {

@@ -6,6 +6,7 @@ import java.util.Locale;
 /** A timed feature, with its usual size and the interfaces that offer it. */
 public enum Feature {
   LOCKS(200, Via.EMBEDDED, Via.REMOTE, Via.HTTP),
+  TIMED(200, Via.EMBEDDED, Via.REMOTE),
   QUEUE(30, Via.values()),
   SEMAPHORE(30, Via.EMBEDDED, Via.REMOTE, Via.COMMAND),
   READ_WRITE(30, Via.EMBEDDED, Via.REMOTE),

@@ -23,7 +23,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
 
 /** A client of Leasehold's HTTP API. Its leases are not renewed, and outlast a trial. */
-final class HttpCaller implements MemberClient {
+public final class HttpCaller implements MemberClient {
 
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final HttpClient HTTP =
@@ -120,8 +120,13 @@ final class HttpCaller implements MemberClient {
   }
 
   private CompletionStage<JsonNode> post(String path, Map<String, String> fields) {
+    return post(URI.create(root + "/leases/" + path), fields);
+  }
+
+  /** Sends JSON. Other stores use this too, so that all pay for the same HTTP client. */
+  public static CompletionStage<JsonNode> post(URI uri, Map<String, ?> fields) {
     return json(
-        request("/leases/" + path)
+        HttpRequest.newBuilder(uri)
             .header("Content-Type", "application/json")
             .POST(BodyPublishers.ofString(JSON.valueToTree(fields).toString())));
   }

@@ -1,11 +1,17 @@
 package io.leasehold.bench.features;
 
+import io.leasehold.bench.compare.Contender;
 import io.leasehold.bench.compare.Store;
 
 /** Another store that has some of the features. */
 public interface Peer extends Store {
 
   boolean offers(Feature feature, Via via);
+
+  /** Returns a contender that calls a member over HTTP, if the store offers locks in that way. */
+  default Contender httpContender(int port, String lease) {
+    throw new UnsupportedOperationException(name() + " has no HTTP API");
+  }
 
   /**
    * Returns the command for a feature that is offered on the command line, with spaces between its

@@ -1,5 +1,6 @@
 package io.leasehold.bench.features;
 
+import java.util.function.Function;
 import io.leasehold.bench.compare.Contender;
 import io.leasehold.bench.compare.LeaseholdClient;
 import io.leasehold.bench.compare.MemberClient;
@@ -42,7 +43,8 @@ record Workload(int size, String name, IntFunction<MemberClient> connector, Scop
 
   Trial prepare(Feature feature, Path folder) throws Exception {
     return switch (feature) {
-      case LOCKS -> locks();
+      case LOCKS -> cycles(connect()::contender);
+      case TIMED -> cycles(leasehold()::timed);
       case QUEUE -> waiters(1, (client, _) -> queue(client.contender(name)));
       case SEMAPHORE -> waiters(RecipeLock.PERMITS, (client, _) -> recipe(client, Access.PERMIT));
       case READ_WRITE ->
@@ -93,9 +95,8 @@ record Workload(int size, String name, IntFunction<MemberClient> connector, Scop
     return List.of(clients);
   }
 
-  private Trial locks() {
-    MemberClient client = connect();
-    return Trial.of(() -> scope.forEach(size, i -> cycle(client.contender(name + i))));
+  Trial cycles(Function<String, Contender> contenders) {
+    return Trial.of(() -> scope.forEach(size, i -> cycle(contenders.apply(name + i))));
   }
 
   /** All waiters arrive while the lease is held. Then each releases as soon as it is served. */

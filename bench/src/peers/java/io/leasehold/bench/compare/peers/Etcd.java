@@ -55,11 +55,17 @@ public final class Etcd implements Peer {
   @Override
   public boolean offers(Feature feature, Via via) {
     return switch (feature) {
-      case LOCKS, WATCHES, BESIDE_WATCHES -> via == Via.REMOTE;
+      case LOCKS -> via == Via.REMOTE || via == Via.HTTP;
+      case WATCHES, BESIDE_WATCHES -> via == Via.REMOTE;
       case QUEUE, LISTING -> via == Via.REMOTE || via == Via.COMMAND;
       case BACKUP, STATUS, RUN, START -> via == Via.COMMAND;
-      case SEMAPHORE, READ_WRITE, PARTITIONS, JOBS -> false;
+      default -> false;
     };
+  }
+
+  @Override
+  public Contender httpContender(int port, String lease) {
+    return new EtcdGatewayLock(port, lease);
   }
 
   @Override
