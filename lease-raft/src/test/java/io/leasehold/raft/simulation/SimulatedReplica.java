@@ -228,13 +228,17 @@ final class SimulatedReplica {
     }
   }
 
+  boolean isGateOpen() {
+    return table.state().memory().isGateOpen();
+  }
+
   /**
    * Appends the gate's entry, once per term. Its timestamp is void and it has no append delay, so
    * that it draws no random number and a group of this release is never ready with a closed gate.
    */
   private void openGate() {
     if (gateAppendedInTerm != leadsInTerm
-        && !table.state().memory().isGateOpen()
+        && !isGateOpen()
         && group.allMembersRead(OPEN_GATE)) {
       gateAppendedInTerm = leadsInTerm;
       var _ =

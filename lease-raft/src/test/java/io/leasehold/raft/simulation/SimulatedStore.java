@@ -50,6 +50,11 @@ final class SimulatedStore implements MinimalStore, Combiner.Log {
   }
 
   @Override
+  public boolean isGateOpen() {
+    return replica.isGateOpen();
+  }
+
+  @Override
   public String node() {
     return replica.node();
   }

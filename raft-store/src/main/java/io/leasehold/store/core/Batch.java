@@ -66,6 +66,11 @@ public record Batch(Optional<Origin> origin, List<Command> commands) {
     }
   }
 
+  /** Whether this batch of a session does nothing but close it. */
+  public boolean closesSession() {
+    return origin.isPresent() && commands.equals(List.of(new Command.CloseSession()));
+  }
+
   boolean abandonsSession() {
     return commands.size() == 1 && commands.getFirst() instanceof Command.AbandonSession;
   }

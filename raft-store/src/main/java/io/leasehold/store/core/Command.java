@@ -20,7 +20,11 @@ public sealed interface Command {
     }
   }
 
-  /** Ends the batch's session and frees all its leases in one entry. For small sessions only. */
+  /**
+   * Ends the batch's session and frees all its leases in one entry. For small sessions only. It
+   * acts as {@link AbandonSession} once the entry's earlier closes have ended a full batch of
+   * claims, which limits the cost of a shared entry.
+   */
   record CloseSession() implements Command {}
 
   /**

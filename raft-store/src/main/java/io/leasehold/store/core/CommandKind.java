@@ -43,7 +43,7 @@ public final class CommandKind<C extends Command> {
   /** The cost of applying a command. */
   public enum Cost {
     CONSTANT,
-    /** The cost grows with the session's claims, so the batch gets a log entry of its own. */
+    /** The cost grows with the session's claims, which restricts the sharing of a log entry. */
     WHOLE_SESSION
   }
 

@@ -1,6 +1,7 @@
 package io.leasehold.store.core;
 
 import static java.util.Objects.requireNonNull;
+import static java.util.function.Predicate.not;
 
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -140,7 +141,7 @@ public final class LeaseMachine {
 
     @Override
     public BatchReply reply(Transaction transaction, Entry entry) {
-      Optional<Session> after = transaction.session(session.id());
+      Optional<Session> after = transaction.session(session.id()).filter(not(Session::isClosed));
       BatchReply reply =
           new BatchReply(
               BatchReply.Status.APPLIED,

@@ -15,6 +15,9 @@ final class LeaseRules {
   private final Limits limits;
   private final Grants grants;
 
+  /** The claims that the closes of this entry have ended. */
+  private int closedClaims;
+
   LeaseRules(Transaction transaction, Limits limits, Grants grants) {
     this.transaction = transaction;
     this.limits = limits;
@@ -252,8 +255,13 @@ final class LeaseRules {
   }
 
   Reply closeSession(SessionId id) {
-    // Leave the queues first, so that no lease is handed over to the closing session.
+    if (closedClaims >= limits.commandsPerBatch()) {
+      transaction.session(id).map(Session::closed).ifPresent(transaction::put);
+      return new Reply.SessionClosed();
+    }
     List<Claim> claims = transaction.claims(id);
+    closedClaims += claims.size();
+    // Leave the queues first, so that no lease is handed over to the closing session.
     for (Claim claim : claims) {
       transaction
           .lease(claim.name())

@@ -22,6 +22,8 @@ final class CombinedRulesTest {
 
   private static final Limits LIMITS = new Limits(3, 10, 10, 10, 1, 100);
 
+  private static final Command CLOSE = new Command.CloseSession();
+
   private final Scenario scenario = new Scenario(LIMITS).opened(A, B, C);
 
   @Test
@@ -102,6 +104,34 @@ final class CombinedRulesTest {
                 .replies())
         .flatExtracting(BatchReply::replies)
         .containsExactly(new Reply.Granted(71), new Reply.Granted(72));
+  }
+
+  @Test
+  void closePassesOnALeaseThatAnEarlierCloseHandedOver() {
+    scenario.with(A, acquire("a", 1)).with(B, queue("b", 1)).with(C, queue("c", 1));
+
+    EntryOutcome outcome = apply(batch(C), batch(A, CLOSE), batch(B, CLOSE));
+
+    assertThat(outcome.replies().getFirst().news()).containsExactly(granted(C, "c", 3, 1));
+    assertThat(scenario.table().sessions()).extracting(Session::id).containsExactly(C);
+  }
+
+  @Test
+  void closeAbandonsItsSessionOnceTheEntryHasEndedAFullBatchOfClaims() {
+    for (int i = 0; i < LIMITS.commandsPerBatch(); i++) {
+      scenario.send(A, new Command.Acquire("other" + i, "a", 1_000_000_000, 1, false, false));
+    }
+    scenario.send(B, acquire("b", 1));
+
+    EntryOutcome outcome = apply(batch(A, CLOSE), batch(B, CLOSE));
+
+    assertThat(outcome.replies().getLast()).isEqualTo(outcome.replies().getFirst());
+    assertThat(scenario.table().session(A)).isEmpty();
+    assertThat(scenario.table().session(B).orElseThrow().isClosed()).isTrue();
+    assertThat(scenario.apply(batch(B, CLOSE)).reply().status())
+        .isEqualTo(BatchReply.Status.SESSION_UNKNOWN);
+    assertThat(apply(batch(C, acquire("c", 1))).replies().getFirst().replies())
+        .containsExactly(new Reply.Granted(5));
   }
 
   @Test

@@ -35,6 +35,9 @@ final class HoldBatches {
   /** Lets a barrier wait for the batch that follows it, so that they share an entry. */
   private static final Duration BARRIER_DELAY = Duration.ofMillis(100);
 
+  /** Lets the close of an empty session share the entry of its caller's next request. */
+  private static final Duration CLOSE_DELAY = Duration.ofMillis(10);
+
   private final LeaseStore store;
   private final ClientRuntime runtime;
   private final SessionCloses closes;
@@ -51,7 +54,7 @@ final class HoldBatches {
   /** Supplies the index of an entry that was proposed after this call. */
   void afterBarrier(BooleanSupplier wanted, LongConsumer next) {
     runtime.continueWith(
-        send(BARRIER, wanted),
+        send(BARRIER, Duration.ZERO, wanted),
         (reply, _) -> requireNonNull(reply).ifPresent(applied -> next.accept(applied.index())));
   }
 
@@ -98,7 +101,7 @@ final class HoldBatches {
     Runnable send =
         () ->
             runtime.continueWith(
-                send(Batch.of(session, index + 1, commands), wanted),
+                send(Batch.of(session, index + 1, commands), Duration.ZERO, wanted),
                 (reply, _) -> requireNonNull(reply).ifPresent(next));
     if (index == 0) {
       closes.open(wanted, send);
@@ -114,11 +117,20 @@ final class HoldBatches {
    * @return completes with whether the store confirmed it in time
    */
   CompletableFuture<Boolean> close(SessionId session, Duration retryFor) {
+    return close(session, Duration.ZERO, retryFor);
+  }
+
+  /** Ends a session that has no claim, for which nobody waits. */
+  void closeEmpty(SessionId session, Duration retryFor) {
+    var _ = close(session, CLOSE_DELAY, retryFor);
+  }
+
+  private CompletableFuture<Boolean> close(SessionId session, Duration delay, Duration retryFor) {
     long endNanos = runtime.nowNanos() + retryFor.toNanos();
     Batch batch = Batch.of(session, Long.MAX_VALUE, List.of(new Command.CloseSession()));
     return closes.close(
         session,
-        () -> send(batch, () -> runtime.nowNanos() - endNanos < 0).thenApply(Optional::isPresent));
+        () -> send(batch, delay, () -> runtime.nowNanos() - endNanos < 0).thenApply(Optional::isPresent));
   }
 
   /** See {@link SessionCloses#flush}. */
@@ -126,9 +138,9 @@ final class HoldBatches {
     return closes.flush();
   }
 
-  private CompletableFuture<Optional<BatchReply>> send(Batch batch, BooleanSupplier wanted) {
+  private CompletableFuture<Optional<BatchReply>> send(Batch batch, Duration delay, BooleanSupplier wanted) {
     return RetriedBatch.<BatchReply>send(
-            runtime, attempt -> store.proposeCombined(batch, attempt, Duration.ZERO), wanted)
+            runtime, attempt -> store.proposeCombined(batch, attempt, delay), wanted)
         .thenApply(reply -> reply.map(this::seen));
   }
 

@@ -173,7 +173,7 @@ public final class Holds implements AutoCloseable {
         List.of(new Command.Release(name, id.token())),
         reply -> {
           if (reply.status() == BatchReply.Status.APPLIED && reply.heldDigest() == 0) {
-            var _ = batches.close(session, context.settings().requestTimeout());
+            batches.closeEmpty(session, context.settings().requestTimeout());
           }
           return reply.replies().contains(new Reply.Released(id.token()));
         });

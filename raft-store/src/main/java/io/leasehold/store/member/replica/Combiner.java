@@ -142,6 +142,9 @@ public final class Combiner implements LeaseStore.Watcher {
   /** Makes single attempts, which may never complete. */
   public interface Log {
 
+    /** Whether the log accepts entries of format 3. */
+    boolean isGateOpen();
+
     CompletionStage<BatchReply> propose(Batch batch, ByteString encoded, int attempt);
 
     /**
@@ -169,7 +172,7 @@ public final class Combiner implements LeaseStore.Watcher {
     long number;
     int commands;
 
-    /** The streak of each session whose batch has commands, as opposed to a plain renewal. */
+    /** The streak of each session whose batch has commands, and that may call again. */
     final Map<SessionId, Integer> active = new HashMap<>();
 
     int busy;
@@ -192,7 +195,7 @@ public final class Combiner implements LeaseStore.Watcher {
       if (requests.put(request.session(), request) == null) {
         commands += request.batch().commands().size();
         bytes += request.bytes().size();
-        if (!request.batch().commands().isEmpty()) {
+        if (!request.batch().commands().isEmpty() && !request.batch().closesSession()) {
           active.put(request.session(), streak);
           busy += streak == BusySessions.STREAK ? 1 : 0;
         }
@@ -215,7 +218,7 @@ public final class Combiner implements LeaseStore.Watcher {
       return CompletableFuture.failedFuture(
           new ProposeException("the batch was rejected: " + e.getMessage(), true, e));
     }
-    if (bytes.size() > BYTES_MAX || !CombinedCodec.isCombinable(batch)) {
+    if (bytes.size() > BYTES_MAX || !(CombinedCodec.isCombinable(batch) || (batch.closesSession() && log.isGateOpen()))) {
       return attempt(() -> log.propose(batch, bytes, attempt));
     }
     Request request = new Request(batch, bytes, attempt, new CompletableFuture<>());

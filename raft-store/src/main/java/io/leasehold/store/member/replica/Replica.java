@@ -291,6 +291,11 @@ public final class Replica implements LeaseStore, AutoCloseable {
   private final class CombinedLog implements Combiner.Log {
 
     @Override
+    public boolean isGateOpen() {
+      return parts.stateMachine.isGateOpen();
+    }
+
+    @Override
     public CompletionStage<BatchReply> propose(Batch batch, ByteString encoded, int attempt) {
       return Replica.this.propose(batch, encoded, attempt);
     }

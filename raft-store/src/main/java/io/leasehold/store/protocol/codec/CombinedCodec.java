@@ -21,6 +21,9 @@ public final class CombinedCodec {
   /** The entry format that introduced combined entries. */
   public static final int FORMAT = 2;
 
+  /** The entry format from which a batch that only closes its session may share an entry. */
+  private static final int FORMAT_WITH_CLOSES = 3;
+
   /** The maximum number of batches in an entry. Part of the format. */
   public static final int BATCHES_MAX = 512;
 
@@ -37,8 +40,9 @@ public final class CombinedCodec {
   private CombinedCodec() {}
 
   /**
-   * Whether a batch may share an entry. The leader's own batches may not, nor may those that list
-   * or close a session: their cost grows with its claims, and a later batch could outdate the list.
+   * Whether a batch may share an entry of format 2. The leader's own batches may not, nor may those
+   * that list or close a session: their cost grows with its claims, and a later batch could outdate
+   * the list.
    */
   public static boolean isCombinable(Batch batch) {
     for (Command command : batch.commands()) {
@@ -47,6 +51,11 @@ public final class CombinedCodec {
       }
     }
     return batch.origin().isPresent();
+  }
+
+  /** Returns the lowest format in which these batches can share an entry. */
+  static int format(List<Batch> batches) {
+    return batches.stream().anyMatch(Batch::closesSession) ? FORMAT_WITH_CLOSES : FORMAT;
   }
 
   /** Joins two or more encoded batches. */
@@ -76,7 +85,7 @@ public final class CombinedCodec {
     Set<SessionId> sessions = new HashSet<>();
     int commands = 0;
     for (Batch batch : batches) {
-      if (!isCombinable(batch) || !sessions.add(batch.origin().orElseThrow().session())) {
+      if (!(isCombinable(batch) || batch.closesSession()) || !sessions.add(batch.origin().orElseThrow().session())) {
         throw new MalformedFieldException("batch " + batch.origin() + " needs its own entry");
       }
       commands += batch.commands().size();

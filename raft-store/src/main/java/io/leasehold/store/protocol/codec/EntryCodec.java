@@ -27,7 +27,7 @@ public final class EntryCodec {
 
   /** Returns the lowest format of an entry with these batches. */
   public int format(List<Batch> contents) {
-    int format = contents.size() > 1 ? CombinedCodec.FORMAT : 1;
+    int format = contents.size() > 1 ? CombinedCodec.format(contents) : 1;
     for (Batch batch : contents) {
       format = Math.max(format, batches.format(batch));
     }

@@ -35,6 +35,7 @@ final class CombinerTest {
   private final BatchCodec codec = new BatchCodec(Limits.DEFAULT);
   private final List<Sent> sent = new ArrayList<>();
   private Duration commitTime = Duration.ofMillis(1);
+  private boolean gateOpen;
   private final Combiner combiner =
       new Combiner(new RecordingLog(), codec, () -> commitTime, time, time);
 
@@ -348,6 +349,18 @@ final class CombinerTest {
     assertThat(sizes()).containsExactly(1, 2);
   }
 
+  @ParameterizedTest
+  @CsvSource({"true, 1", "false, 3"})
+  void closesShareAnEntryOnlyBehindTheGate(boolean open, int entries) {
+    gateOpen = open;
+
+    propose(1, DELAY, new Command.CloseSession());
+    propose(2, DELAY, new Command.CloseSession());
+    propose(3, Duration.ZERO, RELEASE);
+
+    assertThat(sizes()).hasSize(entries);
+  }
+
   @Test
   void rejectedEntryIsResentBatchByBatch() {
     CompletionStage<BatchReply> bad = propose(1, DELAY);
@@ -418,6 +431,11 @@ final class CombinerTest {
   private record Sent(int size, CompletableFuture<List<BatchReply>> replies) {}
 
   private final class RecordingLog implements Combiner.Log {
+
+    @Override
+    public boolean isGateOpen() {
+      return gateOpen;
+    }
 
     @Override
     public CompletionStage<BatchReply> propose(Batch batch, ByteString encoded, int attempt) {

@@ -41,6 +41,16 @@ final class CombinedCodecTest {
   }
 
   @Test
+  void closeNeedsFormatThreeOnlyInASharedEntry() {
+    Batch close = batch(2, new Command.CloseSession());
+    List<Batch> shared = List.of(batch(1), close);
+
+    assertThat(entries.format(List.of(close))).isEqualTo(1);
+    assertThat(entries.format(shared)).isEqualTo(3);
+    assertThat(CombinedCodec.decodeBatches(codec, join(shared))).isEqualTo(shared);
+  }
+
+  @Test
   void singleBatchDecoderRejectsCombinedBatches() {
     assertThatThrownBy(() -> codec.decode(join(List.of(batch(1), batch(2)))))
         .isInstanceOf(MalformedBatchException.class);
@@ -55,7 +65,8 @@ final class CombinedCodecTest {
     assertRejected(List.of(batch(1), batch(1)), "own entry");
     assertRejected(List.of(batch(1), Batch.ofStore(List.of())), "own entry");
     assertRejected(List.of(batch(1), batch(2, new Command.Reconcile())), "own entry");
-    assertRejected(List.of(batch(1), batch(2, new Command.CloseSession())), "own entry");
+    assertRejected(List.of(batch(1), batch(2, new Command.CloseSession(), release)), "own entry");
+    assertRejected(List.of(batch(1), Batch.ofStore(List.of(new Command.CloseSession()))), "own entry");
     assertRejected(List.of(full, batch(1, release)), "2001 commands");
     assertRejected(IntStream.range(0, 513).mapToObj(i -> batch(i)).toList(), "513 parts");
   }
