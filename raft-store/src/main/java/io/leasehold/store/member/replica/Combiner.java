@@ -172,7 +172,7 @@ public final class Combiner implements LeaseStore.Watcher {
     long number;
     int commands;
 
-    /** The streak of each session whose batch has commands, and that may call again. */
+    /** The streak of each session whose batch {@linkplain Combiner#isActive is active}. */
     final Map<SessionId, Integer> active = new HashMap<>();
 
     int busy;
@@ -188,14 +188,14 @@ public final class Combiner implements LeaseStore.Watcher {
           && !requests.containsKey(request.session());
     }
 
-    void add(Request request, long latestNanos, int streak) {
+    void add(Request request, long latestNanos, boolean isActive, int streak) {
       if (requests.isEmpty() || latestNanos - dueNanos < 0) {
         dueNanos = latestNanos;
       }
       if (requests.put(request.session(), request) == null) {
         commands += request.batch().commands().size();
         bytes += request.bytes().size();
-        if (!request.batch().commands().isEmpty() && !request.batch().closesSession()) {
+        if (isActive) {
           active.put(request.session(), streak);
           busy += streak == BusySessions.STREAK ? 1 : 0;
         }
@@ -218,7 +218,8 @@ public final class Combiner implements LeaseStore.Watcher {
       return CompletableFuture.failedFuture(
           new ProposeException("the batch was rejected: " + e.getMessage(), true, e));
     }
-    if (bytes.size() > BYTES_MAX || !(CombinedCodec.isCombinable(batch) || (batch.closesSession() && log.isGateOpen()))) {
+    if (bytes.size() > BYTES_MAX
+        || !(CombinedCodec.isCombinable(batch) || (batch.closesSession() && log.isGateOpen()))) {
       return attempt(() -> log.propose(batch, bytes, attempt));
     }
     Request request = new Request(batch, bytes, attempt, new CompletableFuture<>());
@@ -238,12 +239,20 @@ public final class Combiner implements LeaseStore.Watcher {
       }
       long now = ticker.nanos();
       long latest = now + (delay.isNegative() ? 0 : delay.toNanos());
-      queued.add(request, latest, busySessions.streak(request.session(), now));
+      queued.add(request, latest, isActive(batch, delay), busySessions.streak(request.session(), now));
       due = takeIfDue();
     }
     send(full);
     send(due);
     return request.reply();
+  }
+
+  /**
+   * Whether a caller may send its next batch as soon as this one is answered. None does after a
+   * plain renewal, or after a close that may be delayed.
+   */
+  private static boolean isActive(Batch batch, Duration delay) {
+    return !batch.commands().isEmpty() && !(batch.closesSession() && delay.isPositive());
   }
 
   /** Stops waiting for the entries that were sent to the previous leader. */

@@ -72,6 +72,20 @@ final class CombinerTest {
   }
 
   @Test
+  void entryDoesNotWaitForTheSessionsWhoseCloseWasDelayed() {
+    gateOpen = true;
+    for (int session = 1; session <= 4; session++) {
+      propose(session, DELAY, new Command.CloseSession());
+    }
+    time.advance(DELAY.plus(Combiner.LINGER_MAX));
+    respond(0, 1, 2, 3, 4);
+
+    propose(5, Duration.ZERO, RELEASE);
+
+    assertThat(sizes()).containsExactly(4, 1);
+  }
+
+  @Test
   void renewalsWaitForTheEarliestDeadlineOrAnUrgentBatch() {
     propose(1, DELAY.multipliedBy(2));
     propose(2, DELAY);
