@@ -37,8 +37,8 @@ final class HoldRequests {
   }
 
   /**
-   * Denies a poll for a held lease with one read if it can. An attempt would open and close a
-   * session, and the close takes a log entry of its own.
+   * Denies a poll for a held lease with one read if it can. An attempt would also open and close a
+   * session.
    */
   void acquire(Exchange exchange, LeaseSettings settings, Duration wait) {
     if (!wait.isZero() || settings.reclaim() || !contended.contains(settings.name())) {
