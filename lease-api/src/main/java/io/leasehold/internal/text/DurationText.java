@@ -13,6 +13,7 @@ public final class DurationText {
 
   private static final int LENGTH_MAX = 100;
 
+  private static final Pattern SPACE = Pattern.compile("[\\h\\uFEFF]");
   private static final Pattern TERM =
       Pattern.compile("(\\d+(?:\\.\\d+)?|\\.\\d+)\\h*(\\p{L}+)\\h*");
 
@@ -27,7 +28,7 @@ public final class DurationText {
    *     the setting
    */
   public static Duration parse(String text) {
-    String value = text.replaceAll("[\\h\\uFEFF]", " ").strip().toLowerCase(Locale.ROOT);
+    String value = SPACE.matcher(text).replaceAll(" ").strip().toLowerCase(Locale.ROOT);
     if (value.isEmpty() || value.length() > LENGTH_MAX || value.contains("-")) {
       throw malformed(text);
     }
@@ -80,9 +81,9 @@ public final class DurationText {
       BigDecimal unitSeconds = BigDecimal.valueOf(unit.getDuration().toNanos(), 9);
       seconds = seconds.add(new BigDecimal(term.group(1)).multiply(unitSeconds));
     }
+    long whole = seconds.toBigInteger().longValueExact();
     return Duration.ofSeconds(
-        seconds.toBigInteger().longValueExact(),
-        seconds.remainder(BigDecimal.ONE).movePointRight(9).longValueExact());
+        whole, seconds.subtract(BigDecimal.valueOf(whole)).movePointRight(9).longValueExact());
   }
 
   private static ChronoUnit unit(String name, String text) {
