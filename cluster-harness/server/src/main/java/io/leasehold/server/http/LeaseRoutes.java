@@ -1,5 +1,7 @@
 package io.leasehold.server.http;
 
+import java.util.function.Supplier;
+import io.leasehold.Subscription;
 import io.leasehold.LeaseInspector;
 import io.leasehold.LeaseLimits;
 import io.leasehold.LeaseSettings;
@@ -105,28 +107,29 @@ final class LeaseRoutes {
       meters.acquireEnded("cancelled");
       return;
     }
+    Supplier<Subscription> reserve = () -> () -> {};
+    Runnable start;
+    if (requestId.isPresent()) {
+      // A repeat must find its grant even if that has used up its identity's limit.
+      var repeatable =
+          new RepeatableRequest(requestId.get(), () -> admission.reserveHold(exchange, wait));
+      start = () -> holds("renewal").acquire(exchange, settings, wait, repeatable);
+    } else if (callerRenews) {
+      reserve = () -> admission.usage().reserveHold(exchange, settings.reclaim());
+      start = () -> holds("renewal").acquire(exchange, settings, wait);
+    } else {
+      var request = new AcquireRequest(exchange, handles, inspector, meters);
+      start = () -> request.start(settings, wait, releaseOnShutdown);
+    }
     admission.acquire(
         exchange,
         Owner.of(exchange.caller().identity(), settings.name(), fields)
             .map(owner -> new WorkBudget.Ordering(owner, () -> cancelledByRelease(exchange))),
         wait,
-        () ->
-            callerRenews && requestId.isEmpty()
-                ? admission.usage().reserveHold(exchange, settings.reclaim())
-                : () -> {},
+        reserve,
         () -> {
           exchange.whenDone(acquires.take(exchange)::close);
-          if (requestId.isPresent()) {
-            // A repeat must find its grant even if that has used up its identity's limit.
-            var repeatable =
-                new RepeatableRequest(requestId.get(), () -> admission.reserveHold(exchange, wait));
-            holds("renewal").acquire(exchange, settings, wait, repeatable);
-          } else if (callerRenews) {
-            holds("renewal").acquire(exchange, settings, wait);
-          } else {
-            new AcquireRequest(exchange, handles, inspector, meters)
-                .start(settings, wait, releaseOnShutdown);
-          }
+          start.run();
         });
   }
 

@@ -191,7 +191,7 @@ final class RaftTimedLease implements TimedLease {
   private CompletionStage<Boolean> moveTo(
       TimedSession session, TimedGrant held, Duration ttl, PendingCall call) {
     long sentNanos = runtime.nowNanos();
-    // The first command shows, within the same log entry, whether the old grant still exists.
+    // The probe shows, within the same log entry, whether the old grant still exists.
     return session
         .send(List.of(acquireCommand(ttl, 1, false), acquireCommand(ttl, 2, true)))
         .thenCompose(replies -> {
@@ -199,16 +199,18 @@ final class RaftTimedLease implements TimedLease {
             call.fail("its session expired before the request arrived; retry");
             return completedFuture(false);
           }
+          Reply probe = replies.getFirst();
+          Reply reclaim = replies.getLast();
           boolean wasHeld =
-              replies.get(0) instanceof Reply.HeldByOther before && before.token() == held.token();
-          if (wasHeld && replies.get(1) instanceof Reply.Granted granted) {
+              probe instanceof Reply.HeldByOther before && before.token() == held.token();
+          if (wasHeld && reclaim instanceof Reply.Granted granted) {
             calls.closeEmpty(held.session());
             grant = new TimedGrant(session, granted.token(), ttl);
             return confirmed(ttl, sentNanos, call);
           }
-          if (wasHeld || replies.get(0) instanceof Reply.Refused) {
+          if (wasHeld || probe instanceof Reply.Refused) {
             // The old grant may still guard running work, so it must keep its expiry.
-            call.reject(reasonFor(replies.get(1)));
+            call.reject(reasonFor(reclaim));
             return discard(session);
           }
           var _ = dropGrant();
