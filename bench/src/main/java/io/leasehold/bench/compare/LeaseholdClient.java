@@ -1,6 +1,5 @@
 package io.leasehold.bench.compare;
 
-import io.leasehold.TimedLease;
 import io.leasehold.Checkpoint;
 import io.leasehold.Lease;
 import io.leasehold.LeaseEvent;
@@ -9,6 +8,7 @@ import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
 import io.leasehold.LeaseStatus;
 import io.leasehold.Subscription;
+import io.leasehold.TimedLease;
 import io.leasehold.lock.LeaseSemaphore;
 import io.leasehold.lock.ReadWriteLease;
 import io.leasehold.raft.ClusterAdmin;

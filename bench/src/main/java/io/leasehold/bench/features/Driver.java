@@ -97,7 +97,8 @@ final class Driver {
         via == Via.HTTP ? _ -> new HttpCaller(httpPort) : endpoint::connect;
     Workload workload = new Workload(size, name, connector, scope);
     if (via == Via.HTTP && Store.named(site.store()) instanceof Peer peer) {
-      int port = endpoint.clientPorts().get(Patience.until("an election", Trial.LIMIT, endpoint::leader));
+      int port =
+          endpoint.clientPorts().get(Patience.until("an election", Trial.LIMIT, endpoint::leader));
       return workload.cycles(lease -> peer.httpContender(port, lease));
     }
     return workload.prepare(feature, site.folder());

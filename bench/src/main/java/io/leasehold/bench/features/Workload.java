@@ -1,6 +1,5 @@
 package io.leasehold.bench.features;
 
-import java.util.function.Function;
 import io.leasehold.bench.compare.Contender;
 import io.leasehold.bench.compare.LeaseholdClient;
 import io.leasehold.bench.compare.MemberClient;
@@ -14,6 +13,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.function.IntFunction;
 
 /**

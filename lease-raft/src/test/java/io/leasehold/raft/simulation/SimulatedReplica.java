@@ -237,9 +237,7 @@ final class SimulatedReplica {
    * that it draws no random number and a group of this release is never ready with a closed gate.
    */
   private void openGate() {
-    if (gateAppendedInTerm != leadsInTerm
-        && !isGateOpen()
-        && group.allMembersRead(OPEN_GATE)) {
+    if (gateAppendedInTerm != leadsInTerm && !isGateOpen() && group.allMembersRead(OPEN_GATE)) {
       gateAppendedInTerm = leadsInTerm;
       var _ =
           group.log().append(node, leadsInTerm, new LeaderDuties.Reading(0, 0), 0, OPEN_GATE, 0);

@@ -1,11 +1,10 @@
 package io.leasehold.server.http;
 
-import java.util.function.Supplier;
-import io.leasehold.Subscription;
 import io.leasehold.LeaseInspector;
 import io.leasehold.LeaseLimits;
 import io.leasehold.LeaseSettings;
 import io.leasehold.LeaseStatus;
+import io.leasehold.Subscription;
 import io.leasehold.internal.text.DurationFormat;
 import io.leasehold.internal.text.Quoted;
 import io.leasehold.raft.internal.hold.RepeatableRequest;
@@ -25,6 +24,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 
 /** The routes of a single lease. Confined to the event loop. */
 final class LeaseRoutes {

@@ -130,7 +130,9 @@ final class HoldBatches {
     Batch batch = Batch.of(session, Long.MAX_VALUE, List.of(new Command.CloseSession()));
     return closes.close(
         session,
-        () -> send(batch, delay, () -> runtime.nowNanos() - endNanos < 0).thenApply(Optional::isPresent));
+        () ->
+            send(batch, delay, () -> runtime.nowNanos() - endNanos < 0)
+                .thenApply(Optional::isPresent));
   }
 
   /** See {@link SessionCloses#flush}. */
@@ -138,7 +140,8 @@ final class HoldBatches {
     return closes.flush();
   }
 
-  private CompletableFuture<Optional<BatchReply>> send(Batch batch, Duration delay, BooleanSupplier wanted) {
+  private CompletableFuture<Optional<BatchReply>> send(
+      Batch batch, Duration delay, BooleanSupplier wanted) {
     return RetriedBatch.<BatchReply>send(
             runtime, attempt -> store.proposeCombined(batch, attempt, delay), wanted)
         .thenApply(reply -> reply.map(this::seen));

@@ -12,8 +12,8 @@ import java.util.function.Supplier;
 
 /**
  * Limits the closes in flight, because each takes a log entry of its own until the gate is open,
- * ahead of later renewals. New sessions wait behind the queued closes, so that they cannot open faster than they close.
- * Confined to the strand.
+ * ahead of later renewals. New sessions wait behind the queued closes, so that they cannot open
+ * faster than they close. Confined to the strand.
  */
 final class SessionCloses {
 

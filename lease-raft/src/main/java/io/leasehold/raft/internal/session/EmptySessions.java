@@ -5,9 +5,10 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 
 /**
- * Closes timed sessions that hold no lease, a few at a time. Until the gate is open, each close takes a log entry of its
- * own, so the closes after many refused acquires would otherwise delay renewals. Sessions that are
- * still queued when the provider closes expire by themselves. Confined to the strand.
+ * Closes timed sessions that hold no lease, a few at a time. Until the gate is open, each close
+ * takes a log entry of its own, so the closes after many refused acquires would otherwise delay
+ * renewals. Sessions that are still queued when the provider closes expire by themselves. Confined
+ * to the strand.
  */
 public final class EmptySessions {
 

@@ -85,7 +85,8 @@ public final class CombinedCodec {
     Set<SessionId> sessions = new HashSet<>();
     int commands = 0;
     for (Batch batch : batches) {
-      if (!(isCombinable(batch) || batch.closesSession()) || !sessions.add(batch.origin().orElseThrow().session())) {
+      if (!(isCombinable(batch) || batch.closesSession())
+          || !sessions.add(batch.origin().orElseThrow().session())) {
         throw new MalformedFieldException("batch " + batch.origin() + " needs its own entry");
       }
       commands += batch.commands().size();

@@ -66,7 +66,8 @@ final class CombinedCodecTest {
     assertRejected(List.of(batch(1), Batch.ofStore(List.of())), "own entry");
     assertRejected(List.of(batch(1), batch(2, new Command.Reconcile())), "own entry");
     assertRejected(List.of(batch(1), batch(2, new Command.CloseSession(), release)), "own entry");
-    assertRejected(List.of(batch(1), Batch.ofStore(List.of(new Command.CloseSession()))), "own entry");
+    assertRejected(
+        List.of(batch(1), Batch.ofStore(List.of(new Command.CloseSession()))), "own entry");
     assertRejected(List.of(full, batch(1, release)), "2001 commands");
     assertRejected(IntStream.range(0, 513).mapToObj(i -> batch(i)).toList(), "513 parts");
   }
