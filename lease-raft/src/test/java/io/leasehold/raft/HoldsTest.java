@@ -12,7 +12,9 @@ import io.leasehold.raft.internal.hold.Holds;
 import io.leasehold.raft.internal.hold.RepeatableRequest;
 import io.leasehold.store.core.BatchReply;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -253,6 +255,27 @@ final class HoldsTest {
     members.advance(1);
     assertThat(done(newcomer)).isEmpty();
     assertThat(members.sessions()).isOne();
+  }
+
+  @Test
+  void closeAfterAReleaseIsNotDelayedIfNewSessionsWouldWaitForIt() {
+    var _ = done(n1.release(PRINTER, acquire().id(), /* closeMayWait= */ false));
+    assertThat(store.delayedCloses).isZero();
+
+    Map<String, String> holdIds = new HashMap<>();
+    for (int i = 0; i < 32; i++) {
+      LeaseSettings lease = LeaseSettings.of("lease" + i, "a", WAIT);
+      holdIds.put(
+          lease.name(),
+          done(n1.acquire(lease, Duration.ZERO, Optional.empty())).orElseThrow().id());
+    }
+    store.holdProposals();
+    holdIds.forEach((name, id) -> {
+      var _ = n1.release(name, id, /* closeMayWait= */ true);
+    });
+    store.arrived().forEach(ManualStore.Proposal::applyAndRespond);
+
+    assertThat(store.delayedCloses).isEqualTo(31);
   }
 
   @Test

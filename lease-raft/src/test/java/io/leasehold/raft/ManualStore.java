@@ -55,6 +55,7 @@ public final class ManualStore implements MinimalStore {
   private boolean delivering = true;
   private boolean dropsCombined;
   private boolean gateOpen = true;
+  int delayedCloses;
   private Optional<String> stopped = Optional.empty();
   private CompletableFuture<Void> membersChange =
       CompletableFuture.failedFuture(
@@ -95,6 +96,7 @@ public final class ManualStore implements MinimalStore {
 
   @Override
   public CompletionStage<BatchReply> proposeCombined(Batch batch, int attempt, Duration maxDelay) {
+    delayedCloses += maxDelay.isPositive() && batch.closesSession() ? 1 : 0;
     return dropsCombined ? new CompletableFuture<>() : propose(batch, attempt);
   }
 

@@ -160,8 +160,9 @@ final class HoldRequests {
         });
   }
 
-  void release(Exchange exchange, String name, String holdId) {
+  void release(Exchange exchange, String name, String holdId, boolean closeMayWait) {
     exchange.onSuccess(
-        holds.release(name, holdId), released -> exchange.answer(new ReleaseAnswer(released)));
+        holds.release(name, holdId, closeMayWait),
+        released -> exchange.answer(new ReleaseAnswer(released)));
   }
 }

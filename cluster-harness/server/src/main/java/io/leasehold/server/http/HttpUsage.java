@@ -53,6 +53,12 @@ final class HttpUsage {
     return () -> OF_HOLD.forEach(resource -> accounts.addPending(identity, resource, -1));
   }
 
+  /** Whether the caller can acquire again while its last hold's session is still open. */
+  boolean hasSpareSession(Exchange exchange) {
+    return exchange.caller().identity().isEmpty()
+        || accounts.room(exchange.caller().rights(), Resource.SESSIONS) > 0;
+  }
+
   /** Counts a request's connection until it closes, or returns why it does not fit. Idempotent. */
   Optional<String> connect(Exchange exchange) {
     String identity = exchange.caller().identity().orElse(null);

@@ -195,7 +195,7 @@ final class LeaseRoutes {
       throw Refusal.invalid("owner", "holdId already identifies the holder; omit owner");
     } else {
       String holdId = fields.text("holdId");
-      holds("holdId").release(exchange, name, holdId);
+      holds("holdId").release(exchange, name, holdId, admission.usage().hasSpareSession(exchange));
     }
   }
 

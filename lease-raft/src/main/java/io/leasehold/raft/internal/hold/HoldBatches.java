@@ -117,22 +117,24 @@ final class HoldBatches {
    * @return completes with whether the store confirmed it in time
    */
   CompletableFuture<Boolean> close(SessionId session, Duration retryFor) {
-    return close(session, Duration.ZERO, retryFor);
+    return close(session, retryFor, /* mayWait= */ false);
   }
 
-  /** Ends a session that has no claim, for which nobody waits. */
-  void closeEmpty(SessionId session, Duration retryFor) {
-    var _ = close(session, CLOSE_DELAY, retryFor);
-  }
-
-  private CompletableFuture<Boolean> close(SessionId session, Duration delay, Duration retryFor) {
+  /**
+   * Like {@link #close(SessionId, Duration)}.
+   *
+   * @param mayWait whether nobody waits for the close
+   */
+  CompletableFuture<Boolean> close(SessionId session, Duration retryFor, boolean mayWait) {
     long endNanos = runtime.nowNanos() + retryFor.toNanos();
     Batch batch = Batch.of(session, Long.MAX_VALUE, List.of(new Command.CloseSession()));
     return closes.close(
         session,
-        () ->
-            send(batch, delay, () -> runtime.nowNanos() - endNanos < 0)
-                .thenApply(Optional::isPresent));
+        () -> {
+          Duration delay = mayWait && !closes.areUrgent() ? CLOSE_DELAY : Duration.ZERO;
+          return send(batch, delay, () -> runtime.nowNanos() - endNanos < 0)
+              .thenApply(Optional::isPresent);
+        });
   }
 
   /** See {@link SessionCloses#flush}. */

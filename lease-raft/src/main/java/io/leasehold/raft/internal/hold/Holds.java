@@ -160,6 +160,15 @@ public final class Holds implements AutoCloseable {
    * @return false if the hold is unknown or had already ended
    */
   public CompletableFuture<Boolean> release(String name, String holdId) {
+    return release(name, holdId, /* closeMayWait= */ false);
+  }
+
+  /**
+   * Like {@link #release(String, String)}.
+   *
+   * @param closeMayWait whether the empty session may count against limits for a moment longer
+   */
+  public CompletableFuture<Boolean> release(String name, String holdId, boolean closeMayWait) {
     HoldId id = HoldId.parse(holdId).orElse(null);
     if (id == null || context.predatesRestore(id.token())) {
       return CompletableFuture.completedFuture(false);
@@ -173,7 +182,7 @@ public final class Holds implements AutoCloseable {
         List.of(new Command.Release(name, id.token())),
         reply -> {
           if (reply.status() == BatchReply.Status.APPLIED && reply.heldDigest() == 0) {
-            batches.closeEmpty(session, context.settings().requestTimeout());
+            var _ = batches.close(session, context.settings().requestTimeout(), closeMayWait);
           }
           return reply.replies().contains(new Reply.Released(id.token()));
         });

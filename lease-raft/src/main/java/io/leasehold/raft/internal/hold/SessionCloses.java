@@ -55,6 +55,11 @@ final class SessionCloses {
     return closed;
   }
 
+  /** Whether new sessions must wait for the closes in flight, or the member is stopping. */
+  boolean areUrgent() {
+    return flushing || inFlight >= IN_FLIGHT_MAX;
+  }
+
   /** Opens a session once the earlier closes have been sent, unless it is no longer wanted. */
   void open(BooleanSupplier wanted, Runnable send) {
     queue.removeIf(step -> !step.wanted().getAsBoolean());
