@@ -2,10 +2,13 @@ package io.leasehold.bench.clients;
 
 import io.leasehold.bench.cluster.ClusterPlan;
 import io.leasehold.bench.compare.Certificates;
-import io.leasehold.bench.process.ChildProcess;
 import io.leasehold.bench.process.CpuLimit;
+import io.leasehold.harness.process.ChildProcess;
+import io.leasehold.harness.process.FreePorts;
 import io.leasehold.harness.process.Patience;
-import io.leasehold.harness.process.PauseGuard;
+import io.leasehold.harness.process.Processes;
+import io.leasehold.harness.process.Program;
+import io.leasehold.store.Member;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -43,6 +46,7 @@ final class FleetRun implements AutoCloseable {
       Duration settle,
       Duration limit) {}
 
+  private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final String LOOPBACK = "127.0.0.1";
   private static final String PAUSE_PHASE = "pause all";
   private static final Duration FREEZE_TIME = FleetStore.TTL.plusSeconds(2);
@@ -54,7 +58,7 @@ final class FleetRun implements AutoCloseable {
   private final List<MemberProcess> members = new ArrayList<>();
   private final CpuAccounts cpu = new CpuAccounts();
   private final List<String> notes = new ArrayList<>();
-  private final List<Process> busy = new ArrayList<>();
+  private final Processes processes = new Processes(LIMIT);
   private final List<CpuLimit> limits = new ArrayList<>();
   private @Nullable ChildProcess newcomers;
   private @Nullable MemberProcess killed;
@@ -86,7 +90,7 @@ final class FleetRun implements AutoCloseable {
       cpu.add("holders", holders.pid());
       boolean served = endPhase("connect", holders);
       for (int i = 0; i < plan.busyLoops; i++) {
-        busy.add(new ProcessBuilder("sh", "-c", "while kill -0 $PPID; do :; done").start());
+        processes.start("busy-" + i, Program.of("sh", "-c", "while kill -0 $PPID; do :; done"));
       }
       for (Scenario scenario : plan.scenarios) {
         if (!served || !settle(holders)) {
@@ -123,24 +127,34 @@ final class FleetRun implements AutoCloseable {
           .forEach(member -> certificates.issue(member.id(), "leasehold:" + MemberMain.CLUSTER));
     }
     FleetStore.named(build.store()).orElseThrow().prepare(cluster, certificates);
-    for (int i = 0; i < cluster.members().size(); i++) {
-      Build limited = build;
+    for (Member member : cluster.members()) {
+      int clientPort = FreePorts.find(1).getFirst();
+      List<?> arguments = List.of(Member.textOf(cluster.members()), folder, clientPort);
+      Program program =
+          build.program(MemberMain.class, member.id(), arguments, plan.tls ? folder : null);
       if (plan.memberCpu > 0) {
-        limits.add(new CpuLimit(cluster.members().get(i).id(), plan.memberCpu));
-        limited = build.within(limits.get(i));
+        limits.add(new CpuLimit(member.id(), plan.memberCpu));
+        program.under(limits.getLast().prefix());
       }
-      members.add(new MemberProcess(cluster, i, plan.tls ? folder : null, limited));
+      members.add(new MemberProcess(member.id(), clientPort, program, processes));
     }
+    members.forEach(MemberProcess::launch);
     for (MemberProcess member : members) {
-      member.awaitReady();
-      cpu.add(member.id(), member.pid());
+      awaitReady(member);
     }
   }
 
-  private ChildProcess startClients(String name, String host) throws IOException {
+  private void awaitReady(MemberProcess member) throws IOException {
+    member.process().askUntil("serves", "true", LIMIT);
+    cpu.add(member.id(), member.pid());
+  }
+
+  private ChildProcess startClients(String name, String host) {
     String seeds =
         clientPorts().stream().map(port -> host + ":" + port).collect(Collectors.joining(","));
-    return build.start(ClientsMain.class, name, List.of(folder, seeds), plan.tls ? folder : null);
+    return processes.start(
+        name,
+        build.program(ClientsMain.class, name, List.of(folder, seeds), plan.tls ? folder : null));
   }
 
   /** Waits until the clients have stopped adding standby connections. */
@@ -175,7 +189,7 @@ final class FleetRun implements AutoCloseable {
   private String killLeader(ChildProcess holders) throws IOException {
     MemberProcess leader = leader();
     cpu.remove(leader.id());
-    leader.kill();
+    leader.process().kill();
     killed = leader;
     markFault(holders);
     Patience.rest(FleetStore.TTL);
@@ -191,26 +205,19 @@ final class FleetRun implements AutoCloseable {
 
   private String freezeLeader(ChildProcess holders) {
     MemberProcess leader = leader();
-    PauseGuard pause = PauseGuard.stop(leader.pid());
-    try {
-      markFault(holders);
-      Patience.rest(FREEZE_TIME);
-    } finally {
-      pause.goOn();
-    }
+    leader.process().pause();
+    markFault(holders);
+    Patience.rest(FREEZE_TIME);
+    leader.process().resume();
     Patience.rest(FleetStore.VALIDITY);
     return "freeze " + leader.id();
   }
 
   /** Pauses all members until every lease is lost, and times the recovery from their return. */
   private String pauseAll(ChildProcess holders) {
-    List<PauseGuard> pauses = new ArrayList<>();
-    try {
-      members.forEach(member -> pauses.add(PauseGuard.stop(member.pid())));
-      Patience.rest(FREEZE_TIME);
-    } finally {
-      pauses.forEach(PauseGuard::goOn);
-    }
+    members.forEach(member -> member.process().pause());
+    Patience.rest(FREEZE_TIME);
+    members.forEach(member -> member.process().resume());
     long start = System.nanoTime();
     markFault(holders);
     if (newcomers != null) {
@@ -227,7 +234,7 @@ final class FleetRun implements AutoCloseable {
   private String restartEach(ChildProcess holders) throws IOException {
     for (MemberProcess member : members) {
       cpu.remove(member.id());
-      member.shutDown();
+      member.process().shutDown();
       markFault(holders);
       restart(member);
     }
@@ -277,8 +284,8 @@ final class FleetRun implements AutoCloseable {
   }
 
   private void restart(MemberProcess member) throws IOException {
-    member.restart();
-    cpu.add(member.id(), member.pid());
+    member.launch();
+    awaitReady(member);
   }
 
   /**
@@ -350,11 +357,7 @@ final class FleetRun implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
-    busy.forEach(Process::destroyForcibly);
-    if (newcomers != null) {
-      newcomers.close();
-    }
-    members.forEach(MemberProcess::close);
+    processes.close();
     for (CpuLimit limit : limits) {
       limit.close();
     }

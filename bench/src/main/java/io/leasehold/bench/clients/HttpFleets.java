@@ -3,13 +3,11 @@ package io.leasehold.bench.clients;
 import io.leasehold.bench.clients.HttpFleet.Tally;
 import io.leasehold.bench.clients.HttpLink.Outcome;
 import io.leasehold.bench.process.ClassPaths;
-import io.leasehold.harness.process.FreePorts;
+import io.leasehold.harness.process.LocalCluster;
+import io.leasehold.harness.process.NodePlan;
 import io.leasehold.harness.process.Patience;
 import io.leasehold.harness.process.Program;
 import io.leasehold.harness.process.WorkFolder;
-import io.leasehold.server.HostPort;
-import io.leasehold.server.Main;
-import io.leasehold.store.Member;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
@@ -148,22 +146,26 @@ public final class HttpFleets implements Callable<Integer> {
   private final class Run implements AutoCloseable {
 
     private final Path folder;
-    private final List<Integer> ports = FreePorts.find(2 * MEMBERS);
-    private final List<Process> members = new ArrayList<>();
+    private final LocalCluster cluster;
     private final CpuAccounts cpu = new CpuAccounts();
     private long phaseStart;
     private boolean missed;
 
     Run(Path folder) {
       this.folder = folder;
+      this.cluster =
+          LocalCluster.of(
+              NodePlan.cluster("bench", folder, MEMBERS, NodePlan.DEFAULT_ELECTION, List.of()));
     }
 
     void measure(Row row) throws IOException {
-      Path certificate = row == Row.HTTPS ? createCertificate() : null;
-      for (int i = 0; i < MEMBERS; i++) {
-        members.add(launch(i, certificate));
-      }
-      try (HttpFleet fleet = new HttpFleet(ports.subList(0, MEMBERS), certificate)) {
+      Path certificate = row == Row.HTTPS ? enableHttps() : null;
+      cluster.with((id, node) -> node.options(Build.options(jvmOptions, id)));
+      cluster.with((_, node) -> Optional.ofNullable(jar).map(Path::of).ifPresent(node::jar));
+      cluster.launchAll();
+      List<Integer> ports =
+          cluster.ids().stream().map(id -> cluster.plan(id).http().port()).toList();
+      try (HttpFleet fleet = new HttpFleet(ports, certificate)) {
         establish(fleet);
         if (row == Row.POLLERS) {
           fleet.addPollers(pollers);
@@ -180,7 +182,7 @@ public final class HttpFleets implements Callable<Integer> {
         report("https: arrival", fleet, all);
         fleet.stopProbing(leader);
         cpu.remove(id(leader));
-        members.get(leader).destroyForcibly();
+        cluster.kill(id(leader));
         Patience.rest(Duration.ofSeconds(seconds));
         report("https: " + id(leader) + " killed", fleet, all);
       }
@@ -194,7 +196,7 @@ public final class HttpFleets implements Callable<Integer> {
             START_LIMIT, () -> fleet.request(member, "/health", "").outcome() == Outcome.OK)) {
           throw new IllegalStateException(id(member) + " did not become ready");
         }
-        cpu.add(id(i), members.get(i).pid());
+        cpu.add(id(i), cluster.process(id(i)).pid());
       }
       cpu.add("callers", ProcessHandle.current().pid());
       fleet.addHolders(ESTABLISHED, HttpHolder.TTL.dividedBy(3), connections);
@@ -239,48 +241,27 @@ public final class HttpFleets implements Callable<Integer> {
       missed |= holding < holders || !tally.lost.isEmpty() || tally.live.reachedThreshold;
     }
 
-    private Path createCertificate() throws IOException {
-      ProcessBuilder openssl = new ProcessBuilder(NEW_CERTIFICATE.split(" "));
-      if (start(openssl.directory(folder.toFile()), "openssl").onExit().join().exitValue() != 0) {
-        throw new IOException("openssl failed; see openssl.out");
-      }
-      return folder.resolve("https.crt");
+    /** Makes the members serve HTTPS, and returns their certificate. */
+    private Path enableHttps() throws IOException {
+      Program.of(List.of(NEW_CERTIFICATE.split(" "))).in(folder).output();
+      Path certificate = folder.resolve("https.crt");
+      cluster.with((_, node) ->
+          node.arguments(
+              "--http-tls-certificate",
+              certificate,
+              "--http-tls-key",
+              folder.resolve("https.key")));
+      return certificate;
     }
 
-    /** Unlike the harness' LocalCluster, keeps the default election timeout. */
-    private Process launch(int member, @Nullable Path certificate) throws IOException {
-      String id = id(member);
-      List<Member> all =
-          IntStream.range(0, MEMBERS)
-              .mapToObj(i -> new Member(id(i), HostPort.LOOPBACK, ports.get(MEMBERS + i)))
-              .toList();
-      List<Object> arguments = new ArrayList<>(List.of("node", "--end-with-stdin"));
-      arguments.addAll(List.of("--cluster", "bench", "--id", id, "--members", Member.textOf(all)));
-      arguments.addAll(List.of("--dir", folder.resolve(id)));
-      arguments.addAll(List.of("--http", new HostPort(HostPort.LOOPBACK, ports.get(member))));
-      if (certificate != null) {
-        arguments.addAll(List.of("--http-tls-certificate", certificate));
-        arguments.addAll(List.of("--http-tls-key", folder.resolve("https.key")));
-      }
-      // CpuTime needs a fixed set of compiler threads.
-      List<String> options = new ArrayList<>(List.of("-XX:-UseDynamicNumberOfCompilerThreads"));
-      jvmOptions.forEach(option -> options.add(option.replace("{}", id)));
-      List<String> command =
-          Program.command(options, Main.class, Optional.ofNullable(jar).map(Path::of));
-      arguments.forEach(argument -> command.add(argument.toString()));
-      return start(new ProcessBuilder(command), id);
-    }
-
-    private Process start(ProcessBuilder program, String name) throws IOException {
-      return program
-          .redirectErrorStream(true)
-          .redirectOutput(folder.resolve(name + ".out").toFile())
-          .start();
+    private String id(int member) {
+      return cluster.ids().get(member);
     }
 
     @Override
     public void close() {
-      members.forEach(member -> member.destroyForcibly().onExit().join());
+      cluster.killAll();
+      cluster.close();
     }
   }
 
@@ -292,19 +273,8 @@ public final class HttpFleets implements Callable<Integer> {
         .findFirst();
   }
 
-  private static String id(int member) {
-    return "n" + (member + 1);
-  }
-
   /** Returns false if the condition is not met in time. */
   private static boolean await(Duration limit, BooleanSupplier condition) {
-    long start = System.nanoTime();
-    while (!condition.getAsBoolean()) {
-      if (System.nanoTime() - start > limit.toNanos()) {
-        return false;
-      }
-      Patience.rest(Duration.ofMillis(250));
-    }
-    return true;
+    return Patience.occurs(limit, Duration.ofMillis(250), condition);
   }
 }

@@ -19,17 +19,17 @@ record RestingCost(double entriesPerSecond, CpuTime cpu, long heapBytes, long di
     for (MemberProcess member : members) {
       meter.add(member.pid());
     }
-    long index = members.getFirst().appliedIndex();
+    long index = members.get(0).ask("applied");
     CpuTime before = meter.read();
     long start = System.nanoTime();
     Patience.rest(FleetStore.TTL);
     CpuTime used = meter.read().minus(before);
     double seconds = (System.nanoTime() - start) / 1e9;
     return new RestingCost(
-        (members.getFirst().appliedIndex() - index) / seconds,
+        (members.get(0).ask("applied") - index) / seconds,
         new CpuTime(used.total() / seconds, used.compiler() / seconds),
-        members.stream().mapToLong(MemberProcess::heapBytesAfterGc).sum(),
-        members.stream().mapToLong(MemberProcess::directBytes).sum());
+        members.stream().mapToLong(member -> member.ask("heap")).sum(),
+        members.stream().mapToLong(member -> member.ask("direct")).sum());
   }
 
   /** Formats a table of this cost, the cost without clients, and their difference per client. */

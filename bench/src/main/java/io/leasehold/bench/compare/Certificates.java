@@ -1,6 +1,8 @@
 package io.leasehold.bench.compare;
 
+import io.leasehold.harness.process.Program;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -38,7 +40,7 @@ public record Certificates(Path folder) {
 
   /** Writes ca.key and ca.crt. */
   public void createCa() {
-    Programs.run(folder, REQUEST + " -subj /CN=ca -keyout ca.key -out ca.crt");
+    run(REQUEST + " -subj /CN=ca -keyout ca.key -out ca.crt");
   }
 
   /** Writes NAME.key, NAME.crt and NAME.p12, for loopback and the URI {@code PREFIX/NAME}. */
@@ -52,8 +54,8 @@ public record Certificates(Path folder) {
             + "/{},IP:127.0.0.1,DNS:localhost,DNS:"
             + ALIAS;
     String export = "openssl pkcs12 -export -inkey {}.key -in {}.crt -out {}.p12 -passout pass:";
-    Programs.run(folder, sign.replace("{}", name));
-    Programs.run(folder, export.replace("{}", name) + PASSWORD);
+    run(sign.replace("{}", name));
+    run(export.replace("{}", name) + PASSWORD);
   }
 
   /** The CA's certificate, as PEM. */
@@ -74,5 +76,13 @@ public record Certificates(Path folder) {
   /** A node's key and certificate, as PKCS12. */
   public Path keyStore(int node) {
     return folder.resolve("n" + node + ".p12");
+  }
+
+  private void run(String command) {
+    try {
+      Program.of(List.of(command.split(" "))).in(folder).output();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e.getMessage(), e);
+    }
   }
 }

@@ -2,48 +2,40 @@ package io.leasehold.bench.compare;
 
 import io.leasehold.harness.process.LocalCluster;
 import io.leasehold.harness.process.NodePlan;
-import io.leasehold.harness.process.NodeProcess;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Function;
 import tools.jackson.databind.JsonNode;
 
 /** Three standalone members with the JVM's default options. */
 final class LeaseholdHttp implements HttpCluster {
 
-  private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
-
-  private final List<NodeProcess> members = new ArrayList<>();
+  private final LocalCluster cluster;
 
   /**
    * @param build the jar of another build, or empty
    */
   LeaseholdHttp(Path directory, String build) {
-    Optional<Path> jar = Optional.of(build).filter(path -> !path.isEmpty()).map(Path::of);
-    try {
-      for (NodePlan plan : LocalCluster.plan(directory, Site.NODES, List.of())) {
-        members.add(NodeProcess.start(plan, List.of(), jar));
-      }
-      members.forEach(member -> member.awaitReady(START_TIMEOUT));
-    } catch (RuntimeException e) {
-      close();
-      throw e;
+    cluster =
+        LocalCluster.of(
+            NodePlan.cluster("local", directory, Site.NODES, NodePlan.PATIENT_ELECTION, List.of()));
+    if (!build.isEmpty()) {
+      cluster.with((_, node) -> node.jar(Path.of(build)));
     }
+    cluster.start();
   }
 
   @Override
   public List<Integer> ports() {
-    return members.stream().map(member -> member.http().port()).toList();
+    return cluster.ids().stream().map(id -> cluster.plan(id).http().port()).toList();
   }
 
   @Override
   public boolean leads(int port, Function<Request, JsonNode> http) {
-    NodeProcess member = members.get(ports().indexOf(port));
-    return member.id().equals(member.client().status().join().leader());
+    String id = cluster.ids().get(ports().indexOf(port));
+    return id.equals(cluster.client(id).status().join().leader());
   }
 
   @Override
@@ -62,6 +54,7 @@ final class LeaseholdHttp implements HttpCluster {
 
   @Override
   public void close() {
-    members.forEach(NodeProcess::kill);
+    cluster.killAll();
+    cluster.close();
   }
 }

@@ -9,10 +9,10 @@ import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
 
 /**
  * Delays the loopback packets and the syncs of a process tree that runs under a {@link DelayLine}.
@@ -35,26 +35,26 @@ final class LoopbackDelays {
     this.folder = folder;
     this.line = DelayLine.in(folder);
     // This fails outside the delay line's namespace, before any routing is changed.
-    Programs.run(folder, "ip link set " + DEVICE + " up mtu 65535 txqueuelen 10000");
-    Programs.run(folder, "ip link set lo up");
+    ip("link set " + DEVICE + " up mtu 65535 txqueuelen 10000");
+    ip("link set lo up");
     for (String setting : List.of("route_localnet", "accept_local")) {
       Files.writeString(Path.of("/proc/sys/net/ipv4/conf", DEVICE, setting), "1");
     }
-    Programs.run(
-        folder, "ip route add " + Site.HOST + " dev " + DEVICE + " src " + Site.HOST + " table 1");
+    ip("route add " + Site.HOST + " dev " + DEVICE + " src " + Site.HOST + " table 1");
     // Lowers the priority of local delivery, so that a rule for delayed packets can precede it.
-    Programs.run(folder, "ip rule add pref 2 lookup local");
-    Programs.run(folder, "ip rule del pref 0");
+    ip("rule add pref 2 lookup local");
+    ip("rule del pref 0");
   }
 
   /** Compiles and tries the delay line, and prepares to run the current command again under it. */
   static ProcessBuilder relaunch(Path folder, CommandLine cli) throws IOException {
-    List<String> command = new ArrayList<>(DelayLine.compile(folder, 0).prefix());
-    List<String> options = List.of("-XX:TieredStopAtLevel=1", "-D" + FOLDER + "=" + folder);
-    Class<?> main = cli.getCommandSpec().root().userObject().getClass();
-    command.addAll(Program.command(options, main));
-    command.addAll(cli.getCommandSpec().root().commandLine().getParseResult().originalArgs());
-    return new ProcessBuilder(command).inheritIO();
+    CommandSpec root = cli.getCommandSpec().root();
+    return Program.java(
+            root.userObject().getClass(), root.commandLine().getParseResult().originalArgs())
+        .options("-XX:TieredStopAtLevel=1", "-D" + FOLDER + "=" + folder)
+        .under(DelayLine.compile(folder, 0).prefix())
+        .builder()
+        .inheritIO();
   }
 
   /** Returns the run's directory if this process was started by {@link #relaunch}. */
@@ -84,7 +84,7 @@ final class LoopbackDelays {
   void set(boolean network, boolean sync) throws IOException {
     line.setDefaults(Duration.ofNanos(packetNanos), Duration.ofNanos(sync ? syncNanos : 0));
     if (network != routed) {
-      Programs.run(folder, "ip rule " + (network ? "add" : "del") + " pref 1 iif lo lookup 1");
+      ip("rule " + (network ? "add" : "del") + " pref 1 iif lo lookup 1");
       routed = network;
     }
   }
@@ -109,5 +109,9 @@ final class LoopbackDelays {
       }
       return Estimate.of(millis).median();
     }
+  }
+
+  private static void ip(String arguments) throws IOException {
+    Program.of("ip", List.of(arguments.split(" "))).output();
   }
 }

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.leasehold.bench.cluster.BenchLog;
+import io.leasehold.bench.process.Commands;
 import io.leasehold.harness.process.Patience;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -27,10 +28,9 @@ import tools.jackson.databind.ObjectMapper;
  */
 final class Worker {
 
-  /** Prefixes that distinguish responses from the output of libraries and the JVM. */
-  static final String RESULT = "@result ";
+  /** Starts a response that reports a failure, which is not JSON. */
+  static final String ERROR = "error ";
 
-  static final String ERROR = "@error ";
   static final ObjectMapper JSON = new ObjectMapper();
 
   private static final Duration GRACE = Duration.ofSeconds(5);
@@ -90,11 +90,12 @@ final class Worker {
     BenchLog.quiet();
     try (BufferedReader in = new BufferedReader(new InputStreamReader(System.in, UTF_8))) {
       Worker worker = new Worker(JSON.readValue(in.readLine(), Site.class));
-      System.out.println(RESULT + true);
+      System.out.println(Commands.RESPONSE + true);
       for (String line = in.readLine(); line != null; line = in.readLine()) {
         try {
           System.out.println(
-              RESULT + JSON.writeValueAsString(worker.serve(JSON.readValue(line, Request.class))));
+              Commands.RESPONSE
+                  + JSON.writeValueAsString(worker.serve(JSON.readValue(line, Request.class))));
         } catch (RuntimeException e) {
           report(e);
         }
@@ -109,7 +110,7 @@ final class Worker {
 
   private static void report(Throwable failure) {
     failure.printStackTrace();
-    System.out.println(ERROR + failure);
+    System.out.println(Commands.RESPONSE + ERROR + failure);
   }
 
   private Object serve(Request request) throws InterruptedException {

@@ -1,11 +1,10 @@
 package io.leasehold.bench.faults;
 
-import static java.util.Objects.requireNonNull;
-
-import io.leasehold.bench.process.ChildProcess;
-import io.leasehold.bench.process.ClassPaths;
+import io.leasehold.harness.process.ChildProcess;
 import io.leasehold.harness.process.FreePorts;
 import io.leasehold.harness.process.Patience;
+import io.leasehold.harness.process.Processes;
+import io.leasehold.harness.process.Program;
 import io.leasehold.store.Member;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,11 +12,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 
 /**
  * Three node processes of one subject, with default JVM options. Only {@link #close} is
@@ -33,7 +30,7 @@ final class Cluster implements AutoCloseable {
   private final Path directory;
   private final Hosts hosts;
   private final List<Member> members = new ArrayList<>();
-  private final Map<String, ChildProcess> running = new ConcurrentHashMap<>();
+  private final Processes nodes = new Processes(LIMIT);
   private final AtomicBoolean closed = new AtomicBoolean();
 
   /** Takes ownership of the hosts. Starts no node. */
@@ -59,7 +56,7 @@ final class Cluster implements AutoCloseable {
 
   /** Starts the nodes that are not running, and waits until each of them has acquired a lease. */
   void start() throws IOException {
-    List<String> stopped = IDS.stream().filter(id -> !running.containsKey(id)).toList();
+    List<String> stopped = IDS.stream().filter(id -> !nodes.isRunning(id)).toList();
     for (String id : stopped) {
       launch(id);
     }
@@ -73,11 +70,11 @@ final class Cluster implements AutoCloseable {
   /** Starts a node of another build. */
   void launch(String id, Subject build) throws IOException {
     Files.createDirectories(directory);
-    ProcessBuilder launcher =
-        ClassPaths.launcher(
-            List.of(), build.classPath(), build.main(), id, Member.textOf(members), directory);
-    launcher.command().addAll(0, hosts.prefix(id));
-    running.put(id, new ChildProcess(name() + " " + id, launcher, LIMIT));
+    nodes.start(
+        id,
+        Program.java(build.main(), id, Member.textOf(members), directory)
+            .classPath(build.classPath())
+            .under(hosts.prefix(id)));
   }
 
   void awaitServing(String id) {
@@ -85,27 +82,24 @@ final class Cluster implements AutoCloseable {
   }
 
   void await(String what, BooleanSupplier condition) {
-    Patience.until(
-        name() + ": waiting for " + what,
-        LIMIT,
-        () -> Optional.of(true).filter(_ -> condition.getAsBoolean()));
+    Patience.await(name() + ": waiting for " + what, LIMIT, condition);
   }
 
   /** Sends a command of {@link NodeCommands} or {@link MemberNode}. */
   long ask(String id, String command) {
-    return Long.parseLong(process(id).ask(command));
+    return Long.parseLong(node(id).ask(command));
   }
 
   String leader() {
     return Patience.until(
         name() + ": an election",
         LIMIT,
-        () -> running.keySet().stream().filter(id -> ask(id, "leads") == 1).findAny());
+        () -> running().filter(id -> ask(id, "leads") == 1).findAny());
   }
 
   /** The highest term that a running node knows. */
   long term() {
-    return running.keySet().stream().mapToLong(id -> ask(id, "term")).max().orElseThrow();
+    return running().mapToLong(id -> ask(id, "term")).max().orElseThrow();
   }
 
   void makeLeader(String id) {
@@ -117,48 +111,26 @@ final class Cluster implements AutoCloseable {
    * Sends SIGKILL without waiting for the exit, and returns the {@link System#nanoTime} before it.
    */
   long kill(String id) {
-    ProcessHandle node = handle(id);
     // The only child that a node can have is etcd.
-    List<ProcessHandle> children = node.children().toList();
+    List<ProcessHandle> tree = node(id).tree();
     long time = System.nanoTime();
-    children.forEach(ProcessHandle::destroyForcibly);
-    node.destroyForcibly();
+    tree.reversed().forEach(ProcessHandle::destroyForcibly);
     return time;
   }
 
-  /** Sends SIGTERM without waiting for the exit. */
-  void terminate(String id) {
-    handle(id).destroy();
+  ChildProcess node(String id) {
+    return nodes.get(id);
   }
 
-  /** Waits for the exit of a node that was killed or terminated. */
-  void awaitExit(String id) {
-    long pid = process(id).pid();
-    await(id + " to exit", () -> ProcessHandle.of(pid).isEmpty());
-    requireNonNull(running.remove(id)).close();
-  }
-
-  long pid(String id) {
-    return process(id).pid();
-  }
-
-  private ProcessHandle handle(String id) {
-    return ProcessHandle.of(process(id).pid()).orElseThrow();
-  }
-
-  private ChildProcess process(String id) {
-    return requireNonNull(running.get(id), id + " is not running");
+  private Stream<String> running() {
+    return IDS.stream().filter(nodes::isRunning);
   }
 
   /** Kills the nodes. Idempotent. */
   @Override
   public void close() {
     if (!closed.getAndSet(true)) {
-      for (ChildProcess node : running.values()) {
-        ProcessHandle.of(node.pid())
-            .ifPresent(handle -> handle.children().forEach(ProcessHandle::destroyForcibly));
-        node.close();
-      }
+      nodes.close();
       hosts.close();
     }
   }

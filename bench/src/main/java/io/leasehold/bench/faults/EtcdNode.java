@@ -5,14 +5,11 @@ import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import io.leasehold.bench.process.Commands;
 import io.leasehold.harness.process.FreePorts;
-import io.leasehold.server.client.NodeClient;
+import io.leasehold.harness.process.JsonClient;
+import io.leasehold.harness.process.Program;
 import io.leasehold.server.node.NodeLog;
 import io.leasehold.store.Member;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Base64;
@@ -35,12 +32,11 @@ final class EtcdNode implements NodeCommands.Store {
   /** Longer than etcd's own timeout of a request. */
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-  private final HttpClient http = NodeClient.newHttp();
   private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
-  private final String url;
+  private final JsonClient gateway;
 
   private EtcdNode(String url) {
-    this.url = url;
+    this.gateway = JsonClient.of(url + "/v3/").withTimeout(TIMEOUT);
   }
 
   /** Arguments: node id, members, and the parent of the data directories. */
@@ -52,7 +48,7 @@ final class EtcdNode implements NodeCommands.Store {
         .forEach(member -> peers.put(member.id(), "http://" + member.address()));
     String url = "http://127.0.0.1:" + FreePorts.find(1).getFirst();
     Process etcd =
-        new ProcessBuilder(
+        Program.of(
                 "etcd",
                 "--name=" + id,
                 "--data-dir=" + Path.of(args[2], id),
@@ -64,9 +60,8 @@ final class EtcdNode implements NodeCommands.Store {
                     + peers.entrySet().stream()
                         .map(Object::toString)
                         .collect(Collectors.joining(",")))
-            .redirectErrorStream(true)
-            .redirectOutput(
-                ProcessBuilder.Redirect.appendTo(Path.of(args[2], id + ".log").toFile()))
+            .logTo(Path.of(args[2], id + ".log"))
+            .builder()
             .start();
     try {
       Commands.serve(new NodeCommands(new EtcdNode(url))::run);
@@ -79,12 +74,8 @@ final class EtcdNode implements NodeCommands.Store {
   }
 
   private CompletableFuture<JsonNode> post(String path, Map<String, ?> body) {
-    HttpRequest request =
-        HttpRequest.newBuilder(URI.create(url + "/v3/" + path))
-            .timeout(TIMEOUT)
-            .POST(HttpRequest.BodyPublishers.ofString(JsonMapper.shared().writeValueAsString(body)))
-            .build();
-    return http.sendAsync(request, HttpResponse.BodyHandlers.ofString())
+    return gateway
+        .post(path, body)
         .thenApply(response -> JsonMapper.shared().readTree(response.body()));
   }
 

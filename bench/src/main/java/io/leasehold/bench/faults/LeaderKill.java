@@ -70,7 +70,7 @@ final class LeaderKill extends FaultBenchmark {
     survivors.forEach(id -> cluster.ask(id, PROBE));
     List<Long> resumed = survivors.stream().map(id -> cluster.ask(id, "first-success")).toList();
     survivors.forEach(id -> cluster.ask(id, "end-probe"));
-    cluster.awaitExit(leader);
+    cluster.node(leader).awaitExit();
 
     results.count(row, "Kills", 1);
     results.sample(row, "First survivor acquires, s", (Collections.min(resumed) - killed) / 1e9, 2);

@@ -59,13 +59,12 @@ final class Restart extends FaultBenchmark {
     // Otherwise the time would depend on the number of entries since the last snapshot.
     cluster.awaitServing(follower);
     cluster.ask(follower, "snapshot");
-    cluster.kill(follower);
-    cluster.awaitExit(follower);
+    cluster.node(follower).kill();
     long table = snapshotBytes(cluster.directory().resolve(follower));
     long launched = System.nanoTime();
     cluster.start();
     double seconds = (System.nanoTime() - launched) / 1e9;
-    double resident = Memory.megabytes(cluster.pid(follower), "VmRSS:").orElseThrow();
+    double resident = Memory.megabytes(cluster.node(follower).pid(), "VmRSS:").orElseThrow();
     results.sample(row, "Table, MB", table / 1e6, 1);
     results.sample(row, "Start, s", seconds, 2);
     results.sample(row, "Resident, MB", resident, 0);

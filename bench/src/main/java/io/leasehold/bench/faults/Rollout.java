@@ -117,9 +117,9 @@ final class Rollout extends FaultBenchmark {
     if (kill) {
       var _ = cluster.kill(id);
     } else {
-      cluster.terminate(id);
+      cluster.node(id).terminate();
     }
-    cluster.awaitExit(id);
+    cluster.node(id).awaitExit();
     if (run.addresses() == Addresses.NEW) {
       run.pods().replace(id);
     }

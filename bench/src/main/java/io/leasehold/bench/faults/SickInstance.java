@@ -144,11 +144,11 @@ final class SickInstance extends FaultBenchmark {
           run.disks().slow(id, duration);
         }
         case BUSY, ALL_BUSY -> {
-          requireNonNull(run.limits().get(id)).add(cluster.pid(id));
+          requireNonNull(run.limits().get(id)).add(cluster.node(id).pid());
           cluster.ask(id, "spin " + threads + " " + duration);
         }
         case ALL_OVERLOADED -> {
-          requireNonNull(run.limits().get(id)).add(cluster.pid(id));
+          requireNonNull(run.limits().get(id)).add(cluster.node(id).pid());
           cluster.ask(id, "flood 2000 " + duration);
         }
         case ALL_SLOW_DISKS -> run.disks().slow(id, Duration.ofMillis(700));

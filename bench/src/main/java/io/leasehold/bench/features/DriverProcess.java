@@ -2,10 +2,10 @@ package io.leasehold.bench.features;
 
 import io.leasehold.bench.compare.Candidate;
 import io.leasehold.bench.compare.Site;
-import io.leasehold.bench.process.ChildProcess;
 import io.leasehold.bench.process.ClassPaths;
-import java.io.IOException;
-import java.util.List;
+import io.leasehold.harness.process.ChildProcess;
+import io.leasehold.harness.process.Program;
+import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import tools.jackson.databind.ObjectMapper;
@@ -15,19 +15,16 @@ final class DriverProcess implements AutoCloseable {
 
   private final ChildProcess process;
 
-  DriverProcess(Candidate candidate, Site site, int httpPort) throws IOException {
-    ProcessBuilder launcher =
-        ClassPaths.launcher(
-            candidate.jvmOptions(),
-            ClassPaths.beforeOwn(candidate.classPath()),
-            Driver.class,
-            new ObjectMapper().writeValueAsString(site),
-            httpPort);
+  DriverProcess(Candidate candidate, Site site, int httpPort) {
+    Program driver =
+        Program.java(Driver.class, new ObjectMapper().writeValueAsString(site), httpPort)
+            .options(candidate.jvmOptions())
+            .classPath(ClassPaths.beforeOwn(candidate.classPath()));
     if (candidate.store() instanceof Peer) {
       // For the servers that the driver starts.
-      launcher.environment().put("JDK_JAVA_OPTIONS", String.join(" ", candidate.jvmOptions()));
+      driver.variables(Map.of("JDK_JAVA_OPTIONS", String.join(" ", candidate.jvmOptions())));
     }
-    process = new ChildProcess(candidate.name(), launcher, Trial.LIMIT.multipliedBy(3));
+    process = driver.start(candidate.name(), Trial.LIMIT.multipliedBy(3));
   }
 
   String ask(Object... words) {
@@ -47,14 +44,11 @@ final class DriverProcess implements AutoCloseable {
 
   /** Returns the driver and its children, if it is running. */
   Stream<ProcessHandle> processes() {
-    return ProcessHandle.of(process.pid()).stream()
-        .flatMap(driver -> Stream.concat(Stream.of(driver), driver.descendants()));
+    return process.tree().stream();
   }
 
   @Override
   public void close() {
-    List<ProcessHandle> all = processes().toList();
-    process.close();
-    all.forEach(ProcessHandle::destroyForcibly);
+    process.kill();
   }
 }

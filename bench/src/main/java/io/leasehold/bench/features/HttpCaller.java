@@ -6,34 +6,30 @@ import io.leasehold.LeaseInspector;
 import io.leasehold.bench.compare.Contender;
 import io.leasehold.bench.compare.MemberClient;
 import io.leasehold.bench.compare.Site;
+import io.leasehold.harness.process.JsonClient;
 import java.io.BufferedReader;
 import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.net.URI;
 import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpResponse.BodyHandler;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.MissingNode;
 
 /** A client of Leasehold's HTTP API. Its leases are not renewed, and outlast a trial. */
 public final class HttpCaller implements MemberClient {
 
-  private static final ObjectMapper JSON = new ObjectMapper();
-  private static final HttpClient HTTP =
-      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+  private static final HttpClient HTTP = JsonClient.newHttp().build();
 
   private final Scope streams = new Scope();
-  private final String root;
+  private final JsonClient node;
 
   HttpCaller(int port) {
-    root = "http://" + Site.HOST + ":" + port;
+    node = JsonClient.of(HTTP, "http://" + Site.HOST + ":" + port);
   }
 
   @Override
@@ -67,13 +63,13 @@ public final class HttpCaller implements MemberClient {
 
   @Override
   public void read(String lease) {
-    var _ = Trial.await(json(request("/leases/" + lease)));
+    var _ = get("/leases/" + lease);
   }
 
   @Override
   public int list(String prefix) {
     int count = 0;
-    JsonNode page = JSON.createArrayNode();
+    JsonNode page = MissingNode.getInstance();
     do {
       String after = count == 0 ? "" : page.get(page.size() - 1).required("name").asString();
       page = page(prefix, after);
@@ -90,14 +86,15 @@ public final class HttpCaller implements MemberClient {
   private JsonNode page(String prefix, String after) {
     String query =
         "?limit=%d&prefix=%s&after=%s".formatted(LeaseInspector.PAGE_SIZE_MAX, prefix, after);
-    return Trial.await(json(request("/leases" + query)));
+    return get("/leases" + query);
   }
 
   @Override
   public void watch(String lease, Runnable onGrant) {
     InputStream events =
         streams.add(
-            Trial.await(send(request("/events?prefix=" + lease), BodyHandlers.ofInputStream())));
+            JsonClient.ok(
+                Trial.await(node.get("/events?prefix=" + lease, BodyHandlers.ofInputStream()))));
     // The reader fails when the stream is closed. An earlier failure shows as missing events.
     var _ =
         streams.fork(
@@ -112,37 +109,20 @@ public final class HttpCaller implements MemberClient {
 
   @Override
   public void backup(Path file) {
-    var _ = Trial.await(send(request("/backup"), BodyHandlers.ofFile(file)));
+    var _ = JsonClient.ok(Trial.await(node.get("/backup", BodyHandlers.ofFile(file))));
   }
 
-  private HttpRequest.Builder request(String path) {
-    return HttpRequest.newBuilder(URI.create(root + path));
+  private JsonNode get(String path) {
+    return JsonClient.json(Trial.await(node.get(path)));
   }
 
   private CompletionStage<JsonNode> post(String path, Map<String, String> fields) {
-    return post(URI.create(root + "/leases/" + path), fields);
+    return node.post("/leases/" + path, fields).thenApply(JsonClient::json);
   }
 
   /** Sends JSON. Other stores use this too, so that all pay for the same HTTP client. */
   public static CompletionStage<JsonNode> post(URI uri, Map<String, ?> fields) {
-    return json(
-        HttpRequest.newBuilder(uri)
-            .header("Content-Type", "application/json")
-            .POST(BodyPublishers.ofString(JSON.valueToTree(fields).toString())));
-  }
-
-  private static CompletionStage<JsonNode> json(HttpRequest.Builder request) {
-    return send(request, BodyHandlers.ofString()).thenApply(JSON::readTree);
-  }
-
-  private static <T> CompletionStage<T> send(HttpRequest.Builder request, BodyHandler<T> body) {
-    return HTTP.sendAsync(request.build(), body)
-        .thenApply(response -> {
-          if (response.statusCode() != 200) {
-            throw new IllegalStateException(response + " " + response.body());
-          }
-          return response.body();
-        });
+    return JsonClient.of(HTTP, uri.toString()).post("", fields).thenApply(JsonClient::json);
   }
 
   @Override

@@ -7,20 +7,18 @@ import io.leasehold.bench.compare.LeaseholdStore;
 import io.leasehold.bench.compare.RecipeLock;
 import io.leasehold.bench.compare.Site;
 import io.leasehold.harness.process.FreePorts;
+import io.leasehold.harness.process.LocalCluster;
 import io.leasehold.harness.process.NodePlan;
-import io.leasehold.harness.process.NodeProcess;
-import io.leasehold.raft.MemberConfig;
+import io.leasehold.harness.process.Program;
 import io.leasehold.server.HostPort;
 import io.leasehold.server.client.NodeClient;
 import io.leasehold.store.Member;
 import java.io.IOException;
-import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -34,33 +32,32 @@ final class LeaseholdDeployment implements Deployment {
   private final Candidate candidate;
   private final Path launcher;
   private final Path folder;
+  private final LocalCluster servers;
   private final List<Integer> ports = FreePorts.find(Site.NODES);
   private final List<Integer> clientPorts = FreePorts.find(Site.NODES);
   private final List<Integer> httpPorts = FreePorts.find(Site.NODES);
   private final NodeClient leader =
       NodeClient.of(new HostPort(Site.HOST, httpPorts.get(Workload.MAIN_NODE)));
-  private final Map<Integer, ProcessHandle> servers = new HashMap<>();
+
   private final Map<Via, DriverProcess> drivers = new HashMap<>();
 
   LeaseholdDeployment(Candidate candidate, Path launcher, Path folder) {
     this.candidate = candidate;
     this.launcher = launcher.toAbsolutePath();
     this.folder = folder;
+    this.servers =
+        LocalCluster.of(List.of(plan(1), plan(2))).with((id, node) -> node.arguments(flags(id)));
   }
 
   @Override
   public void start() throws IOException {
-    Optional<Path> jar =
-        Optional.of(candidate.classPath()).filter(it -> !it.isEmpty()).map(Path::of);
-    List<NodeProcess> started = new ArrayList<>();
-    for (int node = 1; node < Site.NODES; node++) {
-      NodeProcess server = NodeProcess.start(plan(node), flags(node), jar);
-      started.add(server);
-      servers.put(node, ProcessHandle.of(server.pid()).orElseThrow());
+    if (!candidate.classPath().isEmpty()) {
+      servers.with((_, node) -> node.jar(Path.of(candidate.classPath())));
     }
+    servers.launchAll();
     startDriver(Via.EMBEDDED);
     startDriver(Via.REMOTE);
-    started.forEach(server -> server.awaitReady(Trial.LIMIT));
+    servers.ids().forEach(servers::awaitReady);
     for (int node = 0; node < Site.NODES; node++) {
       driver(Via.REMOTE).ask("serve", node, "ready" + node + "-");
     }
@@ -77,15 +74,16 @@ final class LeaseholdDeployment implements Deployment {
         members,
         data,
         new HostPort(Site.HOST, httpPorts.get(node)),
-        MemberConfig.of(LeaseholdStore.CLUSTER, id, members, data).electionTimeoutMin(),
+        NodePlan.DEFAULT_ELECTION,
         candidate.jvmOptions());
   }
 
-  private List<String> flags(int node) {
+  private List<String> flags(String id) {
+    int node = 1 + servers.ids().indexOf(id);
     return List.of("--client-port=" + clientPorts.get(node), "--client-admins=*");
   }
 
-  private void startDriver(Via via) throws IOException {
+  private void startDriver(Via via) {
     int worker = via == Via.EMBEDDED ? 0 : Site.NODES;
     Site site = new Site(candidate.store().name(), worker, folder, ports, clientPorts, false);
     drivers.put(via, new DriverProcess(candidate, site, httpPorts.get(Workload.MAIN_NODE)));
@@ -130,9 +128,7 @@ final class LeaseholdDeployment implements Deployment {
     if (via == Via.EMBEDDED) {
       driver(via).close();
     } else {
-      ProcessHandle server = requireNonNull(servers.get(RESTARTED));
-      server.destroyForcibly();
-      server.onExit().join();
+      servers.kill(plan(RESTARTED).id());
     }
     return Trial.of(() -> {
       if (via == Via.EMBEDDED) {
@@ -144,17 +140,13 @@ final class LeaseholdDeployment implements Deployment {
     });
   }
 
-  private void launchServer() throws IOException {
-    List<String> command = new ArrayList<>(List.of(launcher.toString()));
-    command.addAll(plan(RESTARTED).arguments());
-    command.addAll(flags(RESTARTED));
-    command.add("--end-with-stdin");
-    ProcessBuilder builder =
-        new ProcessBuilder(command)
-            .redirectOutput(Redirect.DISCARD)
-            .redirectError(Redirect.INHERIT);
-    builder.environment().put("JAVA_OPTS_LEASEHOLD", String.join(" ", candidate.jvmOptions()));
-    servers.put(RESTARTED, builder.start().toHandle());
+  /** Starts the server as users do, with its launcher script. */
+  private void launchServer() {
+    NodePlan plan = plan(RESTARTED);
+    servers.launch(
+        plan.id(),
+        Program.of(launcher, plan.arguments(), flags(plan.id()), "--end-with-stdin")
+            .variables(Map.of("JAVA_OPTS_LEASEHOLD", String.join(" ", candidate.jvmOptions()))));
   }
 
   private List<String> command(Feature feature, String name, int index) {
@@ -182,7 +174,7 @@ final class LeaseholdDeployment implements Deployment {
   @Override
   public List<ProcessHandle> processes() {
     return Stream.concat(
-            servers.values().stream().filter(ProcessHandle::isAlive),
+            servers.ids().stream().flatMap(id -> servers.process(id).tree().stream()),
             drivers.values().stream().flatMap(DriverProcess::processes))
         .toList();
   }
@@ -190,6 +182,7 @@ final class LeaseholdDeployment implements Deployment {
   @Override
   public void close() {
     drivers.values().forEach(DriverProcess::close);
-    servers.values().forEach(ProcessHandle::destroyForcibly);
+    servers.killAll();
+    servers.close();
   }
 }

@@ -4,9 +4,10 @@ import static java.util.Objects.requireNonNull;
 
 import io.leasehold.bench.compare.Estimate;
 import io.leasehold.bench.compare.Tables;
-import io.leasehold.bench.process.ChildProcess;
-import io.leasehold.bench.process.ClassPaths;
+import io.leasehold.harness.process.ChildProcess;
 import io.leasehold.harness.process.Patience;
+import io.leasehold.harness.process.Processes;
+import io.leasehold.harness.process.Program;
 import io.leasehold.harness.process.WorkFolder;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -129,25 +130,18 @@ public final class ManyJobs implements Callable<Integer> {
   }
 
   private Run run(JobStore store, Path directory) throws IOException {
-    List<String> options = Stream.concat(Stream.of("-Xmx1g"), jvmOptions.stream()).toList();
-    List<ChildProcess> instances = new ArrayList<>();
+
     JobStore.Backend backend = store.prepare(directory);
-    try {
+    try (Processes processes = new Processes(LIMIT)) {
+      List<ChildProcess> instances = new ArrayList<>();
       for (String id : IDS) {
-        ProcessBuilder launcher =
-            ClassPaths.launcher(
-                options,
-                ClassPaths.OWN,
-                Instance.class,
-                store.name(),
-                backend.address(),
-                id,
-                directory);
-        instances.add(new ChildProcess(store.name() + " " + id, launcher, LIMIT));
+        Program instance =
+            Program.java(Instance.class, store.name(), backend.address(), id, directory);
+        instances.add(
+            processes.start(store.name() + " " + id, instance.options("-Xmx1g", jvmOptions)));
       }
       return measure(instances);
     } finally {
-      instances.forEach(ChildProcess::close);
       backend.stop().run();
     }
   }

@@ -1,12 +1,10 @@
 package io.leasehold.bench.process;
 
-import io.leasehold.harness.process.Program;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 import java.util.zip.ZipFile;
@@ -23,21 +21,11 @@ public final class ClassPaths {
     return entries.isEmpty() ? OWN : entries + File.pathSeparator + OWN;
   }
 
-  /** Returns a builder that runs the main class with the string form of each argument. */
-  public static ProcessBuilder launcher(
-      List<String> options, String classPath, Class<?> main, Object... arguments) {
-    List<String> command = Program.command(options, main);
-    // The command ends with this process' class path and the main class.
-    command.set(command.size() - 2, classPath);
-    Stream.of(arguments).forEach(argument -> command.add(argument.toString()));
-    return new ProcessBuilder(command);
-  }
-
   /**
-   * Copies class files, without their nested classes, to a directory under {@code parent} and
-   * returns it. This lets them run on another build with no other class of this one.
+   * Returns the class path of an earlier release's jar with no other classes of this build than the
+   * given ones. They are copied, without their nested classes, to a directory under {@code parent}.
    */
-  public static Path extract(Path parent, Class<?>... types) throws IOException {
+  public static String onRelease(Path jar, Path parent, Class<?>... types) throws IOException {
     Path classes = parent.resolve("classes");
     for (Class<?> type : types) {
       String name = type.getName().replace('.', '/') + ".class";
@@ -46,7 +34,7 @@ public final class ClassPaths {
         Files.copy(in, classes.resolve(name));
       }
     }
-    return classes;
+    return jar.toRealPath() + File.pathSeparator + classes;
   }
 
   /** Returns whether any entry contains classes of Leasehold. */

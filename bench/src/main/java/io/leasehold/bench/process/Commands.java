@@ -1,5 +1,6 @@
 package io.leasehold.bench.process;
 
+import io.leasehold.harness.process.ChildProcess;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -9,8 +10,8 @@ import java.util.function.Function;
 /** The child's side of {@link ChildProcess}: one response per line of standard input. */
 public final class Commands {
 
-  /** Distinguishes responses from the JVM's own output. */
-  public static final String RESPONSE = "= ";
+  /** A constant, so that a child needs no class of the harness for it. */
+  public static final String RESPONSE = ChildProcess.RESPONSE;
 
   private Commands() {}
 

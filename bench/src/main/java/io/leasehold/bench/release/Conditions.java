@@ -1,14 +1,12 @@
 package io.leasehold.bench.release;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
+import io.leasehold.harness.process.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /** Identifies the measured code and the machine. Needs Linux, git and etcd. */
 final class Conditions {
@@ -25,7 +23,7 @@ final class Conditions {
   private Conditions() {}
 
   /** Returns the last commit that changed the measured code. */
-  static String commit() throws IOException, InterruptedException {
+  static String commit() throws IOException {
     String changes = git("status", "--porcelain");
     if (!changes.isEmpty()) {
       throw new IOException("The measured code has uncommitted changes; commit them:\n" + changes);
@@ -33,7 +31,7 @@ final class Conditions {
     return git("log", "-1", "--format=%H").substring(0, 8);
   }
 
-  static String machine() throws IOException, InterruptedException {
+  static String machine() throws IOException {
     return "%s cores of %s, %s, %s, JDK %s, etcd %s"
         .formatted(
             Runtime.getRuntime().availableProcessors(),
@@ -41,7 +39,7 @@ final class Conditions {
             find("PRETTY_NAME=\"(.*)\"", Files.readString(Path.of("/etc/os-release"))),
             Files.getFileStore(Path.of(System.getProperty("java.io.tmpdir"))).type(),
             System.getProperty("java.version"),
-            find("etcd Version: (.*)", output(List.of("etcd", "--version"))));
+            find("etcd Version: (.*)", Program.of("etcd", "--version").output()));
   }
 
   private static String find(String regex, String text) {
@@ -49,19 +47,7 @@ final class Conditions {
     return matcher.find() ? matcher.group(1) : "unknown";
   }
 
-  private static String git(String... arguments) throws IOException, InterruptedException {
-    return output(
-        Stream.of(List.of("git"), List.of(arguments), List.of("--"), MEASURED_CODE)
-            .flatMap(List::stream)
-            .toList());
-  }
-
-  private static String output(List<String> command) throws IOException, InterruptedException {
-    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-    String output = new String(process.getInputStream().readAllBytes(), UTF_8).strip();
-    if (process.waitFor() != 0) {
-      throw new IOException(command.getFirst() + " failed: " + output);
-    }
-    return output;
+  private static String git(String... arguments) throws IOException {
+    return Program.of("git", List.of(arguments), "--", MEASURED_CODE).output().strip();
   }
 }

@@ -6,7 +6,6 @@ import io.leasehold.bench.compare.DiskProbe;
 import io.leasehold.harness.process.Program;
 import io.leasehold.harness.process.WorkFolder;
 import java.io.IOException;
-import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -124,11 +123,7 @@ public final class Measure implements Callable<Integer> {
     work.path().toFile().setExecutable(true, false);
     double syncMillis = DiskProbe.appendMillis(work.path());
     Path output = work.path().resolve("output");
-    List<String> command =
-        Program.command(
-            List.of("-Djava.io.tmpdir=" + work.path()),
-            requireNonNull(spec).root().userObject().getClass());
-    command.addAll(List.of(part.command().split(" ", -1)));
+    List<String> command = new ArrayList<>(List.of(part.command().split(" ", -1)));
     String shown = part.command();
     if (beside != null && part.pairsBuilds()) {
       command.addAll(List.of((Part.BESIDE + beside).strip().split(" ", 2)));
@@ -139,11 +134,10 @@ public final class Measure implements Callable<Integer> {
     Path newChart = work.path().resolve("chart.png");
     String chart = chartOption < 0 ? null : command.set(chartOption + 1, newChart.toString());
     long start = System.nanoTime();
-    int exitCode =
-        run(
-            new ProcessBuilder(command)
-                .redirectOutput(output.toFile())
-                .redirectError(Redirect.INHERIT));
+    Program program =
+        Program.java(requireNonNull(spec).root().userObject().getClass(), command)
+            .options("-Djava.io.tmpdir=" + work.path());
+    int exitCode = run(program.builder().redirectOutput(output.toFile()));
     String run =
         String.format(
             Locale.ROOT,

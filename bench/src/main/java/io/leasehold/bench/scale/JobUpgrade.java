@@ -1,30 +1,25 @@
 package io.leasehold.bench.scale;
 
-import static java.util.Objects.requireNonNull;
 import static java.util.stream.Collectors.joining;
 
 import io.leasehold.bench.cluster.BenchLog;
 import io.leasehold.bench.cluster.ClusterPlan;
-import io.leasehold.bench.process.ChildProcess;
 import io.leasehold.bench.process.ClassPaths;
 import io.leasehold.bench.process.Commands;
 import io.leasehold.harness.process.FreePorts;
 import io.leasehold.harness.process.NodePlan;
 import io.leasehold.harness.process.Patience;
+import io.leasehold.harness.process.Processes;
+import io.leasehold.harness.process.Program;
 import io.leasehold.harness.process.WorkFolder;
 import io.leasehold.store.Member;
-import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.function.BooleanSupplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -114,15 +109,13 @@ public final class JobUpgrade implements Callable<Integer> {
     private final String oldClassPath;
     private final List<Integer> clientPorts = FreePorts.find(MEMBERS.size());
     private final List<Job> jobs = new ArrayList<>();
-    private final Map<String, ChildProcess> processes = new HashMap<>();
+    private final Processes processes = new Processes(LIMIT);
 
     Deployment(Layout layout, Path folder, Path oldJar) throws IOException {
       this.layout = layout;
       this.plan = ClusterPlan.ofThree(folder);
       this.oldClassPath =
-          oldJar.toRealPath()
-              + File.pathSeparator
-              + ClassPaths.extract(folder, JobNode.class, BenchLog.class, Commands.class);
+          ClassPaths.onRelease(oldJar, folder, JobNode.class, BenchLog.class, Commands.class);
       for (String home : layout.instances()) {
         for (boolean atLeastOnce : List.of(false, true)) {
           jobs.add(new Job(home, atLeastOnce, true));
@@ -131,7 +124,7 @@ public final class JobUpgrade implements Callable<Integer> {
       }
     }
 
-    void run() throws IOException {
+    void run() {
       for (String id : layout.order()) {
         launch(id, oldClassPath);
       }
@@ -170,7 +163,7 @@ public final class JobUpgrade implements Callable<Integer> {
     }
 
     private boolean holds(String id, Job job) {
-      return ask(id, "holds " + job.name());
+      return Boolean.parseBoolean(processes.get(id).ask("holds " + job.name()));
     }
 
     /** Returns the jobs at which to aim a stop. A server is aimed at those of all instances. */
@@ -181,10 +174,10 @@ public final class JobUpgrade implements Callable<Integer> {
           .toList();
     }
 
-    private void restart(String id) throws IOException {
+    private void restart(String id) {
       List<String> aimed = aimedJobsOn(id);
       awaitNewTicks(aimed, Instant.now());
-      requireNonNull(processes.get(id)).shutDown();
+      processes.get(id).shutDown();
       if (aimed.isEmpty() || !journal().runningAtStopOf(id).containsAll(aimed)) {
         throw new IllegalStateException(
             "the stop of %s has missed the runs of %s; repeat on a less busy machine"
@@ -197,18 +190,15 @@ public final class JobUpgrade implements Callable<Integer> {
       awaitTrue(id, "reads any");
     }
 
-    private void launch(String id, String classPath) throws IOException {
+    private void launch(String id, String classPath) {
       int place = MEMBERS.indexOf(id);
       String seeds = clientPorts.stream().map(port -> "127.0.0.1:" + port).collect(joining(","));
-      Object[] arguments =
+      List<?> role =
           place < 0
-              ? new Object[] {id, plan.folder(), "client", seeds}
-              : new Object[] {
-                id, plan.folder(), "member", Member.textOf(plan.members()), clientPorts.get(place)
-              };
-      ProcessBuilder launcher =
-          ClassPaths.launcher(NodePlan.SMALL_JVM, classPath, JobNode.class, arguments);
-      processes.put(id, new ChildProcess(id, launcher, LIMIT));
+              ? List.of("client", seeds)
+              : List.of("member", Member.textOf(plan.members()), clientPorts.get(place));
+      Program node = Program.java(JobNode.class, id, plan.folder(), role);
+      processes.start(id, node.options(NodePlan.SMALL_JVM).classPath(classPath));
     }
 
     private void startJobs(String id) {
@@ -230,8 +220,9 @@ public final class JobUpgrade implements Callable<Integer> {
     }
 
     private void awaitNewTicks(List<String> names, Instant after) {
-      await(
+      Patience.await(
           "New ticks of " + names,
+          LIMIT,
           () -> {
             TickJournal journal = journal();
             return names.stream()
@@ -243,21 +234,13 @@ public final class JobUpgrade implements Callable<Integer> {
       return TickJournal.read(plan.folder().resolve(JobNode.JOURNAL));
     }
 
-    private boolean ask(String id, String command) {
-      return Boolean.parseBoolean(requireNonNull(processes.get(id)).ask(command));
-    }
-
     private void awaitTrue(String id, String command) {
-      await(id + " " + command, () -> ask(id, command));
-    }
-
-    private static void await(String what, BooleanSupplier condition) {
-      Patience.until(what, LIMIT, () -> Optional.of(what).filter(_ -> condition.getAsBoolean()));
+      processes.get(id).askUntil(command, "true", LIMIT);
     }
 
     @Override
     public void close() {
-      processes.values().forEach(ChildProcess::close);
+      processes.close();
     }
   }
 }

@@ -11,7 +11,6 @@ import io.leasehold.harness.process.Patience;
 import io.leasehold.harness.process.WorkFolder;
 import io.leasehold.internal.platform.PlatformFiles;
 import io.leasehold.store.Member;
-import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -94,8 +93,8 @@ public final class RollingUpgrade implements Callable<Integer> {
     try {
       upgrade(ClusterPlan.ofThree(folder.path()));
     } finally {
-      clients.forEach(ScaleProcess::kill);
-      nodes.forEach(ScaleProcess::kill);
+      clients.forEach(ScaleProcess::close);
+      nodes.forEach(ScaleProcess::close);
     }
     folder.close();
     return 0;
@@ -103,14 +102,13 @@ public final class RollingUpgrade implements Callable<Integer> {
 
   private void upgrade(ClusterPlan first) throws IOException {
     oldClassPath =
-        oldJar.toRealPath()
-            + File.pathSeparator
-            + ClassPaths.extract(
-                first.folder(),
-                ScaleNode.class,
-                BenchLog.class,
-                Commands.class,
-                ReleaseOnClose.class);
+        ClassPaths.onRelease(
+            oldJar,
+            first.folder(),
+            ScaleNode.class,
+            BenchLog.class,
+            Commands.class,
+            ReleaseOnClose.class);
     ClusterPlan plan = moved ? growAndStop(first, oldClassPath) : first;
     List<String> seeds = new ArrayList<>();
     for (int place = 0; place < 3; place++) {
@@ -120,9 +118,11 @@ public final class RollingUpgrade implements Callable<Integer> {
     nodes.forEach(ScaleProcess::awaitQuorum);
     if (clientsEach > 0) {
       String all = String.join(",", seeds);
-      clients.add(ScaleProcess.clients(plan, "old-clients", oldClassPath, all, clientsEach));
+      clients.add(
+          ScaleProcess.start(plan, "old-clients", oldClassPath, "clients", all, clientsEach));
       old.addAll(clients);
-      clients.add(ScaleProcess.clients(plan, "new-clients", ClassPaths.OWN, all, clientsEach));
+      clients.add(
+          ScaleProcess.start(plan, "new-clients", ClassPaths.OWN, "clients", all, clientsEach));
     }
     clients.forEach(client -> client.hold(clientsEach, TTL));
     Path oldCopy = plan.folder().resolve("copy");
@@ -187,10 +187,10 @@ public final class RollingUpgrade implements Callable<Integer> {
   }
 
   private static void awaitUpgradeWarning(ScaleProcess leader) {
-    Patience.until(
+    Patience.await(
         "A warning about the earlier release",
         TTL.multipliedBy(3),
-        () -> Optional.of(leader.ask("warnings")).filter(text -> text.contains(UPGRADE_IT)));
+        () -> leader.ask("warnings").contains(UPGRADE_IT));
   }
 
   private static void require(String response, String part) {
@@ -208,13 +208,13 @@ public final class RollingUpgrade implements Callable<Integer> {
     stopped.add(nodes.get(place));
   }
 
-  private void resume(ClusterPlan plan, int place, String classPath) throws IOException {
+  private void resume(ClusterPlan plan, int place, String classPath) {
     nodes.set(place, start(plan, place, classPath));
     nodes.get(place).awaitQuorum();
   }
 
   /** Grows a cluster from one member, stops it, and returns the same members at new addresses. */
-  private ClusterPlan growAndStop(ClusterPlan plan, String classPath) throws IOException {
+  private ClusterPlan growAndStop(ClusterPlan plan, String classPath) {
     for (int place = 0; place < 3; place++) {
       ClusterPlan grown = new ClusterPlan(plan.members().subList(0, place + 1), plan.folder());
       nodes.add(start(grown, place, classPath));
@@ -236,7 +236,7 @@ public final class RollingUpgrade implements Callable<Integer> {
   private void replaceWiped(ClusterPlan plan) throws IOException {
     Member wiped = plan.members().get(2);
     List<ScaleProcess> others = loadAllBut(nodes.get(2));
-    nodes.get(2).kill();
+    nodes.get(2).close();
     PlatformFiles.CURRENT.deleteTree(directory(plan, 2));
     nodes.set(2, start(plan, 2, ClassPaths.OWN));
     nodes.get(0).add(wiped, nodes.get(2));
@@ -244,23 +244,28 @@ public final class RollingUpgrade implements Callable<Integer> {
     check(others, "a wiped member is replaced");
   }
 
-  private ScaleProcess start(ClusterPlan plan, int place, String classPath) throws IOException {
+  private ScaleProcess start(ClusterPlan plan, int place, String classPath) {
     int clientPort = clientsEach > 0 ? clientPorts.get(place) : 0;
     ScaleProcess node =
-        ScaleProcess.member(plan, plan.members().get(place).id(), classPath, clientPort);
+        ScaleProcess.start(
+            plan,
+            plan.members().get(place).id(),
+            classPath,
+            "member",
+            Member.textOf(plan.members()),
+            clientPort);
     if (classPath.equals(oldClassPath)) {
       old.add(node);
     }
     return node;
   }
 
-  private void restart(ClusterPlan plan, int place, int leader, String step) throws IOException {
+  private void restart(ClusterPlan plan, int place, int leader, String step) {
     restart(plan, place, leader, ClassPaths.OWN, step);
   }
 
   /** Restarts one node while the others and the clients are under load. */
-  private void restart(ClusterPlan plan, int place, int leader, String classPath, String step)
-      throws IOException {
+  private void restart(ClusterPlan plan, int place, int leader, String classPath, String step) {
     nodes.get(leader).lead();
     ScaleProcess closing = nodes.get(place);
     List<ScaleProcess> others = loadAllBut(closing);

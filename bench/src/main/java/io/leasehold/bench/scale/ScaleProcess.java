@@ -2,19 +2,16 @@ package io.leasehold.bench.scale;
 
 import io.leasehold.UpgradePendingException;
 import io.leasehold.bench.cluster.ClusterPlan;
-import io.leasehold.bench.process.ChildProcess;
-import io.leasehold.bench.process.ClassPaths;
-import io.leasehold.harness.process.Patience;
+import io.leasehold.harness.process.ChildProcess;
+import io.leasehold.harness.process.Program;
 import io.leasehold.store.Member;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /** Controls a {@link ScaleNode} process. Not thread-safe. */
-final class ScaleProcess implements AutoCloseable {
+record ScaleProcess(ChildProcess process) implements AutoCloseable {
 
   private static final Duration LIMIT = Duration.ofMinutes(5);
 
@@ -31,35 +28,11 @@ final class ScaleProcess implements AutoCloseable {
     }
   }
 
-  private final String id;
-  private final ChildProcess process;
-
-  static ScaleProcess member(ClusterPlan plan, String id, String classPath, int clientPort)
-      throws IOException {
+  /** Starts a process, with the last three arguments of {@link ScaleNode#main}. */
+  static ScaleProcess start(ClusterPlan plan, String id, String classPath, Object... role) {
+    Program node = Program.java(ScaleNode.class, id, plan.folder(), List.of(role));
     return new ScaleProcess(
-        plan, id, classPath, "member", Member.textOf(plan.members()), clientPort);
-  }
-
-  static ScaleProcess clients(
-      ClusterPlan plan, String id, String classPath, String seeds, int count) throws IOException {
-    return new ScaleProcess(plan, id, classPath, "clients", seeds, count);
-  }
-
-  private ScaleProcess(
-      ClusterPlan plan, String id, String classPath, String role, String addresses, int number)
-      throws IOException {
-    this.id = id;
-    ProcessBuilder launcher =
-        ClassPaths.launcher(
-            List.of("-Xmx3g"),
-            classPath,
-            ScaleNode.class,
-            id,
-            plan.folder(),
-            role,
-            addresses,
-            number);
-    this.process = new ChildProcess(id, launcher, RESPONSE_TIMEOUT);
+        node.options("-Xmx3g").classPath(classPath).start(id, RESPONSE_TIMEOUT));
   }
 
   void awaitQuorum() {
@@ -86,16 +59,15 @@ final class ScaleProcess implements AutoCloseable {
 
   /** Fails unless a read succeeds within the limit, or the request timeout if that is longer. */
   void requireServing(Duration limit) {
-    Patience.until(
-        id + " serves", limit, () -> Optional.of(ask("find nothing")).filter("false"::equals));
+    process.askUntil("find nothing", "false", limit);
   }
 
   /**
    * Adds or replaces a member, once its process has started. Repeats a failed addition once, as its
    * error advises: on slow cores, the member may still be applying its log.
    */
-  void add(Member member, ScaleProcess process) {
-    process.ask("applied");
+  void add(Member member, ScaleProcess added) {
+    added.ask("applied");
     String command = "add " + Member.textOf(List.of(member));
     String response = ask(command);
     if (!response.equals("true")) {
@@ -111,12 +83,10 @@ final class ScaleProcess implements AutoCloseable {
   void awaitFreed(ScaleProcess holder, int count) {
     for (long probe = 0; probe <= PROBES; probe++) {
       await(
-          "find " + ScaleNode.leaseName(holder.id, (int) (probe * (count - 1) / PROBES)), "false");
+          "find "
+              + ScaleNode.leaseName(holder.process.name(), (int) (probe * (count - 1) / PROBES)),
+          "false");
     }
-  }
-
-  void startLoad(Duration ttl) {
-    startLoad(ttl, 0);
   }
 
   void startLoad(Duration ttl, int timedLeases) {
@@ -134,13 +104,9 @@ final class ScaleProcess implements AutoCloseable {
     process.shutDown();
   }
 
-  void kill() {
-    process.close();
-  }
-
   @Override
   public void close() {
-    kill();
+    process.kill();
   }
 
   String ask(String command) {
@@ -150,14 +116,12 @@ final class ScaleProcess implements AutoCloseable {
   private void expect(String command, String expected) {
     String response = ask(command);
     if (!response.equals(expected)) {
-      throw new IllegalStateException(id + " responded " + response + " to: " + command);
+      throw new IllegalStateException(
+          process.name() + " responded " + response + " to: " + command);
     }
   }
 
   private void await(String command, String expected) {
-    Patience.until(
-        command + " = " + expected,
-        LIMIT,
-        () -> Optional.of(ask(command)).filter(expected::equals));
+    process.askUntil(command, expected, LIMIT);
   }
 }

@@ -1,6 +1,7 @@
 package io.leasehold.bench.peers;
 
 import io.leasehold.harness.process.FreePorts;
+import io.leasehold.harness.process.Program;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -50,21 +51,20 @@ public record EtcdServers(List<URI> endpoints, PeerProcesses processes) implemen
       String peer,
       List<String> peers,
       List<String> flags) {
-    List<String> command =
-        new ArrayList<>(
-            List.of(
-                "etcd",
-                "--name=" + name,
-                "--data-dir=" + folder.resolve(name),
-                "--listen-client-urls=" + client,
-                "--advertise-client-urls=" + client,
-                "--listen-peer-urls=" + peer,
-                "--initial-advertise-peer-urls=" + peer,
-                "--initial-cluster=" + String.join(",", peers),
-                "--initial-cluster-state=new",
-                "--log-level=error"));
-    command.addAll(flags);
-    processes.start(name, command);
+    Program etcd =
+        Program.of(
+            "etcd",
+            "--name=" + name,
+            "--data-dir=" + folder.resolve(name),
+            "--listen-client-urls=" + client,
+            "--advertise-client-urls=" + client,
+            "--listen-peer-urls=" + peer,
+            "--initial-advertise-peer-urls=" + peer,
+            "--initial-cluster=" + String.join(",", peers),
+            "--initial-cluster-state=new",
+            "--log-level=error",
+            flags);
+    processes.start(name, etcd);
   }
 
   private static String url(String scheme, int port) {

@@ -1,6 +1,5 @@
 package io.leasehold.bench.peers;
 
-import io.leasehold.bench.cluster.BenchLog;
 import java.io.InputStream;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -20,26 +19,12 @@ public record JGroupsMember(JChannel channel, RaftHandle replica) implements Aut
   private static final String STACK = "/jgroups-raft.xml";
   private static final String HOST = "127.0.0.1";
 
-  /** Arguments: its number, the folder of the group, and the ports of all members. */
-  public static void main(String[] args) {
-    BenchLog.quiet();
-    PeerProcesses.endWithParent();
-    List<Integer> ports =
-        List.of(args).subList(2, args.length).stream().map(Integer::valueOf).toList();
-    JGroupsMember unusedForItServesByItself =
-        start(Integer.parseInt(args[0]), Path.of(args[1]), ports);
-  }
-
   /**
-   * Starts a member; it has joined when this returns, but there need not be a leader.
+   * Starts a member with further settings for its transport; it has joined when this returns, but
+   * there need not be a leader.
    *
    * @param number which member, and which of the ports
    */
-  static JGroupsMember start(int number, Path folder, List<Integer> ports) {
-    return start(number, folder, ports, tcp -> {});
-  }
-
-  /** Starts a member with further settings for its transport. */
   public static JGroupsMember start(
       int number, Path folder, List<Integer> ports, Consumer<TCP> transport) {
     try (InputStream stack = JGroupsMember.class.getResourceAsStream(STACK)) {

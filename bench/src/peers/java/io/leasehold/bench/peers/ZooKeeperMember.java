@@ -1,6 +1,7 @@
 package io.leasehold.bench.peers;
 
 import io.leasehold.bench.cluster.BenchLog;
+import io.leasehold.bench.process.Commands;
 import org.apache.zookeeper.server.quorum.QuorumPeerMain;
 
 /** One ZooKeeper server as a process of its own. */
@@ -11,7 +12,7 @@ final class ZooKeeperMember {
   /** Argument: the file with its settings. */
   public static void main(String[] args) {
     BenchLog.quiet();
-    PeerProcesses.endWithParent();
+    Commands.haltWithParent();
     QuorumPeerMain.main(args);
   }
 }

@@ -2,13 +2,11 @@ package io.leasehold.bench.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leasehold.harness.process.ChildProcess;
 import io.leasehold.harness.process.NodePlan;
 import io.leasehold.harness.process.Program;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,28 +28,15 @@ final class SystemGuardIT {
     "Mac OS X, faults sick, 2, which Mac OS X lacks; run it on Linux",
     "Mac OS X, faults kill --rounds=0, 2, --rounds must be positive"
   })
-  void onlyUnsupportedRunsAreRefused(String system, String line, int exitCode, String message)
-      throws IOException {
-    List<String> words = List.of(line.split(" "));
-    Path output = folder.resolve("output");
-    List<String> options = new ArrayList<>(NodePlan.SMALL_JVM);
-    options.add("-Dos.name=" + system);
-    List<String> command = Program.command(options, Bench.class);
-    command.addAll(words);
+  void onlyUnsupportedRunsAreRefused(String system, String line, int exitCode, String message) {
+    Program bench =
+        Program.java(Bench.class, List.of(line.split(" ")))
+            .options(NodePlan.SMALL_JVM, "-Dos.name=" + system);
 
-    Process process =
-        new ProcessBuilder(command)
-            .directory(folder.toFile())
-            .redirectErrorStream(true)
-            .redirectOutput(output.toFile())
-            .start();
-    try {
-      assertThat(process.onExit()).succeedsWithin(Duration.ofMinutes(1));
-    } finally {
-      process.destroyForcibly();
+    try (ChildProcess run =
+        bench.in(folder).logTo(folder.resolve("output")).start(line, Duration.ofMinutes(1))) {
+      assertThat(run.awaitExit()).isEqualTo(exitCode);
+      assertThat(run.errorText()).contains(message);
     }
-
-    assertThat(Files.readString(output)).contains(message);
-    assertThat(process.exitValue()).isEqualTo(exitCode);
   }
 }

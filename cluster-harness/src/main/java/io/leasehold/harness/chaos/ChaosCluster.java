@@ -67,7 +67,7 @@ final class ChaosCluster implements AutoCloseable {
             shims,
             time,
             log,
-            ProgramCommand.node(settings.addressCache()),
+            () -> ChaosPrograms.node(settings.addressCache()),
             guarded);
     List<Double> rates = rates();
     Optional<Path> images = images();
@@ -166,7 +166,6 @@ final class ChaosCluster implements AutoCloseable {
           clientIds,
           Duplicates.pods(settings.kinds()),
           this::topology,
-          ProgramCommand.relay(),
           settings.folder().resolve("relays.log"));
     } catch (IOException e) {
       if (settings.network() != NetworkKind.LOCAL) {

@@ -128,7 +128,7 @@ final class ChaosNode {
     Path part = env.work().resolve(id + "-" + run + ".part.jsonl");
     env.log().life(id, run, Step.START);
     long startedAt = env.log().now();
-    worker = Worker.start(launch.command(run, part), logFile(), env.log()::now);
+    worker = Worker.start(launch.program(run, part), logFile(), env.log()::now);
     recordings.add(new NodeRecording(launch, run, worker, part, startedAt));
   }
 

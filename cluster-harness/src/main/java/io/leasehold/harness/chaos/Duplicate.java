@@ -1,10 +1,11 @@
 package io.leasehold.harness.chaos;
 
+import io.leasehold.harness.chaos.workload.DuplicateMain;
+import io.leasehold.harness.process.Program;
 import io.leasehold.store.Member;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -36,11 +37,12 @@ final class Duplicate implements AutoCloseable {
       Optional<Path> certificates,
       Path log)
       throws IOException {
-    List<String> command = new ArrayList<>(prefix);
-    command.addAll(ProgramCommand.duplicate().words());
-    command.addAll(List.of(id, Member.textOf(members), directory.toString()));
-    certificates.ifPresent(files -> command.add(files.toString()));
-    return new Duplicate(Worker.start(command, log, System::nanoTime));
+    Program program =
+        ChaosPrograms.small(DuplicateMain.class, 128)
+            .under(prefix)
+            .arguments(id, Member.textOf(members), directory);
+    certificates.ifPresent(program::arguments);
+    return new Duplicate(Worker.start(program, log, System::nanoTime));
   }
 
   boolean isStarting() {

@@ -1,5 +1,7 @@
 package io.leasehold.harness.chaos;
 
+import io.leasehold.harness.chaos.relay.RelayMain;
+import io.leasehold.harness.process.Program;
 import io.leasehold.store.Member;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -37,7 +39,7 @@ final class NamespaceNetwork implements Network {
   private final List<String> slowed = new ArrayList<>();
 
   /** The active faults' rules, which are computed again when an address changes. */
-  private final List<Supplier<List<List<String>>>> inserted = new ArrayList<>();
+  private final List<Supplier<List<Rule>>> inserted = new ArrayList<>();
 
   private @Nullable Worker relays;
   private int disturbances;
@@ -48,6 +50,9 @@ final class NamespaceNetwork implements Network {
       return from.equals(node) || to.equals(node);
     }
   }
+
+  /** An iptables rule of one node, without the option that appends or deletes it. */
+  private record Rule(String node, String table, String text) {}
 
   private NamespaceNetwork(Topology topology, List<String> members, List<String> clients) {
     this.namespaces = topology.namespaces();
@@ -61,7 +66,6 @@ final class NamespaceNetwork implements Network {
    *
    * @param run makes the namespaces' names unique on the host
    * @param spares further namespaces, which no network fault targets
-   * @param relay the command of the relay process
    * @param log the log file of the relay process
    * @throws IOException if the host rejects a command; the message names it
    */
@@ -71,7 +75,6 @@ final class NamespaceNetwork implements Network {
       List<String> clients,
       List<String> spares,
       Topology.Factory topology,
-      ProgramCommand relay,
       Path log)
       throws IOException {
     Namespaces namespaces =
@@ -87,7 +90,7 @@ final class NamespaceNetwork implements Network {
     }
     try {
       network.prepareIptables();
-      network.startRelays(relay, log);
+      network.startRelays(log);
     } catch (IOException e) {
       network.close();
       throw e;
@@ -97,18 +100,18 @@ final class NamespaceNetwork implements Network {
 
   private void prepareIptables() throws IOException {
     for (String node : nodes) {
-      Shell.run("ip", "netns", "exec", namespaces.name(node), "iptables", "-w", "-L", "-n");
+      namespaces.iptables(node, "-L -n");
       if (!members.contains(node)) {
         // This rule has no target. It only makes conntrack follow connections from their start,
         // which cutLink needs.
-        Shell.run(rule(node, "OUTPUT", "-o", List.of("-m", "conntrack", "--ctstate", "NEW")));
+        namespaces.iptables(node, "-A OUTPUT -o eth0 -m conntrack --ctstate NEW");
       }
     }
   }
 
-  private void startRelays(ProgramCommand relay, Path log) throws IOException {
-    List<String> command = new ArrayList<>(namespaces.prefix(Namespaces.HUB));
-    command.addAll(relay.words());
+  private void startRelays(Path log) throws IOException {
+    Program program =
+        ChaosPrograms.small(RelayMain.class, 64).under(namespaces.prefix(Namespaces.HUB));
     for (String from : nodes) {
       for (String to : members) {
         if (!members.contains(from)) {
@@ -120,9 +123,10 @@ final class NamespaceNetwork implements Network {
       }
     }
     for (Link link : links) {
-      command.add("%s %s %s %s".formatted(HUB, relayPort(link), address(link.to()), link.port()));
+      program.arguments(
+          "%s %s %s %s".formatted(HUB, relayPort(link), address(link.to()), link.port()));
     }
-    relays = Worker.start(command, log, System::nanoTime);
+    relays = Worker.start(program, log, System::nanoTime);
     for (Link link : links) {
       // A relayed connection ends in the hub, so it lacks the topology's delay.
       long millis = topology.roundTrip(link.from(), link.to()).toMillis() / 2;
@@ -186,14 +190,14 @@ final class NamespaceNetwork implements Network {
   @Override
   public Optional<String> prepareRestart(String member) throws IOException {
     String old = address(member);
-    List<List<String>> outdated = activeRules();
+    List<Rule> outdated = activeRules();
     topology.prepareRestart(member);
     if (address(member).equals(old)) {
       return Optional.empty();
     }
     // In this order, so that no active fault has a gap.
-    append(activeRules());
-    delete(outdated);
+    apply("-A", activeRules());
+    apply("-D", outdated);
     for (Link link : links) {
       if (link.to().equals(member)) {
         Objects.requireNonNull(relays)
@@ -209,84 +213,53 @@ final class NamespaceNetwork implements Network {
     topology.impersonate(spare, member);
   }
 
-  private List<List<String>> activeRules() {
+  private List<Rule> activeRules() {
     return inserted.stream().flatMap(rules -> rules.get().stream()).toList();
   }
 
   @Override
   public Undo cut(String node, String direction, boolean reset) throws IOException {
-    return insert(() -> block(List.of(), node, direction, reset));
+    return insert(() -> block("", node, direction, reset));
   }
 
   @Override
   public Undo cutLink(String client, String member, String direction, boolean reset)
       throws IOException {
     // Match on the original destination, to include connections that are redirected to a relay.
-    return insert(() ->
-        block(
-            List.of("-m", "conntrack", "--ctorigdst", address(member)), client, direction, reset));
+    return insert(
+        () -> block("-m conntrack --ctorigdst " + address(member) + " ", client, direction, reset));
   }
 
-  private List<List<String>> block(
-      List<String> match, String node, String direction, boolean reset) {
-    List<List<String>> rules = new ArrayList<>();
-    List<String> target = new ArrayList<>(match);
-    target.addAll(
-        reset
-            ? List.of("-p", "tcp", "-j", "REJECT", "--reject-with", "tcp-reset")
-            : List.of("-j", "DROP"));
+  private List<Rule> block(String match, String node, String direction, boolean reset) {
+    List<Rule> rules = new ArrayList<>();
+    String target = match + (reset ? "-p tcp -j REJECT --reject-with tcp-reset" : "-j DROP");
     if (!direction.equals("out")) {
-      rules.add(rule(node, "INPUT", "-i", target));
+      rules.add(new Rule(node, "filter", "INPUT -i eth0 " + target));
     }
     if (!direction.equals("in")) {
-      rules.add(rule(node, "OUTPUT", "-o", target));
+      rules.add(new Rule(node, "filter", "OUTPUT -o eth0 " + target));
     }
     return rules;
   }
 
-  private List<String> rule(String node, String chain, String flag, List<String> target) {
-    List<String> rule =
-        new ArrayList<>(
-            List.of(
-                "ip",
-                "netns",
-                "exec",
-                namespaces.name(node),
-                "iptables",
-                "-w",
-                "-A",
-                chain,
-                flag,
-                "eth0"));
-    rule.addAll(target);
-    return rule;
-  }
-
   @Override
   public Undo lose(String node, String probability) throws IOException {
-    List<String> lost =
-        List.of("-m", "statistic", "--mode", "random", "--probability", probability, "-j", "DROP");
-    return insert(() -> List.of(rule(node, "INPUT", "-i", lost)));
+    String lost = "INPUT -i eth0 -m statistic --mode random --probability " + probability;
+    return insert(() -> List.of(new Rule(node, "filter", lost + " -j DROP")));
   }
 
-  private Undo insert(Supplier<List<List<String>>> rules) throws IOException {
-    append(rules.get());
+  private Undo insert(Supplier<List<Rule>> rules) throws IOException {
+    apply("-A", rules.get());
     inserted.add(rules);
     return () -> {
       inserted.remove(rules);
-      delete(rules.get());
+      apply("-D", rules.get());
     };
   }
 
-  private static void append(List<List<String>> rules) throws IOException {
-    for (List<String> rule : rules) {
-      Shell.run(rule);
-    }
-  }
-
-  private static void delete(List<List<String>> rules) throws IOException {
-    for (List<String> rule : rules) {
-      Shell.run(rule.stream().map(word -> word.equals("-A") ? "-D" : word).toList());
+  private void apply(String option, List<Rule> rules) throws IOException {
+    for (Rule rule : rules) {
+      namespaces.iptables(rule.node(), "-t " + rule.table() + " " + option + " " + rule.text());
     }
   }
 
@@ -312,39 +285,19 @@ final class NamespaceNetwork implements Network {
     };
   }
 
-  private List<List<String>> redirect(List<Link> touched) {
-    List<List<String>> rules = new ArrayList<>();
+  private List<Rule> redirect(List<Link> touched) {
+    List<Rule> rules = new ArrayList<>();
     for (Link link : touched) {
-      rules.add(outputRule(link, "nat", "DNAT", "--to-destination", HUB + ":" + relayPort(link)));
+      String match = "OUTPUT -d " + address(link.to()) + " -p tcp --dport " + link.port();
+      rules.add(
+          new Rule(
+              link.from(),
+              "nat",
+              match + " -j DNAT --to-destination " + HUB + ":" + relayPort(link)));
       // DNAT does not affect existing connections, so reset them to force a reconnect.
-      rules.add(outputRule(link, "filter", "REJECT", "--reject-with", "tcp-reset"));
+      rules.add(new Rule(link.from(), "filter", match + " -j REJECT --reject-with tcp-reset"));
     }
     return rules;
-  }
-
-  private List<String> outputRule(Link link, String table, String... target) {
-    List<String> rule =
-        new ArrayList<>(
-            List.of(
-                "ip",
-                "netns",
-                "exec",
-                namespaces.name(link.from()),
-                "iptables",
-                "-w",
-                "-t",
-                table,
-                "-A",
-                "OUTPUT",
-                "-d",
-                address(link.to()),
-                "-p",
-                "tcp",
-                "--dport",
-                String.valueOf(link.port()),
-                "-j"));
-    rule.addAll(List.of(target));
-    return rule;
   }
 
   @Override

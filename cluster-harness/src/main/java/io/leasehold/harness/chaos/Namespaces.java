@@ -117,7 +117,12 @@ public final class Namespaces implements AutoCloseable {
 
   /** Runs {@code ip} in a namespace, with arguments that are separated by spaces. */
   private void ip(String node, String arguments) throws IOException {
-    Shell.run(("ip -n " + name(node) + " " + arguments).split(" ", -1));
+    Shell.run("ip", "-n", name(node), List.of(arguments.split(" ", -1)));
+  }
+
+  /** Runs {@code iptables} in a namespace, with arguments that are separated by spaces. */
+  void iptables(String node, String arguments) throws IOException {
+    Shell.run(prefix(node), "iptables", "-w", List.of(arguments.split(" ", -1)));
   }
 
   /** Deletes the namespaces. Processes in them must be stopped separately. */

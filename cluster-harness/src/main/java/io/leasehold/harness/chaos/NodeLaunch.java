@@ -1,10 +1,10 @@
 package io.leasehold.harness.chaos;
 
+import io.leasehold.harness.process.Program;
 import io.leasehold.store.Member;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,34 +26,25 @@ record NodeLaunch(String id, int place, double rate, @Nullable NodeDisk disk, Ru
     return control().resolve("log-blocked");
   }
 
-  /** The command for one start, which records its history in {@code part}. */
-  List<String> command(int run, Path part) {
-    List<String> command = new ArrayList<>(env.network().prefix(id));
-    command.addAll(env.time().prefix(place, run));
-    Map<String, String> environment = env.shims().environment(control(), rate);
-    if (!environment.isEmpty()) {
-      command.add("env");
-      environment.forEach((name, value) -> command.add(name + "=" + value));
+  /** The program for one start, which records its history in {@code part}. */
+  Program program(int run, Path part) {
+    ChaosSettings settings = env.settings();
+    Program program =
+        env.program()
+            .get()
+            .under(env.network().prefix(id))
+            .under(env.time().prefix(place, run))
+            .under(env.shims().prefix(control(), rate))
+            .arguments("--id", id, "--run", run, "--position", place + 1)
+            .arguments("--history", part, "--log-blocker", logBlocker(), "--guarded", env.guarded())
+            .arguments("--leases", settings.leases(), "--ttl-millis", settings.ttl().toMillis())
+            .arguments("--think-millis", settings.thinkTime().toMillis())
+            .arguments("--target-latency-millis", settings.targetLatency().toMillis())
+            .arguments("--seed", settings.seed() * 1_000 + place * 100L + run);
+    if (settings.tls()) {
+      program.arguments("--certificates=" + env.work());
     }
-    command.addAll(env.program().words());
-    command.addAll(
-        List.of(
-            "--id", id,
-            "--run", String.valueOf(run),
-            "--position", String.valueOf(place + 1),
-            "--history", part.toString(),
-            "--log-blocker", logBlocker().toString(),
-            "--guarded", env.guarded().toString(),
-            "--leases", String.valueOf(env.settings().leases()),
-            "--ttl-millis", String.valueOf(env.settings().ttl().toMillis()),
-            "--think-millis", String.valueOf(env.settings().thinkTime().toMillis()),
-            "--target-latency-millis", String.valueOf(env.settings().targetLatency().toMillis()),
-            "--seed", String.valueOf(env.settings().seed() * 1_000 + place * 100L + run)));
-    if (env.settings().tls()) {
-      command.add("--certificates=" + env.work());
-    }
-    command.addAll(disk == null ? clientOptions() : memberOptions(disk.state()));
-    return command;
+    return program.arguments(disk == null ? clientOptions() : memberOptions(disk.state()));
   }
 
   private List<String> clientOptions() {

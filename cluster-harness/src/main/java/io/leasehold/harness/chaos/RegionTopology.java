@@ -2,7 +2,9 @@ package io.leasehold.harness.chaos;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.leasehold.harness.process.Program;
 import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -76,12 +78,16 @@ final class RegionTopology implements Topology {
       if (others.isEmpty()) {
         continue;
       }
-      List<String> command = new ArrayList<>(prefix(node));
-      command.addAll(ProgramCommand.roundTrips().words());
-      others.forEach(other -> command.add(host(other)));
-      Process probe =
-          new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD).start();
-      List<String> millis = probe.inputReader(UTF_8).lines().toList();
+      Program probe = ChaosPrograms.small(RoundTripMain.class, 16).under(prefix(node));
+      others.forEach(other -> probe.arguments(host(other)));
+      List<String> millis =
+          probe
+              .builder()
+              .redirectError(Redirect.DISCARD)
+              .start()
+              .inputReader(UTF_8)
+              .lines()
+              .toList();
       if (millis.size() != others.size()) {
         throw new IOException(node + " cannot reach the other nodes through the delay line");
       }

@@ -1,6 +1,8 @@
 package io.leasehold.harness.chaos;
 
+import io.leasehold.harness.process.Program;
 import java.nio.file.Path;
+import java.util.function.Supplier;
 
 /**
  * The environment that all nodes of a run share.
@@ -16,5 +18,5 @@ record RunEnvironment(
     Shims shims,
     TimeNamespaces time,
     RunLog log,
-    ProgramCommand program,
+    Supplier<Program> program,
     Path guarded) {}

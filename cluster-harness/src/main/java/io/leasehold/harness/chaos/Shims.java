@@ -8,9 +8,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 
 /**
  * Libraries that are preloaded into a node's process with LD_PRELOAD. One shifts the wall clock and
@@ -46,8 +44,7 @@ public final class Shims {
       Path code = folder.resolve("shim.c");
       Path sharedObject = folder.resolve("shim.so");
       Files.write(code, source.readAllBytes());
-      Shell.run(
-          "cc", "-O2", "-shared", "-fPIC", "-o", sharedObject.toString(), code.toString(), "-ldl");
+      Shell.run("cc", "-O2", "-shared", "-fPIC", "-o", sharedObject, code, "-ldl");
       return new Shims(Optional.of(sharedObject), "");
     } catch (IOException e) {
       return new Shims(Optional.empty(), "no C compiler: " + e.getMessage());
@@ -59,28 +56,26 @@ public final class Shims {
   }
 
   /** Whether wall-clock and fsync faults can be injected. */
-  boolean isAvailable() {
+  public boolean isAvailable() {
     return sharedObject.isPresent();
   }
 
-  /** The environment of a node's process whose clock runs at {@code rate}. */
-  public Map<String, String> environment(Path control, double rate) {
+  /** Returns the words that precede the command of a node whose clock runs at {@code rate}. */
+  public List<String> prefix(Path control, double rate) {
     List<String> preload = new ArrayList<>();
-    Map<String, String> environment = new TreeMap<>();
+    List<String> words = new ArrayList<>(List.of("env"));
     Optional<Path> faketime = faketime();
     if (rate != 1 && faketime.isPresent()) {
       preload.add(faketime.get().toString());
-      environment.put("FAKETIME", "+0 x" + rate);
+      words.add("FAKETIME=+0 x" + rate);
     }
     sharedObject.ifPresent(path -> {
       preload.add(path.toString());
-      environment.put("SHIM_WALL", control.resolve("wall").toString());
-      environment.put("SHIM_SYNC", control.resolve("sync").toString());
+      words.add("SHIM_WALL=" + control.resolve("wall"));
+      words.add("SHIM_SYNC=" + control.resolve("sync"));
     });
-    if (!preload.isEmpty()) {
-      environment.put("LD_PRELOAD", String.join(":", preload));
-    }
-    return environment;
+    words.add("LD_PRELOAD=" + String.join(":", preload));
+    return preload.isEmpty() ? List.of() : words;
   }
 
   /** Sets the offset of a node's wall clock, in seconds. */
@@ -99,6 +94,7 @@ public final class Shims {
     if (sharedObject.isEmpty()) {
       throw new FaultNotPossibleException(unavailableReason);
     }
+    Files.createDirectories(file.getParent());
     Path next = file.resolveSibling(file.getFileName() + ".next");
     Files.writeString(next, text + "\n");
     Files.move(next, file, StandardCopyOption.REPLACE_EXISTING);

@@ -1,12 +1,12 @@
 package io.leasehold.harness.chaos;
 
-import java.io.BufferedReader;
+import io.leasehold.harness.process.ChildProcess;
+import io.leasehold.harness.process.Program;
+import io.leasehold.internal.concurrent.Threads;
 import java.io.IOException;
-import java.io.Writer;
-import java.nio.charset.StandardCharsets;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -21,8 +21,10 @@ final class Worker {
 
   private static final Duration EXIT_LIMIT = Duration.ofSeconds(2);
 
-  private final Process process;
-  private final Writer requests;
+  /** Exceeds any run, because a process prints only when it is asked. */
+  private static final Duration SILENCE_LIMIT = Duration.ofDays(365);
+
+  private final ChildProcess process;
   private final Map<String, CompletableFuture<String>> responses = new ConcurrentHashMap<>();
 
   private final LongSupplier clock;
@@ -30,11 +32,10 @@ final class Worker {
   private volatile Optional<Hello> hello = Optional.empty();
   private volatile Optional<ThreadDump> dump = Optional.empty();
 
-  private Worker(Process process, LongSupplier clock) {
+  private Worker(ChildProcess process, LongSupplier clock) {
     this.process = process;
     this.clock = clock;
-    this.ended = process.onExit().thenApply(_ -> clock.getAsLong());
-    this.requests = process.outputWriter(StandardCharsets.UTF_8);
+    this.ended = process.onExit().thenApply(gone -> clock.getAsLong());
   }
 
   /**
@@ -43,41 +44,31 @@ final class Worker {
    * @param log the file that receives its standard error
    * @param clock the harness' clock
    */
-  static Worker start(List<String> command, Path log, LongSupplier clock) throws IOException {
-    Process process =
-        new ProcessBuilder(command)
-            .redirectError(ProcessBuilder.Redirect.appendTo(log.toFile()))
-            .start();
-    Worker worker = new Worker(process, clock);
-    Thread reader = new Thread(worker::read, "answers-of-" + process.pid());
-    reader.setDaemon(true);
-    reader.start();
-    return worker;
-  }
-
-  private void read() {
-    try (BufferedReader lines = process.inputReader(StandardCharsets.UTF_8)) {
-      for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-        if (line.startsWith("@")) {
-          int blank = line.indexOf(' ');
-          String word = blank < 0 ? line.substring(1) : line.substring(1, blank);
-          String rest = blank < 0 ? "" : line.substring(blank + 1);
-          if (word.equals("hello")) {
-            greet(rest.split(" "));
-          } else {
-            response(word).complete(rest);
-          }
-        } else {
-          addToDump(line);
-        }
-      }
-    } catch (IOException _) {
-      // The process has exited; pending requests get no response.
+  static Worker start(Program program, Path log, LongSupplier clock) throws IOException {
+    try {
+      ChildProcess process =
+          program.errorsTo(log).start(log.getFileName().toString(), SILENCE_LIMIT);
+      Worker worker = new Worker(process, clock);
+      Threads.daemon("answers-of-" + process.pid(), () -> process.lines().forEach(worker::read))
+          .start();
+      return worker;
+    } catch (UncheckedIOException e) {
+      throw new IOException(e.getMessage(), e);
     }
   }
 
-  private void addToDump(String line) {
-    dump.ifPresent(requested -> requested.add(line));
+  private void read(String line) {
+    if (!line.startsWith("@")) {
+      dump.ifPresent(requested -> requested.add(line));
+      return;
+    }
+    String[] parts = line.substring(1).split(" ", 2);
+    String rest = parts.length > 1 ? parts[1] : "";
+    if (parts[0].equals("hello")) {
+      greet(rest.split(" "));
+    } else {
+      response(parts[0]).complete(rest);
+    }
   }
 
   private void greet(String[] words) {
@@ -128,23 +119,13 @@ final class Worker {
 
   /** Waits for the process to exit; returns false on timeout. */
   boolean endsWithin(Duration limit) {
-    try {
-      return process.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS);
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
-      return false;
-    }
+    return process.exitsWithin(limit);
   }
 
   /** Sends a command; has no effect if the process has exited. */
   void send(String word) throws IOException {
-    synchronized (requests) {
-      try {
-        requests.write(word + "\n");
-        requests.flush();
-      } catch (IOException e) {
-        throwUnlessExited(e);
-      }
+    if (!process.send(word)) {
+      throwUnlessExited(new IOException("cannot send " + word + ": stdin is closed"));
     }
   }
 
@@ -215,8 +196,7 @@ final class Worker {
     if (hasSent("hello")) {
       Shell.attempt("kill", "-KILL", response("hello").getNow(""));
     }
-    process.descendants().forEach(ProcessHandle::destroyForcibly);
-    process.destroyForcibly();
+    process.tree().forEach(ProcessHandle::destroyForcibly);
   }
 
   boolean isAlive() {

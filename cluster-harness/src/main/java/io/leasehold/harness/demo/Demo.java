@@ -1,8 +1,6 @@
 package io.leasehold.harness.demo;
 
 import io.leasehold.harness.process.LocalCluster;
-import io.leasehold.harness.process.NodePlan;
-import io.leasehold.harness.process.NodeProcess;
 import io.leasehold.harness.process.WorkFolder;
 import io.leasehold.internal.platform.OperatingSystem;
 import java.nio.file.Path;
@@ -34,7 +32,7 @@ public final class Demo {
               + " kill -TERM closes its standard input, which shuts it down gracefully.");
     }
     WorkFolder folder = WorkFolder.create("demo");
-    LocalCluster cluster = LocalCluster.of(LocalCluster.plan(folder.path(), 3, NodePlan.SMALL_JVM));
+    LocalCluster cluster = LocalCluster.of(folder.path(), 3);
     Stage stage = new Stage(cluster, narrator);
     Thread cleanUpAtExit =
         new Thread(
@@ -89,8 +87,8 @@ public final class Demo {
     stage.start();
     Duration took = Stage.since(start);
     for (String id : cluster.ids()) {
-      NodeProcess process = cluster.process(id);
-      stage.say("%s is up: pid %s, %s".formatted(id, process.pid(), process.http().uri()));
+      long pid = cluster.process(id).pid();
+      stage.say("%s is up: pid %s, %s".formatted(id, pid, cluster.plan(id).http().uri()));
     }
     stage.say(
         "%s is the leader. All three nodes are serving after %s."

@@ -1,6 +1,6 @@
 package io.leasehold.harness.demo;
 
-import io.leasehold.harness.process.NodeProcess;
+import io.leasehold.harness.process.ChildProcess;
 import io.leasehold.server.client.NodeClient;
 import io.leasehold.server.wire.HolderView;
 import io.leasehold.server.wire.LeaseRow;
@@ -40,11 +40,14 @@ final class EndScene {
             .formatted(views.getFirst().size()),
         "");
 
-    NodeProcess process = stage.cluster().process(leaving);
+    ChildProcess process = stage.cluster().process(leaving);
     long held = countOf(leaving, holdsSeenBy(leaving));
     long start = System.nanoTime();
     process.terminate();
-    int code = process.awaitExit(EXIT_MAX);
+    if (!process.exitsWithin(EXIT_MAX)) {
+      throw new SceneFailedException(leaving + " did not exit within " + Figures.of(EXIT_MAX));
+    }
+    int code = process.awaitExit();
     Duration took = Stage.since(start);
     stage.check(
         code == 0 && countOf(leaving, holdsSeenBy(nodes.get(1))) == 0,

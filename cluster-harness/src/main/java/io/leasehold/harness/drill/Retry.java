@@ -1,5 +1,6 @@
 package io.leasehold.harness.drill;
 
+import io.leasehold.harness.process.Patience;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
@@ -65,14 +66,7 @@ final class Retry {
 
   /** Waits for a condition that need not occur, and returns whether it did. */
   static boolean occurs(Duration limit, BooleanSupplier condition) {
-    long start = System.nanoTime();
-    while (!condition.getAsBoolean()) {
-      if (System.nanoTime() - start > limit.toNanos()) {
-        return false;
-      }
-      LockSupport.parkNanos(PAUSE.toNanos());
-    }
-    return true;
+    return Patience.occurs(limit, PAUSE, condition);
   }
 
   /** Waits for a response, and throws its failure unwrapped. */

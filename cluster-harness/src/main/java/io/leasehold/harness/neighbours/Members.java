@@ -1,19 +1,16 @@
 package io.leasehold.harness.neighbours;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.leasehold.Lease;
 import io.leasehold.LeaseSettings;
-import io.leasehold.harness.process.FreePorts;
+import io.leasehold.harness.process.ChildProcess;
+import io.leasehold.harness.process.LocalCluster;
 import io.leasehold.harness.process.NodePlan;
-import io.leasehold.harness.process.NodeProcess;
 import io.leasehold.harness.process.Patience;
 import io.leasehold.harness.process.Program;
 import io.leasehold.raft.RemoteLeases;
 import io.leasehold.raft.RemoteLeasesConfig;
 import io.leasehold.server.HostPort;
 import io.leasehold.server.Main;
-import io.leasehold.store.Member;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,7 +22,6 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.IntStream;
 
 /** The drill's three servers, with the memory settings of the image in a container of 1 GiB. */
 final class Members implements AutoCloseable {
@@ -46,28 +42,28 @@ final class Members implements AutoCloseable {
           // Three optimizing compilers would take most of a small machine for the whole run.
           "-XX:TieredStopAtLevel=1");
 
-  private static final List<String> IDS = List.of("n1", "n2", "n3");
   private static final String IDENTITIES_FLAG = "--http-identities-file";
   private static final int LEASES_PER_CLIENT = 1_000;
-  private static final Duration DEFAULT_ELECTION_TIMEOUT = Duration.ofMillis(500);
   private static final Duration START_MAX = Duration.ofMinutes(2);
   private static final Duration REQUEST_MAX = Duration.ofSeconds(30);
 
   private final Secrets secrets;
   private final List<Node> nodes = new ArrayList<>();
 
-  record Node(NodeProcess process, int clientPort) {
-    String id() {
-      return process.id();
-    }
+  private final LocalCluster cluster;
 
-    int httpPort() {
-      return process.http().port();
+  record Node(ChildProcess process, int httpPort, int clientPort) {
+    String id() {
+      return process.name();
     }
   }
 
   Members(Secrets secrets) {
     this.secrets = secrets;
+    this.cluster =
+        LocalCluster.of(
+            NodePlan.cluster(
+                CLUSTER, secrets.directory(), 3, NodePlan.DEFAULT_ELECTION, JVM_OPTIONS));
   }
 
   static String stock(int index) {
@@ -76,59 +72,39 @@ final class Members implements AutoCloseable {
 
   /** Starts the members, from this process' classes or from a jar, and waits until they serve. */
   void start(Optional<Path> jar) throws IOException, GeneralSecurityException {
-    secrets.create(IDS);
-    boolean hasIdentities = jar.isEmpty() || help(jar.get()).contains(IDENTITIES_FLAG);
-    List<Integer> ports = FreePorts.find(3 * IDS.size());
-    List<Member> members =
-        IntStream.range(0, IDS.size())
-            .mapToObj(i -> new Member(IDS.get(i), HostPort.LOOPBACK, ports.get(3 * i)))
-            .toList();
-    for (int i = 0; i < IDS.size(); i++) {
-      String id = IDS.get(i);
-      HostPort http = new HostPort(HostPort.LOOPBACK, ports.get(3 * i + 1));
-      Path folder = secrets.directory().resolve(id);
-      var plan =
-          new NodePlan(CLUSTER, id, members, folder, http, DEFAULT_ELECTION_TIMEOUT, JVM_OPTIONS);
-      int clientPort = ports.get(3 * i + 2);
-      nodes.add(
-          new Node(NodeProcess.start(plan, flags(id, clientPort, hasIdentities), jar), clientPort));
-    }
-    for (Node node : nodes) {
-      node.process().awaitReady(START_MAX);
-      Patience.until("health of " + node.id(), START_MAX, () -> field(node, "/health", "state"));
+    secrets.create(cluster.ids());
+    boolean hasIdentities =
+        jar.isEmpty()
+            || Program.java(Main.class, "node", "--help")
+                .jar(jar.get())
+                .output()
+                .contains(IDENTITIES_FLAG);
+    cluster.withClientPorts().with((id, node) -> addFlags(id, node, hasIdentities));
+    cluster.with((_, node) -> jar.ifPresent(node::jar)).launchAll();
+    for (String id : cluster.ids()) {
+      Node node =
+          new Node(cluster.process(id), cluster.plan(id).http().port(), cluster.clientPort(id));
+      nodes.add(node);
+      cluster.awaitReady(id);
+      Patience.until("health of " + id, START_MAX, () -> field(node, "/health", "state"));
     }
   }
 
-  private List<String> flags(String id, int clientPort, boolean hasIdentities) {
-    List<String> flags = new ArrayList<>();
-    flags.add("--client-port=" + clientPort);
+  private void addFlags(String id, Program node, boolean hasIdentities) {
     // Without TLS, all remote clients have one identity.
-    String admins = Secrets.ADMIN + "," + (secrets.tls() ? Secrets.SCRIPT : "*");
-    flags.add("--client-admins=" + admins);
+    node.arguments(
+        "--client-admins=" + Secrets.ADMIN + "," + (secrets.tls() ? Secrets.SCRIPT : "*"));
     if (hasIdentities) {
-      flags.add(IDENTITIES_FLAG + "=" + secrets.identities());
+      node.arguments(IDENTITIES_FLAG, secrets.identities());
     }
     if (secrets.tls()) {
-      flags.add("--tls-key=" + secrets.pem(id));
-      flags.add("--tls-trusted=" + secrets.pem("ca"));
-      flags.add("--http-tls-key=" + secrets.pem(id));
+      node.arguments("--tls-key", secrets.pem(id), "--tls-trusted", secrets.pem("ca"));
+      node.arguments("--http-tls-key", secrets.pem(id));
     }
-    return flags;
   }
 
-  private static String help(Path jar) throws IOException {
-    List<String> command = Program.command(NodePlan.SMALL_JVM, Main.class, Optional.of(jar));
-    command.addAll(List.of("node", "--help"));
-    return output(command);
-  }
-
-  private static String output(List<String> command) throws IOException {
-    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-    String output = new String(process.getInputStream().readAllBytes(), UTF_8);
-    if (process.onExit().join().exitValue() != 0) {
-      throw new IOException(String.join(" ", command) + " failed: " + output.strip());
-    }
-    return output;
+  NodePlan plan(Node node) {
+    return cluster.plan(node.id());
   }
 
   void acquireStock() {
@@ -183,10 +159,10 @@ final class Members implements AutoCloseable {
 
   /** Returns the bytes of heap in use after a full collection. */
   long liveHeap(Node node) throws IOException {
-    String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
-    String pid = Long.toString(node.process().pid());
+    Path jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd");
     // The histogram's last line is "Total OBJECTS BYTES".
-    String histogram = output(List.of(jcmd, pid, "GC.class_histogram")).strip();
+    String histogram =
+        Program.of(jcmd, node.process().pid(), "GC.class_histogram").output().strip();
     Files.writeString(secrets.directory().resolve(node.id() + ".heap"), histogram);
     try {
       return Long.parseLong(histogram.substring(histogram.lastIndexOf(' ') + 1));
@@ -209,6 +185,7 @@ final class Members implements AutoCloseable {
 
   @Override
   public void close() {
-    nodes.forEach(node -> node.process().close());
+    cluster.killAll();
+    cluster.close();
   }
 }

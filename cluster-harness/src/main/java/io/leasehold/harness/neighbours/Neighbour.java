@@ -1,17 +1,12 @@
 package io.leasehold.harness.neighbours;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
+import io.leasehold.harness.process.ChildProcess;
 import io.leasehold.harness.process.Patience;
 import io.leasehold.harness.process.Program;
 import io.leasehold.server.wire.Wire;
-import java.io.BufferedReader;
-import java.io.BufferedWriter;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -37,53 +32,35 @@ final class Neighbour implements AutoCloseable {
           // One key share instead of two.
           "-Djdk.tls.namedGroups=x25519");
 
-  private final Process process;
-  private final BufferedReader reports;
-  private final BufferedWriter orders;
-  private final Path errors;
+  private static final Duration LIMIT = Duration.ofMinutes(5);
+
+  private final ChildProcess process;
 
   /** Starts the process at a lower priority, since a real neighbour has processors of its own. */
-  Neighbour(Secrets secrets, long seed) throws IOException {
-    List<String> command = new ArrayList<>();
-    if (Files.isExecutable(NICE)) {
-      command.addAll(List.of(NICE.toString(), "-n", "3"));
-    }
-    List<String> options = new ArrayList<>(JVM_OPTIONS);
-    if (!secrets.tls()) { // only handshakes repay the optimizing compiler
-      options.add("-XX:TieredStopAtLevel=1");
-    }
-    command.addAll(Program.command(options, NeighbourMain.class));
-    command.add(secrets.directory().toString());
-    command.add(Boolean.toString(secrets.tls()));
-    command.add(Long.toString(seed));
-    this.errors = secrets.directory().resolve("neighbour.err");
-    this.process = new ProcessBuilder(command).redirectError(errors.toFile()).start();
-    this.reports = process.inputReader(UTF_8);
-    this.orders = process.outputWriter(UTF_8);
+  Neighbour(Secrets secrets, long seed) {
+    process =
+        Program.java(NeighbourMain.class, secrets.directory(), secrets.tls(), seed)
+            .options(JVM_OPTIONS)
+            // Only handshakes repay the optimizing compiler.
+            .options(secrets.tls() ? List.of() : "-XX:TieredStopAtLevel=1")
+            .under(Files.isExecutable(NICE) ? List.of(NICE.toString(), "-n", "3") : List.of())
+            .errorsTo(secrets.directory().resolve("neighbour.err"))
+            .start("the faulty application", LIMIT);
   }
 
-  void awaitReady() throws IOException {
-    var _ = readLine();
+  void awaitReady() {
+    process.receive("ready", LIMIT);
   }
 
   /** Runs a round, and returns the counts of its loads. */
-  List<LoadConnections.Counts> run(NeighbourMain.Order order, Duration time) throws IOException {
-    orders.append(Wire.text(order)).append('\n').flush();
+  List<LoadConnections.Counts> run(NeighbourMain.Order order, Duration time) {
+    process.send(Wire.text(order));
     Patience.rest(time);
-    orders.append('\n').flush();
-    return Wire.read(readLine(), NeighbourMain.Report.class).loads();
-  }
-
-  private String readLine() throws IOException {
-    String line = reports.readLine();
-    if (line == null) {
-      throw new IOException("the faulty application has exited; see " + errors);
-    }
-    return line;
+    return Wire.read(process.ask(""), NeighbourMain.Report.class).loads();
   }
 
   @Override
   public void close() {
-    process.destroyForcibly().onExit().join();
+    process.kill();
   }
 }

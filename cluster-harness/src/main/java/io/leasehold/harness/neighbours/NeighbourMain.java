@@ -1,5 +1,6 @@
 package io.leasehold.harness.neighbours;
 
+import io.leasehold.harness.process.ChildProcess;
 import io.leasehold.internal.concurrent.Threads;
 import io.leasehold.server.HostPort;
 import io.leasehold.server.node.NodeLog;
@@ -77,7 +78,8 @@ public final class NeighbourMain {
       loop.execute(() -> swarms.forEach(LoadConnections::start));
       if (in.readLine() != null) {
         var counts = loop.submit(() -> swarms.stream().map(LoadConnections::stop).toList());
-        System.out.println(Wire.text(new Report(counts.syncUninterruptibly().getNow())));
+        System.out.println(
+            ChildProcess.RESPONSE + Wire.text(new Report(counts.syncUninterruptibly().getNow())));
       }
     }
   }

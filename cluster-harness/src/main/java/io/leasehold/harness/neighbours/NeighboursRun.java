@@ -1,6 +1,7 @@
 package io.leasehold.harness.neighbours;
 
 import io.leasehold.harness.neighbours.Members.Node;
+import io.leasehold.harness.process.ChildProcess;
 import io.leasehold.harness.process.Patience;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -109,7 +110,7 @@ public final class NeighboursRun implements AutoCloseable {
             target.httpPort(),
             target.clientPort(),
             leader.id(),
-            leader.process().plan().address());
+            members.plan(leader).address());
     List<LoadConnections.Counts> counts = started.neighbour().run(order, time);
     started.bystanders().confirm();
     List<String> measurements = new ArrayList<>();
@@ -165,9 +166,15 @@ public final class NeighboursRun implements AutoCloseable {
     return members.all().stream().allMatch(node -> end(node).isEmpty());
   }
 
+  /** Returns stderr or else the last line of stdout, where the JVM reports a full heap. */
+  private static String lastWords(ChildProcess process) {
+    String errors = process.errorText();
+    return errors.isEmpty() ? process.pendingLines().getLast() : errors;
+  }
+
   private static Optional<String> end(Node node) {
     if (!node.process().isAlive()) {
-      return Optional.of(node.id() + " exited: " + node.process().lastWords());
+      return Optional.of(node.id() + " exited: " + lastWords(node.process()));
     }
     long peak = Members.peakMemory(node).orElse(0);
     return peak > Members.MEMORY_BYTES

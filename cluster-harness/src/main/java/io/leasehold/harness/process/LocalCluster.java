@@ -1,20 +1,23 @@
 package io.leasehold.harness.process;
 
+import static java.util.Objects.requireNonNull;
+import static java.util.stream.Collectors.joining;
+
 import io.leasehold.server.HostPort;
 import io.leasehold.server.client.NodeCallException;
 import io.leasehold.server.client.NodeClient;
 import io.leasehold.server.wire.StatusView;
-import io.leasehold.store.Member;
+import java.net.http.HttpClient;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 
 /**
  * A cluster of node processes on loopback, none of which outlives this process. Thread-safe, but
@@ -27,18 +30,15 @@ public final class LocalCluster implements AutoCloseable {
   private static final Duration TERMINATE_MAX = Duration.ofSeconds(15);
   private static final Duration STATUS_MAX = Duration.ofSeconds(2);
 
+  private final HttpClient http = NodeClient.newHttp();
   private final Map<String, NodePlan> plans = new LinkedHashMap<>();
-  private final Map<String, NodeProcess> running = new HashMap<>();
-  private final Map<String, NodeClient> clients = new HashMap<>();
-  private final Map<String, List<String>> flags = new HashMap<>();
-  private final Thread killAtExit = new Thread(this::killAll, "cluster-kill-at-exit");
+  private final Map<String, Integer> clientPorts = new LinkedHashMap<>();
+  private final List<BiConsumer<String, Program>> adjustments = new ArrayList<>();
+  private final Processes processes = new Processes(Duration.ofMinutes(1));
 
   private LocalCluster(List<NodePlan> nodes) {
-    var http = NodeClient.newHttp();
-    for (NodePlan plan : nodes) {
-      plans.put(plan.id(), plan);
-      clients.put(plan.id(), NodeClient.of(http, plan.http()));
-    }
+
+    nodes.forEach(plan -> plans.put(plan.id(), plan));
   }
 
   /**
@@ -48,73 +48,69 @@ public final class LocalCluster implements AutoCloseable {
    * @throws IllegalStateException if a node does not start; the message has its stderr or log path
    */
   public static LocalCluster start(Path folder, int nodes) {
-    return start(plan(folder, nodes, NodePlan.SMALL_JVM));
+    return of(folder, nodes).start();
   }
 
-  /** As {@link #start(Path, int)}, with plans from {@link #plan}. */
-  public static LocalCluster start(List<NodePlan> nodes) {
-    LocalCluster cluster = of(nodes);
-    try {
-      cluster.startAll();
-      return cluster;
-    } catch (RuntimeException e) {
-      cluster.close();
-      throw e;
-    }
+  /** Creates nodes n1, n2 … without starting them. */
+  public static LocalCluster of(Path folder, int nodes) {
+    return of(NodePlan.cluster(folder, nodes));
   }
 
   /** Creates a cluster without starting its nodes. */
   public static LocalCluster of(List<NodePlan> nodes) {
-    LocalCluster cluster = new LocalCluster(nodes);
-    Runtime.getRuntime().addShutdownHook(cluster.killAtExit);
-    return cluster;
+    return new LocalCluster(nodes);
   }
 
-  /** Plans nodes n1, n2 … on free ports of loopback. */
-  public static List<NodePlan> plan(Path folder, int nodes, List<String> jvmOptions) {
-    List<Integer> ports = FreePorts.find(2 * nodes);
-    List<Member> members = new ArrayList<>();
-    for (int i = 0; i < nodes; i++) {
-      members.add(new Member("n" + (i + 1), HostPort.LOOPBACK, ports.get(i)));
+  /** Changes each node's program for its next starts, such as its flags, jar or command prefix. */
+  public synchronized LocalCluster with(BiConsumer<String, Program> adjustment) {
+    adjustments.add(adjustment);
+    return this;
+  }
+
+  /** Gives each node a client port. */
+  public synchronized LocalCluster withClientPorts() {
+    ids().forEach(id -> clientPorts.put(id, FreePorts.find(1).getFirst()));
+    return with((id, node) -> node.arguments("--client-port=" + clientPort(id)));
+  }
+
+  public synchronized int clientPort(String id) {
+    return requireNonNull(clientPorts.get(id));
+  }
+
+  /** Returns the addresses of all client ports, separated by commas. */
+  public String seeds() {
+    return ids().stream().map(id -> HostPort.LOOPBACK + ":" + clientPort(id)).collect(joining(","));
+  }
+
+  /** Calls {@link #startAll}, and closes the cluster if that fails. */
+  public LocalCluster start() {
+    try {
+      startAll();
+      return this;
+    } catch (RuntimeException e) {
+      close();
+      throw e;
     }
-    List<NodePlan> plans = new ArrayList<>();
-    for (int i = 0; i < nodes; i++) {
-      String id = members.get(i).id();
-      HostPort http = new HostPort(HostPort.LOOPBACK, ports.get(nodes + i));
-      plans.add(
-          new NodePlan(
-              "local",
-              id,
-              members,
-              folder.resolve(id),
-              http,
-              NodePlan.PATIENT_ELECTION,
-              jvmOptions));
-    }
-    return plans;
   }
 
   /** The names of all nodes, running or not. */
-  public synchronized List<String> ids() {
+  public List<String> ids() {
     return List.copyOf(plans.keySet());
   }
 
   /** A client for a node, running or not. */
-  public synchronized NodeClient client(String id) {
-    NodeClient client = clients.get(id);
-    if (client == null) {
-      throw new IllegalArgumentException("unknown node " + id);
-    }
-    return client;
+  public NodeClient client(String id) {
+    return NodeClient.of(http, plan(id).http());
+  }
+
+  /** Like {@link #client}, for any request. */
+  public JsonClient http(String id) {
+    return JsonClient.of(http, plan(id).http().uri().toString());
   }
 
   /** Returns the node's current or most recent process. */
-  public synchronized NodeProcess process(String id) {
-    NodeProcess process = running.get(id);
-    if (process == null) {
-      throw new IllegalArgumentException("node " + id + " was never started");
-    }
-    return process;
+  public ChildProcess process(String id) {
+    return processes.get(id);
   }
 
   /**
@@ -134,28 +130,40 @@ public final class LocalCluster implements AutoCloseable {
         () -> agreedLeader().filter(leader -> !leader.equals(former)));
   }
 
-  /** Waits until every running node serves. */
+  /** Waits until every node serves. */
   public void awaitServing() {
-    for (String id : ids()) {
-      if (process(id).isAlive()) {
-        awaitServing(id);
-      }
-    }
+    ids().forEach(this::awaitServing);
   }
 
   /** Waits until a node serves. */
   public void awaitServing(String id) {
-    NodeProcess process = process(id);
-    process.awaitReady(READY_MAX);
-    Patience.until(
-        "health of " + id + " (its log is " + process.log() + ")",
+    awaitReady(id);
+    Patience.await(
+        "health of " + id + " (its log is " + plan(id).log() + ")",
         LEADER_MAX,
-        () -> isHealthy(id) ? Optional.of(true) : Optional.empty());
+        client(id).withTimeout(STATUS_MAX)::isHealthy);
   }
 
-  /** Kills a node with SIGKILL. */
-  public void kill(String id) {
-    process(id).kill();
+  /**
+   * Waits until a node serves HTTP. The cluster may not have a leader yet.
+   *
+   * @throws IllegalStateException if the node exits or the wait times out; the message has its
+   *     stderr or log path
+   */
+  public void awaitReady(String id) {
+    ChildProcess node = process(id);
+    Patience.await(
+        "start of " + id + " (its log is " + plan(id).log() + ")",
+        READY_MAX,
+        () -> isReady(node) || !node.isAlive());
+    if (!isReady(node)) {
+      throw new IllegalStateException(
+          "node " + id + " exited before it was ready: " + node.errorText());
+    }
+  }
+
+  private static boolean isReady(ChildProcess node) {
+    return node.pendingLines().stream().anyMatch(line -> line.startsWith(node.name() + " ready: "));
   }
 
   /** Pauses a node with SIGSTOP. */
@@ -168,6 +176,11 @@ public final class LocalCluster implements AutoCloseable {
     process(id).resume();
   }
 
+  /** Kills a node with SIGKILL. */
+  public void kill(String id) {
+    process(id).kill();
+  }
+
   /** Starts a stopped node on its existing data directory, and waits until it serves. */
   public void restart(String id) {
     launch(id);
@@ -175,23 +188,22 @@ public final class LocalCluster implements AutoCloseable {
   }
 
   /** Starts a stopped node, without waiting until it serves. */
-  public void launch(String id) {
-    NodePlan plan = plan(id);
-    synchronized (this) {
-      if (isRunning(id)) {
-        throw new IllegalStateException("node " + id + " is already running");
-      }
-      running.put(id, NodeProcess.start(plan, flags.getOrDefault(id, List.of())));
-    }
+  public synchronized void launch(String id) {
+
+    // The node creates its own directory, but its stderr goes to a file beside that.
+    plan(id).folder().toAbsolutePath().toFile().getParentFile().mkdirs();
+    Program program = plan(id).program();
+    adjustments.forEach(adjustment -> adjustment.accept(id, program));
+    launch(id, program);
   }
 
-  /** Sets further flags for a node's next starts. */
-  synchronized void setFlags(String id, String... further) {
-    flags.put(id, List.of(further));
+  /** Like {@link #launch(String)}, with a program other than the planned one. */
+  public void launch(String id, Program program) {
+    processes.start(id, program);
   }
 
   /** Returns a node's launch settings. */
-  public synchronized NodePlan plan(String id) {
+  public NodePlan plan(String id) {
     NodePlan plan = plans.get(id);
     if (plan == null) {
       throw new IllegalArgumentException("unknown node " + id);
@@ -207,62 +219,34 @@ public final class LocalCluster implements AutoCloseable {
 
   /** Starts all stopped nodes, without waiting until they serve. */
   public void launchAll() {
-    for (String id : ids()) {
-      if (!isRunning(id)) {
-        launch(id);
-      }
-    }
+    ids().stream().filter(id -> !processes.isRunning(id)).forEach(this::launch);
   }
 
   /** Returns the running nodes that do not serve HTTP yet. */
   public List<String> starting() {
-    return running().stream()
-        .filter(NodeProcess::isStarting)
-        .map(NodeProcess::id)
-        .sorted()
+    return processes.running().stream()
+        .filter(node -> !isReady(node))
+        .map(ChildProcess::name)
         .toList();
   }
 
   /** Kills all nodes with SIGKILL. Idempotent. */
   public void killAll() {
-    running().forEach(NodeProcess::kill);
+    processes.killAll();
   }
 
   /** Returns the nodes' log files. */
-  public synchronized List<Path> logs() {
+  public List<Path> logs() {
     return plans.values().stream().map(NodePlan::log).toList();
   }
 
   /** Stops all nodes, gracefully where possible. Idempotent. */
   @Override
   public void close() {
-    Collection<NodeProcess> all = running();
-    all.forEach(NodeProcess::terminate);
-    for (NodeProcess process : all) {
-      try {
-        process.awaitExit(TERMINATE_MAX);
-      } catch (IllegalStateException late) {
-        process.kill();
-      }
+    try (processes) {
+      processes.running().forEach(ChildProcess::terminate);
+      processes.running().forEach(node -> node.exitsWithin(TERMINATE_MAX));
     }
-    try {
-      Runtime.getRuntime().removeShutdownHook(killAtExit);
-    } catch (IllegalStateException exiting) {
-      // The JVM is shutting down. The hook will find no process left to kill.
-    }
-  }
-
-  private synchronized boolean isRunning(String id) {
-    NodeProcess process = running.get(id);
-    return process != null && process.isAlive();
-  }
-
-  private synchronized Collection<NodeProcess> running() {
-    return running.values().stream().filter(NodeProcess::isAlive).toList();
-  }
-
-  private boolean isHealthy(String id) {
-    return client(id).withTimeout(STATUS_MAX).isHealthy();
   }
 
   private Optional<String> agreedLeader() {
@@ -285,7 +269,9 @@ public final class LocalCluster implements AutoCloseable {
   /** Queries the nodes concurrently, so that a paused node does not delay the other requests. */
   private List<StatusView> statuses() {
     List<CompletableFuture<StatusView>> pending =
-        running().stream().map(node -> client(node.id()).withTimeout(STATUS_MAX).status()).toList();
+        processes.running().stream()
+            .map(node -> client(node.name()).withTimeout(STATUS_MAX).status())
+            .toList();
     List<StatusView> views = new ArrayList<>();
     for (CompletableFuture<StatusView> response : pending) {
       try {

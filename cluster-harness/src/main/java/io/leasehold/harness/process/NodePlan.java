@@ -2,6 +2,7 @@ package io.leasehold.harness.process;
 
 import io.leasehold.internal.text.DurationFormat;
 import io.leasehold.server.HostPort;
+import io.leasehold.server.Main;
 import io.leasehold.store.Member;
 import io.leasehold.store.member.storage.StoreLocation;
 import java.nio.file.Path;
@@ -35,6 +36,9 @@ public record NodePlan(
    */
   public static final Duration PATIENT_ELECTION = Duration.ofMillis(400);
 
+  /** The election timeout of a member with default settings. */
+  public static final Duration DEFAULT_ELECTION = Duration.ofMillis(500);
+
   /** Options for a small JVM that starts quickly, so that three nodes fit on one machine. */
   public static final List<String> SMALL_JVM =
       List.of(
@@ -49,6 +53,27 @@ public record NodePlan(
   public NodePlan {
     members = List.copyOf(members);
     jvmOptions = List.copyOf(jvmOptions);
+  }
+
+  /** Plans nodes n1, n2 … of the cluster "local", in small JVMs. */
+  public static List<NodePlan> cluster(Path folder, int nodes) {
+    return cluster("local", folder, nodes, PATIENT_ELECTION, SMALL_JVM);
+  }
+
+  /** Plans nodes n1, n2 … on free ports of loopback, with their data directories in a folder. */
+  public static List<NodePlan> cluster(
+      String name, Path folder, int nodes, Duration electionTimeout, List<String> jvmOptions) {
+    List<Member> members = new ArrayList<>();
+    for (int port : FreePorts.find(nodes)) {
+      members.add(new Member("n" + (members.size() + 1), HostPort.LOOPBACK, port));
+    }
+    List<NodePlan> plans = new ArrayList<>();
+    for (Member member : members) {
+      HostPort http = new HostPort(HostPort.LOOPBACK, FreePorts.find(1).getFirst());
+      Path data = folder.resolve(member.id());
+      plans.add(new NodePlan(name, member.id(), members, data, http, electionTimeout, jvmOptions));
+    }
+    return plans;
   }
 
   /** Returns the node's Raft address. */
@@ -70,16 +95,6 @@ public record NodePlan(
     return StoreLocation.storeIn(folder);
   }
 
-  /** Returns a copy with another cluster name. */
-  public NodePlan withCluster(String newCluster) {
-    return new NodePlan(newCluster, id, members, folder, http, electionTimeout, jvmOptions);
-  }
-
-  /** Returns a copy with another data directory. */
-  public NodePlan withFolder(Path newFolder) {
-    return new NodePlan(cluster, id, members, newFolder, http, electionTimeout, jvmOptions);
-  }
-
   /** The arguments of the {@code node} command. */
   public List<String> arguments() {
     List<String> arguments = new ArrayList<>();
@@ -91,5 +106,14 @@ public record NodePlan(
     arguments.addAll(List.of("--http", http.toString()));
     arguments.addAll(List.of("--election-timeout", DurationFormat.compact(electionTimeout)));
     return arguments;
+  }
+
+  /** Returns the node's program, which exits when this process does. */
+  public Program program() {
+    return Program.java(Main.class, arguments(), "--end-with-stdin")
+        .options(jvmOptions)
+        // The user's variables are for another cluster, and a node would reject some of them.
+        .withoutVariables("LEASEHOLD_.*")
+        .errorsTo(Path.of(folder + ".err"));
   }
 }

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /** Polls for conditions in other processes. */
@@ -31,6 +32,23 @@ public final class Patience {
       }
       rest(POLL_INTERVAL);
     }
+  }
+
+  /** Like {@link #until}, for a condition. */
+  public static void await(String what, Duration limit, BooleanSupplier condition) {
+    until(what, limit, () -> Optional.of(what).filter(_ -> condition.getAsBoolean()));
+  }
+
+  /** Polls for a condition that need not occur, and returns whether it did. */
+  public static boolean occurs(Duration limit, Duration interval, BooleanSupplier condition) {
+    long start = System.nanoTime();
+    while (!condition.getAsBoolean()) {
+      if (System.nanoTime() - start > limit.toNanos()) {
+        return false;
+      }
+      rest(interval);
+    }
+    return true;
   }
 
   /** Sleeps for the duration; returns immediately if it is zero or negative. */

@@ -7,8 +7,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
-import java.util.Optional;
 
 /**
  * The training run for the class data archive (JEP 350, {@code -XX:ArchiveClassesAtExit}), which
@@ -44,14 +42,13 @@ public final class Rehearsal {
     if (Files.exists(folder)) {
       WorkFolder.remove(folder);
     }
-    NodePlan plan = LocalCluster.plan(folder, 1, List.of()).getFirst();
+    NodePlan plan = NodePlan.cluster(folder, 1).getFirst();
     Thread node = new Thread(() -> Main.main(plan.arguments().toArray(String[]::new)), "rehearsal");
     node.setDaemon(true);
     node.start();
 
     NodeClient client = NodeClient.of(plan.http());
-    Patience.until(
-        "node readiness", START_MAX, () -> Optional.of(client).filter(NodeClient::isHealthy));
+    Patience.await("node readiness", START_MAX, client::isHealthy);
     NodeClient.await(client.acquire("lease", "owner", TTL, Duration.ZERO));
     NodeClient.await(client.find("lease", "owner"));
     NodeClient.await(client.list());

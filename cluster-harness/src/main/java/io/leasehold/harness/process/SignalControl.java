@@ -19,6 +19,6 @@ final class SignalControl implements ProcessControl {
 
   @Override
   public void terminate(Process process) {
-    process.destroy();
+    process.toHandle().destroy(); // Process.destroy would also close its streams.
   }
 }

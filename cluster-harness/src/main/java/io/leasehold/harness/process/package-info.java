@@ -1,4 +1,4 @@
-/** Starts, kills, pauses and restarts clusters of local node processes. */
+/** Starts, kills, pauses and calls the child processes of the harness, its tests and benchmarks. */
 @NullMarked
 package io.leasehold.harness.process;
 

@@ -1,9 +1,9 @@
 package io.leasehold.harness.up;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.leasehold.harness.process.ChildProcess;
 import io.leasehold.harness.process.LocalCluster;
 import io.leasehold.harness.process.NodePlan;
-import io.leasehold.harness.process.NodeProcess;
 import io.leasehold.server.HostPort;
 import io.leasehold.server.client.NodeClient;
 import io.leasehold.server.wire.LeaseRow;
@@ -93,12 +93,12 @@ final class Playground implements AutoCloseable {
   }
 
   /** Returns the node's current or most recent process. */
-  NodeProcess process(String id) {
+  ChildProcess process(String id) {
     return cluster.process(id);
   }
 
   Condition state(String id) {
-    NodeProcess process = cluster.process(id);
+    ChildProcess process = cluster.process(id);
     if (killed.contains(id) || !process.isAlive()) {
       return Condition.DOWN;
     }
@@ -131,7 +131,7 @@ final class Playground implements AutoCloseable {
     String stderr = cluster.process(id).errorText();
     String last = stderr.substring(stderr.lastIndexOf('\n') + 1);
     return "The process exited unexpectedly%s See %s"
-        .formatted(last.isBlank() ? "." : ": " + last, cluster.process(id).log());
+        .formatted(last.isBlank() ? "." : ": " + last, cluster.plan(id).log());
   }
 
   /**
@@ -161,13 +161,13 @@ final class Playground implements AutoCloseable {
 
   @GuardedBy("lock")
   private void kill(String id) {
-    NodeProcess process = running(id);
+    ChildProcess process = running(id);
     killed.add(id);
     process.kill();
   }
 
-  private NodeProcess running(String id) {
-    NodeProcess process = cluster.process(id);
+  private ChildProcess running(String id) {
+    ChildProcess process = cluster.process(id);
     if (!process.isAlive()) {
       throw new IllegalStateException("node " + id + " is not running; start it first");
     }

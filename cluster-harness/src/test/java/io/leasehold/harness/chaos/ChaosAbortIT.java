@@ -1,11 +1,11 @@
 package io.leasehold.harness.chaos;
 
+import static io.leasehold.harness.TestPrograms.leasehold;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.harness.check.HistoryChecker;
 import io.leasehold.harness.check.Judgement;
 import io.leasehold.harness.process.Program;
-import io.leasehold.server.Main;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -70,10 +70,13 @@ class ChaosAbortIT {
   }
 
   private static Process start(Path report, Path temporary) throws IOException {
-    List<String> command = Program.command(List.of("-Djava.io.tmpdir=" + temporary), Main.class);
-    command.addAll(
-        List.of("chaos", "--duration=10m", "--faults=kill", "--balancer", "--report=" + report));
-    return new ProcessBuilder(command).redirectErrorStream(true).start();
+    Program chaos =
+        leasehold("chaos", "--duration=10m", "--faults=kill", "--balancer", "--report=" + report);
+    return chaos
+        .options("-Djava.io.tmpdir=" + temporary)
+        .builder()
+        .redirectErrorStream(true)
+        .start();
   }
 
   private static List<Path> leftIn(Path temporary) throws IOException {

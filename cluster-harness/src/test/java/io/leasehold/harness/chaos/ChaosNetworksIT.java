@@ -30,7 +30,7 @@ final class ChaosNetworksIT {
   @BeforeEach
   void requireRootAndPrograms() {
     try (Namespaces namespaces = PodsIT.namespacesOrSkip()) {
-      Shell.run("ip", "netns", "exec", namespaces.name(Namespaces.HUB), "iptables", "-w", "-L");
+      namespaces.iptables(Namespaces.HUB, "-L");
       Shell.run("cc", "--version");
     } catch (IOException e) {
       abort("needs iptables and a C compiler: " + e.getMessage());

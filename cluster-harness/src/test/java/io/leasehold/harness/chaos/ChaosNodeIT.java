@@ -1,11 +1,11 @@
 package io.leasehold.harness.chaos;
 
+import static io.leasehold.harness.TestPrograms.testClass;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.leasehold.harness.chaos.Network.Undo;
-import io.leasehold.harness.process.Program;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -14,7 +14,6 @@ import java.io.StringWriter;
 import java.io.Writer;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
@@ -70,9 +69,7 @@ final class ChaosNodeIT {
             directory);
     network = LoopbackNetwork.open(List.of("n1"), List.of(), false, "a test");
     log = new RunLog(directory.resolve("history"), System::nanoTime, new PrintWriter(output));
-    List<String> command = new ArrayList<>(Program.command(List.of(), HangingMain.class));
-    // The default is the harness' jar, which has no test classes.
-    command.set(command.indexOf("-cp") + 1, System.getProperty("java.class.path"));
+
     RunEnvironment env =
         new RunEnvironment(
             settings,
@@ -82,7 +79,7 @@ final class ChaosNodeIT {
             Shims.compile(directory),
             TimeNamespaces.probe(),
             log,
-            new ProgramCommand(command),
+            () -> testClass(HangingMain.class),
             directory);
     node = new ChaosNode(new NodeLaunch("n1", 0, 1, NodeDisk.folder(directory), env));
     node.start();

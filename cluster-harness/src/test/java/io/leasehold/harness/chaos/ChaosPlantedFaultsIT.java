@@ -1,15 +1,13 @@
 package io.leasehold.harness.chaos;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
+import static io.leasehold.harness.TestPrograms.leasehold;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.harness.process.Program;
-import io.leasehold.server.Main;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
@@ -55,10 +53,8 @@ final class ChaosPlantedFaultsIT {
   @ParameterizedTest
   @EnumSource
   void runFailsOnTheRuleForCheckpoints(PlantedFault fault) throws Exception {
-    String classPath =
-        System.getProperty("leasehold.class.path", System.getProperty("java.class.path"));
-    String patched = compile(fault, classPath) + File.pathSeparator + classPath;
-    Run run = chaos(patched, 1);
+    String patched = compile(fault, Program.CLASS_PATH) + File.pathSeparator + Program.CLASS_PATH;
+    Program.Result run = chaos(patched, 1);
     for (int seed = 2; run.exitCode() == 0 && seed <= SEEDS_MAX; seed++) {
       run = chaos(patched, seed);
     }
@@ -69,25 +65,11 @@ final class ChaosPlantedFaultsIT {
         .contains("This compressed history reproduces S27");
   }
 
-  private record Run(int exitCode, String output) {}
-
-  private Run chaos(String classPath, int seed) throws IOException, InterruptedException {
-    List<String> command =
-        Program.command(
-            List.of("-XX:TieredStopAtLevel=1", "-Dleasehold.class.path=" + classPath), Main.class);
-    command.addAll(
-        List.of(
-            "chaos",
-            "--safety-only",
-            "--seed=" + seed,
-            "--faults=pause",
-            "--duration=20s",
-            "--leases=1",
-            "--clients=1",
-            "--report=" + directory.resolve("report-" + seed)));
-    Process chaos = new ProcessBuilder(command).redirectErrorStream(true).start();
-    String output = new String(chaos.getInputStream().readAllBytes(), UTF_8);
-    return new Run(chaos.waitFor(), output);
+  private Program.Result chaos(String classPath, int seed) throws IOException {
+    return leasehold("chaos", "--safety-only", "--seed=" + seed, "--faults=pause", "--duration=20s")
+        .arguments("--leases=1", "--clients=1", "--report=" + directory.resolve("report-" + seed))
+        .options("-Dleasehold.class.path=" + classPath)
+        .run();
   }
 
   private Path compile(PlantedFault fault, String classPath) throws IOException {

@@ -1,9 +1,10 @@
 package io.leasehold.harness.chaos;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
+import static io.leasehold.harness.TestPrograms.testClass;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.leasehold.harness.process.ChildProcess;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
@@ -12,7 +13,6 @@ import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -57,26 +57,19 @@ final class DelayLineIT {
           namespaces.address("a"),
           namespaces.address("b"),
           new DelayLine.Link(Duration.ofMillis(100), Duration.ofMillis(40), 0.1));
-      Process echo = start(namespaces.prefix("b"), "echo");
-      try {
-        assertThat(echo.inputReader(UTF_8).readLine()).isEqualTo("ready");
+      try (ChildProcess echo = start(namespaces.prefix("b"), "echo")) {
+        assertThat(echo.lines().findFirst()).hasValue("ready");
         return start(namespaces.prefix("a"), namespaces.address("b"))
-            .inputReader(UTF_8)
             .lines()
             .map(text -> text.split(" ", -1))
             .map(words -> new Echo(Integer.parseInt(words[0]), Long.parseLong(words[1])))
             .toList();
-      } finally {
-        echo.destroyForcibly();
       }
     }
   }
 
-  private static Process start(List<String> prefix, String argument) throws IOException {
-    List<String> command = new ArrayList<>(prefix);
-    command.addAll(PodsIT.java(Peer.class));
-    command.add(argument);
-    return new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD).start();
+  private static ChildProcess start(List<String> prefix, String argument) {
+    return testClass(Peer.class, argument).under(prefix).start(argument, Duration.ofMinutes(1));
   }
 
   /** The echo, or the sender, which prints each returned number and its round trip. */

@@ -1,15 +1,16 @@
 package io.leasehold.harness.chaos;
 
+import static io.leasehold.harness.TestPrograms.testClass;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.abort;
 
 import io.leasehold.harness.process.NodePlan;
+import io.leasehold.harness.process.Program;
 import io.leasehold.store.Member;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -51,7 +52,7 @@ final class DuplicateMembersIT {
   static void startClusterAndCopyN2() throws IOException {
     namespaces = PodsIT.namespacesOrSkip("n1", "n2", "n3", SPARE);
     try {
-      iptables(SPARE, "-L");
+      namespaces.iptables(SPARE, "-L");
     } catch (IOException e) {
       abort("needs iptables: " + e.getMessage());
     }
@@ -80,7 +81,7 @@ final class DuplicateMembersIT {
   @AfterEach
   void healAndRestart() throws IOException {
     for (String pod : namespaces.nodes()) {
-      iptables(pod, "-F");
+      namespaces.iptables(pod, "-F");
     }
     if (!running.get("n2").isAlive()) {
       start("n2");
@@ -126,7 +127,7 @@ final class DuplicateMembersIT {
 
   @Test
   void memberServesAfterARestartAndIsNotReplacedByAStray() throws IOException {
-    Shell.run("rm", "-rf", directory.resolve(SPARE).toString());
+    Shell.run("rm", "-rf", directory.resolve(SPARE));
     try (Duplicate stray = startDuplicate(SPARE)) {
       kill("n2");
       awaitGrant("n1");
@@ -194,26 +195,20 @@ final class DuplicateMembersIT {
   private static void partitionN3AndTheSpare() throws IOException {
     for (String minority : List.of("n3", SPARE)) {
       for (String majority : List.of("n1", "n2")) {
-        iptables(minority, "-A INPUT -j DROP -s " + namespaces.address(majority));
-        iptables(majority, "-A INPUT -j DROP -s " + namespaces.address(minority));
+        namespaces.iptables(minority, "-A INPUT -j DROP -s " + namespaces.address(majority));
+        namespaces.iptables(majority, "-A INPUT -j DROP -s " + namespaces.address(minority));
       }
     }
   }
 
-  private static void iptables(String pod, String arguments) throws IOException {
-    List<String> command = new ArrayList<>(namespaces.prefix(pod));
-    command.addAll(List.of(("iptables -w " + arguments).split(" ", -1)));
-    Shell.run(command);
-  }
-
   private static void start(String id) throws IOException {
-    List<String> options = new ArrayList<>(NodePlan.SMALL_JVM);
-    options.add("-Dlogback.configurationFile=io/leasehold/harness/chaos/node-logback.xml");
-    List<String> command = new ArrayList<>(pods.prefix(id));
-    command.addAll(PodsIT.java(PodMemberMain.class));
-    command.addAll(pods.prefix(id).size() + 1, options);
-    command.addAll(List.of(id, Member.textOf(MEMBERS), directory.resolve(id).toString()));
-    running.put(id, Worker.start(command, log(id), System::nanoTime));
+    Program member =
+        testClass(PodMemberMain.class, id, Member.textOf(MEMBERS), directory.resolve(id))
+            .options(
+                NodePlan.SMALL_JVM,
+                "-Dlogback.configurationFile=io/leasehold/harness/chaos/node-logback.xml")
+            .under(pods.prefix(id));
+    running.put(id, Worker.start(member, log(id), System::nanoTime));
   }
 
   private static void kill(String id) {
@@ -241,8 +236,8 @@ final class DuplicateMembersIT {
   }
 
   private static void copy(String from, String to) throws IOException {
-    Shell.run("rm", "-rf", directory.resolve(to).toString());
-    Shell.run("cp", "-a", directory.resolve(from).toString(), directory.resolve(to).toString());
+    Shell.run("rm", "-rf", directory.resolve(to));
+    Shell.run("cp", "-a", directory.resolve(from), directory.resolve(to));
   }
 
   private static Path log(String pod) {

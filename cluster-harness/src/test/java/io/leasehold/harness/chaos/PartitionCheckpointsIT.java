@@ -16,6 +16,7 @@ import io.leasehold.harness.check.history.HistoryEvent.Outcome;
 import io.leasehold.harness.check.history.HistoryHeader;
 import io.leasehold.harness.check.history.HistoryReader;
 import io.leasehold.harness.process.FreePorts;
+import io.leasehold.harness.process.Program;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -136,17 +137,11 @@ final class PartitionCheckpointsIT {
     String members = "n1=127.0.0.1:%s,n2=127.0.0.1:%s,n3=127.0.0.1:%s".formatted(ports.toArray());
     for (String id : ids) {
       int run = runs.merge(id, 1, Integer::sum);
-      List<String> command = new ArrayList<>(PodsIT.java(CountingMemberMain.class));
-      command.addAll(
-          1,
-          List.of(
-              "-Xmx256m",
-              "-XX:+UseSerialGC",
-              "-XX:TieredStopAtLevel=1",
-              "-Dlogback.configurationFile=io/leasehold/harness/chaos/node-logback.xml"));
-      command.addAll(
-          List.of(id, "" + run, members, "" + directory.resolve(id), "" + history(id, run)));
-      workers.put(id, Worker.start(command, log(id, run), System::nanoTime));
+      Program member =
+          ChaosPrograms.small(CountingMemberMain.class, 256)
+              .classPath(System.getProperty("java.class.path"))
+              .arguments(id, run, members, directory.resolve(id), history(id, run));
+      workers.put(id, Worker.start(member, log(id, run), System::nanoTime));
     }
     awaitProgress(ids.getFirst());
   }

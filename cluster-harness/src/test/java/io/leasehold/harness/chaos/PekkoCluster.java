@@ -1,9 +1,11 @@
 package io.leasehold.harness.chaos;
 
+import static io.leasehold.harness.TestPrograms.testClass;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
 import io.leasehold.harness.process.Patience;
+import io.leasehold.harness.process.Program;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -69,14 +71,13 @@ final class PekkoCluster implements AutoCloseable {
   }
 
   private Worker launch(String node, Class<?> main, List<String> arguments) throws IOException {
-    List<String> java = new ArrayList<>(PodsIT.java(main));
-    java.addAll(1, List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx512m"));
-    java.add(1, "--add-exports=java.base/jdk.internal.misc=ALL-UNNAMED"); // for Pekko's remoting
-    List<String> command = new ArrayList<>(network.prefix(node));
-    command.addAll(java);
-    command.add(directory.toString());
-    command.addAll(arguments);
-    return Worker.start(command, directory.resolve(node + ".log"), System::nanoTime);
+    Program program =
+        testClass(main, directory, arguments)
+            .under(network.prefix(node))
+            .options("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx512m")
+            .options(
+                "--add-exports=java.base/jdk.internal.misc=ALL-UNNAMED"); // for Pekko's remoting
+    return Worker.start(program, directory.resolve(node + ".log"), System::nanoTime);
   }
 
   void kill(String node) throws Exception {
@@ -100,18 +101,12 @@ final class PekkoCluster implements AutoCloseable {
   void partition(String node, boolean onlyPekko) throws IOException {
     for (String chain : List.of("INPUT -i", "OUTPUT -o")) {
       String match = onlyPekko ? " -p tcp --dport " + PekkoNodeMain.PORT : "";
-      iptables(node, "-A " + chain + " eth0" + match + " -j DROP");
+      network.iptables(node, "-A " + chain + " eth0" + match + " -j DROP");
     }
   }
 
   void heal(String node) throws IOException {
-    iptables(node, "-F");
-  }
-
-  private void iptables(String node, String arguments) throws IOException {
-    List<String> command = new ArrayList<>(network.prefix(node));
-    command.addAll(List.of(("iptables -w " + arguments).split(" ", -1)));
-    Shell.run(command);
+    network.iptables(node, "-F");
   }
 
   void runFor(Duration duration) throws Exception {

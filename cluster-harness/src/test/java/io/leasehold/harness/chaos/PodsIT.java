@@ -1,16 +1,16 @@
 package io.leasehold.harness.chaos;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
+import static io.leasehold.harness.TestPrograms.testClass;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.abort;
 
+import io.leasehold.harness.process.Program;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -49,19 +49,9 @@ final class PodsIT {
     }
   }
 
-  /** Runs a test class, which the harness' jar does not contain. */
-  static List<String> java(Class<?> main) {
-    String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-    return List.of(java, "-cp", System.getProperty("java.class.path"), main.getName());
-  }
-
   private static String dial(Pods pods, String from, String to) throws IOException {
-    List<String> command = new ArrayList<>(pods.prefix(from));
-    command.addAll(java(Dial.class));
-    command.add(Pods.host(to));
-    Process process =
-        new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD).start();
-    return new String(process.getInputStream().readAllBytes(), UTF_8).strip();
+    Program dial = testClass(Dial.class, Pods.host(to)).under(pods.prefix(from));
+    return dial.output().lines().toList().getLast();
   }
 
   /** Prints a name's address, and how a connection to a closed port there fails. */

@@ -1,17 +1,17 @@
 package io.leasehold.harness.check;
 
+import static io.leasehold.harness.TestPrograms.leasehold;
+import static io.leasehold.harness.TestPrograms.outputOf;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.harness.process.Program;
-import io.leasehold.server.Main;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.zip.GZIPOutputStream;
@@ -119,14 +119,9 @@ final class BadHistoryIT {
     return bytes.toByteArray();
   }
 
-  private String rejection(Path file) throws IOException, InterruptedException {
-    List<String> command =
-        Program.command(List.of("-Xmx256m", "-XX:TieredStopAtLevel=1"), Main.class);
-    command.addAll(List.of("check", "--report=" + folder.resolve("report.html"), file.toString()));
-    Process check = new ProcessBuilder(command).redirectErrorStream(true).start();
-    String output = new String(check.getInputStream().readAllBytes(), UTF_8);
-
-    assertThat(check.waitFor()).as(output).isEqualTo(CheckCommand.UNREADABLE);
+  private String rejection(Path file) throws IOException {
+    Program check = leasehold("check", "--report=" + folder.resolve("report.html"), file);
+    String output = outputOf(check.options("-Xmx256m"), CheckCommand.UNREADABLE);
     assertThat(output).hasLineCount(1).contains(file.toString());
     return output;
   }

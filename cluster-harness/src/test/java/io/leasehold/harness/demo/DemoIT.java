@@ -3,17 +3,16 @@ package io.leasehold.harness.demo;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.leasehold.harness.process.ChildProcess;
+import io.leasehold.harness.process.Program;
 import io.leasehold.server.wire.Wire;
-import java.io.BufferedReader;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -29,18 +28,21 @@ final class DemoIT {
   private static final Pattern PID = Pattern.compile("is up: pid ([0-9]+)");
 
   @TempDir Path temporary;
+  @AutoClose private ChildProcess demo;
+
+  @BeforeEach
+  void start() {
+    assertThat(JAR).as("made by mvn package").isRegularFile();
+    Path java = Path.of(System.getProperty("java.home"), "bin", "java");
+    demo =
+        Program.of(java, "-Djava.io.tmpdir=" + temporary, "-jar", JAR, "demo", "--json")
+            .start("demo", Duration.ofMinutes(2));
+  }
 
   @Test
-  void demoPassesAllChecksAndLeavesNoProcessOrFile() throws IOException, InterruptedException {
-    Process demo = start();
-    List<JsonNode> lines = new ArrayList<>();
-    try (BufferedReader reader = demo.inputReader(StandardCharsets.UTF_8)) {
-      for (String line = reader.readLine(); line != null; line = reader.readLine()) {
-        lines.add(Wire.tree(line.getBytes(StandardCharsets.UTF_8)));
-      }
-    }
+  void demoPassesAllChecksAndLeavesNoProcessOrFile() {
+    List<JsonNode> lines = demo.lines().map(line -> Wire.read(line, JsonNode.class)).toList();
 
-    assertThat(demo.waitFor(60, TimeUnit.SECONDS)).isTrue();
     assertThat(lines.stream().filter(line -> line.path("kind").asString().equals("promise")))
         .as("checks")
         .hasSizeGreaterThanOrEqualTo(14)
@@ -52,7 +54,7 @@ final class DemoIT {
     JsonNode end = lines.getLast();
     assertThat(end.path("kind").asString()).isEqualTo("end");
     assertThat(end.path("broken").asInt(-1)).isZero();
-    assertThat(demo.exitValue()).isZero();
+    assertThat(demo.awaitExit()).isZero();
     assertThat(lines.stream().map(line -> line.path("text").asString()).mapToLong(DemoIT::pid))
         .allMatch(DemoIT::isGone);
     assertThat(temporary).isEmptyDirectory();
@@ -60,50 +62,23 @@ final class DemoIT {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void terminatedOrKilledDemoLeavesNoProcess(boolean byForce) throws IOException {
-    Process demo = start();
-    List<Long> nodes = new ArrayList<>();
-    try (BufferedReader reader = demo.inputReader(StandardCharsets.UTF_8)) {
-      while (nodes.size() < 3) {
-        String line = reader.readLine();
-        assertThat(line).as("the demo is still running").isNotNull();
-        long pid = pid(line);
-        if (pid > 0) {
-          nodes.add(pid);
-        }
-      }
-      assertThat(nodes).noneMatch(DemoIT::isGone);
+  void terminatedOrKilledDemoLeavesNoProcess(boolean byForce) {
+    List<Long> nodes = demo.lines().map(DemoIT::pid).filter(pid -> pid > 0).limit(3).toList();
+    assertThat(nodes).hasSize(3).noneMatch(DemoIT::isGone);
 
-      if (byForce) {
-        demo.destroyForcibly();
-      } else {
-        demo.destroy();
-      }
-
-      await("the nodes exit")
-          .atMost(Duration.ofSeconds(20))
-          .until(() -> nodes.stream().allMatch(DemoIT::isGone));
-      if (!byForce) {
-        await("the demo exits").until(() -> !demo.isAlive());
-        assertThat(temporary).isEmptyDirectory();
-      }
-    } finally {
-      demo.destroyForcibly();
+    if (byForce) {
+      demo.tree().getFirst().destroyForcibly();
+    } else {
+      demo.terminate();
     }
-  }
 
-  private Process start() throws IOException {
-    assertThat(JAR).as("made by mvn package").isRegularFile();
-    Path java = Path.of(System.getProperty("java.home"), "bin", "java");
-    return new ProcessBuilder(
-            java.toString(),
-            "-Djava.io.tmpdir=" + temporary,
-            "-jar",
-            JAR.toString(),
-            "demo",
-            "--json")
-        .redirectError(ProcessBuilder.Redirect.INHERIT)
-        .start();
+    await("the nodes exit")
+        .atMost(Duration.ofSeconds(20))
+        .until(() -> nodes.stream().allMatch(DemoIT::isGone));
+    if (!byForce) {
+      demo.awaitExit();
+      assertThat(temporary).isEmptyDirectory();
+    }
   }
 
   private static long pid(String text) {

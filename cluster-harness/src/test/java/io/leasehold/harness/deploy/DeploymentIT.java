@@ -18,6 +18,7 @@ import io.fabric8.kubernetes.client.dsl.FieldValidateable.Validation;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
+import io.leasehold.harness.process.Program;
 import io.leasehold.kubernetes.ApiServer;
 import io.leasehold.servers.Programs;
 import java.io.IOException;
@@ -290,7 +291,8 @@ final class DeploymentIT {
   private static ConditionFactory waiting(LocalPods pods) {
     return await()
         .atMost(Duration.ofMinutes(1))
-        .ignoreExceptionsInstanceOf(IOException.class)
+        .ignoreExceptionsMatching(
+            e -> e instanceof IOException || e.getCause() instanceof IOException)
         .failFast(pods::assertRunning);
   }
 
@@ -301,9 +303,7 @@ final class DeploymentIT {
       copies.add(Files.copy(LocalPods.FILES.resolve(file), directory.resolve(file)).toString());
     }
     String setDate = inManual("(sed .*\\$\\(date .* " + files[0] + ")\n");
-    assertThat(
-            new ProcessBuilder("sh", "-c", setDate).directory(directory.toFile()).start().waitFor())
-        .isZero();
+    Program.of("sh", "-c", setDate).in(directory).output();
     return new LocalPods(directory, read(copies.toArray(String[]::new)));
   }
 

@@ -1,5 +1,6 @@
 package io.leasehold.harness.deploy;
 
+import static io.leasehold.harness.TestPrograms.testClass;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.Container;
@@ -15,14 +16,14 @@ import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.leasehold.Lease;
 import io.leasehold.LeaseSettings;
+import io.leasehold.harness.process.ChildProcess;
 import io.leasehold.harness.process.FreePorts;
+import io.leasehold.harness.process.JsonClient;
 import io.leasehold.harness.process.NodePlan;
 import io.leasehold.harness.process.Program;
 import io.leasehold.raft.Leasehold;
 import java.io.IOException;
-import java.net.HttpURLConnection;
-import java.net.Proxy;
-import java.net.URI;
+import java.net.http.HttpClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -83,10 +84,11 @@ final class LocalPods implements AutoCloseable {
   private final Path directory;
   private final Map<String, Pod> pods = new LinkedHashMap<>();
   private final Map<String, String> ports = new HashMap<>();
-  private final Map<String, Process> processes = new HashMap<>();
+  private final Map<String, ChildProcess> processes = new HashMap<>();
+  private final HttpClient http = JsonClient.newHttp().build();
   private int daysPassed;
 
-  LocalPods(Path directory, List<HasMetadata> resources) throws IOException, InterruptedException {
+  LocalPods(Path directory, List<HasMetadata> resources) throws IOException {
     this.directory = directory;
     List<String> hosts = new ArrayList<>(List.of("127.0.0.1 localhost"));
     List<String> script =
@@ -108,9 +110,7 @@ final class LocalPods implements AutoCloseable {
       }
     }
     Files.write(directory.resolve("hosts"), hosts);
-    assertThat(launch("secrets", new ProcessBuilder(script)).waitFor())
-        .as(output("secrets"))
-        .isZero();
+    Program.of(script).in(directory).output();
   }
 
   private static boolean publishes(HasMetadata resource, StatefulSet set) {
@@ -164,26 +164,24 @@ final class LocalPods implements AutoCloseable {
       variables.computeIfPresent(
           "LEASEHOLD_BOOTSTRAP",
           (_, date) -> LocalDate.parse(date).minusDays(daysPassed).toString());
-      List<String> command = new ArrayList<>(entryPoint(container, variables));
+      Program program = entryPoint(container, variables);
       for (String argument : container.getArgs()) {
-        command.add(localized(argument, name, variables));
+        program.arguments(localized(argument, name, variables));
       }
-      ProcessBuilder builder = new ProcessBuilder(command);
-      builder.environment().putAll(variables);
-      processes.put(name, launch(name, builder));
+      Path output = Files.writeString(directory.resolve(name + ".out"), "");
+      program.variables(variables).in(directory).logTo(output);
+      processes.put(name, program.start(name, Duration.ofMinutes(2)));
     }
   }
 
   /** Returns the image's entry point, and adds the image's variables. */
-  private List<String> entryPoint(Container container, Map<String, String> variables)
+  private Program entryPoint(Container container, Map<String, String> variables)
       throws IOException {
     assertThat(container.getCommand()).isEmpty();
     List<String> jvm = new ArrayList<>(NodePlan.SMALL_JVM);
     jvm.add("-Djdk.net.hosts.file=" + directory.resolve("hosts"));
     if (!container.getImage().startsWith("leasehold:")) {
-      List<String> command = new ArrayList<>(Program.command(jvm, Application.class));
-      command.set(command.indexOf("-cp") + 1, System.getProperty("java.class.path"));
-      return List.copyOf(command);
+      return testClass(Application.class).options(jvm);
     }
     // A regular file stands in for an unwritable directory.
     assertThat(container.getSecurityContext().getReadOnlyRootFilesystem()).isTrue();
@@ -197,17 +195,16 @@ final class LocalPods implements AutoCloseable {
         .forEach(variable -> variables.putIfAbsent(variable.group(1), variable.group(2)));
     variables.merge("JAVA_OPTS_LEASEHOLD", String.join(" ", jvm), (a, b) -> a + " " + b);
     variables.put("JAVA_HOME", System.getProperty("java.home"));
-    return List.of(LAUNCHER.toString());
+    return Program.of(LAUNCHER);
   }
 
   /**
    * Runs a shell script as the admin, as through a port forward to one pod, and returns its output.
    */
-  String administer(String pod, String script) throws IOException, InterruptedException {
-    ProcessBuilder builder = new ProcessBuilder("sh", "-c", script);
-    builder
-        .environment()
-        .putAll(
+  String administer(String pod, String script) throws IOException {
+    return Program.of("sh", "-c", script)
+        .in(directory)
+        .variables(
             Map.of(
                 "PATH",
                 LAUNCHER.getParent() + ":" + System.getenv("PATH"),
@@ -224,10 +221,8 @@ final class LocalPods implements AutoCloseable {
                 "LEASEHOLD_TLS_CERTIFICATES",
                 "leasehold-admin/admin.crt",
                 "LEASEHOLD_TLS_TRUSTED",
-                "leasehold-admin/ca.crt"));
-    int code = launch("admin", builder).waitFor();
-    assertThat(code).as(output("admin")).isZero();
-    return output("admin");
+                "leasehold-admin/ca.crt"))
+        .output();
   }
 
   private String localized(String original, String name, Map<String, String> variables)
@@ -255,16 +250,8 @@ final class LocalPods implements AutoCloseable {
         .replaceAll(reference -> Matcher.quoteReplacement(variables.get(reference.group(1))));
   }
 
-  private Process launch(String name, ProcessBuilder builder) throws IOException {
-    return builder
-        .directory(directory.toFile())
-        .redirectErrorStream(true)
-        .redirectOutput(directory.resolve(name + ".out").toFile())
-        .start();
-  }
-
   /** Returns the HTTP status of one of the pod's probes. */
-  int probe(String name, Function<Container, Probe> which) throws IOException {
+  int probe(String name, Function<Container, Probe> which) {
     Pod pod = pods.get(name);
     Probe probe = which.apply(pod.container());
     String port =
@@ -273,14 +260,10 @@ final class LocalPods implements AutoCloseable {
             .map(declared -> ports.get(declared.getContainerPort().toString()))
             .findFirst()
             .orElseThrow();
-    URI uri = URI.create("http://" + pod.address() + ":" + port + probe.getHttpGet().getPath());
-    HttpURLConnection request = (HttpURLConnection) uri.toURL().openConnection(Proxy.NO_PROXY);
-    request.setReadTimeout(probe.getTimeoutSeconds() * 1000);
-    try {
-      return request.getResponseCode();
-    } finally {
-      request.disconnect();
-    }
+    JsonClient kubelet =
+        JsonClient.of(http, "http://" + pod.address() + ":" + port)
+            .withTimeout(Duration.ofSeconds(probe.getTimeoutSeconds()));
+    return kubelet.get(probe.getHttpGet().getPath()).join().statusCode();
   }
 
   String output(String name) throws IOException {
@@ -288,23 +271,19 @@ final class LocalPods implements AutoCloseable {
   }
 
   void assertRunning() throws IOException {
-    for (Map.Entry<String, Process> pod : processes.entrySet()) {
-      assertThat(pod.getValue().isAlive())
-          .as("%s: %s", pod.getKey(), output(pod.getKey()))
-          .isTrue();
+    for (ChildProcess pod : processes.values()) {
+      assertThat(pod.isAlive()).as("%s: %s", pod.name(), output(pod.name())).isTrue();
     }
   }
 
   /** Sends SIGTERM and waits for the exit. */
-  void delete(String name) throws InterruptedException {
-    processes.get(name).destroy();
-    processes.get(name).waitFor();
-    processes.remove(name);
+  void delete(String name) {
+    processes.remove(name).stop();
   }
 
   /** Kills all pods. */
   void deleteAll() {
-    processes.values().forEach(process -> process.destroyForcibly().onExit().join());
+    processes.values().forEach(ChildProcess::kill);
     processes.clear();
   }
 

@@ -3,17 +3,23 @@ package io.leasehold.harness.deploy;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leasehold.harness.process.ChildProcess;
+import io.leasehold.harness.process.JsonClient;
+import io.leasehold.harness.process.Processes;
+import io.leasehold.harness.process.Program;
 import io.leasehold.server.Main;
 import io.leasehold.testing.FreePorts;
 import java.io.IOException;
-import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
-import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
+import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -35,7 +41,8 @@ final class ProductionHosts implements AutoCloseable {
   private final int raftPort = FreePorts.next();
   private final int clientPort = FreePorts.next();
   private final int httpPort = FreePorts.next();
-  private final List<Process> started = new ArrayList<>();
+  private final Processes processes = new Processes(Duration.ofMinutes(2));
+  private final HttpClient http = JsonClient.newHttp().build();
 
   ProductionHosts(Path directory) {
     this.directory = directory;
@@ -87,17 +94,16 @@ final class ProductionHosts implements AutoCloseable {
   }
 
   /** Starts a command on a host, and replaces that host's log. */
-  Process start(String id, String command) throws IOException {
-    return shell(id, "exec " + command);
+  void start(String id, String command) throws IOException {
+    shell(id, "exec " + command);
   }
 
   /** Runs commands in the operator's shell, asserts their exit code, and returns their output. */
   String run(int exitCode, String commands) throws Exception {
     String launcher = "leasehold() { java -cp \"$SERVER\" " + Main.class.getName() + " \"$@\"; }\n";
     String variables = block("LEASEHOLD_CONNECT").replaceFirst("until .*", "");
-    Process shell = shell("operator", launcher + variables + commands);
-    assertThat(shell.waitFor(2, TimeUnit.MINUTES)).as("%s", log("operator")).isTrue();
-    assertThat(shell.exitValue()).as("%s", log("operator")).isEqualTo(exitCode);
+    int actual = shell("operator", launcher + variables + commands).awaitExit();
+    assertThat(actual).as("%s", log("operator")).isEqualTo(exitCode);
     return log("operator");
   }
 
@@ -105,8 +111,12 @@ final class ProductionHosts implements AutoCloseable {
     return Files.readString(directory.resolve(id + ".log"));
   }
 
-  URI uri(String id, String path) {
-    return URI.create(localize(id, "http://" + address(id) + ":8080" + path));
+  ChildProcess process(String id) {
+    return processes.get(id);
+  }
+
+  HttpResponse<String> get(String id, String path) {
+    return JsonClient.of(http, "http://" + address(id) + ":" + httpPort).get(path).join();
   }
 
   private static String address(String id) {
@@ -118,22 +128,17 @@ final class ProductionHosts implements AutoCloseable {
     Files.move(directory.resolve(id + "/leases"), directory.resolve(id + "/lost"));
   }
 
-  private Process shell(String id, String commands) throws IOException {
-    ProcessBuilder builder =
-        new ProcessBuilder("sh", "-ec", localize(id, commands))
-            .directory(directory.toFile())
-            .redirectErrorStream(true)
-            .redirectOutput(directory.resolve(id + ".log").toFile());
-    var variables = builder.environment();
+  private ChildProcess shell(String id, String commands) throws IOException {
+    Map<String, String> variables = new HashMap<>();
     variables.put("PATH", System.getProperty("java.home") + "/bin:" + System.getenv("PATH"));
     variables.put(
         "JDK_JAVA_OPTIONS",
         "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmx512m -Djdk.net.hosts.file=hosts");
     variables.put("LIBRARIES", LIBRARIES);
     variables.put("SERVER", System.getProperty("java.class.path"));
-    Process process = builder.start();
-    started.add(process);
-    return process;
+    Path log = Files.writeString(directory.resolve(id + ".log"), "");
+    Program shell = Program.of("sh", "-ec", localize(id, commands));
+    return processes.start(id, shell.variables(variables).in(directory).logTo(log));
   }
 
   private String localize(String id, String text) {
@@ -148,12 +153,6 @@ final class ProductionHosts implements AutoCloseable {
 
   @Override
   public void close() {
-    for (Process process : started) {
-      if (process.isAlive()) {
-        List<ProcessHandle> children = process.descendants().toList();
-        process.destroyForcibly().onExit().join();
-        children.forEach(ProcessHandle::destroyForcibly);
-      }
-    }
+    processes.close();
   }
 }

@@ -6,18 +6,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HashMap;
-import java.util.Map;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.awaitility.core.ConditionFactory;
 import org.jspecify.annotations.NullMarked;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -30,18 +26,11 @@ import org.junit.jupiter.api.io.TempDir;
 @EnabledOnOs(OS.LINUX)
 final class ProductionIT {
 
-  private final HttpClient http = HttpClient.newHttpClient();
-  private final Map<String, Process> members = new HashMap<>();
-  private ProductionHosts hosts;
+  @AutoClose private ProductionHosts hosts;
 
   @BeforeEach
   void createHosts(@TempDir Path directory) {
     hosts = new ProductionHosts(directory);
-  }
-
-  @AfterEach
-  void killProcesses() {
-    hosts.close();
   }
 
   @Test
@@ -64,7 +53,7 @@ final class ProductionIT {
     String backup = block("snapshot save");
     hosts.install();
     for (String id : IDS) {
-      members.put(id, hosts.start(id, start));
+      hosts.start(id, start);
     }
     for (String id : IDS) {
       awaitReadiness(id, 200);
@@ -75,13 +64,13 @@ final class ProductionIT {
     String restart = start.replace("java ", "java -Dleasehold.bootstrap=2026-03-31 ");
     for (String id : IDS) {
       hosts.run(0, awaitTolerance);
-      stop(id);
-      members.put(id, hosts.start(id, restart));
+      hosts.process(id).stop();
+      hosts.start(id, restart);
       awaitReadiness(id, 200);
     }
     waiting().until(this::greatestToken, token -> token > firstToken);
 
-    assertThat(get("n1", "/metrics").body())
+    assertThat(hosts.get("n1", "/metrics").body())
         .contains("leasehold_serving{", "leasehold_singleton_started{singleton=\"poller\"} 1")
         .contains("\nratis_");
     assertThat(logs())
@@ -90,50 +79,38 @@ final class ProductionIT {
     assertThat(hosts.run(0, block("leasehold run")).lines()).contains("granted");
     hosts.run(0, backup);
 
-    stop("n3");
-    stop("n2");
+    hosts.process("n3").stop();
+    hosts.process("n2").stop();
     awaitReadiness("n1", 503);
-    assertThat(get("n1", "/health").body()).containsPattern("quorum|majority|leader");
-    assertThat(get("n1", "/live").statusCode()).isEqualTo(200);
+    assertThat(hosts.get("n1", "/health").body()).containsPattern("quorum|majority|leader");
+    assertThat(hosts.get("n1", "/live").statusCode()).isEqualTo(200);
     assertThat(hosts.run(3, backup)).contains("no majority confirmed");
 
-    stop("n1");
+    hosts.process("n1").stop();
     assertEmptiedMembersWait(restart);
   }
 
   private void assertEmptiedMembersWait(String restart) throws IOException {
     for (String id : IDS) {
       hosts.loseDisk(id);
-      members.put(id, hosts.start(id, restart));
+      hosts.start(id, restart);
     }
     for (String id : IDS) {
       awaitReadiness(id, 503);
       waiting()
           .untilAsserted(() ->
-              assertThat(get(id, "/health").body())
+              assertThat(hosts.get(id, "/health").body())
                   .containsSubsequence("no listed member", "has passed", "restore a backup"));
     }
     assertThat(greatestToken()).isZero();
   }
 
-  private void stop(String id) {
-    Process member = members.remove(id);
-    member.destroy();
-    waiting().until(() -> !member.isAlive());
-  }
-
   private void awaitReadiness(String id, int status) {
     waiting()
-        .ignoreExceptionsInstanceOf(IOException.class)
-        .failFast(() -> assertThat(members.get(id).isAlive()).as("%s", hosts.log(id)).isTrue())
-        .untilAsserted(
-            () -> assertThat(get(id, "/health").statusCode()).as("%s", logs()).isEqualTo(status));
-  }
-
-  private HttpResponse<String> get(String id, String path) throws Exception {
-    return http.send(
-        HttpRequest.newBuilder(hosts.uri(id, path)).timeout(Duration.ofMinutes(1)).build(),
-        HttpResponse.BodyHandlers.ofString());
+        .ignoreExceptionsInstanceOf(CompletionException.class)
+        .failFast(() -> assertThat(hosts.process(id).isAlive()).as("%s", hosts.log(id)).isTrue())
+        .untilAsserted(() ->
+            assertThat(hosts.get(id, "/health").statusCode()).as("%s", logs()).isEqualTo(status));
   }
 
   private long greatestToken() throws IOException {

@@ -1,12 +1,12 @@
 package io.leasehold.harness.drill;
 
+import static io.leasehold.harness.TestPrograms.leasehold;
+import static io.leasehold.harness.TestPrograms.outputOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
 import io.leasehold.harness.process.Program;
-import io.leasehold.server.Main;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -52,20 +52,10 @@ final class RandomDrillIT {
         .contains("\"kind\":\"end\"", "\"held\":5", "\"broken\":0");
   }
 
-  private String run(String... options) throws IOException, InterruptedException {
-    List<String> command =
-        Program.command(
-            List.of("-XX:TieredStopAtLevel=1", "-Djava.io.tmpdir=" + temporary), Main.class);
-    command.addAll(List.of("drill", "random", "--parallel=4"));
-    command.addAll(List.of(options));
-    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-    try {
-      String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-      assertThat(process.waitFor()).as(output).isZero();
-      assertThat(temporary).isEmptyDirectory();
-      return output;
-    } finally {
-      process.destroyForcibly();
-    }
+  private String run(String... options) throws IOException {
+    Program drill = leasehold("drill", "random", "--parallel=4", List.of(options));
+    String output = outputOf(drill.options("-Djava.io.tmpdir=" + temporary), 0);
+    assertThat(temporary).isEmptyDirectory();
+    return output;
   }
 }

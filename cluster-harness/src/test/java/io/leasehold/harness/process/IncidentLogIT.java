@@ -12,7 +12,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,7 +28,7 @@ final class IncidentLogIT {
   private static final int LINES_MAX = 12;
 
   @TempDir Path folder;
-  private LocalCluster cluster;
+  @AutoClose private LocalCluster cluster;
   private final Map<String, Integer> linesBefore = new HashMap<>();
 
   @BeforeEach
@@ -42,13 +42,8 @@ final class IncidentLogIT {
     }
   }
 
-  @AfterEach
-  void stop() {
-    cluster.close();
-  }
-
   private List<String> log(String id) throws IOException {
-    return Files.readAllLines(cluster.process(id).log());
+    return Files.readAllLines(cluster.plan(id).log());
   }
 
   private List<String> since(String id) throws IOException {
@@ -94,7 +89,6 @@ final class IncidentLogIT {
         .atMost(DOWNTIME.multipliedBy(2))
         .until(() -> !cluster.process(killed).isAlive());
     cluster.restart(killed);
-    cluster.awaitServing(killed);
 
     for (String id : List.of(leader, other)) {
       List<String> lines = since(id);

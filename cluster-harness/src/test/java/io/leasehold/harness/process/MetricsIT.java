@@ -1,6 +1,5 @@
 package io.leasehold.harness.process;
 
-import static java.util.Objects.requireNonNull;
 import static java.util.stream.Collectors.toMap;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -12,10 +11,6 @@ import io.leasehold.server.wire.StatusView;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.prometheusmetrics.PrometheusNamingConvention;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -26,8 +21,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -44,26 +38,15 @@ final class MetricsIT {
   private static final Duration DETECTION_TIMEOUT = Duration.ofSeconds(40);
 
   @TempDir static Path folder;
-  private static @Nullable LocalCluster started;
-
-  private final LocalCluster cluster = requireNonNull(started);
-  private final HttpClient http = HttpClient.newHttpClient();
+  @AutoClose private static LocalCluster cluster;
 
   @BeforeAll
   static void start() {
-    started = LocalCluster.start(folder, 3);
+    cluster = LocalCluster.start(folder, 3);
   }
 
-  @AfterAll
-  static void stop() {
-    if (started != null) {
-      started.close();
-    }
-  }
-
-  private String metrics(String node) throws IOException, InterruptedException {
-    URI uri = URI.create(cluster.client(node).at().uri() + "/metrics");
-    return http.send(HttpRequest.newBuilder(uri).build(), BodyHandlers.ofString()).body();
+  private String metrics(String node) {
+    return cluster.http(node).get("/metrics").join().body();
   }
 
   /**
@@ -112,7 +95,7 @@ final class MetricsIT {
   }
 
   @Test
-  void exportedMetricsMatchTheDocumentedOnes() throws IOException, InterruptedException {
+  void exportedMetricsMatchTheDocumentedOnes() throws IOException {
     for (String node : cluster.ids()) {
       Map<String, String> exported = families(metrics(node));
       exported.keySet().removeIf(name -> !name.startsWith("leasehold_"));
@@ -122,7 +105,7 @@ final class MetricsIT {
   }
 
   @Test
-  void dashboardAndAlertsQueryOnlyExportedMetrics() throws IOException, InterruptedException {
+  void dashboardAndAlertsQueryOnlyExportedMetrics() throws IOException {
     NodeClient.await(cluster.client("n1").acquire("printer", "a", TTL, Duration.ZERO, false));
     String exported = "";
     for (String node : cluster.ids()) {

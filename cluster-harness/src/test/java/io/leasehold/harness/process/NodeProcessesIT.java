@@ -14,11 +14,6 @@ import io.leasehold.server.wire.HolderView;
 import io.leasehold.server.wire.LeaseRow;
 import io.leasehold.server.wire.RenewAnswer;
 import io.leasehold.server.wire.Wire;
-import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -27,8 +22,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -42,20 +37,11 @@ final class NodeProcessesIT {
   private static final Duration WAIT = Duration.ofMinutes(1);
 
   @TempDir static Path folder;
-  private static @Nullable LocalCluster started;
-
-  private final LocalCluster cluster = requireNonNull(started);
+  @AutoClose private static LocalCluster cluster;
 
   @BeforeAll
   static void start() {
-    started = LocalCluster.start(folder, 3);
-  }
-
-  @AfterAll
-  static void stop() {
-    if (started != null) {
-      started.close();
-    }
+    cluster = LocalCluster.start(folder, 3);
   }
 
   @AfterEach
@@ -95,7 +81,7 @@ final class NodeProcessesIT {
   }
 
   @Test
-  void callerRenewedLeaseHasOneHolderAndIsServedByAnyMember() throws Exception {
+  void callerRenewedLeaseHasOneHolderAndIsServedByAnyMember() {
     HoldAnswer first = hold("n1", "shared", "2m", "0s");
     assertThat(first.acquired()).isTrue();
     assertThat(hold("n1", "shared", "2m", "0s").acquired()).as("the same owner").isFalse();
@@ -113,7 +99,7 @@ final class NodeProcessesIT {
   }
 
   @Test
-  void shutdownReleasesALeaseOnlyIfEveryAcquireRequestedReleaseOnShutdown() throws Exception {
+  void shutdownReleasesALeaseOnlyIfEveryAcquireRequestedReleaseOnShutdown() {
     String closing = follower();
     String other = followerOtherThan(closing);
     NodeClient client = cluster.client(closing);
@@ -122,8 +108,7 @@ final class NodeProcessesIT {
     assertThat(token(client.acquireUntilShutdown("kept", "a", LONG, NO_WAIT))).isEqualTo(kept);
     long freed = token(client.acquireUntilShutdown("freed", "a", LONG, NO_WAIT));
 
-    cluster.process(closing).terminate();
-    assertThat(cluster.process(closing).awaitExit(WAIT)).isZero();
+    assertThat(cluster.process(closing).stop()).isZero();
 
     assertThat(NodeClient.await(acquire(other, "kept", "b", LONG, NO_WAIT)).acquired()).isFalse();
     assertThat(token(acquire(other, "freed", "b", LONG, NO_WAIT))).isGreaterThan(freed);
@@ -243,12 +228,9 @@ final class NodeProcessesIT {
   }
 
   @Test
-  void malformedBodyIsRejectedWith400() throws IOException, InterruptedException {
-    URI acquire = URI.create(cluster.process("n1").http().uri() + "/leases/x/acquire");
+  void malformedBodyIsRejectedWith400() {
     for (String body : List.of("", "garbage", "[]", "{}", "{\"owner\":1,\"ttl\":\"3s\"}")) {
-      var request = HttpRequest.newBuilder(acquire).POST(BodyPublishers.ofString(body)).build();
-
-      var response = NodeClient.newHttp().send(request, BodyHandlers.ofString());
+      var response = cluster.http("n1").post("/leases/x/acquire", body).join();
 
       assertThat(response.statusCode()).as(body).isEqualTo(400);
       assertThat(response.body()).startsWith("{\"error\":\"invalid\",\"field\":");
@@ -260,27 +242,18 @@ final class NodeProcessesIT {
     return cluster.client(node).acquire(lease, owner, ttl, wait);
   }
 
-  private HoldAnswer hold(String node, String lease, String ttl, String wait) throws Exception {
-    return Wire.read(
-        post(
-            node,
-            lease + "/acquire",
-            Map.of("owner", "a", "ttl", ttl, "wait", wait, "renewal", "caller")),
-        HoldAnswer.class);
+  private HoldAnswer hold(String node, String lease, String ttl, String wait) {
+    var fields = Map.of("owner", "a", "ttl", ttl, "wait", wait, "renewal", "caller");
+    return Wire.read(post(node, lease + "/acquire", fields), HoldAnswer.class);
   }
 
-  private RenewAnswer renew(String node, String lease, HoldAnswer hold) throws Exception {
+  private RenewAnswer renew(String node, String lease, HoldAnswer hold) {
     return Wire.read(
         post(node, lease + "/renew", Map.of("holdId", hold.holdId())), RenewAnswer.class);
   }
 
-  private String post(String node, String path, Map<String, String> body) throws Exception {
-    URI uri = cluster.process(node).http().uri().resolve("/leases/" + path);
-    var request =
-        HttpRequest.newBuilder(uri).POST(BodyPublishers.ofString(Wire.text(body))).build();
-    var response = NodeClient.newHttp().send(request, BodyHandlers.ofString());
-    assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
-    return response.body();
+  private String post(String node, String path, Map<String, String> body) {
+    return JsonClient.ok(cluster.http(node).post("/leases/" + path, body).join());
   }
 
   private boolean release(String node, String lease, String owner) {

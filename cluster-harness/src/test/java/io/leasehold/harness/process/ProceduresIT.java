@@ -41,7 +41,7 @@ final class ProceduresIT {
       long token = acquire(holder, "held", Duration.ofSeconds(10));
 
       await(holder.transfer("n2"));
-      stop(cluster, "n2");
+      cluster.process("n2").stop();
       cluster.restart("n2");
 
       await(holder.transfer("n2"));
@@ -50,7 +50,7 @@ final class ProceduresIT {
           assertThat(await(holder.status()).members())
               .extracting(MemberView::id)
               .containsExactly("n1", "n3"));
-      stop(cluster, "n2");
+      cluster.process("n2").stop();
       addEmpty(cluster, "n2");
 
       cluster.kill("n3");
@@ -77,7 +77,7 @@ final class ProceduresIT {
     NodePlan plan = newCluster();
     StoreNode.restore(backup, store(plan), NO_WAIT_FOR_OLD_HOLDERS);
 
-    try (LocalCluster restored = LocalCluster.start(List.of(plan))) {
+    try (LocalCluster restored = LocalCluster.of(List.of(plan)).start()) {
       NodeClient node = restored.client("n1");
       // Read first, so that this time plus the remaining TTL is not after the expiry.
       long readAt = System.nanoTime();
@@ -108,7 +108,7 @@ final class ProceduresIT {
       old.killAll();
 
       old.launch("n1");
-      old.process("n1").awaitReady(LIMIT);
+      old.awaitReady("n1");
       BackupReport report = backUp(old.client("n1"));
       assertThat(report.majorityConfirmed()).isFalse();
       assertThat(report.leases()).isEqualTo(2);
@@ -118,7 +118,7 @@ final class ProceduresIT {
     NodePlan plan = newCluster();
     StoreNode.recover(survivor, store(plan), NO_WAIT_FOR_OLD_HOLDERS);
 
-    try (LocalCluster recovered = LocalCluster.start(List.of(plan))) {
+    try (LocalCluster recovered = LocalCluster.of(List.of(plan)).start()) {
       NodeClient node = recovered.client("n1");
       assertThat(tokens(node)).hasSize(2).isEqualTo(held);
       assertThat(await(node.acquire("in the log", "b", LONG, Duration.ZERO)).acquired()).isFalse();
@@ -162,15 +162,10 @@ final class ProceduresIT {
     cluster.awaitServing(id);
   }
 
-  private static void stop(LocalCluster cluster, String id) {
-    cluster.process(id).terminate();
-    cluster.process(id).awaitExit(LIMIT);
-  }
-
   private NodePlan newCluster() {
-    return LocalCluster.plan(folder.resolve("new"), 1, NodePlan.SMALL_JVM)
-        .getFirst()
-        .withCluster("new");
+    return NodePlan.cluster(
+            "new", folder.resolve("new"), 1, NodePlan.PATIENT_ELECTION, NodePlan.SMALL_JVM)
+        .getFirst();
   }
 
   private static StoreConfig store(NodePlan plan) {

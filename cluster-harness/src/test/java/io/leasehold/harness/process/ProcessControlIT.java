@@ -1,5 +1,6 @@
 package io.leasehold.harness.process;
 
+import static io.leasehold.harness.TestPrograms.testClass;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -11,7 +12,6 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -32,13 +32,8 @@ final class ProcessControlIT {
 
   @BeforeEach
   void start() throws IOException {
-    List<String> options = new ArrayList<>(NodePlan.SMALL_JVM);
-    options.addAll(control.jvmOptions());
-    List<String> command = Program.command(options, Echo.class);
-    // Under Maven, a program runs from the harness' jar, which lacks the tests.
-    command.set(command.indexOf("-cp") + 1, System.getProperty("java.class.path"));
-    command.add(folder.resolve("hook").toString());
-    jvm = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD).start();
+    Program echo = testClass(Echo.class, folder.resolve("hook"));
+    jvm = echo.options(NodePlan.SMALL_JVM, control.jvmOptions()).builder().start();
   }
 
   @AfterEach

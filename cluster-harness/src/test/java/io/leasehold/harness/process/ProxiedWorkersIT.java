@@ -1,24 +1,19 @@
 package io.leasehold.harness.process;
 
 import static io.leasehold.harness.process.PythonWorkers.LIMIT;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.leasehold.harness.process.PythonWorkers.Write;
 import io.leasehold.server.HostPort;
-import io.leasehold.server.wire.Wire;
 import io.leasehold.servers.Programs;
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.InputStreamReader;
-import java.net.URI;
-import java.net.URLConnection;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -38,8 +33,7 @@ final class ProxiedWorkersIT {
       throws Exception {
     assumeTrue(
         Programs.areInstalled("python3", "nginx", "haproxy"), "needs python3, nginx and haproxy");
-    try (LocalCluster cluster =
-        LocalCluster.start(LocalCluster.plan(directory, 3, NodePlan.SMALL_JVM))) {
+    try (LocalCluster cluster = LocalCluster.start(directory, 3)) {
       List<HostPort> members = cluster.ids().stream().map(id -> cluster.plan(id).http()).toList();
       try (Fleet nginx = Fleet.behind(ReverseProxy.nginx(directory, members), directory);
           Fleet haproxy = Fleet.behind(ReverseProxy.haproxy(directory, members), directory)) {
@@ -50,8 +44,7 @@ final class ProxiedWorkersIT {
         Patience.rest(Duration.ofSeconds(Long.getLong("quiet.seconds", 0)));
 
         for (String id : cluster.ids()) {
-          cluster.process(id).terminate();
-          cluster.process(id).awaitExit(LIMIT);
+          cluster.process(id).stop();
           cluster.restart(id);
           Patience.rest(FAIL_TIMEOUT);
         }
@@ -78,8 +71,8 @@ final class ProxiedWorkersIT {
         workers.start("w" + i, List.of(proxy.url()));
         awaitWaiters(i);
       }
-      try (var events = new BufferedReader(new InputStreamReader(get("/events"), UTF_8))) {
-        assertThat(events.readLine()).isEqualTo("event: leader");
+      try (Stream<String> events = http().get("/events", BodyHandlers.ofLines()).join().body()) {
+        assertThat(events.findFirst()).hasValue("event: leader");
       }
     }
 
@@ -102,21 +95,17 @@ final class ProxiedWorkersIT {
     }
 
     private void awaitWaiters(int count) {
+      JsonClient http = http();
       await()
           .atMost(LIMIT)
-          .ignoreException(IOException.class)
-          .untilAsserted(() -> {
-            try (InputStream lease = get("/leases/billing%2F" + proxy.name())) {
-              assertThat(Wire.tree(lease.readAllBytes()).required("waiters").asInt())
-                  .isEqualTo(count);
-            }
-          });
+          .ignoreExceptions()
+          .until(
+              () -> JsonClient.json(http.get("/leases/billing%2F" + proxy.name()).join()),
+              lease -> lease.required("waiters").asInt() == count);
     }
 
-    private InputStream get(String path) throws IOException {
-      URLConnection connection = URI.create(proxy.url() + path).toURL().openConnection();
-      connection.setReadTimeout((int) LIMIT.toMillis());
-      return connection.getInputStream();
+    private JsonClient http() {
+      return JsonClient.of(proxy.url()).withTimeout(LIMIT);
     }
 
     @Override

@@ -14,14 +14,11 @@ import io.leasehold.LeaseSettings;
 import io.leasehold.harness.process.PythonWorkers.Write;
 import io.leasehold.raft.RemoteLeases;
 import io.leasehold.raft.RemoteLeasesConfig;
-import io.leasehold.server.HostPort;
 import io.leasehold.servers.Programs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -53,8 +50,7 @@ final class PythonWorkerIT {
 
   @Test
   void holderSurvivesMemberRestartsAndIsReplacedWhenKilled() throws Exception {
-    try (LocalCluster cluster =
-            LocalCluster.of(LocalCluster.plan(directory, 3, NodePlan.SMALL_JVM));
+    try (LocalCluster cluster = LocalCluster.of(directory, 3);
         RemoteLeases client = RemoteLeases.connect(startMembers(cluster))) {
       List<String> members =
           cluster.ids().stream().map(id -> "http://" + cluster.plan(id).http()).toList();
@@ -70,8 +66,7 @@ final class PythonWorkerIT {
               });
 
       for (String id : cluster.ids()) {
-        cluster.process(id).terminate();
-        cluster.process(id).awaitExit(LIMIT);
+        cluster.process(id).stop();
         cluster.restart(id);
       }
       cluster.kill(cluster.leader());
@@ -150,17 +145,10 @@ final class PythonWorkerIT {
 
   private RemoteLeasesConfig startMembers(LocalCluster cluster) throws IOException {
     Path token = Files.writeString(directory.resolve("token"), TOKEN);
-    Iterator<Integer> ports = FreePorts.find(cluster.ids().size()).iterator();
-    List<String> seeds = new ArrayList<>();
-    for (String id : cluster.ids()) {
-      int port = ports.next();
-      // The cluster reads its members' status without the token.
-      cluster.setFlags(
-          id, "--client-port=" + port, "--http-token-file=" + token, "--http-protect-reads=false");
-      seeds.add(HostPort.LOOPBACK + ":" + port);
-    }
-    cluster.startAll();
-    return RemoteLeasesConfig.of("local", String.join(",", seeds));
+    // The cluster reads its members' status without the token.
+    cluster.with(
+        (_, node) -> node.arguments("--http-token-file", token, "--http-protect-reads=false"));
+    return RemoteLeasesConfig.of("local", cluster.withClientPorts().start().seeds());
   }
 
   private static Map<String, ?> grant(Duration valid) {

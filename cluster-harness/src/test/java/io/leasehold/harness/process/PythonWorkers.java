@@ -17,7 +17,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
@@ -37,7 +36,8 @@ final class PythonWorkers implements AutoCloseable {
   private final Path directory;
   private final String lease;
   private final List<Write> writes = new CopyOnWriteArrayList<>();
-  private final Map<String, Process> workers = new TreeMap<>();
+  private final Processes workers = new Processes(LIMIT);
+  private final List<String> owners = new ArrayList<>();
   private final HttpServer server;
 
   PythonWorkers(Path directory, String lease) throws IOException {
@@ -60,25 +60,21 @@ final class PythonWorkers implements AutoCloseable {
     server.start();
   }
 
-  void start(String owner, List<String> members) throws IOException {
-    ProcessBuilder builder =
-        new ProcessBuilder("python3", "worker.py", lease, owner, serverUrl() + "/resource")
-            .directory(directory.toFile())
-            .redirectErrorStream(true)
-            .redirectOutput(directory.resolve(owner + ".log").toFile());
-    builder.command().addAll(members);
-    builder.environment().putAll(Map.of("HTTP_TOKEN", TOKEN, "no_proxy", HostPort.LOOPBACK));
-    workers.put(owner, builder.start());
+  void start(String owner, List<String> members) {
+    Program worker =
+        Program.of("python3", "worker.py", lease, owner, serverUrl() + "/resource", members)
+            .variables(Map.of("HTTP_TOKEN", TOKEN, "no_proxy", HostPort.LOOPBACK));
+    workers.start(owner, worker.in(directory).logTo(directory.resolve(owner + ".log")));
+    owners.add(owner);
   }
 
   /** Sends SIGTERM, and waits for the exit. */
   void terminate(String owner) {
-    workers.get(owner).destroy();
-    assertThat(workers.get(owner).onExit()).succeedsWithin(LIMIT);
+    workers.get(owner).stop();
   }
 
   void kill(String owner) {
-    workers.get(owner).destroyForcibly().onExit().join();
+    workers.get(owner).kill();
   }
 
   void write(String owner, long token) {
@@ -123,11 +119,9 @@ final class PythonWorkers implements AutoCloseable {
   }
 
   @Override
-  public void close() throws IOException {
-    workers.keySet().forEach(this::kill);
+  public void close() {
+    workers.close();
     server.stop(0);
-    for (String owner : workers.keySet()) {
-      System.out.println(owner + ":\n" + Files.readString(directory.resolve(owner + ".log")));
-    }
+    owners.forEach(owner -> System.out.println(owner + ":\n" + workers.get(owner).errorText()));
   }
 }

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** nginx or HAProxy in front of the members' HTTP ports, with default timeouts and retries. */
-record ReverseProxy(String name, Process process, int port) implements AutoCloseable {
+record ReverseProxy(String name, ChildProcess process, int port) implements AutoCloseable {
 
   /** The final slash of proxy_pass makes nginx decode paths. */
   @SuppressWarnings("InlineFormatString") // Too long to inline.
@@ -75,16 +75,12 @@ record ReverseProxy(String name, Process process, int port) implements AutoClose
 
   private static ReverseProxy start(String name, Path directory, int port, String... arguments)
       throws IOException {
-    ProcessBuilder builder =
-        new ProcessBuilder(Programs.path(name))
-            .directory(directory.toFile())
-            .redirectErrorStream(true)
-            .redirectOutput(directory.resolve(name + ".log").toFile());
-    builder.command().addAll(List.of(arguments));
-    Process process = builder.start();
+    Program proxy = Program.of(Programs.path(name), List.of(arguments)).in(directory);
+    ChildProcess process =
+        proxy.logTo(directory.resolve(name + ".log")).start(name, Duration.ofSeconds(30));
     await().atMost(Duration.ofSeconds(30)).until(() -> !process.isAlive() || accepts(port));
     if (!process.isAlive()) {
-      throw new IOException(Files.readString(directory.resolve(name + ".log")));
+      throw new IOException(process.errorText());
     }
     return new ReverseProxy(name, process, port);
   }
@@ -103,6 +99,6 @@ record ReverseProxy(String name, Process process, int port) implements AutoClose
 
   @Override
   public void close() {
-    process.destroyForcibly().onExit().join();
+    process.kill();
   }
 }

@@ -1,5 +1,6 @@
 package io.leasehold.harness.process;
 
+import static io.leasehold.harness.TestPrograms.leasehold;
 import static java.time.Duration.ofHours;
 import static java.time.Duration.ofMinutes;
 import static java.util.concurrent.TimeUnit.SECONDS;
@@ -10,10 +11,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.leasehold.harness.chaos.Shims;
 import io.leasehold.raft.ClusterAdmin;
 import io.leasehold.raft.RemoteLeasesConfig;
-import io.leasehold.server.Main;
 import java.io.File;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -21,13 +20,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -50,19 +47,13 @@ final class ScheduledJobsIT {
   private final List<Integer> ports = FreePorts.find(6);
   private final String seeds =
       "127.0.0.1:%s,127.0.0.1:%s,127.0.0.1:%s".formatted(ports.get(3), ports.get(4), ports.get(5));
-  private final Map<Integer, Process> instances = new HashMap<>();
-  private final List<Process> started = new CopyOnWriteArrayList<>();
+  @AutoClose private final Processes processes = new Processes(LIMIT);
   private Shims shims;
-
-  @AfterEach
-  void killProcesses() {
-    started.forEach(ScheduledJobsIT::kill);
-  }
 
   @Test
   void bothFormsRunEachTickOnceThroughRestartsKillsAndAFullStop() throws Exception {
     shims = Shims.compile(directory);
-    assumeTrue(!shims.environment(directory, 1).isEmpty(), "shifting clocks needs a C compiler");
+    assumeTrue(shims.isAvailable(), "shifting clocks needs a C compiler");
     Path java = Files.createFile(directory.resolve("java"));
     Instant zero = Instant.now().truncatedTo(ChronoUnit.HOURS);
     setClocks(zero.plus(ofMinutes(40)));
@@ -73,10 +64,9 @@ final class ScheduledJobsIT {
     for (int tick = 1; tick <= 20; tick++) {
       switch (tick) {
         case 3, 4, 5 -> restart(List.of(tick - 3));
-        case 8 -> kill(instances.get(holder));
-        case 12 -> kill(instances.get(leader()));
-        case 10, 14 ->
-            HOSTS.stream().filter(it -> !instances.get(it).isAlive()).forEach(this::boot);
+        case 8 -> instance(holder).kill();
+        case 12 -> instance(leader()).kill();
+        case 10, 14 -> HOSTS.stream().filter(it -> !instance(it).isAlive()).forEach(this::boot);
         case 17 -> restart(HOSTS);
         default -> {}
       }
@@ -84,7 +74,7 @@ final class ScheduledJobsIT {
       expected.add(time.toString());
       setClocks(time);
       for (var exit : HOSTS.stream().map(host -> cron(host, time)).toList()) {
-        assertThat(exit).succeedsWithin(LIMIT).extracting(Process::exitValue).isEqualTo(0);
+        assertThat(exit).succeedsWithin(LIMIT).isEqualTo(0);
       }
       await().atMost(LIMIT).until(() -> Files.readString(java).contains(time.toString()));
 
@@ -119,21 +109,20 @@ final class ScheduledJobsIT {
     return Integer.parseInt(leader.orElseThrow().substring(1));
   }
 
-  private static void kill(Process process) {
-    process.destroyForcibly().onExit().join();
-  }
-
   private void restart(List<Integer> hosts) {
-    hosts.forEach(host -> instances.get(host).destroy());
-    hosts.forEach(host -> assertThat(instances.get(host).onExit()).succeedsWithin(LIMIT));
+    hosts.forEach(host -> instance(host).terminate());
+    hosts.forEach(host -> instance(host).awaitExit());
     hosts.forEach(this::boot);
   }
 
+  private ChildProcess instance(int host) {
+    return processes.get("n" + host);
+  }
+
   private void boot(int host) {
-    List<String> command = Program.command(NodePlan.SMALL_JVM, PeriodicInstance.class);
-    int classPath = command.size() - 2;
-    command.set(classPath, command.get(classPath) + File.pathSeparator + "target/test-classes");
-    command.add(directory.resolve("java").toString());
+    Program instance =
+        Program.java(PeriodicInstance.class, directory.resolve("java"))
+            .classPath(Program.CLASS_PATH + File.pathSeparator + "target/test-classes");
     Map<String, String> settings =
         Map.of(
             "LEASEHOLD_ID", "n" + host,
@@ -143,46 +132,23 @@ final class ScheduledJobsIT {
             "LEASEHOLD_DIR", home(host).resolve("data").toString(),
             "LEASEHOLD_CLIENT_PORT", ports.get(3 + host).toString(),
             "LEASEHOLD_CLIENT_ADMINS", "*");
-    instances.put(host, start(host, command, settings, home(host).resolve("log")));
+    start("n" + host, host, instance.variables(settings).logTo(home(host).resolve("log")));
   }
 
   /** Starts {@code run} when the host's clock reaches the tick. Any other output fails the test. */
-  private CompletableFuture<Process> cron(int host, Instant tick) {
-    List<String> command = Program.command(NodePlan.SMALL_JVM, Main.class);
-    // Replace "-cp JAR CLASS" with "-jar JAR", because run needs the jar's manifest.
-    command.removeLast();
-    command.set(command.size() - 2, "-jar");
-    command.addAll(
-        List.of(
-            "run",
-            "--lease=cron",
-            "--once-per=1m",
-            "--conflict-exit-code=0",
-            "echo",
-            tick.toString()));
+  private CompletableFuture<Integer> cron(int host, Instant tick) {
+    Program run =
+        leasehold("run", "--lease=cron", "--once-per=1m", "--conflict-exit-code=0", "echo", tick)
+            .jar(Path.of(Program.CLASS_PATH)) // because run needs the jar's manifest
+            .variables(Map.of("LEASEHOLD_CONNECT", seeds))
+            .logTo(directory.resolve("cron"));
     return CompletableFuture.supplyAsync(
-            () ->
-                start(host, command, Map.of("LEASEHOLD_CONNECT", seeds), directory.resolve("cron")),
-            CompletableFuture.delayedExecutor(host, SECONDS))
-        .thenCompose(Process::onExit);
+            () -> start("cron" + host, host, run), CompletableFuture.delayedExecutor(host, SECONDS))
+        .thenCompose(ChildProcess::onExit);
   }
 
-  private Process start(int host, List<String> command, Map<String, String> settings, Path output) {
-    ProcessBuilder builder =
-        new ProcessBuilder(command)
-            .redirectErrorStream(true)
-            .redirectOutput(ProcessBuilder.Redirect.appendTo(output.toFile()));
-    // The JVM would print a notice about these variables.
-    builder.environment().keySet().removeIf(name -> name.matches(".*JAVA.*_OPTIONS"));
-    builder.environment().putAll(shims.environment(home(host), 1));
-    builder.environment().putAll(settings);
-    builder.environment().put("LEASEHOLD_CLUSTER", "shop");
-    try {
-      Process process = builder.start();
-      started.add(process);
-      return process;
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+  private ChildProcess start(String name, int host, Program program) {
+    program.options(NodePlan.SMALL_JVM).under(shims.prefix(home(host), 1));
+    return processes.start(name, program.variables(Map.of("LEASEHOLD_CLUSTER", "shop")));
   }
 }

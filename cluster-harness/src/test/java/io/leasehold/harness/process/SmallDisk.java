@@ -1,6 +1,5 @@
 package io.leasehold.harness.process;
 
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
 import java.io.IOException;
@@ -13,7 +12,7 @@ record SmallDisk(Path path) implements AutoCloseable {
 
   static SmallDisk mount(Path path) throws IOException {
     Files.createDirectory(path);
-    assumeThat(run("mount", "-t", "tmpfs", "-o", "size=16m", "tmpfs", path.toString()))
+    assumeThat(Program.of("mount", "-t", "tmpfs", "-o", "size=16m", "tmpfs", path).run().exitCode())
         .as("mounting a small file system requires root")
         .isZero();
     return new SmallDisk(path);
@@ -35,16 +34,6 @@ record SmallDisk(Path path) implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
-    assertThat(run("umount", "-l", path.toString())).isZero();
-  }
-
-  private static int run(String... command) throws IOException {
-    return new ProcessBuilder(command)
-        .redirectErrorStream(true)
-        .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-        .start()
-        .onExit()
-        .join()
-        .exitValue();
+    Program.of("umount", "-l", path).output();
   }
 }

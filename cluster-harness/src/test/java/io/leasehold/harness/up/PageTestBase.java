@@ -45,7 +45,7 @@ abstract class PageTestBase {
   }
 
   @AfterAll
-  void stop() throws InterruptedException {
+  void stop() {
     if (browser != null) {
       browser.close();
     }

@@ -3,18 +3,17 @@ package io.leasehold.harness.up;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.leasehold.harness.process.JsonClient;
 import io.leasehold.server.wire.Wire;
-import java.io.IOException;
-import java.net.URI;
 import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,8 +23,7 @@ import tools.jackson.databind.JsonNode;
 final class UpIT {
 
   @TempDir Path temporary;
-  private final HttpClient http =
-      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+  private final HttpClient http = JsonClient.newHttp().build();
 
   @Test
   void partitionedNodeLosesItsLeaseAndRestartReusesTheDataDirectory() throws Exception {
@@ -62,14 +60,11 @@ final class UpIT {
     List<Long> nodes;
     try (UpProcess up = UpProcess.start(temporary, "--http=0", "--nodes=1")) {
       nodes = up.nodes();
-      URI kill = URI.create(up.url() + "nodes/n1/kill");
-      HttpRequest.Builder request =
-          HttpRequest.newBuilder(kill).POST(BodyPublishers.ofString("{}"));
-      assertThat(http.send(request.build(), BodyHandlers.ofString()).statusCode()).isEqualTo(403);
-      request
-          .setHeader("Content-Type", "application/json")
-          .setHeader("Origin", "http://evil.example");
-      assertThat(http.send(request.build(), BodyHandlers.ofString()).statusCode()).isEqualTo(403);
+      for (var headers :
+          List.of(Map.of("Content-Type", "text/plain"), Map.of("Origin", "http://evil.example"))) {
+        assertThat(page(up).withHeaders(headers).post("nodes/n1/kill", "{}").join().statusCode())
+            .isEqualTo(403);
+      }
       assertThat(post(up, "nodes/n9/kill", "{}").statusCode()).isEqualTo(404);
       assertThat(post(up, "nodes/n1/melt", "{}").statusCode()).isEqualTo(404);
       assertThat(post(up, "acquire", "{\"node\":\"n1\"}").body()).contains("name is missing");
@@ -110,10 +105,12 @@ final class UpIT {
     }
   }
 
-  private HttpResponse<String> get(UpProcess up, String path)
-      throws IOException, InterruptedException {
-    return http.send(
-        HttpRequest.newBuilder(URI.create(up.url() + path)).build(), BodyHandlers.ofString());
+  private JsonClient page(UpProcess up) {
+    return JsonClient.of(http, up.url());
+  }
+
+  private HttpResponse<String> get(UpProcess up, String path) {
+    return page(up).get(path).join();
   }
 
   private static String acquire(String node) {
@@ -130,34 +127,20 @@ final class UpIT {
         .replaceAll(".*token (\\d+).*", "$1");
   }
 
-  private HttpResponse<String> post(UpProcess up, String path, String body)
-      throws IOException, InterruptedException {
-    return http.send(
-        HttpRequest.newBuilder(URI.create(up.url() + path))
-            .header("Content-Type", "application/json")
-            .header("Origin", up.url().substring(0, up.url().length() - 1))
-            .POST(BodyPublishers.ofString(body))
-            .build(),
-        BodyHandlers.ofString());
-  }
-
-  private interface StateCondition {
-    boolean matches(JsonNode state);
+  private HttpResponse<String> post(UpProcess up, String path, String body) {
+    String origin = up.url().substring(0, up.url().length() - 1);
+    return page(up).withHeaders(Map.of("Origin", origin)).post(path, body).join();
   }
 
   /** Reads the page's stream until a state satisfies the condition. */
-  private void awaitState(UpProcess up, StateCondition condition, String what) throws Exception {
-    HttpResponse<Stream<String>> stream =
-        http.send(
-            HttpRequest.newBuilder(URI.create(up.url() + "stream")).build(),
-            BodyHandlers.ofLines());
-    try (Stream<String> lines = stream.body()) {
+  private void awaitState(UpProcess up, Predicate<JsonNode> condition, String what) {
+    try (Stream<String> lines = page(up).get("stream", BodyHandlers.ofLines()).join().body()) {
       long limit = System.nanoTime() + 30_000_000_000L;
       boolean isState = false;
       for (Iterator<String> each = lines.iterator(); each.hasNext(); ) {
         String line = each.next();
         if (isState
-            && condition.matches(Wire.read(line.substring("data: ".length()), JsonNode.class))) {
+            && condition.test(Wire.read(line.substring("data: ".length()), JsonNode.class))) {
           return;
         }
         isState = line.equals("event: state");

@@ -3,7 +3,6 @@ package io.leasehold.harness.up;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.leasehold.harness.process.PauseGuard;
 import io.leasehold.server.HostPort;
 import io.leasehold.server.client.NodeClient;
 import java.io.IOException;
@@ -128,7 +127,7 @@ final class UpPageAccuracyIT extends PageTestBase {
     acquire("clock", "a", "n1", "2m", "0s");
     awaitText("#leases .left", " of 2m");
 
-    PauseGuard suspension = up.suspend();
+    up.process().pause();
 
     try {
       awaitText("#summary", "No response");
@@ -138,7 +137,7 @@ final class UpPageAccuracyIT extends PageTestBase {
       assertThat(browser.text(pill("n1"))).isEqualTo("unknown");
       assertThat(isEnabled("Acquire")).isFalse();
     } finally {
-      suspension.goOn();
+      up.process().resume();
     }
     awaitText("#link", "live");
     awaitText("#leases .left", " of 2m");
@@ -184,7 +183,7 @@ final class UpPageAccuracyIT extends PageTestBase {
   }
 
   @Test
-  void openPageFollowsNewReportsAndASmallerCluster() throws IOException, InterruptedException {
+  void openPageFollowsNewReportsAndASmallerCluster() throws IOException {
     Path runs = Files.createDirectories(temporary.resolve("runs"));
     int port;
     try (UpProcess larger =
@@ -257,7 +256,7 @@ final class UpPageAccuracyIT extends PageTestBase {
   }
 
   @Test
-  void pageSaysThatItsServerHasStopped() throws IOException, InterruptedException {
+  void pageSaysThatItsServerHasStopped() {
     try (UpProcess other = UpProcess.start(temporary, "--http", "0", "--nodes", "1")) {
       browser.open(other.url());
       awaitText("#summary", "1 of 1 nodes serving");

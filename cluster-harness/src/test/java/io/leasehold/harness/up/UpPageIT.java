@@ -4,14 +4,11 @@ import static java.util.stream.Collectors.toMap;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.leasehold.harness.process.JsonClient;
 import io.leasehold.server.HostPort;
 import io.leasehold.server.client.NodeClient;
 import java.io.IOException;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -205,14 +202,10 @@ final class UpPageIT extends PageTestBase {
   }
 
   @Test
-  void valuesAreShownAndDurationsMayHaveSeveralUnits() throws IOException, InterruptedException {
-    URI route = URI.create("http://" + nodeAddress() + "/leases/leader/acquire");
+  void valuesAreShownAndDurationsMayHaveSeveralUnits() {
     String body =
         "{\"owner\":\"b\",\"ttl\":\"20s\",\"renewal\":\"node\",\"value\":\"<i>10.0.0.7:8443</i>\"}";
-    HttpClient.newHttpClient()
-        .send(
-            HttpRequest.newBuilder(route).POST(BodyPublishers.ofString(body)).build(),
-            BodyHandlers.discarding());
+    JsonClient.of("http://" + nodeAddress()).post("/leases/leader/acquire", body).join();
     acquire("long", "a", "n1", "1m30s", "0");
 
     awaitText("#leases", "<i>10.0.0.7:8443</i>");

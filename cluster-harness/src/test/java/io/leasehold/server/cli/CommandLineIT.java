@@ -1,20 +1,19 @@
 package io.leasehold.server.cli;
 
+import static io.leasehold.harness.TestPrograms.leasehold;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
+import io.leasehold.harness.process.ChildProcess;
 import io.leasehold.harness.process.Program;
-import io.leasehold.server.Main;
 import io.leasehold.server.client.NodeClient;
 import io.leasehold.server.http.HttpNodes;
 import io.leasehold.server.wire.Wire;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
-import java.util.Objects;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
@@ -87,20 +86,15 @@ final class CommandLineIT {
   }
 
   @Test
-  void watchPrintsJsonEventsWithoutBuffering() throws IOException {
+  void watchPrintsJsonEventsWithoutBuffering() {
     try (HttpNodes nodes = new HttpNodes()) {
       NodeClient.await(
           nodes.client("n1").acquire("printer", "a", Duration.ofSeconds(3), Duration.ZERO));
-      Process watch = start("watch", "--json", "--http=" + nodes.address("n1"));
-      try {
-        String first =
-            await("a line")
-                .atMost(Duration.ofSeconds(30))
-                .until(watch.inputReader(StandardCharsets.UTF_8)::readLine, Objects::nonNull);
+      Program command = program("watch", "--json", "--http=" + nodes.address("n1"));
+      try (ChildProcess watch = command.start("watch", Duration.ofSeconds(30))) {
+        String first = watch.lines().findFirst().orElseThrow();
 
         assertThat(Wire.read(first, JsonNode.class).has("event")).as(first).isTrue();
-      } finally {
-        watch.destroyForcibly();
       }
     }
   }
@@ -115,22 +109,14 @@ final class CommandLineIT {
 
   private record JarRun(String command, int code, String out, String err) {}
 
-  private static Process start(String... args) throws IOException {
-    List<String> command =
-        Program.command(
-            List.of(
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
-                "-Dfile.encoding=UTF-8",
-                "-Dsun.stdout.encoding=UTF-8"),
-            Main.class);
-    command.addAll(Arrays.asList(args));
-    return new ProcessBuilder(command).start();
+  private static Program program(String... args) {
+    return leasehold(List.of(args))
+        .options("-XX:+UseSerialGC", "-Dfile.encoding=UTF-8", "-Dsun.stdout.encoding=UTF-8");
   }
 
   private static JarRun run(String... args) {
     try {
-      Process process = start(args);
+      Process process = program(args).builder().redirectError(Redirect.PIPE).start();
       process.getOutputStream().close();
       String err = new String(process.getErrorStream().readAllBytes(), StandardCharsets.UTF_8);
       String out = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

@@ -30,7 +30,7 @@ final class EmbeddedDirectoryIT {
 
   @BeforeAll
   static void holdALeaseAndStop() {
-    plan = LocalCluster.plan(root.resolve("cluster"), 1, NodePlan.SMALL_JVM).getFirst();
+    plan = NodePlan.cluster(root.resolve("cluster"), 1).getFirst();
     try (RaftLeases leases = embed(plan.cluster(), plan.folder())) {
       var lease = leases.lease(LeaseSettings.of("nightly", "first", TTL));
       assertThat(lease.acquire().toCompletableFuture().join()).isTrue();
@@ -39,7 +39,7 @@ final class EmbeddedDirectoryIT {
 
   @Test
   void nodeContinuesWithTheDataOfAnEmbeddedMember() {
-    try (LocalCluster cluster = LocalCluster.start(List.of(plan))) {
+    try (LocalCluster cluster = LocalCluster.of(List.of(plan)).start()) {
       NodeClient node = cluster.client("n1");
 
       assertThat(NodeClient.await(node.acquire("nightly", "second", TTL, Duration.ZERO)).acquired())

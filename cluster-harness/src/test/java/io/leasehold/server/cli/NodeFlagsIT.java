@@ -1,18 +1,18 @@
 package io.leasehold.server.cli;
 
+import static io.leasehold.harness.TestPrograms.leasehold;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.awaitility.Awaitility.await;
 
+import io.leasehold.harness.process.ChildProcess;
 import io.leasehold.harness.process.FreePorts;
 import io.leasehold.harness.process.NodePlan;
 import io.leasehold.harness.process.Program;
-import io.leasehold.server.Main;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,11 +31,8 @@ final class NodeFlagsIT {
     int httpPort = ports.get(2);
     Path output = folder.resolve("output");
     Path hosts = Files.writeString(folder.resolve("hosts"), "127.0.0.1 localhost shop_app_1\n");
-    List<String> jvm = new ArrayList<>(NodePlan.SMALL_JVM);
-    jvm.add("-Djdk.net.hosts.file=" + hosts);
-    List<String> command = new ArrayList<>(Program.command(jvm, Main.class));
-    command.addAll(
-        List.of(
+    Program program =
+        leasehold(
             "node",
             "--end-with-stdin",
             "--id=n1",
@@ -49,15 +46,10 @@ final class NodeFlagsIT {
             "--tls-identity=dns:{id}.shop.example",
             "--tls-password-file=" + Files.writeString(folder.resolve("key"), "changeit\n"),
             "--tls-trusted=" + TLS.resolve("trust.p12"),
-            "--tls-trusted-password-file="
-                + Files.writeString(folder.resolve("trust"), "trustme")));
+            "--tls-trusted-password-file=" + Files.writeString(folder.resolve("trust"), "trustme"));
+    program.options(NodePlan.SMALL_JVM, "-Djdk.net.hosts.file=" + hosts).logTo(output);
 
-    Process node =
-        new ProcessBuilder(command)
-            .redirectErrorStream(true)
-            .redirectOutput(output.toFile())
-            .start();
-    try {
+    try (ChildProcess node = program.start("n1", Duration.ofMinutes(1))) {
       await("the node starts or exits")
           .atMost(Duration.ofMinutes(1))
           .until(() -> !node.isAlive() || Files.readString(output).contains("members n1"));
@@ -66,8 +58,6 @@ final class NodeFlagsIT {
       assertThatCode(() -> new Socket("127.0.0.1", bindPort).close()).doesNotThrowAnyException();
       assertThat(Files.readString(folder.resolve("n1/node.log")))
           .doesNotContain("changeit", "trustme");
-    } finally {
-      node.destroyForcibly().waitFor();
     }
   }
 }

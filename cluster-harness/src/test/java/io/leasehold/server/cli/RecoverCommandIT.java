@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.Stream;
@@ -51,43 +52,28 @@ final class RecoverCommandIT {
               "Remote clients need the new cluster name")
           .doesNotContain("Warning");
     }
-    String dir = "--dir=" + root.resolve("restored");
-    assertThat(
-            Run.of(
-                    "snapshot",
-                    "restore",
-                    backup.toString(),
-                    "--cluster=new",
-                    "--id=n1",
-                    MEMBERS,
-                    dir)
-                .out())
+    assertThat(restore(backup, "restored").out())
         .contains(
             "Leases: 1, index: ",
             "A majority confirmed",
             "grants nothing for 2m from now",
             "Remote clients need the new cluster name");
-    assertThat(restore(backup, "0").out()).contains("does not wait for old holders.");
-    assertThat(restore(backup, "1h").out()).contains("grants nothing for 1h from now");
+    assertThat(restore(backup, "0", "--wait=0").out()).contains("does not wait for old holders.");
+    assertThat(restore(backup, "1h", "--wait=1h").out()).contains("grants nothing for 1h from now");
     assertThat(root.resolve("1h/store/node.properties"))
         .content()
         .contains("holderWaitMillis=3600000");
-    Run tooLong = restore(backup, "25h");
+    Run tooLong = restore(backup, "25h", "--wait=25h");
     assertThat(tooLong.code()).isEqualTo(2);
     assertThat(tooLong.err()).contains("must be between 0 and 24 h: 25 h");
   }
 
-  private Run restore(Path backup, String wait) {
-    String dir = "--dir=" + root.resolve(wait);
-    return Run.of(
-        "snapshot",
-        "restore",
-        backup.toString(),
-        "--cluster=new",
-        "--id=n1",
-        MEMBERS,
-        dir,
-        "--wait=" + wait);
+  private Run restore(Path backup, String directory, String... options) {
+    List<String> command = new ArrayList<>(List.of("snapshot", "restore", backup.toString()));
+    command.addAll(
+        List.of("--cluster=new", "--id=n1", MEMBERS, "--dir=" + root.resolve(directory)));
+    command.addAll(List.of(options));
+    return Run.of(command.toArray(String[]::new));
   }
 
   @Test
@@ -97,8 +83,7 @@ final class RecoverCommandIT {
       old = cluster.plan("n1");
       NodeClient node = cluster.client("n1");
       NodeClient.await(node.acquire("saved", "a", Duration.ofMinutes(2), Duration.ZERO));
-      cluster.process("n1").terminate(); // so that the table has the lease
-      cluster.process("n1").awaitExit(Duration.ofMinutes(1));
+      cluster.process("n1").stop(); // so that the table has the lease
     }
     Path raft = old.store().resolve("raft");
     try (Stream<Path> groups = Files.list(raft)) {

@@ -1,15 +1,14 @@
 package io.leasehold.server.cli;
 
+import static io.leasehold.harness.TestPrograms.leasehold;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leasehold.harness.process.NodePlan;
+import io.leasehold.harness.process.ChildProcess;
 import io.leasehold.harness.process.Program;
-import io.leasehold.server.Main;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,25 +28,15 @@ final class UnsupportedSystemIT {
   void commandIsRefusedBeforeItCreatesAnyFile(String system, String arguments, String message)
       throws IOException {
     Path temporary = Files.createDirectory(folder.resolve("temporary"));
-    Path output = folder.resolve("output");
-    List<String> options = new ArrayList<>(NodePlan.SMALL_JVM);
-    options.addAll(List.of("-Dos.name=" + system, "-Djava.io.tmpdir=" + temporary));
-    List<String> command = Program.command(options, Main.class);
-    command.addAll(List.of(arguments.split(" ")));
+    Program command =
+        leasehold(List.of(arguments.split(" ")))
+            .options("-Dos.name=" + system, "-Djava.io.tmpdir=" + temporary)
+            .logTo(folder.resolve("output"));
 
-    Process process =
-        new ProcessBuilder(command)
-            .redirectErrorStream(true)
-            .redirectOutput(output.toFile())
-            .start();
-    try {
-      assertThat(process.onExit()).succeedsWithin(Duration.ofMinutes(1));
-    } finally {
-      process.destroyForcibly();
+    try (ChildProcess run = command.start(arguments, Duration.ofMinutes(1))) {
+      assertThat(run.awaitExit()).isEqualTo(2);
+      assertThat(run.errorText()).contains(message);
     }
-
-    assertThat(Files.readString(output)).contains(message);
-    assertThat(process.exitValue()).isEqualTo(2);
     assertThat(temporary).isEmptyDirectory();
   }
 }

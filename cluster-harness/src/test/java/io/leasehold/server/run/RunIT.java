@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.leasehold.LeaseStatus;
+import io.leasehold.harness.process.Program;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -132,8 +133,8 @@ final class RunIT extends RunTestBase {
   @Test
   void runAsPid1ReapsOrphans() throws Exception {
     List<String> container = List.of("unshare", "-Urp", "--kill-child", "--mount-proc");
-    Process probe = new ProcessBuilder(Tools.concat(container, List.of("true"))).start();
-    assumeTrue(probe.waitFor() == 0, "user namespaces are not available");
+    assumeTrue(
+        Program.of(container, "true").run().exitCode() == 0, "user namespaces are not available");
     String script =
         """
         for pid in $(for i in $(seq 200); do (true & echo $!); done); do

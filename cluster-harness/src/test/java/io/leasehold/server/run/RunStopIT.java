@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.leasehold.harness.process.FreePorts;
+import io.leasehold.harness.process.Program;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -155,8 +156,8 @@ final class RunStopIT extends RunTestBase {
   void watchdogIgnoresExportedShellOptionsWhereShIsBash() throws Exception {
     String script = "mount --bind /bin/bash /bin/sh && exec env SHELLOPTS=errexit \"$@\"";
     List<String> launcher = List.of("unshare", "-Urm", "sh", "-c", script, "sh");
-    Process probe = new ProcessBuilder(Tools.concat(launcher, List.of("true"))).start();
-    assumeTrue(probe.waitFor() == 0, "user namespaces are not available");
+    assumeTrue(
+        Program.of(launcher, "true").run().exitCode() == 0, "user namespaces are not available");
     Process run = runs.spawn(launcher, CURRENT_JDK, runs.stubborn("--ttl=1h"));
     List<ProcessHandle> tree = runs.awaitTree();
 

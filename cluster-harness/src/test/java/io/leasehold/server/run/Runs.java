@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.harness.process.NodePlan;
 import io.leasehold.harness.process.Program;
-import io.leasehold.server.Main;
 import io.leasehold.server.cli.LeaseholdCommand;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -63,8 +62,7 @@ final class Runs implements AutoCloseable {
 
   /** A negative target is a process group. */
   static void send(long target, String... signals) throws Exception {
-    List<String> kill = List.of("sh", "-ec", "for s; do kill -s $s -- $0; done", "" + target);
-    assertThat(new ProcessBuilder(Tools.concat(kill, List.of(signals))).start().waitFor()).isZero();
+    Program.of("sh", "-ec", "for s; do kill -s $s -- $0; done", target, List.of(signals)).output();
   }
 
   String lease() {
@@ -111,26 +109,19 @@ final class Runs implements AutoCloseable {
 
   /** Starts {@code run} with {@code java -jar}, as users do, so that the jar's manifest applies. */
   Process spawn(List<String> launcher, Path jdk, String... rest) throws IOException {
-    List<String> command = new ArrayList<>(launcher);
-    command.add(jdk.resolve("bin/java").toString());
-    command.addAll(NodePlan.SMALL_JVM);
-    if (jdk.equals(CURRENT_JDK)) {
-      Program.command(List.of(), Main.class).stream()
-          .filter(option -> option.startsWith("-X")) // the class data archive's options
-          .forEach(command::add);
-    }
-    command.addAll(List.of("-jar", System.getProperty("leasehold.class.path")));
-    // Keep retrying, because a cold JVM's first request can time out.
-    command.addAll(arguments("--wait=1m"));
-    command.addAll(List.of(rest));
-    ProcessBuilder builder =
-        new ProcessBuilder(command)
-            .directory(directory.toFile())
+    Path jar = Path.of(Program.CLASS_PATH);
+    List<String> archive = jdk.equals(CURRENT_JDK) ? Program.archiveOptions(jar) : List.of();
+    Process process =
+        Program.of(launcher, jdk.resolve("bin/java"), NodePlan.SMALL_JVM, archive, "-jar", jar)
+            // Keep retrying, because a cold JVM's first request can time out.
+            .arguments(arguments("--wait=1m"), List.of(rest))
+            // The JVM would print a notice about these variables on stderr.
+            .withoutVariables(".*JAVA.*_OPTIONS")
+            .in(directory)
+            .builder()
             .redirectOutput(directory.resolve("out").toFile())
-            .redirectError(directory.resolve("err").toFile());
-    // The JVM would print a notice about these variables on stderr.
-    builder.environment().keySet().removeIf(name -> name.matches(".*JAVA.*_OPTIONS"));
-    Process process = builder.start();
+            .redirectError(directory.resolve("err").toFile())
+            .start();
     started.add(process.toHandle());
     return process;
   }

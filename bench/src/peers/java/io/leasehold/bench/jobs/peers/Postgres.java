@@ -1,10 +1,11 @@
 package io.leasehold.bench.jobs.peers;
 
 import io.leasehold.bench.jobs.JobStore.Backend;
+import io.leasehold.harness.process.ChildProcess;
 import io.leasehold.harness.process.FreePorts;
 import io.leasehold.harness.process.Patience;
+import io.leasehold.harness.process.Program;
 import java.io.IOException;
-import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -12,6 +13,7 @@ import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 
 /** Starts PostgreSQL from the PATH, on loopback. Its default settings sync every commit. */
@@ -29,33 +31,20 @@ final class Postgres {
     if (AS_NOBODY) {
       Files.setAttribute(data, "unix:uid", NOBODY);
     }
-    if (launch(data, "initdb -D . -U postgres --auth=trust").onExit().join().exitValue() != 0) {
-      throw new IOException("initdb failed; see " + log(data) + ", and put it on the PATH");
-    }
+    program(data, "initdb -D . -U postgres --auth=trust").output();
     int port = FreePorts.find(1).getFirst();
-    Process server =
-        launch(data, "postgres -D . -h 127.0.0.1 --unix_socket_directories= -p " + port);
+    ChildProcess server =
+        program(data, "postgres -D . -h 127.0.0.1 --unix_socket_directories= -p " + port)
+            .logTo(directory.resolve("postgres.log"))
+            .start("postgres", Duration.ofMinutes(1));
     String url = "jdbc:postgresql://127.0.0.1:" + port + "/postgres?user=postgres";
     Patience.until("PostgreSQL's start", Duration.ofMinutes(1), () -> execute(url, schema));
-    return new Backend(
-        url,
-        () -> {
-          server.destroy();
-          server.onExit().join();
-        });
+    return new Backend(url, server::stop);
   }
 
-  private static Process launch(Path data, String command) throws IOException {
+  private static Program program(Path data, String command) {
     String prefix = "setpriv --reuid=%1$d --regid=%1$d --clear-groups ".formatted(NOBODY);
-    return new ProcessBuilder((AS_NOBODY ? prefix + command : command).split(" "))
-        .directory(data.toFile())
-        .redirectErrorStream(true)
-        .redirectOutput(Redirect.appendTo(log(data).toFile()))
-        .start();
-  }
-
-  private static Path log(Path data) {
-    return data.resolveSibling("postgres.log");
+    return Program.of(List.of((AS_NOBODY ? prefix + command : command).split(" "))).in(data);
   }
 
   private static Optional<Boolean> execute(String url, String sql) {

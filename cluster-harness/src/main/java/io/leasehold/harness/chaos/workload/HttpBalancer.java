@@ -1,11 +1,8 @@
 package io.leasehold.harness.chaos.workload;
 
-import io.leasehold.server.wire.Wire;
+import io.leasehold.harness.process.JsonClient;
 import io.leasehold.store.Member;
-import java.net.URI;
 import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -24,37 +21,27 @@ final class HttpBalancer implements LeaseEndpoint {
   /** Not a secret: the members listen on loopback or in private network namespaces. */
   static final String TOKEN = "leasehold-chaos-token";
 
-  private final HttpClient http;
-  private final List<String> backends;
+  private final List<JsonClient> backends;
   private final AtomicInteger rotation = new AtomicInteger();
 
   HttpBalancer(HttpClient http, String scheme, List<Member> members) {
-    this.http = http;
-    this.backends = members.stream().map(member -> scheme + "://" + member.address()).toList();
+    Map<String, String> headers = Map.of("Authorization", "Bearer " + TOKEN);
+    this.backends =
+        members.stream()
+            .map(member ->
+                JsonClient.of(http, scheme + "://" + member.address()).withHeaders(headers))
+            .toList();
   }
 
   @Override
   public CompletionStage<JsonNode> post(
       String lease, String action, Map<String, String> body, Duration timeout) {
-    String backend = backends.get(Math.floorMod(rotation.getAndIncrement(), backends.size()));
-    HttpRequest request =
-        HttpRequest.newBuilder(URI.create(backend + "/leases/" + lease + "/" + action))
-            .header("Authorization", "Bearer " + TOKEN)
-            .header("Content-Type", "application/json")
-            .timeout(timeout)
-            .POST(HttpRequest.BodyPublishers.ofString(Wire.text(body)))
-            .build();
-    return http.sendAsync(request, HttpResponse.BodyHandlers.ofString())
-        .thenApply(HttpBalancer::parse)
+    return backends
+        .get(Math.floorMod(rotation.getAndIncrement(), backends.size()))
+        .withTimeout(timeout)
+        .post("/leases/" + lease + "/" + action, body)
+        .thenApply(JsonClient::json)
         // The request's own timeout does not cover the response's body.
         .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
-  }
-
-  private static JsonNode parse(HttpResponse<String> response) {
-    if (response.statusCode() != 200) {
-      throw new IllegalStateException(
-          response.uri() + " returned " + response.statusCode() + ": " + response.body());
-    }
-    return Wire.read(response.body(), JsonNode.class);
   }
 }

@@ -1,5 +1,6 @@
 package io.leasehold.harness.chaos.workload;
 
+import io.leasehold.harness.process.JsonClient;
 import io.leasehold.raft.RaftLeases;
 import io.leasehold.server.HostPort;
 import io.leasehold.server.http.HttpAccess;
@@ -45,10 +46,7 @@ final class WorkloadHttp {
   }
 
   static LeaseEndpoint connect(List<Member> members, Optional<Path> caFile) throws IOException {
-    HttpClient.Builder http =
-        HttpClient.newBuilder()
-            .version(HttpClient.Version.HTTP_1_1)
-            .proxy(HttpClient.Builder.NO_PROXY);
+    HttpClient.Builder http = JsonClient.newHttp();
     if (caFile.isPresent()) {
       http.sslContext(HttpsCertificate.trusting(caFile.get()));
     }
