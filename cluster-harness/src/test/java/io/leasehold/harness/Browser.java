@@ -185,6 +185,11 @@ public final class Browser implements AutoCloseable {
     return driver.executeScript(script, arguments);
   }
 
+  /** Runs JavaScript that returns an array. */
+  public List<String> strings(String script) {
+    return ((List<?>) requireNonNull(run(script))).stream().map(String::valueOf).toList();
+  }
+
   public WebElement focused() {
     return driver.switchTo().activeElement();
   }

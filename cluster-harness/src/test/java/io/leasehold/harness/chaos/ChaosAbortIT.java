@@ -3,13 +3,12 @@ package io.leasehold.harness.chaos;
 import static io.leasehold.harness.TestPrograms.leasehold;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leasehold.harness.check.Histories;
 import io.leasehold.harness.check.HistoryChecker;
 import io.leasehold.harness.check.Judgement;
 import io.leasehold.harness.process.Program;
 import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -56,9 +55,10 @@ class ChaosAbortIT {
     assertThat(hasConnected(report)).isTrue();
     assertThat(report.resolve("n1.log")).exists();
     Judgement judgement = HistoryChecker.check(report.resolve("history.jsonl"));
-    StringWriter verdict = new StringWriter();
-    judgement.print(new PrintWriter(verdict));
-    assertThat(judgement.verdict().violations()).withFailMessage("%s", verdict).isEmpty();
+
+    assertThat(judgement.verdict().violations())
+        .withFailMessage(() -> Histories.text(judgement))
+        .isEmpty();
     assertThat(judgement.verdict().totals().granted()).isPositive();
     assertThat(leftIn(temporary)).isEmpty();
   }

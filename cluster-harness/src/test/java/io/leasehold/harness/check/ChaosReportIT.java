@@ -8,8 +8,7 @@ import io.leasehold.harness.chaos.ChaosOutput;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,19 +21,7 @@ final class ChaosReportIT {
 
   @TempDir Path folder;
 
-  private Browser browser;
-
-  @BeforeEach
-  void start() {
-    browser = Browser.start();
-  }
-
-  @AfterEach
-  void stop() {
-    if (browser != null) {
-      browser.close();
-    }
-  }
+  @AutoClose private final Browser browser = Browser.start();
 
   @Test
   void reportShowsDiskPowerAndClockFaults() {

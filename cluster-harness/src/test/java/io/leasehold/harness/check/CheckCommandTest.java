@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.leasehold.harness.check.history.HistoryEvent;
 import io.leasehold.harness.check.history.HistoryEvent.Lost;
 import io.leasehold.harness.check.history.HistoryEvent.Mark;
-import io.leasehold.harness.check.history.HistoryWriter;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -39,10 +38,9 @@ class CheckCommandTest {
   @Test
   void violationExitsWithOneAndPrintsTheOperations() throws Exception {
     List<HistoryEvent> events = SimulatedRun.events(1, 20, 1);
-    Lost lost = (Lost) events.stream().filter(Lost.class::isInstance).findFirst().orElseThrow();
-    events.add(Lost.of(lost.handle(), lost.at() + 1, lost.token(), lost.reason()));
+    Lost lost = Histories.losses(events).getFirst();
 
-    int code = check(write(events));
+    int code = check(write(Histories.reportAgain(events, lost)));
 
     assertThat(code).isEqualTo(1);
     assertThat(out.toString())
@@ -87,10 +85,6 @@ class CheckCommandTest {
   }
 
   private Path write(List<HistoryEvent> events) throws IOException {
-    Path file = folder.resolve("history.jsonl");
-    try (HistoryWriter writer = HistoryWriter.create(file, SimulatedRun.header(1))) {
-      events.forEach(writer::append);
-    }
-    return file;
+    return Histories.write(folder, SimulatedRun.header(1), events);
   }
 }

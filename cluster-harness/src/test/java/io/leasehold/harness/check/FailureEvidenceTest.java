@@ -1,5 +1,7 @@
 package io.leasehold.harness.check;
 
+import static io.leasehold.harness.check.Histories.rules;
+import static io.leasehold.harness.check.Histories.text;
 import static io.leasehold.harness.check.HistoryBuilder.A;
 import static io.leasehold.harness.check.HistoryBuilder.B;
 import static io.leasehold.harness.check.HistoryBuilder.C;
@@ -15,15 +17,11 @@ import io.leasehold.harness.check.history.Handle;
 import io.leasehold.harness.check.history.HistoryEvent;
 import io.leasehold.harness.check.history.HistoryEvent.Digest;
 import io.leasehold.harness.check.history.HistoryEvent.Life.Step;
-import io.leasehold.harness.check.history.HistoryEvent.Lost;
 import io.leasehold.harness.check.history.HistoryEvent.Read;
 import io.leasehold.harness.check.history.HistoryHeader;
 import io.leasehold.harness.check.history.HistoryReader;
-import io.leasehold.harness.check.history.HistoryWriter;
 import io.leasehold.harness.check.history.UnreadableHistoryException;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -94,15 +92,12 @@ final class FailureEvidenceTest {
 
   @Test
   void outputOfARecordedRunReproducesItsViolationAndNoOther() throws Exception {
-    Path recorded = directory.resolve("history.jsonl.gz");
-    try (var in = getClass().getResourceAsStream("history-2.jsonl.gz")) {
-      Files.copy(in, recorded);
-    }
+
     List<HistoryEvent> events = new ArrayList<>();
-    HistoryHeader header = HistoryReader.read(recorded, events::add);
-    Lost lost = (Lost) events.stream().filter(Lost.class::isInstance).findFirst().orElseThrow();
-    events.add(Lost.of(lost.handle(), lost.at() + 1, lost.token(), lost.reason()));
-    Judgement whole = HistoryChecker.check(header, events);
+    HistoryHeader header = HistoryReader.read(Histories.recorded("history-2"), events::add);
+    Judgement whole =
+        HistoryChecker.check(
+            header, Histories.reportAgain(events, Histories.losses(events).getFirst()));
 
     String text = text(whole);
     Judgement part = check(text);
@@ -201,10 +196,7 @@ final class FailureEvidenceTest {
   void verdictIsPrintedAlthoughItsFileWasDeleted() throws Exception {
     List<HistoryEvent> events = new ArrayList<>();
     HistoryHeader header = HistoryReader.read(save(failure().getBytes(UTF_8)), events::add);
-    Path file = directory.resolve("history.jsonl");
-    try (HistoryWriter writer = HistoryWriter.create(file, header)) {
-      events.forEach(writer::append);
-    }
+    Path file = Histories.write(directory, header, events);
     Judgement judgement = HistoryChecker.check(file);
     Files.delete(file);
 
@@ -298,16 +290,6 @@ final class FailureEvidenceTest {
   private static List<String> block() {
     String text = failure();
     return text.substring(text.indexOf(BEGIN)).lines().takeWhile(line -> !line.isEmpty()).toList();
-  }
-
-  private static String text(Judgement judgement) {
-    StringWriter out = new StringWriter();
-    judgement.print(new PrintWriter(out));
-    return out.toString();
-  }
-
-  private static List<Rule> rules(Judgement judgement) {
-    return judgement.verdict().violations().stream().map(Violation::rule).toList();
   }
 
   private Judgement check(String log) throws IOException, UnreadableHistoryException {

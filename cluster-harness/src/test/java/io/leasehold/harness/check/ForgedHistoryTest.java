@@ -1,5 +1,7 @@
 package io.leasehold.harness.check;
 
+import static io.leasehold.harness.check.Histories.losses;
+import static io.leasehold.harness.check.Histories.rules;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -16,9 +18,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.Set;
-import java.util.function.UnaryOperator;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -29,8 +28,8 @@ class ForgedHistoryTest {
 
   private static final int SECONDS = 40;
 
-  /** A grant, and its holder's release after it. */
-  private record Grant(Invoke invoke, Return end, Invoke release) {}
+  /** The two events of a granted acquire. */
+  private record Grant(Invoke invoke, Return end) {}
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3})
@@ -41,30 +40,19 @@ class ForgedHistoryTest {
     Grant newer =
         grants.stream()
             .filter(grant -> grant.end().token() > older.end().token())
-            .filter(grant -> sameLease(grant.invoke().handle(), older.invoke().handle()))
+            .filter(
+                grant -> grant.invoke().handle().lease().equals(older.invoke().handle().lease()))
             .filter(grant -> !grant.invoke().handle().equals(older.invoke().handle()))
             .findFirst()
             .orElseThrow();
     long at = older.end().at() + 5_000_000;
 
-    Judgement judgement =
-        check(
-            seed,
-            forge(
-                events,
-                event -> {
-                  if (event == newer.invoke()) {
-                    return Invoke.acquire(
-                        at,
-                        newer.invoke().call(),
-                        newer.invoke().handle(),
-                        newer.invoke().ttlNanos(),
-                        newer.invoke().waitNanos());
-                  }
-                  return event == newer.end()
-                      ? Return.granted(at + 1_000, newer.end().call(), newer.end().token())
-                      : event;
-                }));
+    Invoke call = newer.invoke();
+    HistoryEvent early =
+        Invoke.acquire(at, call.call(), call.handle(), call.ttlNanos(), call.waitNanos());
+    HistoryEvent granted = Return.granted(at + 1_000, call.call(), newer.end().token());
+
+    Judgement judgement = check(seed, replace(replace(events, call, early), newer.end(), granted));
 
     assertThat(rules(judgement)).contains(Rule.S1);
     assertThat(reports(judgement, Rule.S1))
@@ -83,13 +71,12 @@ class ForgedHistoryTest {
 
     for (long forged : new long[] {token - 1, token - 2, 3}) {
       List<HistoryEvent> inResponse =
-          forge(
+          replace(
               events,
-              event ->
-                  event == lowered.end()
-                      ? Return.granted(lowered.end().at(), lowered.end().call(), forged)
-                      : event);
-      List<HistoryEvent> everywhere = forge(inResponse, event -> lower(event, token, forged));
+              lowered.end(),
+              Return.granted(lowered.end().at(), lowered.end().call(), forged));
+      List<HistoryEvent> everywhere =
+          inResponse.stream().map(event -> lower(event, token, forged)).toList();
 
       assertThat(reports(check(seed, inResponse), null))
           .anyMatch(text -> mentionsToken(text, forged));
@@ -113,12 +100,9 @@ class ForgedHistoryTest {
     List<HistoryEvent> events = SimulatedRun.events(seed, SECONDS, 2);
 
     for (Lost lost : losses(events)) {
-      List<HistoryEvent> forged = new ArrayList<>(events);
-      forged.add(Lost.of(lost.handle(), lost.at() + 1_000, lost.token(), lost.reason()));
+      Judgement judgement = check(seed, Histories.reportAgain(events, lost));
 
-      Judgement judgement = check(seed, forged);
-
-      assertThat(rules(judgement)).containsExactly(Rule.S6);
+      assertThat(rules(judgement)).containsOnly(Rule.S6);
       assertThat(reports(judgement, Rule.S6)).anyMatch(text -> mentionsToken(text, lost.token()));
     }
   }
@@ -153,22 +137,12 @@ class ForgedHistoryTest {
                     && life.at() < until);
   }
 
-  private static List<Lost> losses(List<HistoryEvent> events) {
-    return events.stream().filter(Lost.class::isInstance).map(Lost.class::cast).toList();
-  }
-
   private static boolean mentionsToken(String text, long token) {
     return text.matches("(?s).*\\btokens? " + token + "\\b.*");
   }
 
   private static Judgement check(long seed, List<HistoryEvent> events) {
     return HistoryChecker.check(SimulatedRun.header(seed), events);
-  }
-
-  private static Set<Rule> rules(Judgement judgement) {
-    return judgement.verdict().violations().stream()
-        .map(Violation::rule)
-        .collect(Collectors.toSet());
   }
 
   /** Returns the message and evidence of each violation of a rule, or of all rules if null. */
@@ -179,13 +153,9 @@ class ForgedHistoryTest {
         .toList();
   }
 
-  private static List<HistoryEvent> forge(
-      List<HistoryEvent> events, UnaryOperator<HistoryEvent> forger) {
-    return events.stream().map(forger).toList();
-  }
-
-  private static boolean sameLease(Handle one, Handle other) {
-    return one.lease().equals(other.lease());
+  private static List<HistoryEvent> replace(
+      List<HistoryEvent> events, HistoryEvent original, HistoryEvent forged) {
+    return events.stream().map(event -> event == original ? forged : event).toList();
   }
 
   private static Grant one(long seed, List<Grant> grants) {
@@ -204,11 +174,11 @@ class ForgedHistoryTest {
         if (invoke.op() == Operation.RELEASE
             && grant != null
             && invoke.at() - grant.end().at() > 20_000_000) {
-          grants.add(new Grant(grant.invoke(), grant.end(), invoke));
+          grants.add(grant);
         }
       } else if (event instanceof Return end && end.token() != 0) {
         Invoke invoke = requireNonNull(invocations.get(end.call()));
-        held.put(invoke.handle(), new Grant(invoke, end, invoke));
+        held.put(invoke.handle(), new Grant(invoke, end));
       }
     }
     grants.sort((one, other) -> Long.compare(one.end().token(), other.end().token()));

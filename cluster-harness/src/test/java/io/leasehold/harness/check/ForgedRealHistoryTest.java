@@ -1,6 +1,5 @@
 package io.leasehold.harness.check;
 
-import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.harness.check.Forgeries.Forgery;
@@ -69,10 +68,7 @@ final class ForgedRealHistoryTest {
 
   private Path file(int format) throws URISyntaxException {
     String other = System.getProperty("history");
-    return other != null
-        ? Path.of(other)
-        : Path.of(
-            requireNonNull(getClass().getResource("history-" + format + ".jsonl.gz")).toURI());
+    return other != null ? Path.of(other) : Histories.recorded("history-" + format);
   }
 
   private static Stream<Kind> ofCalls(Forgeries forge) {

@@ -2,8 +2,6 @@ package io.leasehold.harness.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -16,8 +14,6 @@ class GoodHistoryTest {
     Judgement judgement =
         HistoryChecker.check(SimulatedRun.header(seed), SimulatedRun.events(seed, 60, 3));
 
-    StringWriter text = new StringWriter();
-    judgement.print(new PrintWriter(text));
-    assertThat(judgement.verdict().violations()).as("%s", text).isEmpty();
+    assertThat(judgement.verdict().violations()).as("%s", Histories.text(judgement)).isEmpty();
   }
 }

@@ -43,6 +43,16 @@ final class HistoryBuilder {
   /** Generates the task IDs of recipe grants, starting above the IDs that tests choose. */
   private long grants = 1_000;
 
+  /** Starts a history in which A requests the lease at 10 ms, and holds token 7 from 20 ms. */
+  static HistoryBuilder held() {
+    return new HistoryBuilder().granted(A, 10, 20, 7);
+  }
+
+  /** Like {@link #held}, and A releases the lease between 30 and 40 ms. */
+  static HistoryBuilder freed() {
+    return held().released(A, 30, 40);
+  }
+
   /** Adds an acquire that is granted without waiting. */
   HistoryBuilder granted(Handle by, long from, long to, long token) {
     return granted(by, from, to, token, 0);

@@ -37,12 +37,9 @@ class HtmlReportTest {
   @Test
   void reportContainsHoldsFaultsAndViolations() throws Exception {
     List<HistoryEvent> events = SimulatedRun.events(1, 30, 2);
-    HistoryEvent.Lost lost =
-        (HistoryEvent.Lost)
-            events.stream().filter(HistoryEvent.Lost.class::isInstance).findFirst().orElseThrow();
-    events.add(HistoryEvent.Lost.of(lost.handle(), lost.at() + 1, lost.token(), lost.reason()));
 
-    JsonNode data = data(report(events));
+    JsonNode data =
+        data(report(Histories.reportAgain(events, Histories.losses(events).getFirst())));
 
     assertThat(data.get("leases")).hasSize(2);
     assertThat(data.at("/leases/0/holds").size()).isPositive();

@@ -3,11 +3,14 @@ package io.leasehold.harness.check;
 import static io.leasehold.harness.check.HistoryBuilder.A;
 import static io.leasehold.harness.check.HistoryBuilder.B;
 import static io.leasehold.harness.check.HistoryBuilder.C;
+import static io.leasehold.harness.check.HistoryBuilder.freed;
+import static io.leasehold.harness.check.HistoryBuilder.held;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.LeaseEvent.Kind;
 import io.leasehold.LeaseLost.Reason;
 import io.leasehold.harness.check.history.HistoryEvent.Life;
+import java.util.Set;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
@@ -18,32 +21,28 @@ class LossRulesTest {
     return new HistoryBuilder().fault(0, 3_000).granted(A, 10, 20, 7).alive(A, 7, 30);
   }
 
+  /** A finds at 900 ms that its lease is no longer valid. */
+  private static HistoryBuilder lapsed() {
+    return heldDuringFault().notAlive(A, 900);
+  }
+
+  /** Adds the call of A's loss handler, and returns the violated rules. */
+  private static Set<Rule> reportedAt(long at, HistoryBuilder history) {
+    return history.lost(A, 7, at, Reason.UNREACHABLE).violatedRulesAt(4_000);
+  }
+
   @Test
   @DisplayName("S13 unreported loss is a violation")
   void unreportedLossIsAViolation() {
-    assertThat(heldDuringFault().notAlive(A, 900).violatedRulesAt(4_000)).containsExactly(Rule.S13);
-    assertThat(
-            heldDuringFault()
-                .notAlive(A, 900)
-                .lost(A, 7, 950, Reason.UNREACHABLE)
-                .violatedRulesAt(4_000))
-        .isEmpty();
+    assertThat(lapsed().violatedRulesAt(4_000)).containsExactly(Rule.S13);
+    assertThat(reportedAt(950, lapsed())).isEmpty();
   }
 
   @Test
   @DisplayName("L10 unreported loss is allowed if the process died within the time limit")
   void unreportedLossIsAllowedIfTheProcessDiedWithinTheTimeLimit() {
-    assertThat(
-            heldDuringFault()
-                .notAlive(A, 900)
-                .life("n1", 1, 999, Life.Step.KILL)
-                .violatedRulesAt(4_000))
-        .isEmpty();
-    assertThat(
-            heldDuringFault()
-                .notAlive(A, 900)
-                .life("n1", 1, 1_001, Life.Step.KILL)
-                .violatedRulesAt(4_000))
+    assertThat(lapsed().life("n1", 1, 999, Life.Step.KILL).violatedRulesAt(4_000)).isEmpty();
+    assertThat(lapsed().life("n1", 1, 1_001, Life.Step.KILL).violatedRulesAt(4_000))
         .containsExactly(Rule.L10);
   }
 
@@ -51,18 +50,15 @@ class LossRulesTest {
   @DisplayName("S13 paused time does not count toward the notification delay")
   void pausedTimeDoesNotCountTowardTheNotificationDelay() {
     HistoryBuilder builder =
-        heldDuringFault()
-            .notAlive(A, 900)
-            .life("n1", 1, 950, Life.Step.PAUSE)
-            .life("n1", 1, 2_950, Life.Step.RESUME);
+        lapsed().life("n1", 1, 950, Life.Step.PAUSE).life("n1", 1, 2_950, Life.Step.RESUME);
 
-    assertThat(builder.lost(A, 7, 3_000, Reason.UNREACHABLE).violatedRulesAt(4_000)).isEmpty();
+    assertThat(reportedAt(3_000, builder)).isEmpty();
   }
 
   @Test
   @DisplayName("S13 unreported loss is allowed if the process was paused until killed")
   void unreportedLossIsAllowedIfTheProcessWasPausedUntilKilled() {
-    HistoryBuilder builder = heldDuringFault().notAlive(A, 900);
+    HistoryBuilder builder = lapsed();
 
     assertThat(
             builder
@@ -71,8 +67,7 @@ class LossRulesTest {
                 .violatedRulesAt(6_000))
         .isEmpty();
     assertThat(
-            heldDuringFault()
-                .notAlive(A, 900)
+            lapsed()
                 .life("n1", 1, 950, Life.Step.PAUSE)
                 .life("n1", 1, 2_950, Life.Step.RESUME)
                 .life("n1", 1, 3_950, Life.Step.KILL)
@@ -120,18 +115,8 @@ class LossRulesTest {
   @Test
   @DisplayName("L10 loss before a release may be reported after it")
   void lossBeforeAReleaseMayBeReportedAfterIt() {
-    assertThat(
-            heldDuringFault()
-                .notAlive(A, 900)
-                .released(A, 901, 910)
-                .lost(A, 7, 2_100, Reason.UNREACHABLE)
-                .violatedRulesAt(4_000))
-        .isEmpty();
-    assertThat(
-            heldDuringFault()
-                .released(A, 901, 910)
-                .lost(A, 7, 2_100, Reason.UNREACHABLE)
-                .violatedRulesAt(4_000))
+    assertThat(reportedAt(2_100, lapsed().released(A, 901, 910))).isEmpty();
+    assertThat(reportedAt(2_100, heldDuringFault().released(A, 901, 910)))
         .containsExactly(Rule.L10);
   }
 
@@ -139,24 +124,11 @@ class LossRulesTest {
   @DisplayName("L10 late loss notification is a violation even after a release")
   void lateLossNotificationIsAViolationEvenAfterARelease() {
     // The fault ends at 905 ms, and the handler must be called within 100 ms of that.
-    assertThat(
-            lostJustBeforeFaultEnds().lost(A, 7, 1_006, Reason.UNREACHABLE).violatedRulesAt(4_000))
+    assertThat(reportedAt(1_006, lostJustBeforeFaultEnds())).containsExactly(Rule.L10);
+    assertThat(reportedAt(1_005, lostJustBeforeFaultEnds())).isEmpty();
+    assertThat(reportedAt(1_006, lostJustBeforeFaultEnds().released(A, 902, 910)))
         .containsExactly(Rule.L10);
-    assertThat(
-            lostJustBeforeFaultEnds().lost(A, 7, 1_005, Reason.UNREACHABLE).violatedRulesAt(4_000))
-        .isEmpty();
-    assertThat(
-            lostJustBeforeFaultEnds()
-                .released(A, 902, 910)
-                .lost(A, 7, 1_006, Reason.UNREACHABLE)
-                .violatedRulesAt(4_000))
-        .containsExactly(Rule.L10);
-    assertThat(
-            lostJustBeforeFaultEnds()
-                .released(A, 902, 910)
-                .lost(A, 7, 1_005, Reason.UNREACHABLE)
-                .violatedRulesAt(4_000))
-        .isEmpty();
+    assertThat(reportedAt(1_005, lostJustBeforeFaultEnds().released(A, 902, 910))).isEmpty();
   }
 
   private static HistoryBuilder lostJustBeforeFaultEnds() {
@@ -166,61 +138,37 @@ class LossRulesTest {
   @Test
   @DisplayName("L10 sample after the release does not prove an earlier loss")
   void sampleAfterTheReleaseDoesNotProveAnEarlierLoss() {
-    assertThat(
-            heldDuringFault()
-                .released(A, 901, 910)
-                .notAlive(A, 901)
-                .lost(A, 7, 2_100, Reason.UNREACHABLE)
-                .violatedRulesAt(4_000))
+    assertThat(reportedAt(2_100, heldDuringFault().released(A, 901, 910).notAlive(A, 901)))
         .containsExactly(Rule.L10);
   }
 
   @Test
   @DisplayName("L10 loss reported long after a release is a violation")
   void lossReportedLongAfterAReleaseIsAViolation() {
-    assertThat(
-            heldDuringFault()
-                .released(A, 100, 110)
-                .lost(A, 7, 201, Reason.UNREACHABLE)
-                .violatedRulesAt(4_000))
-        .containsExactly(Rule.L10);
+    assertThat(reportedAt(201, heldDuringFault().released(A, 100, 110))).containsExactly(Rule.L10);
     // The loss may have preceded the release, with the handler called slightly later.
-    assertThat(
-            heldDuringFault()
-                .released(A, 100, 110)
-                .lost(A, 7, 199, Reason.UNREACHABLE)
-                .violatedRulesAt(4_000))
-        .isEmpty();
+    assertThat(reportedAt(199, heldDuringFault().released(A, 100, 110))).isEmpty();
   }
 
   @Test
   @DisplayName("L2 loss without a fault is a violation")
   void lossWithoutAFaultIsAViolation() {
-    HistoryBuilder faultFree = new HistoryBuilder().granted(A, 10, 20, 7);
+    HistoryBuilder faultFree = held();
 
     assertThat(faultFree.lost(A, 7, 2_000, Reason.UNREACHABLE).violatedRulesAt(3_000))
         .containsExactly(Rule.L2);
     assertThat(
-            new HistoryBuilder()
-                .granted(A, 10, 20, 7)
-                .fault(500, 1_001)
-                .lost(A, 7, 2_000, Reason.UNREACHABLE)
-                .violatedRulesAt(3_000))
+            held().fault(500, 1_001).lost(A, 7, 2_000, Reason.UNREACHABLE).violatedRulesAt(3_000))
         .isEmpty();
   }
 
   @Test
   @DisplayName("L2 revocation without a revoke call is a violation")
   void revocationWithoutARevokeCallIsAViolation() {
-    assertThat(
-            new HistoryBuilder()
-                .granted(A, 10, 20, 7)
-                .lost(A, 7, 50, Reason.REVOKED)
-                .violatedRulesAt(3_000))
+    assertThat(held().lost(A, 7, 50, Reason.REVOKED).violatedRulesAt(3_000))
         .containsExactly(Rule.L2);
     assertThat(
-            new HistoryBuilder()
-                .granted(A, 10, 20, 7)
+            held()
                 .revoked(C, 40, 60, 7, false)
                 .lost(A, 7, 50, Reason.REVOKED)
                 .violatedRulesAt(3_000))
@@ -230,8 +178,7 @@ class LossRulesTest {
   @Test
   @DisplayName("S13 reordered or duplicate watch event is a violation")
   void reorderedOrDuplicateWatchEventIsAViolation() {
-    HistoryBuilder builder =
-        new HistoryBuilder().granted(A, 10, 20, 7).released(A, 30, 40).granted(B, 50, 60, 8);
+    HistoryBuilder builder = freed().granted(B, 50, 60, 8);
 
     assertThat(
             builder
@@ -240,15 +187,13 @@ class LossRulesTest {
                 .violatedRulesAt(100))
         .containsExactly(Rule.S13);
     assertThat(
-            new HistoryBuilder()
-                .granted(A, 10, 20, 7)
+            held()
                 .observed(C, 70, Kind.GRANTED, A, 7)
                 .observed(C, 80, Kind.GRANTED, A, 7)
                 .violatedRulesAt(100))
         .containsExactly(Rule.S13);
     assertThat(
-            new HistoryBuilder()
-                .granted(A, 10, 20, 7)
+            held()
                 .observed(C, 70, Kind.GRANTED, A, 7)
                 .observed(C, 80, Kind.CURRENT, A, 7)
                 .observed(B, 75, Kind.GRANTED, A, 7)
@@ -259,12 +204,7 @@ class LossRulesTest {
   @Test
   @DisplayName("S13 watch event with the wrong holder is a violation")
   void watchEventWithTheWrongHolderIsAViolation() {
-    assertThat(
-            new HistoryBuilder()
-                .granted(A, 10, 20, 7)
-                .released(A, 50, 60)
-                .observed(C, 70, Kind.RELEASED, B, 7)
-                .violatedRulesAt(100))
+    assertThat(held().released(A, 50, 60).observed(C, 70, Kind.RELEASED, B, 7).violatedRulesAt(100))
         .containsExactly(Rule.S13);
   }
 

@@ -2,12 +2,7 @@ package io.leasehold.harness.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.InputStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.stream.Stream;
-import java.util.zip.GZIPInputStream;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -33,16 +28,10 @@ final class OldHistoryTest {
       long permits,
       long writers,
       long scopes,
-      long checkpoints,
-      @TempDir Path directory)
+      long checkpoints)
       throws Exception {
-    Path history = directory.resolve("history.jsonl");
-    try (InputStream in =
-        new GZIPInputStream(getClass().getResourceAsStream("history-" + format + ".jsonl.gz"))) {
-      Files.copy(in, history);
-    }
 
-    Verdict verdict = HistoryChecker.check(history).verdict();
+    Verdict verdict = HistoryChecker.check(Histories.recorded("history-" + format)).verdict();
 
     assertThat(verdict.violations()).isEmpty();
     assertThat(verdict.totals().calls()).isEqualTo(calls);

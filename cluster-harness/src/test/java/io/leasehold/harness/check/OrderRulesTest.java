@@ -3,6 +3,8 @@ package io.leasehold.harness.check;
 import static io.leasehold.harness.check.HistoryBuilder.A;
 import static io.leasehold.harness.check.HistoryBuilder.B;
 import static io.leasehold.harness.check.HistoryBuilder.C;
+import static io.leasehold.harness.check.HistoryBuilder.freed;
+import static io.leasehold.harness.check.HistoryBuilder.held;
 import static io.leasehold.harness.check.HistoryBuilder.nanos;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -12,6 +14,9 @@ import io.leasehold.harness.check.history.HistoryEvent.Life;
 import io.leasehold.harness.check.history.HistoryEvent.Read;
 import io.leasehold.harness.check.history.HttpOwners;
 import java.util.List;
+import java.util.Set;
+import java.util.function.LongFunction;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
@@ -25,17 +30,20 @@ class OrderRulesTest {
     return new HistoryBuilder().granted(A, 10, 20, 5).granted(OTHER_LEASE_OF_B, 40, 50, 6);
   }
 
+  /** C's acquire, with this start and wait, is granted before that of the queued B. */
+  private static Set<Rule> servedBeforeB(long from, long wait) {
+    return queued()
+        .released(A, 90, 100)
+        .granted(C, from, 105, 7, wait)
+        .released(C, 106, 110)
+        .granted(B, 30, 120, 8, 500)
+        .violatedRulesAt(200);
+  }
+
   @Test
   @DisplayName("FIFO overtaking a queued waiter is a violation")
   void overtakingAQueuedWaiterIsAViolation() {
-    assertThat(
-            queued()
-                .released(A, 90, 100)
-                .granted(C, 51, 105, 7, 500)
-                .released(C, 106, 110)
-                .granted(B, 30, 120, 8, 500)
-                .violatedRulesAt(200))
-        .containsExactly(Rule.FIFO);
+    assertThat(servedBeforeB(51, 500)).containsExactly(Rule.FIFO);
   }
 
   @Test
@@ -59,63 +67,29 @@ class OrderRulesTest {
   @Test
   @DisplayName("FIFO concurrent waiters may be served in either order")
   void concurrentWaitersMayBeServedInEitherOrder() {
-    assertThat(
-            queued()
-                .released(A, 90, 100)
-                .granted(C, 49, 105, 7, 500)
-                .released(C, 106, 110)
-                .granted(B, 30, 120, 8, 500)
-                .violatedRulesAt(200))
-        .isEmpty();
+    assertThat(servedBeforeB(49, 500)).isEmpty();
   }
 
   @Test
   @DisplayName("FIFO overtaking without waiting is a violation")
   void nonWaitingAcquireThatOvertakesAWaiterIsAViolation() {
-    assertThat(
-            queued()
-                .released(A, 90, 100)
-                .granted(C, 101, 105, 7)
-                .released(C, 106, 110)
-                .granted(B, 30, 120, 8, 500)
-                .violatedRulesAt(200))
-        .containsExactly(Rule.FIFO);
+    assertThat(servedBeforeB(101, 0)).containsExactly(Rule.FIFO);
   }
 
   @Test
   @DisplayName("S15 abandoned lease that stays held is a violation")
   void abandonedLeaseThatStaysHeldIsAViolation() {
     // Abandoned at 100 ms and expired by 1200 ms; a response may take one more second.
-    assertThat(
-            new HistoryBuilder()
-                .failed(A, 50, 100, false)
-                .refused(B, 2_201, 2_210)
-                .violatedRulesAt(2_300))
-        .contains(Rule.S15);
-    assertThat(
-            new HistoryBuilder()
-                .failed(A, 50, 100, false)
-                .refused(B, 2_199, 2_210)
-                .violatedRulesAt(2_300))
-        .isEmpty();
+    assertThat(abandoned().refused(B, 2_201, 2_210).violatedRulesAt(2_300)).contains(Rule.S15);
+    assertThat(abandoned().refused(B, 2_199, 2_210).violatedRulesAt(2_300)).isEmpty();
   }
 
   @Test
   @DisplayName("S15 fault extends the time to free an abandoned lease")
   void faultExtendsTheTimeToFreeAnAbandonedLease() {
-    assertThat(
-            new HistoryBuilder()
-                .failed(A, 50, 100, false)
-                .fault(500, 5_500)
-                .refused(B, 7_199, 7_210)
-                .violatedRulesAt(7_300))
+    assertThat(abandoned().fault(500, 5_500).refused(B, 7_199, 7_210).violatedRulesAt(7_300))
         .isEmpty();
-    assertThat(
-            new HistoryBuilder()
-                .failed(A, 50, 100, false)
-                .fault(500, 5_500)
-                .refused(B, 7_201, 7_210)
-                .violatedRulesAt(7_300))
+    assertThat(abandoned().fault(500, 5_500).refused(B, 7_201, 7_210).violatedRulesAt(7_300))
         .contains(Rule.S15);
   }
 
@@ -165,9 +139,7 @@ class OrderRulesTest {
   @DisplayName("S9 waiter timing out on a free lease explains no rejection")
   void waiterTimingOutOnAFreeLeaseExplainsNoRejection() {
     assertThat(
-            new HistoryBuilder()
-                .granted(A, 10, 20, 7)
-                .released(A, 30, 40)
+            freed()
                 .refused(C, 600, 2_600, 2_000)
                 .refused(B, 2_599, 2_605)
                 .watchedUntil(2_900)
@@ -181,32 +153,15 @@ class OrderRulesTest {
   @Test
   @DisplayName("S15 late grant to a waiter is a violation")
   void lateGrantToAWaiterIsAViolation() {
-    assertThat(
-            new HistoryBuilder()
-                .granted(A, 10, 20, 7)
-                .released(A, 30, 40)
-                .granted(B, 35, 1_041, 8, 5_000)
-                .violatedRulesAt(2_000))
+    assertThat(freed().granted(B, 35, 1_041, 8, 5_000).violatedRulesAt(2_000))
         .containsExactly(Rule.S15);
-    assertThat(
-            new HistoryBuilder()
-                .granted(A, 10, 20, 7)
-                .released(A, 30, 40)
-                .granted(B, 35, 1_039, 8, 5_000)
-                .violatedRulesAt(2_000))
-        .isEmpty();
+    assertThat(freed().granted(B, 35, 1_039, 8, 5_000).violatedRulesAt(2_000)).isEmpty();
   }
 
   @Test
   @DisplayName("S15 deadline of an acquire on a lease that has long been free follows the acquire")
   void deadlineOfAnAcquireOnAnIdleLeaseFollowsTheAcquire() {
-    Violation late =
-        onlyViolation(
-            new HistoryBuilder()
-                .granted(A, 10, 20, 7)
-                .released(A, 30, 40)
-                .fault(20_500, 22_500)
-                .granted(B, 20_000, 24_000, 8));
+    Violation late = onlyViolation(freed().fault(20_500, 22_500).granted(B, 20_000, 24_000, 8));
 
     assertThat(late.at()).isEqualTo(nanos(23_000));
     assertThat(late.what())
@@ -222,13 +177,16 @@ class OrderRulesTest {
   @Test
   @DisplayName("S15 rejection long after the deadline is reported at the rejected call")
   void rejectionLongAfterTheDeadlineIsReportedAtTheCall() {
-    Violation rejected =
-        onlyViolation(new HistoryBuilder().failed(A, 50, 100, false).refused(B, 20_000, 20_010));
+    Violation rejected = onlyViolation(abandoned().refused(B, 20_000, 20_010));
 
     assertThat(rejected.at()).isEqualTo(nanos(20_000));
     assertThat(rejected.what())
         .isEqualTo(
             "the lease should have been available by 2.200000 s: still rejected, at 20.000000 s");
+  }
+
+  private static HistoryBuilder abandoned() {
+    return new HistoryBuilder().failed(A, 50, 100, false);
   }
 
   private static Violation onlyViolation(HistoryBuilder history) {
@@ -249,7 +207,7 @@ class OrderRulesTest {
   /** The acquire stays queued after A's release, unless it is granted token 8, which is revoked. */
   private static Iterable<Rule> repeatedAcquire(long grantedAt, boolean revoked) {
     Handle caller = new Handle("n2", 1, HttpOwners.name("n2", 4), "printer");
-    HistoryBuilder builder = new HistoryBuilder().granted(A, 10, 20, 7).released(A, 30, 40);
+    HistoryBuilder builder = freed();
     if (revoked) {
       builder
           .unreported(caller, 8, 40, grantedAt - 1, Kind.EXPIRED)
@@ -265,45 +223,28 @@ class OrderRulesTest {
   @Test
   @DisplayName("L1 late replacement of a dead holder is a violation")
   void lateReplacementOfADeadHolderIsAViolation() {
+    LongFunction<HistoryBuilder> replacedAt =
+        at -> held().life("n1", 1, 500, Life.Step.KILL).granted(B, 100, at, 8, 5_000);
+
     // Killed at 500 ms and expired by 1600 ms; a response may take one more second.
-    assertThat(
-            new HistoryBuilder()
-                .granted(A, 10, 20, 7)
-                .life("n1", 1, 500, Life.Step.KILL)
-                .granted(B, 100, 2_601, 8, 5_000)
-                .violatedRulesAt(3_000))
-        .containsExactly(Rule.L1);
-    assertThat(
-            new HistoryBuilder()
-                .granted(A, 10, 20, 7)
-                .life("n1", 1, 500, Life.Step.KILL)
-                .granted(B, 100, 2_599, 8, 5_000)
-                .violatedRulesAt(3_000))
-        .isEmpty();
+    assertThat(replacedAt.apply(2_601).violatedRulesAt(3_000)).containsExactly(Rule.L1);
+    assertThat(replacedAt.apply(2_599).violatedRulesAt(3_000)).isEmpty();
   }
 
   @Test
   @DisplayName("L3 node that does not recover is a violation")
   void nodeThatDoesNotRecoverIsAViolation() {
-    HistoryBuilder healed =
-        new HistoryBuilder()
-            .faultsOver(100)
-            .granted(A, 200, 210, 7)
-            .released(A, 220, 230)
-            .granted(B, 300, 310, 8)
-            .released(B, 320, 330);
-
-    assertThat(healed.violatedRulesAt(20_000)).containsExactly(Rule.L3);
-    assertThat(
+    Supplier<HistoryBuilder> withoutC =
+        () ->
             new HistoryBuilder()
                 .faultsOver(100)
                 .granted(A, 200, 210, 7)
                 .released(A, 220, 230)
                 .granted(B, 300, 310, 8)
-                .released(B, 320, 330)
-                .granted(C, 400, 410, 9)
-                .released(C, 420, 430)
-                .violatedRulesAt(20_000))
+                .released(B, 320, 330);
+
+    assertThat(withoutC.get().violatedRulesAt(20_000)).containsExactly(Rule.L3);
+    assertThat(withoutC.get().granted(C, 400, 410, 9).released(C, 420, 430).violatedRulesAt(20_000))
         .isEmpty();
   }
 
@@ -339,8 +280,7 @@ class OrderRulesTest {
 
   /** During A's release, a read finds the lease free by 49 ms, and B is rejected. */
   private static Iterable<Rule> rejectedBesideAFreeRead(long rejectedFrom) {
-    return new HistoryBuilder()
-        .granted(A, 10, 20, 7)
+    return held()
         .released(A, 30, 100)
         .and(new Read(nanos(49), nanos(40), C, 0))
         .refused(B, rejectedFrom, 60)

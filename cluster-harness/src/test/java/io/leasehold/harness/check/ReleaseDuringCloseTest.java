@@ -2,6 +2,7 @@ package io.leasehold.harness.check;
 
 import static io.leasehold.harness.check.HistoryBuilder.A;
 import static io.leasehold.harness.check.HistoryBuilder.B;
+import static io.leasehold.harness.check.HistoryBuilder.held;
 import static io.leasehold.harness.check.HistoryBuilder.nanos;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -14,14 +15,10 @@ import io.leasehold.harness.check.history.HistoryEvent.Read;
 import io.leasehold.harness.check.history.HistoryHeader;
 import io.leasehold.harness.check.history.HistoryReader;
 import io.leasehold.harness.check.history.HttpOwners;
-import java.io.InputStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** A release proves nothing once its provider has begun to close. Every other release does. */
 final class ReleaseDuringCloseTest {
@@ -47,22 +44,15 @@ final class ReleaseDuringCloseTest {
   }
 
   private static HistoryBuilder lostAfterRelease() {
-    return new HistoryBuilder()
-        .granted(A, 10, 20, 7)
-        .alive(A, 7, 30)
-        .released(A, 100, 110)
-        .lost(A, 7, 700, Reason.CLOSED);
+    return held().alive(A, 7, 30).released(A, 100, 110).lost(A, 7, 700, Reason.CLOSED);
   }
 
   /** Three real members: n1 released two leases 0.5 s into a close that had no quorum. */
   @Test
-  void savedHistoryPassesOnlyBecauseOfItsClose(@TempDir Path directory) throws Exception {
-    Path file = directory.resolve("history.jsonl.gz");
-    try (InputStream in = getClass().getResourceAsStream("release-during-close.jsonl.gz")) {
-      Files.copy(in, file);
-    }
+  void savedHistoryPassesOnlyBecauseOfItsClose() throws Exception {
     List<HistoryEvent> events = new ArrayList<>();
-    HistoryHeader header = HistoryReader.read(file, events::add);
+    HistoryHeader header =
+        HistoryReader.read(Histories.recorded("release-during-close"), events::add);
 
     assertThat(HistoryChecker.check(header, events).verdict().violations()).isEmpty();
 

@@ -3,6 +3,7 @@ package io.leasehold.harness.check;
 import static io.leasehold.harness.check.HistoryBuilder.A;
 import static io.leasehold.harness.check.HistoryBuilder.B;
 import static io.leasehold.harness.check.HistoryBuilder.C;
+import static io.leasehold.harness.check.HistoryBuilder.held;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.LeaseLost.Reason;
@@ -33,7 +34,7 @@ final class RemoteClientRulesTest {
 
   @Test
   void linearizabilityIsStillCheckedAfterManyConcurrentRefusals() {
-    HistoryBuilder builder = new HistoryBuilder().granted(A, 10, 20, 7);
+    HistoryBuilder builder = held();
     for (int owner = 0; owner < 30; owner++) {
       builder.refused(new Handle(B.node(), 1, "owner" + owner, B.lease()), 30, 40 + owner);
     }

@@ -16,7 +16,6 @@ import io.leasehold.harness.check.history.HistoryEvent.Lost;
 import io.leasehold.harness.check.history.HistoryEvent.Mark;
 import io.leasehold.harness.check.history.HistoryEvent.Return;
 import io.leasehold.harness.check.history.HistoryHeader;
-import io.leasehold.harness.check.history.HistoryWriter;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.Writer;
@@ -26,8 +25,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -50,7 +49,7 @@ final class ReportIT {
       List.of(new Mark(1, Mark.What.FAULTS_OVER), new Mark(nanos(60_000), Mark.What.END));
 
   @TempDir Path folder;
-  private Browser browser;
+  @AutoClose private Browser browser;
 
   @BeforeAll
   void start() {
@@ -60,13 +59,6 @@ final class ReportIT {
   @AfterEach
   void consoleIsEmpty() {
     assertThat(browser.consoleMessages()).isEmpty();
-  }
-
-  @AfterAll
-  void stop() {
-    if (browser != null) {
-      browser.close();
-    }
   }
 
   @ParameterizedTest
@@ -137,14 +129,12 @@ final class ReportIT {
   void violationIsShownInTheLanesOfItsLeaseWithTheTimeAxis() throws IOException {
     List<HistoryEvent> events = SimulatedRun.events(1, 20, 20);
     Lost lost =
-        events.stream()
-            .filter(Lost.class::isInstance)
-            .map(Lost.class::cast)
+        Histories.losses(events).stream()
             .filter(one -> one.handle().lease().equals("lease0"))
             .findFirst()
             .orElseThrow();
-    events.add(Lost.of(lost.handle(), lost.at() + 1, lost.token(), lost.reason()));
-    ReportPage page = report(1, HEADER, events, "--safety-only");
+
+    ReportPage page = report(1, HEADER, Histories.reportAgain(events, lost), "--safety-only");
 
     browser.button("show on the timeline").click();
 
@@ -304,11 +294,9 @@ final class ReportIT {
   private ReportPage report(
       int exitCode, HistoryHeader header, List<HistoryEvent> events, String... options)
       throws IOException {
-    Path history = folder.resolve("history.jsonl");
+    Path history = Histories.write(folder, header, events);
     Path report = folder.resolve("report.html");
-    try (HistoryWriter writer = HistoryWriter.create(history, header)) {
-      events.forEach(writer::append);
-    }
+
     List<String> arguments = new ArrayList<>(List.of(options));
     arguments.addAll(List.of("--report=" + report, history.toString()));
     CommandLine check =

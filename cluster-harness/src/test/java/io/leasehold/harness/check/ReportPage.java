@@ -1,7 +1,5 @@
 package io.leasehold.harness.check;
 
-import static java.util.Objects.requireNonNull;
-
 import io.leasehold.harness.Browser;
 import java.nio.file.Path;
 import java.util.List;
@@ -93,12 +91,12 @@ final class ReportPage {
 
   /** Returns the labels that overlap or are cut, and the elements whose content overflows. */
   List<String> overlaps() {
-    return strings(OVERLAPS);
+    return browser.strings(OVERLAPS);
   }
 
   /** Returns the colours of the processes in the legend. */
   List<String> processColors() {
-    return strings(
+    return browser.strings(
         """
         return [...document.querySelectorAll('#legend span')]
             .filter((entry) => entry.textContent.startsWith('held by'))
@@ -109,7 +107,7 @@ final class ReportPage {
   /** Returns where a label starts in the window. */
   Point pointAt(String label) {
     List<String> both =
-        strings(
+        browser.strings(
             """
             const label = labels.find((one) => one.text === '%s');
             const box = label.canvas.getBoundingClientRect();
@@ -130,10 +128,7 @@ final class ReportPage {
   }
 
   private List<String> labels(String condition) {
-    return strings("return labels.filter((label) => " + condition + ").map((one) => one.text)");
-  }
-
-  private List<String> strings(String script) {
-    return ((List<?>) requireNonNull(browser.run(script))).stream().map(String::valueOf).toList();
+    return browser.strings(
+        "return labels.filter((label) => " + condition + ").map((one) => one.text)");
   }
 }

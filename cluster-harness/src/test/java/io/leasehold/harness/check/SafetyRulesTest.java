@@ -3,11 +3,14 @@ package io.leasehold.harness.check;
 import static io.leasehold.harness.check.HistoryBuilder.A;
 import static io.leasehold.harness.check.HistoryBuilder.B;
 import static io.leasehold.harness.check.HistoryBuilder.C;
+import static io.leasehold.harness.check.HistoryBuilder.freed;
+import static io.leasehold.harness.check.HistoryBuilder.held;
 import static io.leasehold.harness.check.HistoryBuilder.nanos;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.LeaseLost.Reason;
 import io.leasehold.harness.check.history.Handle;
+import io.leasehold.harness.check.history.HistoryEvent;
 import io.leasehold.harness.check.history.HistoryEvent.Digest;
 import io.leasehold.harness.check.history.HistoryEvent.Guarded;
 import io.leasehold.harness.check.history.HistoryEvent.Invoke;
@@ -15,6 +18,10 @@ import io.leasehold.harness.check.history.HistoryEvent.Life;
 import io.leasehold.harness.check.history.HistoryEvent.Outcome;
 import io.leasehold.harness.check.history.HistoryEvent.Return;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.function.LongFunction;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,8 +32,7 @@ class SafetyRulesTest {
 
   /** A holds token 7 from 20 ms. B acquires the lease at 2020 ms, well after A's TTL. */
   private static HistoryBuilder takeover() {
-    return new HistoryBuilder()
-        .granted(A, 10, 20, 7)
+    return held()
         .alive(A, 7, 30, 700)
         .fault(100, 5_000)
         .granted(B, 2_000, 2_020, 8)
@@ -46,11 +52,7 @@ class SafetyRulesTest {
   @DisplayName("S1 overlap is detected before the next acquire returns")
   void overlapIsDetectedBeforeTheNextAcquireReturns() {
     HistoryBuilder builder =
-        new HistoryBuilder()
-            .granted(A, 10, 20, 7)
-            .fault(100, 5_000)
-            .granted(B, 2_000, 2_500, 8)
-            .alive(B, 8, 2_100);
+        held().fault(100, 5_000).granted(B, 2_000, 2_500, 8).alive(B, 8, 2_100);
 
     assertThat(builder.alive(A, 7, 2_101).violatedRulesAt(2_600)).contains(Rule.S1);
   }
@@ -67,8 +69,7 @@ class SafetyRulesTest {
   @DisplayName("S1 overlap after an unsafe revocation is allowed")
   void overlapAfterAnUnsafeRevocationIsAllowed() {
     HistoryBuilder builder =
-        new HistoryBuilder()
-            .granted(A, 10, 20, 7)
+        held()
             .revoked(C, 100, 110, 7, true)
             .granted(B, 120, 130, 8)
             .alive(A, 7, 140)
@@ -82,18 +83,8 @@ class SafetyRulesTest {
   void laterAcquireWithASmallerTokenIsAViolation() {
     Handle other = new Handle("n2", 1, "b", "scanner");
 
-    assertThat(
-            new HistoryBuilder()
-                .granted(A, 10, 20, 7)
-                .granted(other, 21, 30, 6)
-                .violatedRulesAt(40))
-        .containsExactly(Rule.S2);
-    assertThat(
-            new HistoryBuilder()
-                .granted(A, 10, 20, 7)
-                .granted(other, 19, 30, 6)
-                .violatedRulesAt(40))
-        .isEmpty();
+    assertThat(held().granted(other, 21, 30, 6).violatedRulesAt(40)).containsExactly(Rule.S2);
+    assertThat(held().granted(other, 19, 30, 6).violatedRulesAt(40)).isEmpty();
   }
 
   @Test
@@ -101,22 +92,14 @@ class SafetyRulesTest {
   void tokenWithTwoHoldersIsAViolation() {
     Handle other = new Handle("n2", 1, "b", "scanner");
 
-    assertThat(
-            new HistoryBuilder()
-                .granted(A, 10, 20, 7)
-                .granted(other, 15, 30, 7)
-                .violatedRulesAt(40))
-        .contains(Rule.S3);
+    assertThat(held().granted(other, 15, 30, 7).violatedRulesAt(40)).contains(Rule.S3);
   }
 
   @Test
   @DisplayName("S3 token reused after its release is a violation")
   void tokenReusedAfterItsReleaseIsAViolation() {
-    HistoryBuilder released = new HistoryBuilder().granted(A, 10, 20, 7).released(A, 30, 40);
-
-    assertThat(released.granted(A, 50, 60, 7).violatedRulesAt(70)).contains(Rule.S3);
-    assertThat(new HistoryBuilder().granted(A, 10, 20, 7).granted(A, 50, 60, 7).violatedRulesAt(70))
-        .isEmpty();
+    assertThat(freed().granted(A, 50, 60, 7).violatedRulesAt(70)).contains(Rule.S3);
+    assertThat(held().granted(A, 50, 60, 7).violatedRulesAt(70)).isEmpty();
   }
 
   @Test
@@ -146,11 +129,7 @@ class SafetyRulesTest {
   @DisplayName("S4 smaller token after a restart is a violation")
   void smallerTokenAfterARestartIsAViolation() {
     HistoryBuilder builder =
-        new HistoryBuilder()
-            .granted(A, 10, 20, 7)
-            .released(A, 25, 30)
-            .life("n2", 2, 40, Life.Step.START)
-            .granted(B, 50, 60, 6);
+        held().released(A, 25, 30).life("n2", 2, 40, Life.Step.START).granted(B, 50, 60, 6);
 
     assertThat(builder.violatedRulesAt(70)).contains(Rule.S4).doesNotContain(Rule.S2);
   }
@@ -158,51 +137,32 @@ class SafetyRulesTest {
   @Test
   @DisplayName("S5 takeover before the TTL minus drift is a violation")
   void takeoverBeforeTheTtlMinusDriftIsAViolation() {
+    LongFunction<HistoryBuilder> takenAt =
+        at -> held().granted(B, 900, at, 8).lost(A, 7, at + 1, Reason.TAKEN_OVER).fault(100, 950);
+
     // 1000 ms / 1.1 after the invocation at 10 ms is 919.09 ms.
-    assertThat(
-            new HistoryBuilder()
-                .granted(A, 10, 20, 7)
-                .granted(B, 900, 919, 8)
-                .lost(A, 7, 920, Reason.TAKEN_OVER)
-                .fault(100, 950)
-                .violatedRulesAt(1_100))
-        .contains(Rule.S5);
-    assertThat(
-            new HistoryBuilder()
-                .granted(A, 10, 20, 7)
-                .granted(B, 900, 920, 8)
-                .lost(A, 7, 921, Reason.TAKEN_OVER)
-                .fault(100, 950)
-                .violatedRulesAt(1_100))
-        .isEmpty();
+    assertThat(takenAt.apply(919).violatedRulesAt(1_100)).contains(Rule.S5);
+    assertThat(takenAt.apply(920).violatedRulesAt(1_100)).isEmpty();
   }
 
   @Test
   @DisplayName("S5 TTL counts from the last confirmation unless released")
   void ttlCountsFromTheLastConfirmationUnlessReleased() {
     assertThat(
-            new HistoryBuilder()
-                .granted(A, 10, 20, 7)
+            held()
                 .granted(A, 800, 810, 7)
                 .granted(B, 900, 1_500, 8)
                 .lost(A, 7, 1_501, Reason.TAKEN_OVER)
                 .fault(100, 1_550)
                 .violatedRulesAt(1_700))
         .contains(Rule.S5);
-    assertThat(
-            new HistoryBuilder()
-                .granted(A, 10, 20, 7)
-                .released(A, 100, 300)
-                .granted(B, 150, 200, 8)
-                .violatedRulesAt(400))
-        .isEmpty();
+    assertThat(held().released(A, 100, 300).granted(B, 150, 200, 8).violatedRulesAt(400)).isEmpty();
   }
 
   @Test
   @DisplayName("S6 becoming alive again is a violation")
   void becomingAliveAgainIsAViolation() {
-    HistoryBuilder builder =
-        new HistoryBuilder().granted(A, 10, 20, 7).alive(A, 7, 30).notAlive(A, 40);
+    HistoryBuilder builder = held().alive(A, 7, 30).notAlive(A, 40);
 
     assertThat(builder.alive(A, 7, 41).violatedRulesAt(50)).contains(Rule.S6);
     assertThat(
@@ -218,34 +178,20 @@ class SafetyRulesTest {
   @Test
   @DisplayName("S6 second notification or alive sample after a loss is a violation")
   void secondNotificationOrAliveSampleAfterALossIsAViolation() {
-    HistoryBuilder builder =
-        new HistoryBuilder().fault(0, 100).granted(A, 10, 20, 7).lost(A, 7, 50, Reason.UNREACHABLE);
+    Supplier<HistoryBuilder> lost = () -> held().fault(0, 100).lost(A, 7, 50, Reason.UNREACHABLE);
 
-    assertThat(builder.lost(A, 7, 60, Reason.EXPIRED).violatedRulesAt(200))
+    assertThat(lost.get().lost(A, 7, 60, Reason.EXPIRED).violatedRulesAt(200))
         .containsExactly(Rule.S6);
-    assertThat(
-            new HistoryBuilder()
-                .fault(0, 100)
-                .granted(A, 10, 20, 7)
-                .lost(A, 7, 50, Reason.UNREACHABLE)
-                .alive(A, 7, 51)
-                .violatedRulesAt(200))
-        .containsExactly(Rule.S6);
+    assertThat(lost.get().alive(A, 7, 51).violatedRulesAt(200)).containsExactly(Rule.S6);
   }
 
   @Test
   @DisplayName("S7 hold alive after the release call is a violation")
   void holdAliveAfterTheReleaseCallIsAViolation() {
-    HistoryBuilder builder = new HistoryBuilder().granted(A, 10, 20, 7).released(A, 50, 90);
+    HistoryBuilder builder = held().released(A, 50, 90);
 
     assertThat(builder.alive(A, 7, 52).violatedRulesAt(100)).contains(Rule.S7);
-    assertThat(
-            new HistoryBuilder()
-                .granted(A, 10, 20, 7)
-                .alive(A, 7, 51)
-                .released(A, 50, 90)
-                .violatedRulesAt(100))
-        .isEmpty();
+    assertThat(held().alive(A, 7, 51).released(A, 50, 90).violatedRulesAt(100)).isEmpty();
   }
 
   @Test
@@ -260,8 +206,7 @@ class SafetyRulesTest {
   @Test
   @DisplayName("S8 only a possible hold of another owner explains a rejection")
   void onlyAPossibleHoldOfAnotherOwnerExplainsARejection() {
-    assertThat(new HistoryBuilder().granted(A, 10, 20, 7).refused(A, 30, 40).violatedRulesAt(50))
-        .contains(Rule.S8);
+    assertThat(held().refused(A, 30, 40).violatedRulesAt(50)).contains(Rule.S8);
     assertThat(new HistoryBuilder().failed(B, 10, 20, false).refused(A, 30, 40).violatedRulesAt(50))
         .isEmpty();
     assertThat(new HistoryBuilder().failed(B, 10, 20, true).refused(A, 30, 40).violatedRulesAt(50))
@@ -271,24 +216,14 @@ class SafetyRulesTest {
   @Test
   @DisplayName("S9 rejection after a completed release is a violation")
   void rejectionAfterACompletedReleaseIsAViolation() {
-    HistoryBuilder builder = new HistoryBuilder().granted(A, 10, 20, 7).released(A, 30, 40);
-
-    assertThat(builder.refused(B, 41, 50).violatedRulesAt(60)).contains(Rule.S9);
-    assertThat(
-            new HistoryBuilder()
-                .granted(A, 10, 20, 7)
-                .released(A, 30, 40)
-                .refused(B, 39, 50)
-                .violatedRulesAt(60))
-        .isEmpty();
+    assertThat(freed().refused(B, 41, 50).violatedRulesAt(60)).contains(Rule.S9);
+    assertThat(freed().refused(B, 39, 50).violatedRulesAt(60)).isEmpty();
   }
 
   @Test
   @DisplayName("S9 rejection of a waiter is checked at the end of its wait")
   void rejectionOfAWaiterIsCheckedAtTheEndOfItsWait() {
-    HistoryBuilder builder = new HistoryBuilder().granted(A, 10, 20, 7).released(A, 30, 40);
-
-    assertThat(builder.refused(B, 35, 140, 100).watchedUntil(145).violatedRulesAt(150))
+    assertThat(freed().refused(B, 35, 140, 100).watchedUntil(145).violatedRulesAt(150))
         .contains(Rule.S9);
   }
 
@@ -297,24 +232,9 @@ class SafetyRulesTest {
   void differentDigestsAtTheSameIndexAreAViolation() {
     Digest first = replica("n1", 1, 50, 0, 0, "aa");
 
-    assertThat(
-            new HistoryBuilder()
-                .and(first)
-                .and(replica("n2", 2, 50, 0, 0, "ab"))
-                .violatedRulesAt(10))
-        .containsExactly(Rule.S11);
-    assertThat(
-            new HistoryBuilder()
-                .and(first)
-                .and(replica("n1", 2, 50, 0, 0, "ab"))
-                .violatedRulesAt(10))
-        .containsExactly(Rule.S11);
-    assertThat(
-            new HistoryBuilder()
-                .and(first)
-                .and(replica("n2", 2, 50, 0, 0, "aa"))
-                .and(replica("n2", 3, 51, 0, 0, "ab"))
-                .violatedRulesAt(10))
+    assertThat(only(first, replica("n2", 2, 50, 0, 0, "ab"))).containsExactly(Rule.S11);
+    assertThat(only(first, replica("n1", 2, 50, 0, 0, "ab"))).containsExactly(Rule.S11);
+    assertThat(only(first, replica("n2", 2, 50, 0, 0, "aa"), replica("n2", 3, 51, 0, 0, "ab")))
         .isEmpty();
   }
 
@@ -323,100 +243,45 @@ class SafetyRulesTest {
   void leaseTimeDecreasingAlongTheLogIsAViolation() {
     Digest later = replica("n1", 1_000, 51, 500, 0, "ab");
 
-    assertThat(
-            new HistoryBuilder()
-                .and(later)
-                .and(replica("n2", 1_001, 50, 501, 0, "aa"))
-                .violatedRulesAt(2_000))
-        .containsExactly(Rule.S12);
-    assertThat(
-            new HistoryBuilder()
-                .and(later)
-                .and(replica("n2", 1_001, 50, 500, 0, "aa"))
-                .violatedRulesAt(2_000))
-        .isEmpty();
+    assertThat(only(later, replica("n2", 1_001, 50, 501, 0, "aa"))).containsExactly(Rule.S12);
+    assertThat(only(later, replica("n2", 1_001, 50, 500, 0, "aa"))).isEmpty();
   }
 
   @Test
   @DisplayName("S12 lease time exceeding the drift bound is a violation")
   void leaseTimeExceedingTheDriftBoundIsAViolation() {
-    assertThat(
-            new HistoryBuilder()
-                .and(replica("n1", 1_000, 50, 1_101, 0, "aa"))
-                .violatedRulesAt(2_000))
-        .containsExactly(Rule.S12);
-    assertThat(
-            new HistoryBuilder()
-                .and(replica("n1", 1_000, 50, 1_100, 0, "aa"))
-                .violatedRulesAt(2_000))
-        .isEmpty();
+    assertThat(only(replica("n1", 1_000, 50, 1_101, 0, "aa"))).containsExactly(Rule.S12);
+    assertThat(only(replica("n1", 1_000, 50, 1_100, 0, "aa"))).isEmpty();
   }
 
   @Test
   @DisplayName("S14 acknowledged grant missing from a replica is a violation")
   void acknowledgedGrantMissingFromAReplicaIsAViolation() {
-    HistoryBuilder held = new HistoryBuilder().granted(A, 10, 20, 7);
-    assertThat(held.and(replica("n2", 1_021, 50, 0, 6, "aa")).violatedRulesAt(2_000))
+    assertThat(held().and(replica("n2", 1_021, 50, 0, 6, "aa")).violatedRulesAt(2_000))
         .containsExactly(Rule.S14);
-    assertThat(
-            new HistoryBuilder()
-                .granted(A, 10, 20, 7)
-                .and(replica("n2", 1_021, 50, 0, 7, "aa"))
-                .violatedRulesAt(2_000))
-        .isEmpty();
+    assertThat(held().and(replica("n2", 1_021, 50, 0, 7, "aa")).violatedRulesAt(2_000)).isEmpty();
   }
 
   @Test
   @DisplayName("S14 replica gets time without faults to apply a grant")
   void replicaGetsTimeWithoutFaultsToApplyAGrant() {
-    assertThat(
-            new HistoryBuilder()
-                .granted(A, 10, 20, 7)
-                .and(replica("n2", 1_020, 50, 0, 6, "aa"))
-                .violatedRulesAt(2_000))
-        .isEmpty();
-    assertThat(
-            new HistoryBuilder()
-                .fault(100, 600)
-                .granted(A, 10, 20, 7)
-                .and(replica("n2", 1_520, 50, 0, 6, "aa"))
-                .violatedRulesAt(2_000))
-        .isEmpty();
-    assertThat(
-            new HistoryBuilder()
-                .fault(100, 600)
-                .granted(A, 10, 20, 7)
-                .and(replica("n2", 1_521, 50, 0, 6, "aa"))
-                .violatedRulesAt(2_000))
-        .containsExactly(Rule.S14);
+    assertThat(lacksTheGrantAt(1_020, held())).isEmpty();
+    assertThat(lacksTheGrantAt(1_520, held().fault(100, 600))).isEmpty();
+    assertThat(lacksTheGrantAt(1_521, held().fault(100, 600))).containsExactly(Rule.S14);
   }
 
   @Test
   @DisplayName("S14 restarted replica gets time to catch up")
   void restartedReplicaGetsTimeToCatchUp() {
-    assertThat(
-            new HistoryBuilder()
-                .granted(A, 10, 20, 7)
-                .life("n2", 1, 1_100, Life.Step.START)
-                .life("n2", 1, 1_110, Life.Step.READY)
-                .and(replica("n2", 2_110, 50, 0, 6, "aa"))
-                .violatedRulesAt(3_000))
-        .isEmpty();
-    assertThat(
-            new HistoryBuilder()
-                .granted(A, 10, 20, 7)
-                .life("n2", 1, 1_100, Life.Step.START)
-                .life("n2", 1, 1_110, Life.Step.READY)
-                .and(replica("n2", 2_111, 50, 0, 6, "aa"))
-                .violatedRulesAt(3_000))
-        .containsExactly(Rule.S14);
+    assertThat(lacksTheGrantAt(2_110, restarted())).isEmpty();
+    assertThat(lacksTheGrantAt(2_111, restarted())).containsExactly(Rule.S14);
   }
 
   /** Part of a real run, in which n1 was still catching up 10 s after it was ready. */
   @Test
   @DisplayName("S14 slow catch-up after a restart is no violation")
   void slowCatchUpAfterARestartIsNoViolation() throws Exception {
-    Path history = Path.of(getClass().getResource("slow-catch-up.jsonl.gz").toURI());
+    Path history = Histories.recorded("slow-catch-up");
 
     Verdict.Score score = HistoryChecker.check(history).verdict().rules().get(Rule.S14);
 
@@ -437,16 +302,28 @@ class SafetyRulesTest {
   void onlyAFirstCatchUpThatAdvancesGetsMoreTime(
       String name, long firstAt, long token, long secondAt, long index, boolean violates) {
     HistoryBuilder history =
-        new HistoryBuilder()
-            .granted(A, 10, 20, 7)
-            .life("n2", 1, 1_100, Life.Step.START)
-            .life("n2", 1, 1_110, Life.Step.READY)
+        restarted()
             .and(replica("n2", firstAt, 50, 0, token, "aa"))
             .granted(C, 3_000, 3_010, 8)
             .and(replica("n3", 3_020, 60, 0, 8, "bb"))
             .and(replica("n2", secondAt, index, 0, token, "aa"));
 
     assertThat(history.violatedRulesAt(12_000).contains(Rule.S14)).as(name).isEqualTo(violates);
+  }
+
+  private static HistoryBuilder restarted() {
+    return held().life("n2", 1, 1_100, Life.Step.START).life("n2", 1, 1_110, Life.Step.READY);
+  }
+
+  private static Set<Rule> lacksTheGrantAt(long at, HistoryBuilder history) {
+    return history.and(replica("n2", at, 50, 0, 6, "aa")).violatedRulesAt(3_000);
+  }
+
+  /** Returns the rules that a history of only these events violates. */
+  private static Set<Rule> only(HistoryEvent... events) {
+    HistoryBuilder history = new HistoryBuilder();
+    List.of(events).forEach(history::and);
+    return history.violatedRulesAt(2_000);
   }
 
   private static Digest replica(
@@ -457,12 +334,9 @@ class SafetyRulesTest {
   @Test
   @DisplayName("S17 accepted stale token or lost write is a violation")
   void acceptedStaleTokenOrLostWriteIsAViolation() {
-    assertThat(new HistoryBuilder().and(write(7, 1)).and(write(6, 2)).violatedRulesAt(10))
-        .containsExactly(Rule.S17);
-    assertThat(new HistoryBuilder().and(write(7, 1)).and(write(7, 1)).violatedRulesAt(10))
-        .containsExactly(Rule.S17);
-    assertThat(new HistoryBuilder().and(write(6, 1)).and(write(7, 2)).violatedRulesAt(10))
-        .isEmpty();
+    assertThat(only(write(7, 1), write(6, 2))).containsExactly(Rule.S17);
+    assertThat(only(write(7, 1), write(7, 1))).containsExactly(Rule.S17);
+    assertThat(only(write(6, 1), write(7, 2))).isEmpty();
   }
 
   private static Guarded write(long token, long count) {
@@ -472,11 +346,7 @@ class SafetyRulesTest {
   @Test
   @DisplayName("H1 duplicate return or return before invocation is a violation")
   void duplicateReturnOrReturnBeforeInvocationIsAViolation() {
-    assertThat(
-            new HistoryBuilder()
-                .granted(A, 10, 20, 7)
-                .and(Return.granted(nanos(25), 1, 7))
-                .violatedRulesAt(30))
+    assertThat(held().and(Return.granted(nanos(25), 1, 7)).violatedRulesAt(30))
         .containsExactly(Rule.H1);
     assertThat(new HistoryBuilder().granted(A, 30, 20, 7).violatedRulesAt(40)).contains(Rule.H1);
   }

@@ -2,13 +2,12 @@ package io.leasehold.harness.check;
 
 import static io.leasehold.harness.check.HistoryBuilder.A;
 import static io.leasehold.harness.check.HistoryBuilder.B;
+import static io.leasehold.harness.check.HistoryBuilder.held;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.LeaseLost.Reason;
 import io.leasehold.harness.check.history.HistoryEvent.Fault;
 import io.leasehold.harness.check.history.HistoryEvent.Task.Moment;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.DisplayName;
@@ -19,8 +18,7 @@ class SingletonTasksTest {
 
   /** A's task 1 runs with token 7 from 20 ms, and was last alive at 700 ms. */
   private static HistoryBuilder firstTask() {
-    return new HistoryBuilder()
-        .granted(A, 10, 20, 7)
+    return held()
         .task(A, 1, 7, 20, Moment.START)
         .task(A, 1, 7, 30, Moment.ALIVE)
         .task(A, 1, 7, 700, Moment.ALIVE);
@@ -85,15 +83,10 @@ class SingletonTasksTest {
   @Test
   @DisplayName("S18 overlap report shows the steps of both tasks")
   void overlapReportShowsTheStepsOfBothTasks() {
-    StringWriter out = new StringWriter();
+    HistoryBuilder overlap =
+        takeover().task(A, 1, 7, 2_031, Moment.ALIVE).lost(A, 7, 2_032, Reason.EXPIRED);
 
-    takeover()
-        .task(A, 1, 7, 2_031, Moment.ALIVE)
-        .lost(A, 7, 2_032, Reason.EXPIRED)
-        .checkAt(6_000)
-        .print(new PrintWriter(out));
-
-    assertThat(out.toString())
+    assertThat(Histories.text(overlap.checkAt(6_000)))
         .contains(
             "FAILED: S18",
             "two tasks were alive at once, with tokens 7 and 8",

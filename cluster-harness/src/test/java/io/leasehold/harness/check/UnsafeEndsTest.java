@@ -3,6 +3,7 @@ package io.leasehold.harness.check;
 import static io.leasehold.harness.check.HistoryBuilder.A;
 import static io.leasehold.harness.check.HistoryBuilder.B;
 import static io.leasehold.harness.check.HistoryBuilder.C;
+import static io.leasehold.harness.check.HistoryBuilder.held;
 import static io.leasehold.harness.check.HistoryBuilder.nanos;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -143,8 +144,7 @@ final class UnsafeEndsTest {
   void reclaimMayBypassWaitersAndItsVictimMayReleaseBeforeItLearnsOfIt() {
     Handle other = new Handle("n2", 1, "b", "scanner");
     HistoryBuilder history =
-        new HistoryBuilder()
-            .granted(A, 10, 20, 7)
+        held()
             .granted(B, 30, 210, 10, 5_000)
             .granted(other, 40, 50, 8)
             .and(reclaim(A_RESTARTED, 120))

@@ -1,5 +1,6 @@
 package io.leasehold.harness.check;
 
+import static io.leasehold.harness.check.Histories.text;
 import static io.leasehold.harness.check.HistoryBuilder.A;
 import static io.leasehold.harness.check.HistoryBuilder.nanos;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -8,8 +9,6 @@ import io.leasehold.harness.check.history.HistoryEvent;
 import io.leasehold.harness.check.history.HistoryEvent.Fault;
 import io.leasehold.harness.check.history.HistoryEvent.Mark;
 import io.leasehold.harness.check.history.HistoryHeader;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -132,11 +131,5 @@ final class VerdictTextTest {
     int id = events.size();
     events.add(new Fault(nanos(from), id, true, kind, List.of("n1"), Map.of(), true, true, ""));
     events.add(new Fault(nanos(to), id, false, kind, List.of("n1"), Map.of(), true, true, ""));
-  }
-
-  private static String text(Judgement judgement, boolean safetyOnly) {
-    StringWriter out = new StringWriter();
-    judgement.print(new PrintWriter(out), safetyOnly);
-    return out.toString();
   }
 }

@@ -3,6 +3,7 @@ package io.leasehold.harness.check;
 import static io.leasehold.harness.check.HistoryBuilder.A;
 import static io.leasehold.harness.check.HistoryBuilder.B;
 import static io.leasehold.harness.check.HistoryBuilder.C;
+import static io.leasehold.harness.check.HistoryBuilder.held;
 import static io.leasehold.harness.check.HistoryBuilder.nanos;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -14,8 +15,6 @@ import io.leasehold.harness.check.history.HistoryEvent.Invoke;
 import io.leasehold.harness.check.history.HistoryEvent.Life.Step;
 import io.leasehold.harness.check.history.HistoryEvent.Read;
 import io.leasehold.harness.check.history.HistoryEvent.Return;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -26,7 +25,7 @@ final class WatchRulesTest {
 
   /** A holds token 7 from 20 ms, and has released it by 110 ms. */
   private static HistoryBuilder released() {
-    return new HistoryBuilder().granted(A, 10, 20, 7).alive(A, 7, 30, 99).released(A, 100, 110);
+    return held().alive(A, 7, 30, 99).released(A, 100, 110);
   }
 
   private static Set<Rule> violated(HistoryBuilder history) {
@@ -94,8 +93,7 @@ final class WatchRulesTest {
   }
 
   private static HistoryBuilder grantedToKilledWaiter(Kind ending) {
-    return new HistoryBuilder()
-        .granted(A, 10, 20, 7)
+    return held()
         .and(Invoke.acquire(nanos(30), CALL, B, nanos(1_000), nanos(2_000)))
         .life(B.node(), 1, 50, Step.KILL)
         .refused(new Handle(B.node(), 2, B.owner(), B.lease()), 60, 70)
@@ -114,11 +112,10 @@ final class WatchRulesTest {
             .watchedUntil(4_000)
             .checkAt(5_000);
 
-    StringWriter text = new StringWriter();
-    restarted.print(new PrintWriter(text));
     assertThat(restarted.verdict().violations()).isEmpty();
     assertThat(restarted.verdict().rules().get(Rule.S8)).isEqualTo(new Score(0, 0));
-    assertThat(text.toString()).contains("no watch covered 1 of the rejections of lease printer");
+    assertThat(Histories.text(restarted))
+        .contains("no watch covered 1 of the rejections of lease printer");
   }
 
   private static HistoryBuilder rejectedAfterAnUnknownCall() {
@@ -169,7 +166,7 @@ final class WatchRulesTest {
 
   @Test
   void missingLossViolatesSafetyOnceTheProcessHasCompletedALaterCall() {
-    HistoryBuilder lost = new HistoryBuilder().granted(A, 10, 20, 7).notAlive(A, 100);
+    HistoryBuilder lost = held().notAlive(A, 100);
 
     assertThat(lost.violatedRulesAt(400)).containsExactly(Rule.L10);
     assertThat(lost.released(A, 300, 310).violatedRulesAt(400)).containsExactly(Rule.S13);
@@ -186,10 +183,8 @@ final class WatchRulesTest {
 
   @Test
   void waitMustLastItsLengthLessTheDrift() {
-    assertThat(violated(new HistoryBuilder().granted(A, 10, 20, 7).refused(B, 100, 999, 1_000)))
-        .containsExactly(Rule.S23);
-    assertThat(violated(new HistoryBuilder().granted(A, 10, 20, 7).refused(B, 100, 1_000, 1_000)))
-        .isEmpty();
+    assertThat(violated(held().refused(B, 100, 999, 1_000))).containsExactly(Rule.S23);
+    assertThat(violated(held().refused(B, 100, 1_000, 1_000))).isEmpty();
   }
 
   @Test
@@ -221,7 +216,7 @@ final class WatchRulesTest {
   }
 
   private static HistoryBuilder revoked() {
-    return new HistoryBuilder().granted(A, 10, 20, 7).revoked(C, 100, 110, 7, false);
+    return held().revoked(C, 100, 110, 7, false);
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.leasehold.harness.deploy;
 
+import static io.leasehold.harness.Waiting.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -168,9 +169,7 @@ final class DeploymentIT {
     scheduler.addHost("c");
 
     for (List<String> voters : clusters) {
-      await()
-          .atMost(Duration.ofMinutes(1))
-          .untilAsserted(() -> assertThat(scheduler.hostOf(voters.get(2))).hasValue("c"));
+      eventually(() -> assertThat(scheduler.hostOf(voters.get(2))).hasValue("c"));
     }
   }
 

@@ -1,20 +1,24 @@
 package io.leasehold.harness.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
-import java.util.List;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.AutoClose;
-import java.time.Duration;
-import static org.awaitility.Awaitility.await;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "starts the POSIX program sh")
 final class ChildProcessTest {
 
   @AutoClose private final Processes processes = new Processes(Duration.ofMinutes(1));
 
-  private ChildProcess shell(String script) { return processes.start("child", Program.of("sh", "-c", script)); }
+  private ChildProcess shell(String script) {
+    return processes.start("child", Program.of("sh", "-c", script));
+  }
 
   @Test
   void requestSkipsOtherOutputAndEveryRequestAfterTheExitFails() {

@@ -209,7 +209,9 @@ final class NodeStartIT {
   private Program program(Map<String, ?> changes) {
     List<Object> arguments = new ArrayList<>(n1.arguments());
     changes.forEach((flag, value) -> arguments.set(arguments.indexOf(flag) + 1, value));
-    return leasehold(arguments, "--end-with-stdin").options(NodePlan.SMALL_JVM).withoutVariables("LEASEHOLD_.*");
+    return leasehold(arguments, "--end-with-stdin")
+        .options(NodePlan.SMALL_JVM)
+        .withoutVariables("LEASEHOLD_.*");
   }
 
   private void assertFailure(Map<String, ?> changes, int code, String part) {

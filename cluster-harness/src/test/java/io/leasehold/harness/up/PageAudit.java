@@ -1,7 +1,5 @@
 package io.leasehold.harness.up;
 
-import static java.util.Objects.requireNonNull;
-
 import io.leasehold.harness.Browser;
 import java.util.ArrayList;
 import java.util.List;
@@ -71,7 +69,7 @@ final class PageAudit {
 
   /** Returns the texts with insufficient contrast, each with its ratio. */
   List<String> lowContrasts() {
-    return strings(browser.run(LOW_CONTRASTS));
+    return browser.strings(LOW_CONTRASTS);
   }
 
   /** Returns the controls without an accessible name. */
@@ -88,56 +86,49 @@ final class PageAudit {
 
   /** Returns duplicate button names, which a screen reader user could not tell apart. */
   List<String> ambiguousButtons() {
-    return strings(
-        browser.run(
-            """
-            const names = [...document.querySelectorAll('button')]
-                .map((button) => button.getAttribute('aria-label') || button.textContent);
-            return names.filter((name, index) => names.indexOf(name) !== index);
-            """));
+    return browser.strings(
+        """
+        const names = [...document.querySelectorAll('button')]
+            .map((button) => button.getAttribute('aria-label') || button.textContent);
+        return names.filter((name, index) => names.indexOf(name) !== index);
+        """);
   }
 
   /** Returns duplicate ids, references to missing ids, and skipped heading levels. */
   List<String> brokenStructure() {
-    return strings(
-        browser.run(
-            """
-            const broken = [];
-            const ids = [...document.querySelectorAll('[id]')].map((e) => e.id);
-            broken.push(...ids.filter((id, index) => ids.indexOf(id) !== index));
-            for (const e of document.querySelectorAll('[aria-labelledby]')) {
-              if (!ids.includes(e.getAttribute('aria-labelledby'))) broken.push(e.outerHTML);
-            }
-            let level = 0;
-            for (const h of document.querySelectorAll('h1, h2, h3')) {
-              const next = Number(h.tagName[1]);
-              if (next > level + 1) broken.push(h.outerHTML);
-              level = next;
-            }
-            if (!document.documentElement.lang) broken.push('no language');
-            return broken;
-            """));
+    return browser.strings(
+        """
+        const broken = [];
+        const ids = [...document.querySelectorAll('[id]')].map((e) => e.id);
+        broken.push(...ids.filter((id, index) => ids.indexOf(id) !== index));
+        for (const e of document.querySelectorAll('[aria-labelledby]')) {
+          if (!ids.includes(e.getAttribute('aria-labelledby'))) broken.push(e.outerHTML);
+        }
+        let level = 0;
+        for (const h of document.querySelectorAll('h1, h2, h3')) {
+          const next = Number(h.tagName[1]);
+          if (next > level + 1) broken.push(h.outerHTML);
+          level = next;
+        }
+        if (!document.documentElement.lang) broken.push('no language');
+        return broken;
+        """);
   }
 
   /** Returns the elements that require horizontal scrolling. */
   List<String> tooWide() {
-    return strings(
-        browser.run(
-            """
-            const isTooWide = document.documentElement.scrollWidth > window.innerWidth;
-            return [...document.body.querySelectorAll('*')]
-                .filter((e) => (isTooWide && e.getBoundingClientRect().right > window.innerWidth)
-                    || (e.scrollWidth > e.clientWidth
-                        && ['auto', 'scroll'].includes(getComputedStyle(e).overflowX)))
-                .map((e) => e.outerHTML.slice(0, 100));
-            """));
+    return browser.strings(
+        """
+        const isTooWide = document.documentElement.scrollWidth > window.innerWidth;
+        return [...document.body.querySelectorAll('*')]
+            .filter((e) => (isTooWide && e.getBoundingClientRect().right > window.innerWidth)
+                || (e.scrollWidth > e.clientWidth
+                    && ['auto', 'scroll'].includes(getComputedStyle(e).overflowX)))
+            .map((e) => e.outerHTML.slice(0, 100));
+        """);
   }
 
   private static boolean isBlank(@Nullable String name) {
     return name == null || name.isBlank();
-  }
-
-  private static List<String> strings(@Nullable Object list) {
-    return ((List<?>) requireNonNull(list)).stream().map(String::valueOf).toList();
   }
 }

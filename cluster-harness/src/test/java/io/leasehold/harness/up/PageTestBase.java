@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.TestInstance;
@@ -32,7 +33,7 @@ abstract class PageTestBase {
   static final List<String> NODES = List.of("n1", "n2", "n3");
 
   Path temporary;
-  Browser browser;
+  @AutoClose Browser browser;
   PageAudit audit;
   UpProcess up;
 
@@ -46,9 +47,7 @@ abstract class PageTestBase {
 
   @AfterAll
   void stop() {
-    if (browser != null) {
-      browser.close();
-    }
+
     if (up != null) {
       up.terminate();
     }
@@ -126,6 +125,27 @@ abstract class PageTestBase {
     fill("ttl", ttl);
     fill("wait", wait);
     activate("Acquire");
+  }
+
+  /** Acquires a free lease, and waits until the page shows its holder. */
+  void hold(String lease, String owner, String node, String ttl) {
+    acquire(lease, owner, node, ttl, "0s");
+    awaitText("#said", owner + " on " + node + " holds \"" + lease + "\"");
+    awaitText("#leases", lease);
+  }
+
+  /** Applies an action such as "Kill" to a node, and waits until the page shows this state. */
+  void act(String action, String node, String state) {
+    activate(action + " " + node);
+    awaitText(pill(node), state);
+  }
+
+  static String pill(String node) {
+    return card(node) + " .pill";
+  }
+
+  static String card(String node) {
+    return "article[aria-labelledby='node-" + node + "']";
   }
 
   /** Uses the keyboard, because a pointer misses a button that a live update has just moved. */

@@ -36,8 +36,7 @@ final class UpPageAccuracyIT extends PageTestBase {
   void doubleClickOnReleaseSparesTheRowThatMovesIntoItsPlace() {
     acquire("door-1", "a", "n1", "1m", "0s");
     awaitText("#said", "holds \"door-1\"");
-    acquire("door-2", "a", "n1", "1m", "0s");
-    awaitText("#leases", "door-2");
+    hold("door-2", "a", "n1", "1m");
 
     doubleClick("Release door-1", "Release door-2", () -> awaitText("#lease-count", "1 held"));
   }
@@ -69,10 +68,8 @@ final class UpPageAccuracyIT extends PageTestBase {
   @Test
   void runningNodesDoNotLeaveTheWorkersWithoutAQuorum() {
     awaitShares(Map.of("n1", 8L, "n2", 8L, "n3", 8L));
-    activate("Kill n2");
-    awaitText(pill("n2"), "down");
-    activate("Pause n3");
-    awaitText(pill("n3"), "paused");
+    act("Kill", "n2", "down");
+    act("Pause", "n3", "paused");
     await("n1 has had no quorum for longer than its worker's TTL")
         .during(Duration.ofSeconds(4))
         .atMost(PATIENCE)
@@ -167,9 +164,7 @@ final class UpPageAccuracyIT extends PageTestBase {
     List<String> others = NODES.stream().filter(id -> !id.equals(killed)).toList();
     recordTexts("#nodes");
 
-    activate("Kill " + killed);
-
-    awaitText(pill(killed), "down");
+    act("Kill", killed, "down");
     await("a node warns about the killed one")
         .atMost(PATIENCE)
         .until(() -> others.stream().anyMatch(id -> healthWarning(id).contains("TLS")));
@@ -229,10 +224,8 @@ final class UpPageAccuracyIT extends PageTestBase {
 
   @Test
   void leaseOfARestartedNodeNamesTheEarlierProcessAndIsSaidToExpire() {
-    acquire("orphaned", "a", "n1", "2m", "0s");
-    awaitText("#leases", "orphaned");
-    activate("Kill n1");
-    awaitText(pill("n1"), "down");
+    hold("orphaned", "a", "n1", "2m");
+    act("Kill", "n1", "down");
     activate("Start n1");
     awaitText("#summary", "3 of 3 nodes serving");
     await().atMost(PATIENCE).until(() -> isEnabled("Release orphaned"));
@@ -297,9 +290,7 @@ final class UpPageAccuracyIT extends PageTestBase {
 
   @Test
   void leaseNamedLikeThoseOfTheLoadIsShown() {
-    acquire("load-1", "load", "n1", "1m", "0s");
-
-    awaitText("#leases", "load-1");
+    hold("load-1", "load", "n1", "1m");
     awaitText("#events", "\"load-1\" granted to load on n1");
   }
 
@@ -353,15 +344,7 @@ final class UpPageAccuracyIT extends PageTestBase {
     return newestFirst.substring(0, Math.max(0, newestFirst.indexOf(event)));
   }
 
-  private static String pill(String node) {
-    return card(node) + " .pill";
-  }
-
   private static String note(String node) {
     return card(node) + " .why";
-  }
-
-  private static String card(String node) {
-    return "article[aria-labelledby='node-" + node + "']";
   }
 }

@@ -36,7 +36,7 @@ final class UpPageIT extends PageTestBase {
 
     browser.button("Kill " + holder).click();
 
-    awaitText("article[aria-labelledby='node-" + holder + "']", "down");
+    awaitText(pill(holder), "down");
     awaitText("#events", "\"printer\" expired: billing on " + holder);
     awaitText("#events", "\"printer\" granted to reports on " + waiter);
     awaitText("#leases .holder", "reports on " + waiter);
@@ -73,7 +73,7 @@ final class UpPageIT extends PageTestBase {
     activate("Kill " + waiter);
     awaitText("#events", "unknown whether killed on " + waiter + " acquires");
     awaitText("#failed", "acquires \"plotter\": the node is down");
-    awaitText("article[aria-labelledby='node-" + waiter + "'] .pill", "down");
+    awaitText(pill(waiter), "down");
     assertThat(recordedTexts()).contains("The process was killed.").doesNotContain("--http");
 
     activate("Revoke plotter");
@@ -109,12 +109,9 @@ final class UpPageIT extends PageTestBase {
 
   @Test
   void pagePassesAccessibilityChecks() {
-    acquire("audited", "archive", "n1", "30s", "0s");
-    awaitText("#leases", "audited");
-    activate("Pause n2");
-    awaitText("article[aria-labelledby='node-n2']", "paused");
-    activate("Partition n3");
-    awaitText("article[aria-labelledby='node-n3']", "partitioned");
+    hold("audited", "archive", "n1", "30s");
+    act("Pause", "n2", "paused");
+    act("Partition", "n3", "partitioned");
 
     assertThat(audit.namelessControls()).isEmpty();
     assertThat(audit.ambiguousButtons()).isEmpty();
@@ -127,8 +124,7 @@ final class UpPageIT extends PageTestBase {
     assertThat(browser.button("Revoke audited").isDisplayed()).isTrue();
     browser.screenshot("telephone-dark");
     browser.width(1280);
-    activate("Resume n2");
-    awaitText("article[aria-labelledby='node-n2'] .pill", "serving");
+    act("Resume", "n2", "serving");
     activate("Heal n3");
     awaitText("#summary", "3 of 3 nodes serving");
   }
@@ -139,8 +135,7 @@ final class UpPageIT extends PageTestBase {
     awaitText("#leases", "indexer on n1");
     assertThat(isEnabled("Release kept")).isTrue();
     assertThat(isEnabled("Revoke kept")).isTrue();
-    activate("Kill n2");
-    awaitText("article[aria-labelledby='node-n2']", "down");
+    act("Kill", "n2", "down");
     assertThat(isEnabled("Start n2")).isTrue();
     assertThat(isEnabled("Pause n2")).isFalse();
     assertThat(isEnabled("Partition n2")).isFalse();

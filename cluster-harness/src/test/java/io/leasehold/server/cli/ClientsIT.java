@@ -1,5 +1,6 @@
 package io.leasehold.server.cli;
 
+import static io.leasehold.harness.Waiting.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -43,11 +44,9 @@ final class ClientsIT {
                     job.timedLease(name, "job").orElseThrow().acquire(Duration.ofDays(1))))
             .isTrue();
       }
-      await()
-          .atMost(TIMEOUT)
-          .untilAsserted(() ->
-              assertThat(Responses.await(member.health()).reason())
-                  .contains("identity client uses 4 of its quota"));
+      eventually(() ->
+          assertThat(Responses.await(member.health()).reason())
+              .contains("identity client uses 4 of its quota"));
 
       Run clients = Run.in(variables, "clients", "--json");
       assertThat(clients.out())
@@ -59,11 +58,8 @@ final class ClientsIT {
     }
     try (RaftLeases member = RaftLeases.start(config)) {
       await().atMost(TIMEOUT).until(() -> Responses.await(member.health()).serves());
-      await()
-          .atMost(TIMEOUT)
-          .untilAsserted(() ->
-              assertThat(Run.in(variables, "clients").out())
-                  .containsPattern("client +0 +\\d +2 +0"));
+      eventually(() ->
+          assertThat(Run.in(variables, "clients").out()).containsPattern("client +0 +\\d +2 +0"));
     }
   }
 }

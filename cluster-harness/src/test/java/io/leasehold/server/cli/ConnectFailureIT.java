@@ -1,7 +1,7 @@
 package io.leasehold.server.cli;
 
+import static io.leasehold.harness.Waiting.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.leasehold.Lease;
 import io.leasehold.LeaseSettings;
@@ -54,13 +54,11 @@ final class ConnectFailureIT {
 
       cluster.stop("n3");
       cluster.stop("n2");
-      await()
-          .atMost(Duration.ofSeconds(30))
-          .untilAsserted(() -> {
-            Run down = Run.in(ops, "status");
-            assertThat(down.code()).isEqualTo(1);
-            assertThat(down.out()).contains("is not serving", "NOT_SERVING", "UNREACHABLE");
-          });
+      eventually(() -> {
+        Run down = Run.in(ops, "status");
+        assertThat(down.code()).isEqualTo(1);
+        assertThat(down.out()).contains("is not serving", "NOT_SERVING", "UNREACHABLE");
+      });
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.leasehold.server.cli;
 
+import static io.leasehold.harness.Waiting.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -86,22 +87,17 @@ final class ConnectIT {
               Responses.await(
                   app.lease(LeaseSettings.of("counted", "a", Duration.ofMinutes(1))).acquire()))
           .isTrue();
-      await()
-          .atMost(Duration.ofSeconds(30))
-          .untilAsserted(
-              () -> assertThat(succeed("clients")).containsPattern("app +1 +\\d+ +1 +0"));
+      eventually(() -> assertThat(succeed("clients")).containsPattern("app +1 +\\d+ +1 +0"));
       assertThat(as("app", "clients").err()).contains("client-monitors");
     }
   }
 
   @Test
   void threeVotersTolerateOneFailure() {
-    await()
-        .atMost(Duration.ofSeconds(30))
-        .untilAsserted(() ->
-            assertThat(succeed("status", "--require-tolerance=1", "--json").lines())
-                .hasSize(3)
-                .allMatch(line -> line.endsWith(",\"failureTolerance\":1}")));
+    eventually(() ->
+        assertThat(succeed("status", "--require-tolerance=1", "--json").lines())
+            .hasSize(3)
+            .allMatch(line -> line.endsWith(",\"failureTolerance\":1}")));
     assertThat(as("ops", "status", "--require-tolerance=2").code()).isOne();
   }
 

@@ -1,5 +1,6 @@
 package io.leasehold.server.cli;
 
+import static io.leasehold.harness.Waiting.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -99,10 +100,8 @@ final class JobsCommandIT {
           .isEqualTo(
               "{\"name\":\"bill\",\"request\":{\"action\":\"RUN\",\"tick\":\"%s\"},\"done\":false,\"dropped\":null}\n"
                   .formatted(FIRST));
-      await()
-          .atMost(Duration.ofSeconds(60))
-          .untilAsserted(() ->
-              assertThat(succeed("jobs")).containsPattern("web-1 +IDLE +" + FIRST + " +SUCCEEDED"));
+      eventually(() ->
+          assertThat(succeed("jobs")).containsPattern("web-1 +IDLE +" + FIRST + " +SUCCEEDED"));
     }
     assertThat(succeeded).containsExactly(FIRST, FIRST);
 
@@ -135,11 +134,8 @@ final class JobsCommandIT {
     runUntil(Instant.parse("2999-01-01T00:00:00Z"), JobInfo.Outcome.SUCCEEDED);
     try (Singleton _ = start(FIRST)) {
       succeed("jobs", "run", "bill", "--tick=2020-01-01T00:00+01:00");
-      await()
-          .atMost(Duration.ofSeconds(60))
-          .untilAsserted(() ->
-              assertThat(succeed("jobs"))
-                  .contains("refused to run 2019-12-31T23:00:00Z", "--force"));
+      eventually(() ->
+          assertThat(succeed("jobs")).contains("refused to run 2019-12-31T23:00:00Z", "--force"));
     }
 
     Run kept = as("ops", "jobs", "remove", "bill");

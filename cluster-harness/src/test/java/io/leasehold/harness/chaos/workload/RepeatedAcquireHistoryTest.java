@@ -58,14 +58,7 @@ final class RepeatedAcquireHistoryTest {
       List<Map<String, Object>> responses, boolean revoked) throws Exception {
     Path file = directory.resolve("history.jsonl");
     HistoryHeader header =
-        new HistoryHeader(
-            HistoryHeader.FORMAT,
-            1,
-            "test",
-            "",
-            List.of("c1"),
-            HistoryHeader.Parameters.defaults(),
-            Map.of());
+        HistoryHeader.of(1, "test", List.of("c1"), HistoryHeader.Parameters.defaults());
     try (HistoryWriter writer = HistoryWriter.create(file, header)) {
       VirtualTime time = new VirtualTime();
       long origin = time.nanos();
