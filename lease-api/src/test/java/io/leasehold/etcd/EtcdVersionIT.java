@@ -23,7 +23,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
@@ -40,16 +40,11 @@ final class EtcdVersionIT {
 
   private final VirtualTime time = new VirtualTime();
   private final AtomicReference<String> version = new AtomicReference<>("3.5.12");
-  private EtcdProcess etcd;
+  @AutoClose private EtcdProcess etcd;
 
   @BeforeEach
   void start(@TempDir Path directory) {
     etcd = EtcdProcess.start(directory);
-  }
-
-  @AfterEach
-  void stop() {
-    etcd.close();
   }
 
   @Test

@@ -12,7 +12,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,15 +22,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class FencingTableTest {
 
   private final FencingTable fencing = new FencingTable("fencing");
-  private final Database database;
+  @AutoClose private final Database database;
 
   FencingTableTest() throws SQLException {
     database = Database.create();
-  }
-
-  @AfterEach
-  void close() throws SQLException {
-    database.close();
   }
 
   private Connection begin() throws SQLException {

@@ -25,7 +25,7 @@ import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
@@ -42,18 +42,11 @@ final class KubernetesFaultsIT {
 
   @TempDir static Path directory;
 
-  private static ApiServer server;
+  @AutoClose private static ApiServer server;
 
   @BeforeAll
   static void start() throws Exception {
     server = ApiServer.start(directory);
-  }
-
-  @AfterAll
-  static void shutDown() {
-    if (server != null) {
-      server.close();
-    }
   }
 
   @Test

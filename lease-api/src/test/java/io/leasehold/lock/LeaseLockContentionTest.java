@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.Timeout.ThreadMode;
@@ -26,17 +26,12 @@ final class LeaseLockContentionTest {
   private static final LeaseSettings PRINTER =
       LeaseSettings.of("printer", "a", Duration.ofSeconds(30)).withAcquireRetries(1);
 
-  private final InMemoryCluster cluster = InMemoryCluster.inRealTime();
+  @AutoClose private final InMemoryCluster cluster = InMemoryCluster.inRealTime();
   private final LeaseLock lock = new LeaseLock(cluster.node("n1").lease(PRINTER));
   private final LeaseLock other = new LeaseLock(cluster.node("n2").lease(PRINTER));
 
   /** Guarded only by the lock under test. */
   private int count;
-
-  @AfterEach
-  void close() {
-    cluster.close();
-  }
 
   private boolean isFree() {
     return cluster.node("n3").inspector().find("printer").toCompletableFuture().join().isEmpty();

@@ -10,19 +10,13 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 final class PartitionFaultsTest {
 
-  private final Group group = new Group();
-  private final Warnings warnings = Warnings.about("orders");
-
-  @AfterEach
-  void close() {
-    warnings.close();
-    group.close();
-  }
+  @AutoClose private final Group group = new Group();
+  @AutoClose private final Warnings warnings = Warnings.about("orders");
 
   @Test
   void taskThatNeverStopsDelaysOnlyItsOwnPartitionAndKeepsItsLease() {

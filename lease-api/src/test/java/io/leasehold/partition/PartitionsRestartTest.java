@@ -3,17 +3,12 @@ package io.leasehold.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 final class PartitionsRestartTest {
 
-  private final Group group = new Group();
-
-  @AfterEach
-  void close() {
-    group.close();
-  }
+  @AutoClose private final Group group = new Group();
 
   @Test
   void builtWorkerJoinsOnlyWhenStartedAndIgnoresLaterBuilderChanges() {

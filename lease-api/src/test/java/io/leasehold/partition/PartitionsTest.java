@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /** Arguments, and blocking tasks in real time. */
@@ -24,12 +24,7 @@ final class PartitionsTest {
   private static final LeaseSettings SETTINGS =
       LeaseSettings.of("orders", "a", Duration.ofHours(1));
 
-  private final InMemoryLeases leases = InMemoryLeases.create();
-
-  @AfterEach
-  void close() {
-    leases.close();
-  }
+  @AutoClose private final InMemoryLeases leases = InMemoryLeases.create();
 
   @Test
   void closeCancelsTheTasksAndWaitsForTheirLastCheckpoint() {

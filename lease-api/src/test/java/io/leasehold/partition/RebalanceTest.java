@@ -11,19 +11,13 @@ import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 final class RebalanceTest {
 
-  private final Group group = new Group();
-  private final Warnings warnings = Warnings.about("orders");
-
-  @AfterEach
-  void close() {
-    warnings.close();
-    group.close();
-  }
+  @AutoClose private final Group group = new Group();
+  @AutoClose private final Warnings warnings = Warnings.about("orders");
 
   @Test
   void singleWorkerTakesAllPartitionsEvenIfTheyExceedItsConcurrentAcquireLimit() {

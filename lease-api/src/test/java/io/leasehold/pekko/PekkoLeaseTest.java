@@ -23,7 +23,7 @@ import org.apache.pekko.coordination.lease.LeaseException;
 import org.apache.pekko.coordination.lease.LeaseTimeoutException;
 import org.apache.pekko.coordination.lease.javadsl.Lease;
 import org.apache.pekko.coordination.lease.javadsl.LeaseProvider;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -35,14 +35,9 @@ final class PekkoLeaseTest {
 
   private static final Duration NANO = Duration.ofNanos(1);
 
-  private final PekkoNodes nodes = new PekkoNodes();
+  @AutoClose private final PekkoNodes nodes = new PekkoNodes();
   private final InMemoryCluster cluster = nodes.cluster();
   private final VirtualTime time = nodes.time();
-
-  @AfterEach
-  void end() {
-    nodes.close();
-  }
 
   private static CompletableFuture<Boolean> acquire(Lease lease) {
     return lease.acquire().toCompletableFuture();

@@ -15,7 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.coordination.lease.LeaseException;
 import org.apache.pekko.coordination.lease.javadsl.Lease;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -23,14 +23,9 @@ import org.junit.jupiter.api.Test;
  */
 final class PekkoLossTest {
 
-  private final PekkoNodes nodes = new PekkoNodes();
+  @AutoClose private final PekkoNodes nodes = new PekkoNodes();
   private final InMemoryCluster cluster = nodes.cluster();
   private final VirtualTime time = nodes.time();
-
-  @AfterEach
-  void end() {
-    nodes.close();
-  }
 
   private void revoke(String name) {
     long token = nodes.stored(name).orElseThrow().fencingToken();

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 final class SingletonTest {
@@ -27,14 +27,9 @@ final class SingletonTest {
   private static final Duration SHORTEST_RETRY = Duration.ofSeconds(4);
 
   private final VirtualTime time = new VirtualTime();
-  private final InMemoryCluster cluster = InMemoryCluster.onVirtualTime(time);
+  @AutoClose private final InMemoryCluster cluster = InMemoryCluster.onVirtualTime(time);
   private final Job job1 = new Job();
   private final Job job2 = new Job();
-
-  @AfterEach
-  void close() {
-    cluster.close();
-  }
 
   private Singleton start(String node, AsyncSingletonTask task) {
     return Singleton.builder(cluster.node(node), LeaseSettings.of("poller", node, TTL))

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /** Singletons with blocking tasks, on real threads and in real time. */
@@ -20,13 +20,8 @@ final class TaskThreadsTest {
   private static final LeaseSettings SETTINGS =
       LeaseSettings.of("poller", "n1", Duration.ofSeconds(30));
 
-  private final LeaseProvider leases = InMemoryLeases.create();
+  @AutoClose private final LeaseProvider leases = InMemoryLeases.create();
   private final List<String> log = new CopyOnWriteArrayList<>();
-
-  @AfterEach
-  void close() {
-    leases.close();
-  }
 
   private void blockUntilInterrupted(SingletonContext context) {
     log.add(

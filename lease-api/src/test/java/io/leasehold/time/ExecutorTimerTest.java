@@ -5,17 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 final class ExecutorTimerTest {
 
-  private final ExecutorTimer timer = new ExecutorTimer("timer-of-the-test");
-
-  @AfterEach
-  void close() {
-    timer.close();
-  }
+  @AutoClose private final ExecutorTimer timer = new ExecutorTimer("timer-of-the-test");
 
   @Test
   void runsTasksOnItsOneDaemonThreadNotBeforeTheirDelay() {

@@ -15,8 +15,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,7 +31,7 @@ final class BlockingCallbacksIT {
 
   private static final Executor BLOCKED = _ -> {};
 
-  private static RaftLeases member;
+  @AutoClose private static RaftLeases member;
   private static RemoteLeasesConfig remote;
 
   private final CompletableFuture<Void> testEnded = new CompletableFuture<>();
@@ -49,11 +49,6 @@ final class BlockingCallbacksIT {
   @AfterEach
   void unblock() {
     testEnded.complete(null);
-  }
-
-  @AfterAll
-  static void stop() {
-    member.close();
   }
 
   @ParameterizedTest

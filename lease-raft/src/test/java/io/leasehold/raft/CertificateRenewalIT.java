@@ -20,7 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -42,7 +42,7 @@ final class CertificateRenewalIT {
 
   @TempDir Path directory;
 
-  private ServingCluster cluster;
+  @AutoClose private ServingCluster cluster;
 
   @BeforeAll
   static void issue(@TempDir Path shared) {
@@ -60,11 +60,6 @@ final class CertificateRenewalIT {
   void start() {
     cluster =
         new ServingCluster(directory, config -> config.withTls(MEMBER_FILES.get(config.id())));
-  }
-
-  @AfterEach
-  void stop() {
-    cluster.close();
   }
 
   @Test

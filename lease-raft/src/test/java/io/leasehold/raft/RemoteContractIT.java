@@ -20,7 +20,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,16 +31,11 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @Execution(ExecutionMode.CONCURRENT)
 final class RemoteContractIT extends LeaseContract {
 
-  private static ServingCluster members;
+  @AutoClose private static ServingCluster members;
 
   @BeforeAll
   static void start(@TempDir Path directory) {
     members = new ServingCluster(directory, config -> config.withClientRevokers(Set.of("*")));
-  }
-
-  @AfterAll
-  static void stop() {
-    members.close();
   }
 
   @Override

@@ -38,8 +38,8 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import net.javacrumbs.shedlock.core.ClockProvider;
 import net.javacrumbs.shedlock.core.LockConfiguration;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
@@ -56,7 +56,7 @@ final class RemoteLeasesIT {
   private static final Duration TTL = Duration.ofSeconds(10);
   private static final int LEASES_MAX = 3;
 
-  private static ServingCluster cluster;
+  @AutoClose private static ServingCluster cluster;
 
   private final List<RemoteLeases> clients = new ArrayList<>();
 
@@ -68,11 +68,6 @@ final class RemoteLeasesIT {
   @AfterEach
   void closeClients() {
     clients.forEach(RemoteLeases::close);
-  }
-
-  @AfterAll
-  static void stop() {
-    cluster.close();
   }
 
   private static RemoteLeasesConfig via(String member) {

@@ -16,8 +16,7 @@ import net.javacrumbs.shedlock.core.SimpleLock;
 import net.javacrumbs.shedlock.support.LockException;
 import net.javacrumbs.shedlock.test.support.AbstractExtensibleLockProviderIntegrationTest;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -30,10 +29,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Isolated("its fuzz test takes all the CPU time that it can get")
 final class ShedLockKitIT extends AbstractExtensibleLockProviderIntegrationTest {
 
-  private static @Nullable Deployment deployment;
+  @AutoClose private static @Nullable Deployment deployment;
 
   private final LeaseProvider leases;
-  private final LeaseLockProvider locks;
+  @AutoClose private final LeaseLockProvider locks;
 
   /** A lock name prefix for each of the four runs, which share the cluster and some names. */
   private final String prefix;
@@ -50,16 +49,6 @@ final class ShedLockKitIT extends AbstractExtensibleLockProviderIntegrationTest 
   @BeforeAll
   static void start(@TempDir Path directory) {
     deployment = new Deployment(directory);
-  }
-
-  @AfterEach
-  void closeLocks() {
-    locks.close();
-  }
-
-  @AfterAll
-  static void stop() {
-    requireNonNull(deployment).close();
   }
 
   @Override

@@ -67,8 +67,8 @@ import net.javacrumbs.shedlock.core.ClockProvider;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -92,7 +92,7 @@ final class TwoApplicationsIT {
           Set.of("shop/", "page/b/"));
 
   private static MemberConfig config;
-  private static RaftLeases member;
+  @AutoClose private static RaftLeases member;
   private static int port;
 
   private final List<RemoteLeases> clients = new ArrayList<>();
@@ -120,11 +120,6 @@ final class TwoApplicationsIT {
   @AfterEach
   void closeClients() {
     clients.forEach(RemoteLeases::close);
-  }
-
-  @AfterAll
-  static void stop() {
-    member.close();
   }
 
   @ParameterizedTest

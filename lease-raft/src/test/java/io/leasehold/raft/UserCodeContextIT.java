@@ -13,7 +13,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,7 +23,7 @@ final class UserCodeContextIT {
 
   private static final CallerContext MEMBERS = CallerContext.of("members");
 
-  private static ServingCluster cluster;
+  @AutoClose private static ServingCluster cluster;
 
   private final CallerContext application = CallerContext.of("application");
   private final CallerContext request = CallerContext.of("request");
@@ -31,11 +31,6 @@ final class UserCodeContextIT {
   @BeforeAll
   static void start(@TempDir Path directory) throws Exception {
     cluster = MEMBERS.call(() -> new ServingCluster(directory, config -> config));
-  }
-
-  @AfterAll
-  static void stop() {
-    cluster.close();
   }
 
   @Test

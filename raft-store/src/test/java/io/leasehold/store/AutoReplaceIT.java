@@ -21,8 +21,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -40,21 +39,16 @@ final class AutoReplaceIT {
   /** Longer than a replacement takes. */
   private static final Duration OBSERVED = Duration.ofSeconds(6);
 
-  private static RecordedLog log;
+  @AutoClose private static RecordedLog log;
 
   @TempDir Path root;
-  private StoreCluster cluster;
+  @AutoClose private StoreCluster cluster;
   private final Client client = new Client(1);
   private BatchReply granted;
 
   @BeforeAll
   static void record() {
     log = RecordedLog.of("io.leasehold.audit");
-  }
-
-  @AfterAll
-  static void stopRecording() {
-    log.close();
   }
 
   /** Starts members with a unique name prefix, because concurrent tests share the log output. */
@@ -66,11 +60,6 @@ final class AutoReplaceIT {
             options);
     client.open(cluster.leader(), TTL);
     granted = client.call(cluster.leader(), StoreCluster.acquire("held", TTL, 1));
-  }
-
-  @AfterEach
-  void stop() {
-    cluster.close();
   }
 
   private StoreNode wipe(String id) throws IOException {

@@ -45,8 +45,8 @@ import java.util.stream.Stream;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -67,7 +67,7 @@ final class ClientPortIT {
   private static final Map<String, Integer> PORTS = new ConcurrentHashMap<>();
 
   @TempDir private static Path root;
-  private static StoreCluster cluster;
+  @AutoClose private static StoreCluster cluster;
   private static TlsFiles billing;
 
   private final List<RawClient> clients = new ArrayList<>();
@@ -115,11 +115,6 @@ final class ClientPortIT {
   @AfterEach
   void closeClients() {
     clients.forEach(RawClient::close);
-  }
-
-  @AfterAll
-  static void stop() {
-    cluster.close();
   }
 
   private RawClient dial(int port, Optional<SslContext> tls) {

@@ -16,7 +16,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Optional;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,7 +27,7 @@ final class DamagedTableIT {
   @TempDir Path root;
   private final Client client = new Client(1);
   private StoreConfig config;
-  private StoreNode node;
+  @AutoClose private StoreNode node;
   private int leases;
 
   @BeforeEach
@@ -37,11 +37,6 @@ final class DamagedTableIT {
     client.open(node, TTL);
     grant();
     get(node.snapshot(), LIMIT);
-  }
-
-  @AfterEach
-  void stop() {
-    node.close();
   }
 
   @Test

@@ -13,7 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.apache.ratis.server.DivisionInfo;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,18 +24,13 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @Execution(ExecutionMode.CONCURRENT)
 final class LostQuorumIT {
 
-  private static RecordedLog log;
+  @AutoClose private static RecordedLog log;
 
   @TempDir Path root;
 
   @BeforeAll
   static void record() {
     log = RecordedLog.of(Watchdog.class);
-  }
-
-  @AfterAll
-  static void stopRecording() {
-    log.close();
   }
 
   /** Starts members with unique names, because concurrent tests share the log output. */

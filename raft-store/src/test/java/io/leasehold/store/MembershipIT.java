@@ -25,7 +25,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -40,7 +40,7 @@ final class MembershipIT {
   private static final Duration CHANGE_LIMIT = Duration.ofMinutes(1);
 
   @TempDir Path root;
-  private StoreCluster cluster;
+  @AutoClose private StoreCluster cluster;
   private final Client client = new Client(1);
   private long heldAt;
 
@@ -49,11 +49,6 @@ final class MembershipIT {
     cluster = StoreCluster.start(root);
     client.open(cluster.leader(), TTL);
     heldAt = client.call(cluster.leader(), StoreCluster.acquire("held", TTL, 1)).index();
-  }
-
-  @AfterEach
-  void stop() {
-    cluster.close();
   }
 
   private static void awaitWaiting(StoreNode node, String why) {

@@ -22,7 +22,7 @@ import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.server.RaftServer;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -30,14 +30,9 @@ import org.junit.jupiter.api.io.TempDir;
 final class ServerMonitorIT {
 
   @TempDir Path root;
-  private StoreCluster cluster;
+  @AutoClose private StoreCluster cluster;
   private RaftServer.Division n1;
   private RaftPeer n2;
-
-  @AfterEach
-  void stop() {
-    cluster.close();
-  }
 
   @Test
   void requestsWaitForTheMonitor() throws Exception {

@@ -33,7 +33,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -46,7 +46,7 @@ final class StoreNodeIT {
   private static final Duration TTL = Duration.ofMinutes(5);
 
   @TempDir static Path root;
-  private static StoreCluster cluster;
+  @AutoClose private static StoreCluster cluster;
 
   @BeforeAll
   static void start() {
@@ -59,11 +59,6 @@ final class StoreNodeIT {
                     .withElectionTimeout(Duration.ofSeconds(5), Duration.ofSeconds(7))
                     .withReadTimeout(Duration.ofSeconds(5)));
     cluster.leader();
-  }
-
-  @AfterAll
-  static void stop() {
-    cluster.close();
   }
 
   @Test

@@ -13,7 +13,7 @@ import io.leasehold.contract.QueueRules;
 import io.leasehold.contract.ReleaseRules;
 import io.leasehold.contract.Scene;
 import io.leasehold.testing.LocksPerRequest;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -30,17 +30,12 @@ final class StoreLeasesTest
         ContenderFaultRules,
         CloseRules {
 
-  private final FakeCluster cluster = new FakeCluster();
+  @AutoClose private final FakeCluster cluster = new FakeCluster();
   private final Scene scene = new Scene(cluster);
 
   @Override
   public Scene scene() {
     return scene;
-  }
-
-  @AfterEach
-  void close() {
-    cluster.close();
   }
 
   @Test

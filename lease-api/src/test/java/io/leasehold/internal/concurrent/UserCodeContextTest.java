@@ -23,7 +23,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadFactory;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -37,16 +37,11 @@ final class UserCodeContextTest {
   private final CallerContext recipe = CallerContext.of("recipe");
   private final CallerContext request = CallerContext.of("request");
   private final BlockingQueue<CallerContext> seen = new LinkedBlockingQueue<>();
-  private LeaseProvider leases;
+  @AutoClose private LeaseProvider leases;
 
   @BeforeEach
   void start() throws Exception {
     leases = application.call(InMemoryLeases::create);
-  }
-
-  @AfterEach
-  void stop() {
-    leases.close();
   }
 
   @Test

@@ -15,7 +15,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,7 +29,7 @@ class SuspendDetectorTest {
   private final VirtualTime time = new VirtualTime();
   private final List<String> reported = new ArrayList<>();
   private Path uptime;
-  private Subscription detector;
+  @AutoClose private Subscription detector;
   private Instant wallClockAtZero = Instant.parse("2027-01-01T00:00:00Z");
   private Duration suspended = Duration.ZERO;
 
@@ -37,11 +37,6 @@ class SuspendDetectorTest {
   void boot() throws IOException {
     uptime = directory.resolve("uptime");
     setUptime(BOOTED);
-  }
-
-  @AfterEach
-  void closeFile() {
-    detector.close();
   }
 
   @Test

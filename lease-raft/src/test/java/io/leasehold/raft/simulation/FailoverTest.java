@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -29,13 +29,8 @@ final class FailoverTest {
   private static final Duration STEP = Duration.ofMillis(10);
   private static final Duration MAX_WAIT = Duration.ofMinutes(5);
 
-  private final SimulatedCluster cluster = new SimulatedCluster();
+  @AutoClose private final SimulatedCluster cluster = new SimulatedCluster();
   private final Duration ttl = cluster.ttl();
-
-  @AfterEach
-  void close() {
-    cluster.close();
-  }
 
   /** cases.md, 82: a dead holder's lease expires even if leaders change more than once per TTL. */
   @Test

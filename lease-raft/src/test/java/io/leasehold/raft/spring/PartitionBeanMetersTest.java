@@ -12,7 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -20,7 +20,7 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 final class PartitionBeanMetersTest {
 
   private final VirtualTime time = new VirtualTime();
-  private final InMemoryCluster cluster = InMemoryCluster.onVirtualTime(time);
+  @AutoClose private final InMemoryCluster cluster = InMemoryCluster.onVirtualTime(time);
   private final MeterRegistry registry = new SimpleMeterRegistry();
   private final List<String> started = new ArrayList<>();
   private final ApplicationContextRunner runner =
@@ -28,11 +28,6 @@ final class PartitionBeanMetersTest {
           .withConfiguration(AutoConfigurations.of(LeaseholdWorkMetersAutoConfiguration.class))
           .withBean(MeterRegistry.class, () -> registry)
           .withBean("orders", Partitions.class, () -> start("orders"));
-
-  @AfterEach
-  void close() {
-    cluster.close();
-  }
 
   private Partitions start(String group) {
     started.add(group);

@@ -22,7 +22,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -40,17 +40,12 @@ final class SingletonMonitoringTest {
       _ -> CompletableFuture.failedFuture(new IOException("planned"));
 
   private final VirtualTime time = new VirtualTime();
-  private final InMemoryCluster cluster = InMemoryCluster.onVirtualTime(time);
+  @AutoClose private final InMemoryCluster cluster = InMemoryCluster.onVirtualTime(time);
   private final LeaseProvider leases = cluster.node("a");
   private final MeterRegistry registry = new SimpleMeterRegistry();
   private final ApplicationContextRunner runner =
       new ApplicationContextRunner()
           .withConfiguration(AutoConfigurations.of(LeaseholdWorkMetersAutoConfiguration.class));
-
-  @AfterEach
-  void close() {
-    cluster.close();
-  }
 
   private Singleton start(String name, AsyncSingletonTask task) {
     return Singleton.builder(leases, LeaseSettings.of(name, "a", TTL)).timer(time).startAsync(task);

@@ -12,7 +12,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,17 +28,12 @@ final class FileWatchTest {
   private final VirtualTime time = new VirtualTime();
   private final AtomicInteger changes = new AtomicInteger();
   private Path file;
-  private FileWatch watch;
+  @AutoClose private FileWatch watch;
 
   @BeforeEach
   void watch() throws Exception {
     file = Files.writeString(folder.resolve("watched"), "1");
     watch = new FileWatch(THREAD, List.of(file, folder.resolve("missing")), time);
-  }
-
-  @AfterEach
-  void close() {
-    watch.close();
   }
 
   private static boolean isRunning() {

@@ -31,7 +31,6 @@ import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContextBuilder;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslProvider;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.io.TempDir;
@@ -66,7 +65,7 @@ final class SessionResumptionTest {
   private final AdvancedTlsX509KeyManager peerKeys = new AdvancedTlsX509KeyManager();
   private volatile Instant now = Instant.now();
   private final InstantSource wallClock = () -> now;
-  private @Nullable MemberTls member;
+  @AutoClose private @Nullable MemberTls member;
   private Supplier<SslContext> local;
   private SslContext peer;
   private int fullHandshakes;
@@ -93,13 +92,6 @@ final class SessionResumptionTest {
     return List.of(
         new TlsFiles(first.key(), certificates.together(alias, "middle", "unused"), own.trusted()),
         certificates.certificate(alias + "2", "ca", uri, "-validity", "30"));
-  }
-
-  @AfterEach
-  void closeMember() {
-    if (member != null) {
-      member.close();
-    }
   }
 
   @ParameterizedTest

@@ -6,18 +6,13 @@ import io.leasehold.server.http.HttpAccess;
 import io.leasehold.server.http.HttpNodes;
 import java.util.List;
 import java.util.Optional;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 final class CompareCommandTest {
 
-  private final HttpNodes nodes = new HttpNodes();
+  @AutoClose private final HttpNodes nodes = new HttpNodes();
   private final String http = "--http=" + nodes.address("n1");
-
-  @AfterEach
-  void close() {
-    nodes.close();
-  }
 
   @Test
   void twoAddressesOfOneNodeAreAnError() {

@@ -15,20 +15,15 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 final class LeasesCommandTest {
 
   private static final Duration TTL = Duration.ofSeconds(3);
 
-  private final HttpNodes nodes = new HttpNodes();
+  @AutoClose private final HttpNodes nodes = new HttpNodes();
   private final String http = "--http=" + nodes.address("n1");
-
-  @AfterEach
-  void close() {
-    nodes.close();
-  }
 
   @Test
   void leasesArePrintedAsATable() {

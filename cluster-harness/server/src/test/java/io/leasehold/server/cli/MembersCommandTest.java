@@ -8,17 +8,12 @@ import io.leasehold.server.wire.StatusView;
 import io.leasehold.server.wire.Wire;
 import java.util.Map;
 import java.util.Optional;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 final class MembersCommandTest {
 
-  private final HttpNodes nodes = new HttpNodes();
-
-  @AfterEach
-  void close() {
-    nodes.close();
-  }
+  @AutoClose private final HttpNodes nodes = new HttpNodes();
 
   @Test
   void membersArePrintedAsATable() {

@@ -5,20 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.leasehold.server.client.NodeClient;
 import io.leasehold.server.http.HttpNodes;
 import java.time.Duration;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 final class RevokeCommandTest {
 
   private static final Duration TTL = Duration.ofSeconds(3);
 
-  private final HttpNodes nodes = new HttpNodes();
+  @AutoClose private final HttpNodes nodes = new HttpNodes();
   private final String http = "--http=" + nodes.address("n1");
-
-  @AfterEach
-  void close() {
-    nodes.close();
-  }
 
   @Test
   void revokePrintsTheTokenAndHolder() {

@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.net.http.HttpHeaders;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -17,13 +17,8 @@ final class SnapshotCommandTest {
 
   @TempDir Path folder;
 
-  private final HttpNodes nodes = new HttpNodes();
+  @AutoClose private final HttpNodes nodes = new HttpNodes();
   private final String http = "--http=" + nodes.address("n1");
-
-  @AfterEach
-  void close() {
-    nodes.close();
-  }
 
   @Test
   void snapshotPrintsItsIndex() {

@@ -6,20 +6,15 @@ import io.leasehold.raft.NodeHealth;
 import io.leasehold.server.http.HttpNodes;
 import java.util.Optional;
 import java.util.OptionalInt;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 final class StatusCommandTest {
 
-  private final HttpNodes nodes = new HttpNodes();
+  @AutoClose private final HttpNodes nodes = new HttpNodes();
   private final String http = "--http=" + nodes.address("n2");
-
-  @AfterEach
-  void close() {
-    nodes.close();
-  }
 
   @Test
   void servingNodePrintsItsStatusAndExits0() {

@@ -3,7 +3,7 @@ package io.leasehold.server.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.server.http.HttpNodes;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /** Values and prefixes from an HTTP request to the terminal. */
@@ -12,13 +12,8 @@ final class ValuesAndPrefixesTest {
   private static final String JSON_VALUE = "\"é\\n\\ndata: \\u001B[2J\\u009b\"";
   private static final String SHOWN = "é\\u000a\\u000adata: \\u001b[2J\\u009b";
 
-  private final HttpNodes nodes = new HttpNodes();
+  @AutoClose private final HttpNodes nodes = new HttpNodes();
   private final String http = "--http=" + nodes.address("n1");
-
-  @AfterEach
-  void close() {
-    nodes.close();
-  }
 
   private String acquire(String name, String value) {
     return nodes

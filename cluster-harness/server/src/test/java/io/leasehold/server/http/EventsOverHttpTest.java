@@ -16,20 +16,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 final class EventsOverHttpTest {
 
   private static final Duration TTL = Duration.ofSeconds(3);
 
-  private final HttpNodes nodes = new HttpNodes();
+  @AutoClose private final HttpNodes nodes = new HttpNodes();
   private final NodeClient n1 = nodes.client("n1");
-
-  @AfterEach
-  void close() {
-    nodes.close();
-  }
 
   @Test
   void grantsAndReleasesArePublished() {

@@ -10,7 +10,7 @@ import java.net.Socket;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -21,14 +21,9 @@ import tools.jackson.databind.JsonNode;
 /** Every invalid request gets an error response in the documented format. */
 final class InvalidRequestsTest {
 
-  private static final HttpNodes NODES = new HttpNodes();
+  @AutoClose private static final HttpNodes NODES = new HttpNodes();
   private static final String ACQUIRE = "/leases/printer/acquire";
   private static final String GOOD = "{\"owner\":\"a\",\"ttl\":\"3s\",\"renewal\":\"node\"}";
-
-  @AfterAll
-  static void close() {
-    NODES.close();
-  }
 
   static Stream<Arguments> invalidRequests() {
     return Stream.of(

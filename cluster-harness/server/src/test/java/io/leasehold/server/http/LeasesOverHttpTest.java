@@ -14,7 +14,7 @@ import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 final class LeasesOverHttpTest {
@@ -23,14 +23,9 @@ final class LeasesOverHttpTest {
   private static final Duration NONE = Duration.ZERO;
   private static final Duration LONG = Duration.ofMinutes(1);
 
-  private final HttpNodes nodes = new HttpNodes();
+  @AutoClose private final HttpNodes nodes = new HttpNodes();
   private final NodeClient n1 = nodes.client("n1");
   private final NodeClient n2 = nodes.client("n2");
-
-  @AfterEach
-  void close() {
-    nodes.close();
-  }
 
   @Test
   void responsesHaveTheDocumentedFormat() {

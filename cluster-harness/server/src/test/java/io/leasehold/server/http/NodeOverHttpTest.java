@@ -19,17 +19,12 @@ import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 final class NodeOverHttpTest {
 
-  private final HttpNodes nodes = new HttpNodes();
-
-  @AfterEach
-  void close() {
-    nodes.close();
-  }
+  @AutoClose private final HttpNodes nodes = new HttpNodes();
 
   @Test
   void statusHasTheDocumentedFormat() {

@@ -13,7 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -22,14 +22,9 @@ final class RevocationTest {
 
   private static final Duration TTL = Duration.ofSeconds(3);
 
-  private final HttpNodes nodes = new HttpNodes();
+  @AutoClose private final HttpNodes nodes = new HttpNodes();
   private final NodeClient n1 = nodes.client("n1");
   private final NodeClient n2 = nodes.client("n2");
-
-  @AfterEach
-  void close() {
-    nodes.close();
-  }
 
   @Test
   void revocationWithoutATokenTargetsTheCurrentHold() {

@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,16 +21,11 @@ final class ExpiryTableTest {
 
   @TempDir Path root;
   private final List<TableException> stops = new ArrayList<>();
-  private RocksLeaseTable table;
+  @AutoClose private RocksLeaseTable table;
 
   @BeforeEach
   void open() {
     table = RocksLeaseTable.open(root.resolve("table"));
-  }
-
-  @AfterEach
-  void close() {
-    table.close();
   }
 
   @Test

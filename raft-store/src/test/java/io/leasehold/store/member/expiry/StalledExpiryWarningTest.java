@@ -7,7 +7,7 @@ import io.leasehold.store.core.SessionId;
 import io.leasehold.testing.RecordedLog;
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -16,7 +16,7 @@ final class StalledExpiryWarningTest {
   private static final Duration TTL = Duration.ofSeconds(5);
 
   private final SimulatedLeader node = new SimulatedLeader();
-  private final RecordedLog log = RecordedLog.of(StalledExpiryWarning.class);
+  @AutoClose private final RecordedLog log = RecordedLog.of(StalledExpiryWarning.class);
   private boolean canCommit = true;
   private final StalledExpiryWarning check =
       new StalledExpiryWarning("n1", node.clock, node.proposer, () -> canCommit);
@@ -26,11 +26,6 @@ final class StalledExpiryWarningTest {
   void takeOffice() {
     node.takeOffice();
     holder = node.open();
-  }
-
-  @AfterEach
-  void closeLog() {
-    log.close();
   }
 
   @Test

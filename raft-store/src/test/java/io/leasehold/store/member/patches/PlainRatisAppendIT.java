@@ -16,7 +16,7 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.server.raftlog.RaftLogBase;
 import org.apache.ratis.util.AutoCloseableLock;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,17 +24,12 @@ import org.junit.jupiter.api.io.TempDir;
 /** Defects in Ratis' appends. See {@link PlainServer}. */
 final class PlainRatisAppendIT {
 
-  private PlainServer n1;
+  @AutoClose private PlainServer n1;
 
   @BeforeEach
   void start(@TempDir Path folder) throws IOException {
     n1 = new PlainServer(folder);
     n1.start();
-  }
-
-  @AfterEach
-  void stop() throws IOException {
-    n1.close();
   }
 
   @Test

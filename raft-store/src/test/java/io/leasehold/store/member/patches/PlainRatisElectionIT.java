@@ -2,10 +2,9 @@ package io.leasehold.store.member.patches;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.IOException;
 import java.nio.file.Path;
 import org.apache.ratis.util.TimeDuration;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -13,16 +12,11 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** Defects of Ratis' elections. See {@link PlainServer}. */
 final class PlainRatisElectionIT {
-  private PlainServer n1;
+  @AutoClose private PlainServer n1;
 
   @BeforeEach
   void create(@TempDir Path folder) {
     n1 = new PlainServer(folder);
-  }
-
-  @AfterEach
-  void stop() throws IOException {
-    n1.close();
   }
 
   @Test

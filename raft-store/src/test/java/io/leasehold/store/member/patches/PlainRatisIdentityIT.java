@@ -15,7 +15,7 @@ import org.apache.ratis.protocol.RaftGroupMemberId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.exceptions.ReadException;
 import org.apache.ratis.util.ProtoUtils;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,17 +23,12 @@ import org.junit.jupiter.api.io.TempDir;
 /** Ratis trusts every caller and every reply. See {@link PlainServer}. */
 final class PlainRatisIdentityIT {
 
-  private PlainServer n1;
+  @AutoClose private PlainServer n1;
 
   @BeforeEach
   void start(@TempDir Path folder) throws IOException {
     n1 = new PlainServer(folder);
     n1.start();
-  }
-
-  @AfterEach
-  void stop() throws IOException {
-    n1.close();
   }
 
   @Test

@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -19,17 +19,12 @@ import org.junit.jupiter.api.io.TempDir;
 /** Ratis forgets membership changes. See {@link PlainServer}. */
 final class PlainRatisMembershipIT {
 
-  private PlainServer n1;
+  @AutoClose private PlainServer n1;
 
   @BeforeEach
   void start(@TempDir Path folder) throws IOException {
     n1 = new PlainServer(folder);
     n1.start();
-  }
-
-  @AfterEach
-  void stop() throws IOException {
-    n1.close();
   }
 
   @Test

@@ -18,7 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.protocol.TermIndex;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,17 +26,12 @@ import org.junit.jupiter.api.io.TempDir;
 /** Defects in Ratis' installation of snapshots. See {@link PlainServer}. */
 final class PlainRatisSnapshotIT {
 
-  private PlainServer n1;
+  @AutoClose private PlainServer n1;
 
   @BeforeEach
   void start(@TempDir Path folder) throws IOException {
     n1 = new PlainServer(folder);
     n1.start();
-  }
-
-  @AfterEach
-  void stop() throws IOException {
-    n1.close();
   }
 
   /** As the leader, the server would replicate these entries, which were never committed. */

@@ -13,7 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,17 +23,12 @@ import org.junit.jupiter.api.io.TempDir;
  */
 final class PlainRatisStorageIT {
 
-  private PlainServer n1;
+  @AutoClose private PlainServer n1;
 
   @BeforeEach
   void start(@TempDir Path folder) throws IOException {
     n1 = new PlainServer(folder);
     n1.start();
-  }
-
-  @AfterEach
-  void stop() throws IOException {
-    n1.close();
   }
 
   /** Ratis does not sync the rename of the temporary file, so a power failure can undo it. */

@@ -31,7 +31,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.thirdparty.com.google.common.net.InetAddresses;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -49,6 +49,8 @@ final class ReconnectorTest {
   private final Routes routes = new Routes(time);
   private final PeerTimers timers = new PeerTimers();
   private final Fake net = new Fake();
+
+  @AutoClose
   private final Roster roster =
       new Roster(
           StoreConfig.of("c", "n1", List.of(Member.parse("n1=pod1:1"), N2), Path.of("unused")),
@@ -57,6 +59,7 @@ final class ReconnectorTest {
           member ->
               new MemberLink(
                   member, TestChannels.from("n1", Optional.empty()), time, Runnable::run));
+
   private final Reconnector reconnector =
       new Reconnector(roster, routes, net, net, timers, time, Runnable::run);
 
@@ -64,11 +67,6 @@ final class ReconnectorTest {
   void connect() {
     roster.update(new FakeGroup(FakeGroup.voters("n1", "n2"), List.of()), false);
     pass(4);
-  }
-
-  @AfterEach
-  void close() {
-    roster.close();
   }
 
   @Test

@@ -74,7 +74,6 @@ import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContextBuilder;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslProvider;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.util.InsecureTrustManagerFactory;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -104,7 +103,7 @@ final class RefusedPeersIT {
   @TempDir Path root;
   @AutoClose private final RecordedLog logged = RecordedLog.of(RefusalLog.class);
   private Member member;
-  private StoreNode node;
+  @AutoClose private StoreNode node;
   private long sequence;
 
   @BeforeAll
@@ -117,11 +116,6 @@ final class RefusedPeersIT {
   @BeforeEach
   void listen() {
     member = FreeMembers.named(NODE);
-  }
-
-  @AfterEach
-  void stop() {
-    node.close();
   }
 
   private void startWithPlaintext() {

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /** Lookup of the current members by name. */
@@ -28,6 +28,8 @@ final class RosterTest {
   private static final String N4 = "n4@000011110000000000ee";
 
   private final VirtualTime time = new VirtualTime();
+
+  @AutoClose
   private final Roster roster =
       new Roster(
           StoreConfig.of("c", "n1", LIST, Path.of("unused")),
@@ -36,11 +38,6 @@ final class RosterTest {
           member ->
               new MemberLink(
                   member, TestChannels.from("n1", Optional.empty()), time, Runnable::run));
-
-  @AfterEach
-  void close() {
-    roster.close();
-  }
 
   @Test
   void configuredListAppliesBeforeTheGroupExists() {

@@ -17,7 +17,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.locks.Lock;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,18 +29,13 @@ import org.springframework.integration.support.locks.RenewableLockRegistry;
 
 final class ShopIT {
 
-  private static ConfigurableApplicationContext shop;
+  @AutoClose private static ConfigurableApplicationContext shop;
 
   @BeforeAll
   static void start(@TempDir Path directory) throws IOException {
     shop = SingleNode.start(ShopApplication.class, directory);
     Singleton poller = shop.getBean(Singleton.class);
     await().atMost(JavaProcess.TIMEOUT).until(() -> poller.fencingToken().isPresent());
-  }
-
-  @AfterAll
-  static void stop() {
-    shop.close();
   }
 
   @Test

@@ -13,7 +13,6 @@ import io.leasehold.memory.InMemoryLeases;
 import io.leasehold.partition.Partitions;
 import io.leasehold.singleton.Singleton;
 import io.leasehold.singleton.SingletonContext;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,8 +25,7 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.serialization.StringDeserializer;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
@@ -37,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(600)
 final class ConsumerIT {
 
-  private static Broker broker;
+  @AutoClose private static Broker broker;
 
   private final List<String> handled = new CopyOnWriteArrayList<>();
 
@@ -45,13 +43,6 @@ final class ConsumerIT {
   static void start(@TempDir Path directory) throws Exception {
     broker = Broker.start(directory);
     broker.createTopic("events", 6);
-  }
-
-  @AfterAll
-  static void stop() throws IOException {
-    if (broker != null) {
-      broker.close();
-    }
   }
 
   private static List<String> values(String prefix, int count) {
@@ -178,12 +169,7 @@ final class ConsumerIT {
 
     private final List<String> values = values("", 400);
     private final CountDownLatch inRecord55 = new CountDownLatch(1);
-    private final InMemoryCluster cluster = InMemoryCluster.inRealTime();
-
-    @AfterEach
-    void close() {
-      cluster.close();
-    }
+    @AutoClose private final InMemoryCluster cluster = InMemoryCluster.inRealTime();
 
     @Test
     void aSingletonsCloseSkipsNothing() throws Exception {

@@ -27,7 +27,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongFunction;
 import java.util.regex.Pattern;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -42,7 +42,7 @@ final class RedisScriptIT {
   private static final String FORMER = "1799000000000001";
   private static final String SUCCESSOR = "1799000000000002";
 
-  private static RedisServer server;
+  @AutoClose private static RedisServer server;
   private static RedisCommands<String, String> redis;
   private static String script;
 
@@ -56,13 +56,6 @@ final class RedisScriptIT {
   @BeforeEach
   void deleteKeys() {
     redis.flushall();
-  }
-
-  @AfterAll
-  static void stop() {
-    if (server != null) {
-      server.close();
-    }
   }
 
   @Test

@@ -34,7 +34,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -52,18 +52,13 @@ final class BackupFileTest {
   private static final long LAST_TOKEN = (BACKUP.getEpochSecond() + 1_000_000) << 20;
 
   @TempDir Path root;
-  private RocksLeaseTable table;
+  @AutoClose private RocksLeaseTable table;
 
   @BeforeEach
   void fill() {
     table = RocksLeaseTable.open(root.resolve("table"));
     // The clock was a million seconds ahead at the cluster's first grant.
     table.write(List.of(new Change.PutState(new StoreState(7, LAST_TOKEN, 0, 0, 0))), 3, 12);
-  }
-
-  @AfterEach
-  void close() {
-    table.close();
   }
 
   private static Clock at(Instant instant) {

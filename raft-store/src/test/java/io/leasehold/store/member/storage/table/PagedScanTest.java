@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,17 +27,12 @@ final class PagedScanTest {
   private static final SessionId SESSION = new SessionId(1, -1);
   private static final int STEP = ClaimFloors.REMOVALS_PER_STEP;
 
-  private RocksLeaseTable table;
+  @AutoClose private RocksLeaseTable table;
 
   @BeforeEach
   void open(@TempDir Path folder) {
     table = RocksLeaseTable.open(folder);
     write(List.of(new Change.PutSession(new Session(SESSION, "n1", 1, 1, 0, 1, 0, false))));
-  }
-
-  @AfterEach
-  void close() {
-    table.close();
   }
 
   @Test

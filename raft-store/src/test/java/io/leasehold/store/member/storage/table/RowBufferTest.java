@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,7 +29,7 @@ final class RowBufferTest {
   private static final Holder HOLDER = new Holder(ID, "n1", "a");
   private static final HeldLease PRINTER = lease("printer", 1, List.of());
 
-  private Database database;
+  @AutoClose private Database database;
   private Rows rows;
   private StoredNames names;
   private RowBuffer buffer;
@@ -40,11 +40,6 @@ final class RowBufferTest {
     rows = new Rows(database, database.latest());
     names = new StoredNames(rows);
     buffer = new RowBuffer(rows, names, new ClaimFloors());
-  }
-
-  @AfterEach
-  void close() {
-    database.close();
   }
 
   @Test
