@@ -1,9 +1,9 @@
 package io.leasehold.fencing;
 
-import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.InvocationTargetException;
+import static io.leasehold.testing.Proxies.forward;
+import static io.leasehold.testing.Proxies.proxy;
+
 import java.lang.reflect.Method;
-import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.util.HashMap;
 import java.util.Map;
@@ -47,14 +47,6 @@ final class OneConnectionPool {
       borrowed = false;
       return null;
     }
-    try {
-      return method.invoke(physical, arguments);
-    } catch (InvocationTargetException e) {
-      throw e.getCause();
-    }
-  }
-
-  private static <T> T proxy(Class<T> type, InvocationHandler handler) {
-    return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
+    return forward(physical, method, arguments);
   }
 }

@@ -1,22 +1,20 @@
 package io.leasehold.lock;
 
-import io.leasehold.Lease;
 import io.leasehold.LeaseEvent;
 import io.leasehold.LeaseInspector;
 import io.leasehold.LeaseProvider;
-import io.leasehold.LeaseSettings;
 import io.leasehold.LeaseStatus;
 import io.leasehold.Subscription;
+import io.leasehold.testing.ForwardingProvider;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 
 /** Counts a provider's reads and events. Not thread-safe. */
-final class CountingProvider implements LeaseProvider, LeaseInspector {
+final class CountingProvider extends ForwardingProvider implements LeaseInspector {
 
   private static final String SILENT = "silent#";
 
@@ -35,6 +33,7 @@ final class CountingProvider implements LeaseProvider, LeaseInspector {
   int blockersWatched;
 
   CountingProvider(LeaseProvider provider) {
+    super(provider);
     this.provider = provider;
   }
 
@@ -128,22 +127,7 @@ final class CountingProvider implements LeaseProvider, LeaseInspector {
   }
 
   @Override
-  public Lease lease(LeaseSettings settings) {
-    return provider.lease(settings);
-  }
-
-  @Override
   public LeaseInspector inspector() {
     return this;
-  }
-
-  @Override
-  public Subscription beforeClose(Supplier<? extends CompletionStage<?>> stop) {
-    return provider.beforeClose(stop);
-  }
-
-  @Override
-  public void close() {
-    provider.close();
   }
 }

@@ -1,6 +1,7 @@
 package io.leasehold.lock;
 
 import static io.leasehold.lock.SharedPrinter.TTL;
+import static io.leasehold.testing.Proxies.proxy;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.supplyAsync;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -13,8 +14,6 @@ import io.leasehold.memory.InMemoryCluster;
 import io.leasehold.servers.Warnings;
 import io.leasehold.spring.LeaseLockRegistry;
 import io.leasehold.time.VirtualTime;
-import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.OptionalLong;
 import java.util.UUID;
@@ -303,9 +302,5 @@ final class DecoratedLockTest {
               case "settings" -> settings.get();
               default -> method.invoke(inner, arguments);
             });
-  }
-
-  private static <T> T proxy(Class<T> type, InvocationHandler handler) {
-    return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
   }
 }

@@ -1,6 +1,7 @@
 package io.leasehold.lock;
 
 import static io.leasehold.lock.SharedPrinter.TTL;
+import static io.leasehold.testing.Proxies.proxy;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.MINUTES;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -13,7 +14,6 @@ import io.leasehold.LeaseLimits;
 import io.leasehold.LeaseSettings;
 import io.leasehold.LeaseUnavailableException;
 import java.lang.ref.WeakReference;
-import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -187,18 +187,16 @@ final class LockPerRequestTest {
   private Lease decorated(String prefix, Runnable beforeRelease) {
     LeaseSettings shown = printer.lease("n1").settings();
     Lease lease = printer.cluster().node("n1").lease(shown.withName(prefix + shown.name()));
-    return (Lease)
-        Proxy.newProxyInstance(
-            Lease.class.getClassLoader(),
-            new Class<?>[] {Lease.class},
-            (_, method, arguments) -> {
-              if (method.getName().equals("settings")) {
-                return shown;
-              }
-              if (method.getName().equals("release")) {
-                beforeRelease.run();
-              }
-              return method.isDefault() ? null : method.invoke(lease, arguments);
-            });
+    return proxy(
+        Lease.class,
+        (_, method, arguments) -> {
+          if (method.getName().equals("settings")) {
+            return shown;
+          }
+          if (method.getName().equals("release")) {
+            beforeRelease.run();
+          }
+          return method.isDefault() ? null : method.invoke(lease, arguments);
+        });
   }
 }

@@ -3,24 +3,32 @@ package io.leasehold.lock;
 import io.leasehold.Lease;
 import io.leasehold.LeaseEvent;
 import io.leasehold.LeaseInspector;
-import io.leasehold.LeaseLost;
 import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
 import io.leasehold.LeaseStatus;
 import io.leasehold.Subscription;
+import io.leasehold.testing.ForwardingLease;
+import io.leasehold.testing.ForwardingProvider;
 import io.leasehold.time.Timer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** Delays responses and watches, so that a test can act between two steps of a recipe. */
-record SlowProvider(LeaseProvider provider, Timer timer, Duration latency)
-    implements LeaseProvider {
+final class SlowProvider extends ForwardingProvider {
+
+  private final Timer timer;
+  private final Duration latency;
+
+  SlowProvider(LeaseProvider provider, Timer timer, Duration latency) {
+    super(provider);
+    this.timer = timer;
+    this.latency = latency;
+  }
 
   private <T> CompletionStage<T> delayed(CompletionStage<T> response) {
     CompletableFuture<Void> due = new CompletableFuture<>();
@@ -40,34 +48,20 @@ record SlowProvider(LeaseProvider provider, Timer timer, Duration latency)
 
   @Override
   public Lease lease(LeaseSettings settings) {
-    return new SlowLease(provider.lease(settings));
+    return new SlowLease(super.lease(settings));
   }
 
   @Override
   public LeaseInspector inspector() {
-    return new SlowInspector(provider.inspector());
+    return new SlowInspector(super.inspector());
   }
 
-  @Override
-  public Subscription beforeClose(Supplier<? extends CompletionStage<?>> stop) {
-    return provider.beforeClose(stop);
-  }
-
-  @Override
-  public void close() {
-    provider.close();
-  }
-
-  private final class SlowLease implements Lease {
+  private final class SlowLease extends ForwardingLease {
     private final Lease lease;
 
     SlowLease(Lease lease) {
+      super(lease);
       this.lease = lease;
-    }
-
-    @Override
-    public LeaseSettings settings() {
-      return lease.settings();
     }
 
     @Override
@@ -83,26 +77,6 @@ record SlowProvider(LeaseProvider provider, Timer timer, Duration latency)
     @Override
     public CompletionStage<Void> release() {
       return delayed(lease.release());
-    }
-
-    @Override
-    public boolean checkAlive() {
-      return lease.checkAlive();
-    }
-
-    @Override
-    public Duration remaining() {
-      return lease.remaining();
-    }
-
-    @Override
-    public OptionalLong fencingToken() {
-      return lease.fencingToken();
-    }
-
-    @Override
-    public Subscription onLost(Consumer<LeaseLost> handler) {
-      return lease.onLost(handler);
     }
 
     @Override

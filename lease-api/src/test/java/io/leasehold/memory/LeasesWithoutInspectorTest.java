@@ -2,22 +2,19 @@ package io.leasehold.memory;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.leasehold.Lease;
 import io.leasehold.LeaseInspector;
 import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
-import io.leasehold.Subscription;
 import io.leasehold.contract.ContractCluster;
 import io.leasehold.contract.LeaseContract;
 import io.leasehold.contract.Scene;
 import io.leasehold.lock.LeaseSemaphore;
 import io.leasehold.lock.ReadWriteLease;
+import io.leasehold.testing.ForwardingProvider;
 import io.leasehold.time.Ticker;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.Set;
-import java.util.concurrent.CompletionStage;
-import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 /** Runs the kit on a backend without capabilities: unsupported rules must abort, not fail. */
@@ -50,7 +47,12 @@ final class LeasesWithoutInspectorTest extends LeaseContract {
 
     @Override
     public LeaseProvider node(String name) {
-      return new ProviderWithoutInspector(cluster.node(name));
+      return new ForwardingProvider(cluster.node(name)) {
+        @Override
+        public LeaseInspector inspector() {
+          throw new UnsupportedOperationException("this provider has no inspector");
+        }
+      };
     }
 
     @Override
@@ -71,29 +73,6 @@ final class LeasesWithoutInspectorTest extends LeaseContract {
     @Override
     public void close() {
       cluster.close();
-    }
-  }
-
-  private record ProviderWithoutInspector(LeaseProvider leases) implements LeaseProvider {
-
-    @Override
-    public Lease lease(LeaseSettings settings) {
-      return leases.lease(settings);
-    }
-
-    @Override
-    public LeaseInspector inspector() {
-      throw new UnsupportedOperationException("this provider has no inspector");
-    }
-
-    @Override
-    public Subscription beforeClose(Supplier<? extends CompletionStage<?>> stop) {
-      return leases.beforeClose(stop);
-    }
-
-    @Override
-    public void close() {
-      leases.close();
     }
   }
 }

@@ -5,13 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.typesafe.config.Config;
-import io.leasehold.LeaseInspector;
 import io.leasehold.LeaseProvider;
-import io.leasehold.LeaseSettings;
 import io.leasehold.LeaseStatus;
-import io.leasehold.Subscription;
 import io.leasehold.memory.InMemoryCluster;
 import io.leasehold.testing.BlockedCommonPool;
+import io.leasehold.testing.ForwardingProvider;
 import io.leasehold.time.VirtualTime;
 import java.time.Duration;
 import java.util.List;
@@ -20,7 +18,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.BootstrapSetup;
@@ -160,7 +157,7 @@ final class SystemLeasesTest {
   @ValueSource(strings = {"3s", "120s"})
   void withoutTimedLeasesTheResolverLeaseOutlastsACloseByItsReleaseDelay(String ttl) {
     String config = "leasehold.pekko { heartbeat-interval = 1s, heartbeat-timeout = " + ttl + " }";
-    try (PekkoNode node = PekkoNode.start(new WithoutTimedLeases(cluster.node("n1")), config)) {
+    try (PekkoNode node = PekkoNode.start(new ForwardingProvider(cluster.node("n1")), config)) {
       assertThat(join(node.lease("shop-pekko-sbr", A).acquire())).isTrue();
     }
     cluster.node("n1").close();
@@ -171,33 +168,11 @@ final class SystemLeasesTest {
     assertThat(stored()).isEmpty();
   }
 
-  private record WithoutTimedLeases(LeaseProvider leases) implements LeaseProvider {
-    @Override
-    public io.leasehold.Lease lease(LeaseSettings settings) {
-      return leases.lease(settings);
-    }
-
-    @Override
-    public LeaseInspector inspector() {
-      return leases.inspector();
-    }
-
-    @Override
-    public Subscription beforeClose(Supplier<? extends CompletionStage<?>> stop) {
-      return leases.beforeClose(stop);
-    }
-
-    @Override
-    public void close() {
-      leases.close();
-    }
-  }
-
   @Test
   void withoutTimedLeasesTheResolverLeaseIsReleasedLaterIfTheProviderStaysOpen() throws Exception {
     PekkoNode node =
         PekkoNode.start(
-            new WithoutTimedLeases(cluster.node("n1")),
+            new ForwardingProvider(cluster.node("n1")),
             "pekko.cluster.split-brain-resolver.lease-majority.release-after = 1s");
     assertThat(join(node.lease("shop-pekko-sbr", A).acquire())).isTrue();
     long closedNanos = System.nanoTime();

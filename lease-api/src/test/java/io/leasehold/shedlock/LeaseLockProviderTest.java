@@ -5,16 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.leasehold.Lease;
 import io.leasehold.LeaseIndeterminateException;
-import io.leasehold.LeaseInspector;
 import io.leasehold.LeaseLimits;
 import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
 import io.leasehold.LeaseStatus;
-import io.leasehold.Subscription;
 import io.leasehold.memory.InMemoryCluster;
 import io.leasehold.memory.InMemoryLeases;
+import io.leasehold.testing.ForwardingProvider;
 import io.leasehold.testing.WithdrawnRights;
 import io.leasehold.time.VirtualTime;
 import java.time.Duration;
@@ -23,9 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Supplier;
 import net.javacrumbs.shedlock.core.ClockProvider;
 import net.javacrumbs.shedlock.core.DefaultLockingTaskExecutor;
 import net.javacrumbs.shedlock.core.LockConfiguration;
@@ -336,29 +332,7 @@ final class LeaseLockProviderTest {
   }
 
   private LeaseLockProvider withoutTimedLeases(Duration ttl) {
-    LeaseProvider leases = cluster.node("n1");
-    LeaseProvider plain =
-        new LeaseProvider() {
-          @Override
-          public Lease lease(LeaseSettings settings) {
-            return leases.lease(settings);
-          }
-
-          @Override
-          public LeaseInspector inspector() {
-            return leases.inspector();
-          }
-
-          @Override
-          public Subscription beforeClose(Supplier<? extends CompletionStage<?>> stop) {
-            return leases.beforeClose(stop);
-          }
-
-          @Override
-          public void close() {
-            leases.close();
-          }
-        };
+    LeaseProvider plain = new ForwardingProvider(cluster.node("n1"));
     return new LeaseLockProvider(
         plain, LeaseSettings.of("shedlock", "app", ttl), time, time, () -> {});
   }

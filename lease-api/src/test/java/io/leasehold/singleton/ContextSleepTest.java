@@ -1,5 +1,6 @@
 package io.leasehold.singleton;
 
+import static io.leasehold.testing.Proxies.proxy;
 import static java.time.Duration.ofDays;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofMinutes;
@@ -9,7 +10,6 @@ import static org.awaitility.Awaitility.await;
 
 import io.leasehold.LeaseSettings;
 import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -31,12 +31,7 @@ final class ContextSleepTest extends JobTestBase {
             method.isDefault()
                 ? InvocationHandler.invokeDefault(self, method, values)
                 : method.invoke(run, values);
-    context =
-        wrapped
-            ? (SingletonContext)
-                Proxy.newProxyInstance(
-                    getClass().getClassLoader(), new Class<?>[] {SingletonContext.class}, wrapper)
-            : run;
+    context = wrapped ? proxy(SingletonContext.class, wrapper) : run;
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.leasehold.singleton;
 
+import static io.leasehold.testing.Proxies.proxy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.Lease;

@@ -1,5 +1,6 @@
 package io.leasehold.singleton;
 
+import static io.leasehold.testing.Proxies.proxy;
 import static java.time.Duration.ofDays;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofMinutes;

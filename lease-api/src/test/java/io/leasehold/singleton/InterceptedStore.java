@@ -1,5 +1,6 @@
 package io.leasehold.singleton;
 
+import static io.leasehold.testing.Proxies.proxy;
 import static java.util.concurrent.CompletableFuture.failedStage;
 
 import io.leasehold.Checkpoint;
@@ -58,7 +59,7 @@ public final class InterceptedStore {
   }
 
   private <T> T wrap(Class<T> type, T target, String lease) {
-    return JobTestBase.proxy(
+    return proxy(
         type,
         (_, method, arguments) -> {
           String call = type.getSimpleName() + "." + method.getName();

@@ -1,5 +1,6 @@
 package io.leasehold.singleton;
 
+import static io.leasehold.testing.Proxies.proxy;
 import static java.time.Duration.ofHours;
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;

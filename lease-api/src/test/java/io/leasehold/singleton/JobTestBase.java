@@ -7,8 +7,6 @@ import io.leasehold.LeaseSettings;
 import io.leasehold.memory.InMemoryCluster;
 import io.leasehold.servers.Warnings;
 import io.leasehold.time.VirtualTime;
-import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.UUID;
@@ -42,9 +40,5 @@ abstract class JobTestBase {
     Singleton singleton = builder.startAsync(job);
     time.runDue();
     return singleton;
-  }
-
-  static <T> T proxy(Class<T> type, InvocationHandler handler) {
-    return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
   }
 }

@@ -1,5 +1,6 @@
 package io.leasehold.singleton;
 
+import static io.leasehold.testing.Proxies.proxy;
 import static java.time.Duration.ofDays;
 import static java.time.Duration.ofHours;
 import static java.time.Duration.ofMinutes;
@@ -28,7 +29,6 @@ import io.leasehold.singleton.JobInfo.Request.Action;
 import io.leasehold.singleton.JobInfo.Result;
 import io.leasehold.time.VirtualTime;
 import java.io.IOException;
-import java.lang.reflect.Proxy;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.ZoneOffset;
@@ -462,19 +462,13 @@ final class JobsTest {
     save("unrelated", record);
     List<String> reads = new ArrayList<>();
     Object inspector =
-        Proxy.newProxyInstance(
-            getClass().getClassLoader(),
-            new Class<?>[] {LeaseInspector.class},
+        proxy(
+            LeaseInspector.class,
             (_, method, values) -> {
               reads.add(method.getName());
               return method.invoke(operator.inspector(), values);
             });
-    LeaseProvider counted =
-        (LeaseProvider)
-            Proxy.newProxyInstance(
-                getClass().getClassLoader(),
-                new Class<?>[] {LeaseProvider.class},
-                (_, _, _) -> inspector);
+    LeaseProvider counted = proxy(LeaseProvider.class, (_, _, _) -> inspector);
 
     assertThat(await(Jobs.of(counted).list("tenant/")).stream().map(JobInfo::name))
         .hasSize(10_000)

@@ -1,8 +1,9 @@
 package io.leasehold.spring;
 
-import java.lang.reflect.InvocationTargetException;
+import static io.leasehold.testing.Proxies.forward;
+import static io.leasehold.testing.Proxies.proxy;
+
 import java.lang.reflect.Method;
-import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Map;
@@ -34,11 +35,7 @@ final class CountingDataSource extends DriverManagerDataSource {
   public Connection getConnection() throws SQLException {
     Connection physical = super.getConnection();
     open.add(physical);
-    return (Connection)
-        Proxy.newProxyInstance(
-            getClass().getClassLoader(),
-            new Class<?>[] {Connection.class},
-            (_, method, arguments) -> call(physical, method, arguments));
+    return proxy(Connection.class, (_, method, arguments) -> call(physical, method, arguments));
   }
 
   private @Nullable Object call(Connection physical, Method method, Object[] arguments)
@@ -49,10 +46,6 @@ final class CountingDataSource extends DriverManagerDataSource {
     if (method.getName().equals("close")) {
       open.remove(physical);
     }
-    try {
-      return method.invoke(physical, arguments);
-    } catch (InvocationTargetException e) {
-      throw e.getCause();
-    }
+    return forward(physical, method, arguments);
   }
 }

@@ -1,11 +1,12 @@
 package io.leasehold.testing;
 
+import static io.leasehold.testing.Proxies.forward;
+import static io.leasehold.testing.Proxies.proxy;
+
 import io.leasehold.Lease;
 import io.leasehold.LeaseInspector;
 import io.leasehold.LeaseProvider;
-import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
-import java.lang.reflect.Proxy;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -29,11 +30,7 @@ public final class DroppedCallbacks {
   }
 
   private <T> T decorate(Class<T> type, Object target) {
-    return type.cast(
-        Proxy.newProxyInstance(
-            type.getClassLoader(),
-            new Class<?>[] {type},
-            (_, method, arguments) -> call(target, method, arguments)));
+    return proxy(type, (_, method, arguments) -> call(target, method, arguments));
   }
 
   private Object call(Object target, Method method, Object[] arguments) throws Throwable {
@@ -42,12 +39,7 @@ public final class DroppedCallbacks {
         arguments[i] = lossy(method.getName(), handler);
       }
     }
-    Object result;
-    try {
-      result = method.invoke(target, arguments);
-    } catch (InvocationTargetException e) {
-      throw e.getCause();
-    }
+    Object result = forward(target, method, arguments);
     if (result instanceof CompletionStage<?> stage) {
       return lossy(method.getName(), stage);
     }

@@ -1,9 +1,9 @@
 package io.leasehold.testing;
 
+import static io.leasehold.testing.Proxies.proxy;
+
 import io.leasehold.LeaseProvider;
 import io.leasehold.TimedLease;
-import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.Proxy;
 import java.time.InstantSource;
 import java.util.function.Consumer;
 
@@ -39,9 +39,5 @@ public final class RecordedClaims {
           }
           return method.invoke(lease, arguments);
         });
-  }
-
-  private static <T> T proxy(Class<T> type, InvocationHandler handler) {
-    return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
   }
 }

@@ -1,10 +1,11 @@
 package io.leasehold.testing;
 
+import static io.leasehold.testing.Proxies.proxy;
+
 import io.leasehold.Lease;
 import io.leasehold.LeaseDeniedException;
 import io.leasehold.LeaseProvider;
 import io.leasehold.TimedLease;
-import java.lang.reflect.Proxy;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -19,22 +20,19 @@ public final class WithdrawnRights {
   }
 
   private <T> T decorate(Class<T> type, Object target) {
-    return type.cast(
-        Proxy.newProxyInstance(
-            type.getClassLoader(),
-            new Class<?>[] {type},
-            (_, method, arguments) -> {
-              if (denying && method.getName().matches("acquire|expireAfter")) {
-                denials++;
-                return CompletableFuture.failedFuture(new LeaseDeniedException("no right"));
-              }
-              Object result = method.invoke(target, arguments);
-              return switch (method.getName()) {
-                case "lease" -> decorate(Lease.class, result);
-                case "timedLease" ->
-                    ((Optional<?>) result).map(it -> decorate(TimedLease.class, it));
-                default -> result;
-              };
-            }));
+    return proxy(
+        type,
+        (_, method, arguments) -> {
+          if (denying && method.getName().matches("acquire|expireAfter")) {
+            denials++;
+            return CompletableFuture.failedFuture(new LeaseDeniedException("no right"));
+          }
+          Object result = method.invoke(target, arguments);
+          return switch (method.getName()) {
+            case "lease" -> decorate(Lease.class, result);
+            case "timedLease" -> ((Optional<?>) result).map(it -> decorate(TimedLease.class, it));
+            default -> result;
+          };
+        });
   }
 }

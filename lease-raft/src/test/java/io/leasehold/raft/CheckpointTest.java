@@ -3,6 +3,7 @@ package io.leasehold.raft;
 import static io.leasehold.raft.ClientFixture.PAST_LINGER;
 import static io.leasehold.raft.ClientFixture.PRINTER;
 import static io.leasehold.raft.internal.lease.ClientDriver.REQUEST_TIMEOUT;
+import static io.leasehold.testing.Proxies.proxy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -24,7 +25,6 @@ import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.Command;
 import io.leasehold.store.core.Limits;
 import io.leasehold.store.protocol.codec.BatchCodec;
-import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -94,12 +94,10 @@ final class CheckpointTest {
     f.store.setGateOpen(false);
     Jobs jobs =
         Jobs.of(
-            (LeaseProvider)
-                Proxy.newProxyInstance(
-                    getClass().getClassLoader(),
-                    new Class<?>[] {LeaseProvider.class},
-                    (_, _, values) ->
-                        values == null ? inspector : f.holder.lease((LeaseSettings) values[0])));
+            proxy(
+                LeaseProvider.class,
+                (_, _, values) ->
+                    values == null ? inspector : f.holder.lease((LeaseSettings) values[0])));
 
     assertThat(List.of(jobs.list(""), jobs.run("a"), jobs.skip("b"), jobs.remove("c")))
         .allSatisfy(call ->

@@ -1,5 +1,6 @@
 package io.leasehold.raft;
 
+import static io.leasehold.testing.Proxies.proxy;
 import static java.util.concurrent.TimeUnit.MINUTES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -17,7 +18,6 @@ import io.leasehold.store.ChildJvm;
 import io.leasehold.testing.FreePorts;
 import io.leasehold.vertx.LeaseLocks;
 import io.vertx.core.Vertx;
-import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -210,11 +210,7 @@ final class LocksAtExitIT {
     }
 
     private static Lease decorated(Lease lease) {
-      return (Lease)
-          Proxy.newProxyInstance(
-              Lease.class.getClassLoader(),
-              new Class<?>[] {Lease.class},
-              (_, method, arguments) -> method.invoke(lease, arguments));
+      return proxy(Lease.class, (_, method, arguments) -> method.invoke(lease, arguments));
     }
 
     private static LeaseSettings settings(String name) {

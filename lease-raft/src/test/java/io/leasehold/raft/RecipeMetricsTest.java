@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.Lease;
 import io.leasehold.LeaseInspector;
-import io.leasehold.LeaseLost;
 import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
 import io.leasehold.Subscription;
@@ -15,6 +14,7 @@ import io.leasehold.lock.ReadWriteLease;
 import io.leasehold.partition.Partitions;
 import io.leasehold.raft.internal.meters.NodeMeters;
 import io.leasehold.store.core.Limits;
+import io.leasehold.testing.ForwardingLease;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
@@ -22,12 +22,10 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.OptionalLong;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -141,7 +139,7 @@ final class RecipeMetricsTest {
         new Provider() {
           @Override
           public Lease lease(LeaseSettings settings) {
-            return new Decorator(super.lease(settings));
+            return new ForwardingLease(super.lease(settings));
           }
         };
     LeaseSemaphore permits = LeaseSemaphore.of(decorated, LOCK, 1, fixture.time, random);
@@ -212,49 +210,6 @@ final class RecipeMetricsTest {
 
   private double sum(String name) {
     return registry.get(name).counters().stream().mapToDouble(Counter::count).sum();
-  }
-
-  private record Decorator(Lease lease) implements Lease {
-
-    @Override
-    public LeaseSettings settings() {
-      return lease.settings();
-    }
-
-    @Override
-    public CompletionStage<Boolean> acquire() {
-      return lease.acquire();
-    }
-
-    @Override
-    public CompletionStage<Boolean> acquire(Duration maxWait) {
-      return lease.acquire(maxWait);
-    }
-
-    @Override
-    public CompletionStage<Void> release() {
-      return lease.release();
-    }
-
-    @Override
-    public boolean checkAlive() {
-      return lease.checkAlive();
-    }
-
-    @Override
-    public Duration remaining() {
-      return lease.remaining();
-    }
-
-    @Override
-    public OptionalLong fencingToken() {
-      return lease.fencingToken();
-    }
-
-    @Override
-    public Subscription onLost(Consumer<LeaseLost> handler) {
-      return lease.onLost(handler);
-    }
   }
 
   private class Provider implements LeaseProvider {

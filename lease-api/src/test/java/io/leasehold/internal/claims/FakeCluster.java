@@ -1,13 +1,12 @@
 package io.leasehold.internal.claims;
 
-import io.leasehold.Lease;
 import io.leasehold.LeaseEvent;
 import io.leasehold.LeaseInspector;
 import io.leasehold.LeaseProvider;
-import io.leasehold.LeaseSettings;
 import io.leasehold.LeaseStatus;
 import io.leasehold.Subscription;
 import io.leasehold.contract.ContractCluster;
+import io.leasehold.testing.ForwardingProvider;
 import io.leasehold.time.Ticker;
 import io.leasehold.time.VirtualTime;
 import java.time.Duration;
@@ -20,7 +19,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 
 /** Runs the contract kit on nodes that share a {@link FakeStore}, in virtual time. */
 public final class FakeCluster implements ContractCluster {
@@ -36,7 +34,12 @@ public final class FakeCluster implements ContractCluster {
 
   @Override
   public LeaseProvider node(String name) {
-    return new Inspected(running(name).leases(), new StoreView(store));
+    return new ForwardingProvider(running(name).leases()) {
+      @Override
+      public LeaseInspector inspector() {
+        return new StoreView(store);
+      }
+    };
   }
 
   private FakeNode running(String name) {
@@ -103,26 +106,7 @@ public final class FakeCluster implements ContractCluster {
     nodes.values().forEach(node -> node.leases().close());
   }
 
-  /** A provider with an added inspector that reads the store directly. */
-  private record Inspected(LeaseProvider leases, LeaseInspector inspector)
-      implements LeaseProvider {
-
-    @Override
-    public Lease lease(LeaseSettings settings) {
-      return leases.lease(settings);
-    }
-
-    @Override
-    public Subscription beforeClose(Supplier<? extends CompletionStage<?>> stop) {
-      return leases.beforeClose(stop);
-    }
-
-    @Override
-    public void close() {
-      leases.close();
-    }
-  }
-
+  /** An inspector that reads the store directly. */
   private record StoreView(FakeStore store) implements LeaseInspector {
 
     @Override

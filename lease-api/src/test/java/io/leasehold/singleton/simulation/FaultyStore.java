@@ -1,5 +1,7 @@
 package io.leasehold.singleton.simulation;
 
+import static io.leasehold.testing.Proxies.forward;
+import static io.leasehold.testing.Proxies.proxy;
 import static java.util.concurrent.CompletableFuture.completedStage;
 import static java.util.concurrent.CompletableFuture.failedStage;
 
@@ -11,8 +13,6 @@ import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseUnavailableException;
 import io.leasehold.SavedCheckpoint;
 import io.leasehold.time.Timer;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -53,18 +53,12 @@ final class FaultyStore {
   }
 
   private static <T> T mapResults(Class<T> type, T target, BiFunction<String, Object, Object> map) {
-    return type.cast(
-        Proxy.newProxyInstance(
-            type.getClassLoader(),
-            new Class<?>[] {type},
-            (_, method, arguments) -> {
-              try {
-                Object result = method.invoke(target, arguments);
-                return result == null ? null : map.apply(method.getName(), result);
-              } catch (InvocationTargetException e) {
-                throw e.getCause();
-              }
-            }));
+    return proxy(
+        type,
+        (_, method, arguments) -> {
+          Object result = forward(target, method, arguments);
+          return result == null ? null : map.apply(method.getName(), result);
+        });
   }
 
   private final class Faulty implements Checkpoint {

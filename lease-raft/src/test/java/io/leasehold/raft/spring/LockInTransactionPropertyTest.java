@@ -1,5 +1,6 @@
 package io.leasehold.raft.spring;
 
+import static io.leasehold.testing.Proxies.proxy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
@@ -8,7 +9,6 @@ import io.leasehold.memory.InMemoryLeases;
 import io.leasehold.raft.RaftLeases;
 import io.leasehold.spring.LeaseLockRegistry;
 import io.leasehold.testing.ExclusiveLock;
-import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.concurrent.locks.Lock;
 import org.junit.jupiter.api.Test;
@@ -85,12 +85,10 @@ final class LockInTransactionPropertyTest {
 
   /** Returns a decorator whose close leaves the provider open. */
   private static LeaseProvider decorated(LeaseProvider leases) {
-    return (LeaseProvider)
-        Proxy.newProxyInstance(
-            LeaseProvider.class.getClassLoader(),
-            new Class<?>[] {LeaseProvider.class},
-            (_, method, arguments) ->
-                method.getName().equals("close") ? null : method.invoke(leases, arguments));
+    return proxy(
+        LeaseProvider.class,
+        (_, method, arguments) ->
+            method.getName().equals("close") ? null : method.invoke(leases, arguments));
   }
 
   private static boolean isAllowed(ExclusiveLock kind, LeaseProvider leases) {

@@ -1,5 +1,6 @@
 package io.leasehold.raft.spring;
 
+import static io.leasehold.testing.Proxies.proxy;
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static java.util.concurrent.CompletableFuture.failedFuture;
@@ -16,7 +17,6 @@ import io.leasehold.time.VirtualTime;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
-import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -103,11 +103,7 @@ final class RunTimeWorkTest {
   void recipesStopBeforeOtherBeansAlsoBehindADecorator() {
     context.refresh();
     LeaseProvider decorator =
-        (LeaseProvider)
-            Proxy.newProxyInstance(
-                getClass().getClassLoader(),
-                new Class<?>[] {LeaseProvider.class},
-                (_, method, values) -> method.invoke(leases, values));
+        proxy(LeaseProvider.class, (_, method, values) -> method.invoke(leases, values));
     Partitions.builder(decorator, LeaseSettings.of("mail", "a", ofSeconds(10)), 1)
         .timer(time)
         .startAsync(run -> task("partition", run));

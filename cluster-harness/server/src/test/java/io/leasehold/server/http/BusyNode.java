@@ -1,5 +1,6 @@
 package io.leasehold.server.http;
 
+import static io.leasehold.testing.Proxies.proxy;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -13,7 +14,6 @@ import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.io.IOException;
 import java.io.InputStream;
-import java.lang.reflect.Proxy;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -134,18 +134,16 @@ final class BusyNode implements AutoCloseable {
   }
 
   private <T> T delaying(Class<T> type, T target) {
-    return type.cast(
-        Proxy.newProxyInstance(
-            getClass().getClassLoader(),
-            new Class<?>[] {type},
-            (_, method, arguments) -> {
-              if (statusBlocks && method.getName().equals("status")) {
-                blocked.complete(null);
-                unblocked.join();
-              }
-              hooks.getOrDefault(method.getName(), () -> {}).run();
-              return delayIfWanted(method.getName(), method.invoke(target, arguments));
-            }));
+    return proxy(
+        type,
+        (_, method, arguments) -> {
+          if (statusBlocks && method.getName().equals("status")) {
+            blocked.complete(null);
+            unblocked.join();
+          }
+          hooks.getOrDefault(method.getName(), () -> {}).run();
+          return delayIfWanted(method.getName(), method.invoke(target, arguments));
+        });
   }
 
   private Object delayIfWanted(String method, Object result) {

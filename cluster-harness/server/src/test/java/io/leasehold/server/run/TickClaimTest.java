@@ -1,5 +1,6 @@
 package io.leasehold.server.run;
 
+import static io.leasehold.testing.Proxies.proxy;
 import static java.time.Duration.ofHours;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofMinutes;
@@ -14,7 +15,6 @@ import io.leasehold.LeaseUnavailableException;
 import io.leasehold.TimedLease;
 import io.leasehold.memory.InMemoryCluster;
 import io.leasehold.time.VirtualTime;
-import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Iterator;
@@ -118,8 +118,6 @@ final class TickClaimTest {
   }
 
   private static <T> T returning(Class<T> type, Supplier<?> results) {
-    return type.cast(
-        Proxy.newProxyInstance(
-            type.getClassLoader(), new Class<?>[] {type}, (_, _, _) -> results.get()));
+    return proxy(type, (_, _, _) -> results.get());
   }
 }

@@ -1,12 +1,12 @@
 package io.leasehold.store.member.patches;
 
+import static io.leasehold.testing.Proxies.proxy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.leasehold.internal.concurrent.Threads;
-import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -125,10 +125,6 @@ final class RatisThreadsTest {
   }
 
   private static <T> T fake(Class<T> type, Map<String, Object> answers) {
-    return type.cast(
-        Proxy.newProxyInstance(
-            type.getClassLoader(),
-            new Class<?>[] {type},
-            (_, method, _) -> answers.get(method.getName())));
+    return proxy(type, (_, method, _) -> answers.get(method.getName()));
   }
 }

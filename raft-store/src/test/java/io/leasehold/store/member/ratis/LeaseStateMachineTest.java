@@ -1,5 +1,6 @@
 package io.leasehold.store.member.ratis;
 
+import static io.leasehold.testing.Proxies.proxy;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -35,7 +36,6 @@ import io.leasehold.store.protocol.codec.UnreadableEntryException;
 import io.leasehold.time.VirtualTime;
 import java.io.File;
 import java.io.IOException;
-import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -1024,11 +1024,7 @@ final class LeaseStateMachineTest {
 
   /** Returns a stub that only provides the server id. */
   private static RaftServer server() {
-    return (RaftServer)
-        Proxy.newProxyInstance(
-            RaftServer.class.getClassLoader(),
-            new Class<?>[] {RaftServer.class},
-            (_, _, _) -> RaftPeerId.valueOf("n1"));
+    return proxy(RaftServer.class, (_, _, _) -> RaftPeerId.valueOf("n1"));
   }
 
   private static final class RecordingListener implements LeaseStateMachine.Listener {

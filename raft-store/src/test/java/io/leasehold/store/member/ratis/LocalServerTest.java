@@ -1,10 +1,9 @@
 package io.leasehold.store.member.ratis;
 
+import static io.leasehold.testing.Proxies.proxy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.Proxy;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.protocol.RaftGroupId;
@@ -21,15 +20,17 @@ final class LocalServerTest {
   @Test
   void closedLogReportsNoTruncationInsteadOfThrowing() throws IOException {
     RaftLog closed =
-        stub(
+        proxy(
             RaftLog.class,
             (_, _, _) -> {
               throw new IllegalStateException("the log is closed");
             });
-    RaftServer.Division division = stub(RaftServer.Division.class, (_, _, _) -> closed);
+    RaftServer.Division division =
+        proxy(RaftServer.Division.class, (_, _, _) -> closed);
     LocalServer server =
         new LocalServer(RaftPeerId::valueOf, new ProposalThread("n1", () -> 0, _ -> {}));
-    server.bind(stub(RaftServer.class, (_, _, _) -> division), RaftGroupId.randomId());
+    server.bind(
+        proxy(RaftServer.class, (_, _, _) -> division), RaftGroupId.randomId());
 
     assertThat(
             server
@@ -40,9 +41,5 @@ final class LocalServerTest {
                         .build()))
         .isFalse();
     assertThat(server.lastIndex()).isEqualTo(RaftLog.INVALID_LOG_INDEX);
-  }
-
-  private static <T> T stub(Class<T> type, InvocationHandler handler) {
-    return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
   }
 }

@@ -1,9 +1,9 @@
 package io.leasehold.store.member.replica;
 
+import static io.leasehold.testing.Proxies.proxy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.store.protocol.LeaseStore.Watcher;
-import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -25,12 +25,10 @@ final class WatchHubTest {
   }
 
   private static Watcher throwing(Throwable failure) {
-    return (Watcher)
-        Proxy.newProxyInstance(
-            Watcher.class.getClassLoader(),
-            new Class<?>[] {Watcher.class},
-            (_, _, _) -> {
-              throw failure;
-            });
+    return proxy(
+        Watcher.class,
+        (_, _, _) -> {
+          throw failure;
+        });
   }
 }
