@@ -1,5 +1,7 @@
 package io.leasehold.etcd;
 
+import static io.leasehold.testing.Waits.awaitPresent;
+import static io.leasehold.testing.Waits.awaitUntil;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -24,7 +26,6 @@ import io.leasehold.contract.Losses;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
@@ -87,12 +88,7 @@ final class EtcdFaultsIT {
               .toList();
       long token = held.getFirst().fencingToken().orElseThrow();
 
-      await()
-          .atMost(TIMEOUT)
-          .until(
-              () -> members.stream().filter(it -> !isFollower(status(client, it))).findFirst(),
-              Optional::isPresent)
-          .orElseThrow()
+      awaitPresent(() -> members.stream().filter(it -> !isFollower(status(client, it))).findFirst())
           .close();
 
       await("the leases outlast their TTL")
@@ -145,7 +141,7 @@ final class EtcdFaultsIT {
 
       interceptor.action().set(() -> operator.getLeaseClient().revoke(etcdLease).join());
 
-      await().atMost(TIMEOUT).until(() -> losses.count() > 0);
+      awaitUntil(() -> losses.count() > 0);
       losses.assertOnce(lease, token, LeaseLost.Reason.EXPIRED);
     }
   }

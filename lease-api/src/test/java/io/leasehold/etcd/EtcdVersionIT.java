@@ -1,7 +1,7 @@
 package io.leasehold.etcd;
 
+import static io.leasehold.testing.Waits.awaitUntil;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.etcd.jetcd.Client;
@@ -56,10 +56,8 @@ final class EtcdVersionIT {
 
       // On a slow machine, the first acquires can pass before the version is known.
       AtomicInteger attempts = new AtomicInteger();
-      await()
-          .atMost(TIMEOUT)
-          .until(() ->
-              fails(leases.lease(PRINTER.withName("" + attempts.incrementAndGet())).acquire()));
+      awaitUntil(
+          () -> fails(leases.lease(PRINTER.withName("" + attempts.incrementAndGet())).acquire()));
 
       assertThat(leases.lease(PRINTER).acquire(Duration.ofHours(1)))
           .failsWithin(TIMEOUT)
@@ -98,7 +96,7 @@ final class EtcdVersionIT {
       assertThat(fails(check.admit(TTL))).isTrue();
       time.advance(VersionCheck.ROUND);
 
-      await().atMost(TIMEOUT).until(() -> !fails(check.admit(TTL)));
+      awaitUntil(() -> !fails(check.admit(TTL)));
     }
   }
 

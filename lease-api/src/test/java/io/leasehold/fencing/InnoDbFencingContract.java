@@ -44,9 +44,7 @@ abstract class InnoDbFencingContract extends FencingTableContract {
       commit("user/Ab", 10);
       assertStale("user/Ab", 9, 10);
 
-      assertThat(warnings.messages())
-          .singleElement()
-          .asString()
+      assertThat(warnings.onlyMessage())
           .contains("user/Ab", "utf8mb4_nopad_bin", "docs/fencing.md");
     }
   }

@@ -30,9 +30,7 @@ final class AbandonedLeaseIT {
       try (LeaseProvider leases = KubernetesLeases.on(client, "default")) {
         assertThat(lease(leases).acquire()).succeedsWithin(TIMEOUT).isEqualTo(false);
       }
-      assertThat(warnings.messages())
-          .singleElement()
-          .asString()
+      assertThat(warnings.onlyMessage())
           .contains("renewTime", "acquire(maxWait)", "docs/integrations.md");
 
       try (LeaseProvider leases = KubernetesLeases.on(client, "default")) {

@@ -38,9 +38,7 @@ final class AbandonedLeaseLogTest {
     refuse(NOW.minusSeconds(71), 10);
     time.advance(Duration.ofSeconds(59));
     refuse(NOW.minusSeconds(71), 10);
-    assertThat(warnings.messages())
-        .singleElement()
-        .asString()
+    assertThat(warnings.onlyMessage())
         .contains(
             "is " + DurationFormat.rounded(Duration.ofSeconds(71)) + " old", "TTL of 10s", "pod-7")
         .doesNotContain("\n");

@@ -125,7 +125,7 @@ final class KubernetesFaultsIT {
       }
 
       assertThat(singleton.fencingToken()).isEmpty();
-      assertThat(warnings.messages()).singleElement().asString().contains("HTTP 403");
+      assertThat(warnings.onlyMessage()).contains("HTTP 403");
     }
   }
 

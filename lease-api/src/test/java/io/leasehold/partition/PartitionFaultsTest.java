@@ -88,7 +88,7 @@ final class PartitionFaultsTest {
 
     assertThat(a.owned()).containsExactly(2, 3);
     assertThat(group.runs).hasSize(2);
-    assertThat(warnings.messages()).singleElement().asString().contains("joining again");
+    assertThat(warnings.onlyMessage()).contains("joining again");
   }
 
   @Test
@@ -139,7 +139,7 @@ final class PartitionFaultsTest {
 
     assertThat(a.owned()).hasSize(20);
     assertThat(a.statistics().taskFailures()).isEqualTo(20);
-    assertThat(warnings.messages()).singleElement().asString().contains("partition 0 failed");
+    assertThat(warnings.onlyMessage()).contains("partition 0 failed");
   }
 
   @Test
@@ -211,10 +211,7 @@ final class PartitionFaultsTest {
     group.last(0).ended().completeExceptionally(new InterruptedException());
     group.last(1).ended().completeExceptionally(new IOException("checkpoint"));
 
-    assertThat(warnings.messages())
-        .singleElement()
-        .asString()
-        .contains("partition 1 failed while stopping");
+    assertThat(warnings.onlyMessage()).contains("partition 1 failed while stopping");
     assertThat(a.statistics().taskFailures()).isZero();
   }
 }

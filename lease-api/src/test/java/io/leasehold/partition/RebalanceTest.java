@@ -130,10 +130,7 @@ final class RebalanceTest {
     group.time.advance(TTL.multipliedBy(3));
 
     assertThat(a.unassigned()).containsExactly(2, 3, 4);
-    assertThat(warnings.messages())
-        .singleElement()
-        .asString()
-        .contains("3 unassigned", "maxPerWorker");
+    assertThat(warnings.onlyMessage()).contains("3 unassigned", "maxPerWorker");
 
     assertThat(group.join("b", 5).owned()).containsExactly(2, 3, 4);
   }
@@ -144,10 +141,7 @@ final class RebalanceTest {
     Partitions next = group.join("new", 2);
     assertThat(next.owned()).isEmpty();
     assertThat(next.unassigned()).containsExactly(0, 1);
-    assertThat(warnings.messages())
-        .singleElement()
-        .asString()
-        .contains("4 partitions instead of 2");
+    assertThat(warnings.onlyMessage()).contains("4 partitions instead of 2");
 
     group.stuck = partition -> partition == 3;
     group.leave(old);
@@ -164,7 +158,7 @@ final class RebalanceTest {
     assertThat(group.cluster.node("x").lease(future).acquire()).isCompletedWithValue(true);
 
     assertThat(group.join("a", 2).owned()).isEmpty();
-    assertThat(warnings.messages()).singleElement().asString().contains("another version");
+    assertThat(warnings.onlyMessage()).contains("another version");
   }
 
   @Test

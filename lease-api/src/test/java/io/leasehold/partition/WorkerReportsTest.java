@@ -56,6 +56,6 @@ final class WorkerReportsTest {
     }
     group.advance(30);
 
-    assertThat(log.messages()).singleElement().asString().contains("its own seed");
+    assertThat(log.onlyMessage()).contains("its own seed");
   }
 }

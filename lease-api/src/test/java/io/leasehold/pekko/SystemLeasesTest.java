@@ -1,8 +1,8 @@
 package io.leasehold.pekko;
 
+import static io.leasehold.testing.Waits.awaitUntil;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import com.typesafe.config.Config;
 import io.leasehold.LeaseProvider;
@@ -180,7 +180,7 @@ final class SystemLeasesTest {
     node.close();
 
     try (var _ = new BlockedCommonPool()) {
-      await().atMost(ofSeconds(30)).until(() -> stored().isEmpty());
+      awaitUntil(() -> stored().isEmpty());
     }
     assertThat(Duration.ofNanos(System.nanoTime() - closedNanos)).isGreaterThan(ofSeconds(1));
   }

@@ -1,5 +1,7 @@
 package io.leasehold.servers;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.leasehold.Subscription;
 import io.leasehold.internal.concurrent.LogQueue;
 import java.util.List;
@@ -32,6 +34,13 @@ public final class Warnings extends Handler implements AutoCloseable {
 
   public List<String> messages() {
     return warnings().map(LogRecord::getMessage).toList();
+  }
+
+  /** Asserts that there was exactly one warning or error, and returns its message. */
+  public String onlyMessage() {
+    List<String> messages = messages();
+    assertThat(messages).hasSize(1);
+    return messages.getFirst();
   }
 
   public List<Level> levels() {

@@ -1,7 +1,7 @@
 package io.leasehold.shedlock;
 
+import static io.leasehold.testing.Waits.awaitUntil;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.leasehold.LeaseSettings;
 import io.leasehold.internal.claims.FakeCluster;
@@ -61,9 +61,7 @@ final class UnlockInOutageTest {
     Thread task = new Thread(unlocked);
     task.setDaemon(true);
     task.start();
-    await("the unlock waits for the store")
-        .atMost(TIMEOUT)
-        .until(() -> task.getState() == Thread.State.WAITING);
+    awaitUntil("the unlock waits for the store", () -> task.getState() == Thread.State.WAITING);
     return unlocked;
   }
 

@@ -143,7 +143,7 @@ final class AtLeastOnceTest extends JobTestBase {
     job.last().end();
     time.advance(ofSeconds(2));
     assertThat(stopped).isNotDone();
-    assertThat(log.messages()).singleElement().asString().contains("cannot save", "no quorum");
+    assertThat(log.onlyMessage()).contains("cannot save", "no quorum");
 
     store.heal();
     time.advance(ofSeconds(5));
@@ -189,7 +189,7 @@ final class AtLeastOnceTest extends JobTestBase {
     time.advance(ofSeconds(9));
     assertThat(job.started()).isZero();
     assertThat(singleton.statistics().failing()).isTrue();
-    assertThat(log.messages()).singleElement().asString().contains("cannot read", "no quorum");
+    assertThat(log.onlyMessage()).contains("cannot read", "no quorum");
 
     time.advance(ofSeconds(10));
     assertAttemptsOfFirstTick(1);

@@ -104,7 +104,7 @@ final class BlockedSingletonTest extends JobTestBase {
     time.advance(ttl);
 
     assertCancelledOnceWhileBlocked();
-    assertThat(log.messages()).singleElement().asString().contains("by the test");
+    assertThat(log.onlyMessage()).contains("by the test");
   }
 
   @Test

@@ -120,7 +120,7 @@ final class CalendarTest extends JobTestBase {
     ticks.clear();
     time.advance(ofMinutes(1));
     assertThat(singleton.statistics().failing()).isTrue();
-    assertThat(log.messages()).singleElement().asString().contains("its calendar fails");
+    assertThat(log.onlyMessage()).contains("its calendar fails");
     assertThat(log.levels()).containsExactly(Level.SEVERE);
 
     broken.set(false);
@@ -141,7 +141,7 @@ final class CalendarTest extends JobTestBase {
     time.advance(ofMinutes(5));
 
     assertThat(ticks).hasSize(6).doesNotHaveDuplicates();
-    assertThat(log.messages()).singleElement().asString().contains("its calendar fails");
+    assertThat(log.onlyMessage()).contains("its calendar fails");
   }
 
   @Test
@@ -151,10 +151,7 @@ final class CalendarTest extends JobTestBase {
     time.advance(ofHours(2));
 
     assertThat(ticks).hasSize(3);
-    assertThat(log.messages())
-        .singleElement()
-        .asString()
-        .contains("no tick after 1970-01-01T00:02:00Z");
+    assertThat(log.onlyMessage()).contains("no tick after 1970-01-01T00:02:00Z");
     assertThat(singleton.statistics().nextTick()).isEmpty();
     assertThat(singleton.statistics().failing()).isFalse();
   }
@@ -218,6 +215,6 @@ final class CalendarTest extends JobTestBase {
     origin = Instant.parse("2027-02-01T00:00:00Z");
     record(calendar(from -> from.getYear() == 2026 ? MINUTELY.apply(from) : null));
 
-    assertThat(log.messages()).singleElement().asString().contains("calendar has ended");
+    assertThat(log.onlyMessage()).contains("calendar has ended");
   }
 }

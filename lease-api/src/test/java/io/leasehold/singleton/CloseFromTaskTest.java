@@ -1,10 +1,10 @@
 package io.leasehold.singleton;
 
+import static io.leasehold.testing.Waits.awaitUntil;
 import static java.time.Duration.ofHours;
 import static java.time.Duration.ofSeconds;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.leasehold.Lease;
 import io.leasehold.LeaseInspector;
@@ -87,7 +87,7 @@ final class CloseFromTaskTest {
               return returned;
             });
     close = worker::close;
-    await().atMost(ofSeconds(30)).until(() -> started.isDone() && !worker.owned().isEmpty());
+    awaitUntil(() -> started.isDone() && !worker.owned().isEmpty());
 
     assertReturns(worker::stop);
   }

@@ -25,7 +25,7 @@ final class DuplicateSingletonsTest extends JobTestBase {
     start(builder("a"));
 
     assertThat(job.started()).isOne();
-    assertThat(log.messages()).singleElement().asString().contains("one waits", "separate names");
+    assertThat(log.onlyMessage()).contains("one waits", "separate names");
   }
 
   @Test
@@ -35,7 +35,7 @@ final class DuplicateSingletonsTest extends JobTestBase {
     startOn(decorator, name, "a");
     startOn(decorator, name, "a");
 
-    assertThat(log.messages()).singleElement().asString().contains("Two singletons");
+    assertThat(log.onlyMessage()).contains("Two singletons");
   }
 
   @Test
@@ -61,7 +61,7 @@ final class DuplicateSingletonsTest extends JobTestBase {
     assertThat(log.messages()).isEmpty();
 
     start(builder("a"));
-    assertThat(log.messages()).singleElement().asString().contains("Two singletons");
+    assertThat(log.onlyMessage()).contains("Two singletons");
   }
 
   @Test

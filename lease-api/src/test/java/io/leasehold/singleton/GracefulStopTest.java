@@ -89,9 +89,7 @@ final class GracefulStopTest extends JobTestBase {
 
     time.advance(ofMillis(1));
     assertThat(step.wasInterrupted()).isTrue();
-    assertThat(log.messages())
-        .singleElement()
-        .asString()
+    assertThat(log.onlyMessage())
         .contains("is interrupted", "shutdownGrace of 20 s", "sleep(Duration)");
     assertThat(singleton.statistics().stuck()).isFalse();
 
@@ -109,7 +107,7 @@ final class GracefulStopTest extends JobTestBase {
 
     time.advance(ofMillis(1));
     assertThat(step.wasInterrupted()).isTrue();
-    assertThat(log.messages()).singleElement().asString().contains("shutdownGrace of 20 s");
+    assertThat(log.onlyMessage()).contains("shutdownGrace of 20 s");
   }
 
   @Test

@@ -124,7 +124,7 @@ final class InterruptOnCancelTest extends JobTestBase {
     time.advance(timeout);
     assertCancelled(false);
     assertThat(statistics.taskFailures()).isOne();
-    assertThat(log.messages()).singleElement().asString().contains("timeout of 20 s");
+    assertThat(log.onlyMessage()).contains("timeout of 20 s");
 
     time.advance(ttl);
     assertThat(statistics.stuck()).isTrue();

@@ -117,7 +117,7 @@ final class JobRecordUseTest extends DeployedJobBase {
     time.advance(ofSeconds(5));
     assertThat(ticks).containsExactly(0L, 60L);
     assertThat(statistics.failing()).isFalse();
-    assertThat(log.messages()).singleElement().asString().contains("cannot save its record");
+    assertThat(log.onlyMessage()).contains("cannot save its record");
   }
 
   @ParameterizedTest

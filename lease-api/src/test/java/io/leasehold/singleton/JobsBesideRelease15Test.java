@@ -70,7 +70,7 @@ final class JobsBesideRelease15Test extends DeployedJobBase {
     deploy("b", atLeastOnce, HOURLY);
     time.advance(ofHours(1));
     assertThat(ticks).containsExactly(0L, 180L);
-    assertThat(log.messages()).singleElement().asString().contains("01:00:00Z", "release 15");
+    assertThat(log.onlyMessage()).contains("01:00:00Z", "release 15");
   }
 
   @ParameterizedTest

@@ -48,7 +48,7 @@ final class TickLimitsTest extends JobTestBase {
     assertThat(statistics.taskFailures()).isOne();
     assertThat(statistics.finishedRuns()).isEqualTo(2);
     assertThat(statistics.totalRunTime()).isEqualTo(ofSeconds(25));
-    assertThat(log.messages()).singleElement().asString().contains("00:00:00Z", "timeout of 20 s");
+    assertThat(log.onlyMessage()).contains("00:00:00Z", "timeout of 20 s");
   }
 
   @Test
@@ -101,7 +101,7 @@ final class TickLimitsTest extends JobTestBase {
     var unusedStop = singleton.stop();
     time.advance(ofSeconds(40));
     assertThat(job.last().cancellations).isOne();
-    assertThat(log.messages()).singleElement().asString().contains("shutdownGrace of 80 s");
+    assertThat(log.onlyMessage()).contains("shutdownGrace of 80 s");
     assertThat(singleton.statistics().stuck()).isFalse();
 
     time.advance(ttl);
@@ -214,7 +214,7 @@ final class TickLimitsTest extends JobTestBase {
     time.advance(runNoticesFirst ? Duration.ZERO : ofSeconds(5));
     job.last().end();
 
-    assertThat(log.messages()).singleElement().asString().contains("a grace needs a quorum");
+    assertThat(log.onlyMessage()).contains("a grace needs a quorum");
   }
 
   @Test

@@ -22,10 +22,7 @@ final class TickReportsTest extends JobTestBase {
   @Test
   void stopWithoutGraceWarnsOnceWithoutWaitingForTheRun() {
     var _ = start(everyMinute("a").shutdownGrace(Duration.ZERO)).stop();
-    assertThat(log.messages())
-        .singleElement()
-        .asString()
-        .contains(CANCELLED, "shutting down", "shutdownGrace");
+    assertThat(log.onlyMessage()).contains(CANCELLED, "shutting down", "shutdownGrace");
 
     time.advance(ofSeconds(9));
     job.last().ended.completeExceptionally(new InterruptedException());
@@ -36,10 +33,7 @@ final class TickReportsTest extends JobTestBase {
   void stepDownNamesTheCancelledTick() {
     var _ = start(everyMinute("a").shutdownGrace(Duration.ZERO)).stepDown(ofMinutes(1));
 
-    assertThat(log.messages())
-        .singleElement()
-        .asString()
-        .contains(CANCELLED, "stepping down for 1 min");
+    assertThat(log.onlyMessage()).contains(CANCELLED, "stepping down for 1 min");
   }
 
   @Test
@@ -60,7 +54,7 @@ final class TickReportsTest extends JobTestBase {
     assertThat(job.last().context.isCancelled()).isFalse();
     job.last().end();
 
-    assertThat(log.messages()).singleElement().asString().contains(CANCELLED, "no longer held");
+    assertThat(log.onlyMessage()).contains(CANCELLED, "no longer held");
   }
 
   @Test
@@ -78,10 +72,7 @@ final class TickReportsTest extends JobTestBase {
     job.last().ended.completeExceptionally(new IOException("no database"));
     time.runDue();
 
-    assertThat(log.messages())
-        .singleElement()
-        .asString()
-        .endsWith("failed in its tick of 1970-01-01T00:00:00Z");
+    assertThat(log.onlyMessage()).endsWith("failed in its tick of 1970-01-01T00:00:00Z");
     assertThat(singleton.statistics().toString())
         .contains("taskStarts=1, taskFailures=1, failing=true, stuck=false");
   }
@@ -110,10 +101,7 @@ final class TickReportsTest extends JobTestBase {
     origin = origin.plusSeconds(220);
     time.advance(ofSeconds(5));
 
-    assertThat(log.messages())
-        .singleElement()
-        .asString()
-        .contains("skipped 2 ticks from 1970-01-01T00:01:00Z");
+    assertThat(log.onlyMessage()).contains("skipped 2 ticks from 1970-01-01T00:01:00Z");
     job.last().end();
     assertThat(statistics.failing()).isFalse();
   }

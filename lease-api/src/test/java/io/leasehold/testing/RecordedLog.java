@@ -1,5 +1,7 @@
 package io.leasehold.testing;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
@@ -45,6 +47,13 @@ public final class RecordedLog extends AppenderBase<ILoggingEvent> implements Au
 
   public List<String> messages() {
     return events.stream().map(ILoggingEvent::getFormattedMessage).toList();
+  }
+
+  /** Asserts that exactly one line was logged, and returns its message. */
+  public String onlyMessage() {
+    List<String> messages = messages();
+    assertThat(messages).hasSize(1);
+    return messages.getFirst();
   }
 
   /** Returns the messages of warnings and errors that contain a text. */

@@ -2,6 +2,7 @@ package io.leasehold.raft;
 
 import static io.leasehold.raft.ServingCluster.LIMIT;
 import static io.leasehold.raft.ServingCluster.NAME;
+import static io.leasehold.testing.Waits.awaitUntil;
 import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -85,7 +86,7 @@ final class CertificateRenewalIT {
       assertThat(lease.checkAlive()).isTrue();
 
       install(certificates.withIssuers(renewed, "middle"));
-      await().atMost(LIMIT).until(() -> client.warning().isEmpty());
+      awaitUntil(() -> client.warning().isEmpty());
       restartEachMember(client);
       assertThat(lease.checkAlive()).isTrue();
       assertThat(token(client)).isEqualTo(token);
@@ -99,7 +100,7 @@ final class CertificateRenewalIT {
     try (RecordedLog refusals = RecordedLog.of(RefusalLog.class);
         RemoteLeases client = connect(certificates.withChainLength(issued, 11, "root"))) {
       assertThat(awaitProblem(client, "has 11 certificates")).doesNotContain("client port");
-      await().atMost(LIMIT).until(() -> !refusals.warningsWith("a limit of the JDK").isEmpty());
+      awaitUntil(() -> !refusals.warningsWith("a limit of the JDK").isEmpty());
       assertThat(refusals.warningsWith("a limit of the JDK"))
           .noneMatch(it -> it.contains("this port"));
     }
@@ -113,7 +114,7 @@ final class CertificateRenewalIT {
     try (RecordedLog refusals = RecordedLog.of(RefusalLog.class);
         RemoteLeases client = connect(certificates.withIssuers(issued, "narrow"))) {
       awaitProblem(client, "rejected this client's certificate");
-      await().atMost(LIMIT).until(() -> !refusals.warningsWith("name constraints").isEmpty());
+      awaitUntil(() -> !refusals.warningsWith("name constraints").isEmpty());
     }
   }
 
@@ -135,8 +136,8 @@ final class CertificateRenewalIT {
     for (String id : IDS) {
       cluster.stop(id);
       cluster.start(id);
-      await().atMost(LIMIT).until(() -> join(cluster.member(id).health()).serves());
-      await().atMost(LIMIT).until(() -> join(client.health()).serves());
+      awaitUntil(() -> join(cluster.member(id).health()).serves());
+      awaitUntil(() -> join(client.health()).serves());
     }
   }
 

@@ -2,6 +2,7 @@ package io.leasehold.raft;
 
 import static io.leasehold.internal.blocking.Stages.join;
 import static io.leasehold.raft.ServingCluster.LIMIT;
+import static io.leasehold.testing.Waits.awaitUntil;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -99,7 +100,7 @@ final class CheckpointIT {
 
       assertThat(former.read()).map(SavedCheckpoint::text).contains("last");
       assertThat(join(member.inspector().deleteCheckpoint("shop/feed", "why"))).isTrue();
-      await().atMost(LIMIT).until(() -> meters.get("leasehold.checkpoints").gauge().value() == 1);
+      awaitUntil(() -> meters.get("leasehold.checkpoints").gauge().value() == 1);
     }
   }
 }

@@ -1,8 +1,9 @@
 package io.leasehold.raft;
 
+import static io.leasehold.testing.Waits.awaitAsserted;
+import static io.leasehold.testing.Waits.awaitUntil;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.leasehold.InvalidLeaseArgumentException;
 import io.leasehold.Lease;
@@ -46,7 +47,6 @@ import org.junit.jupiter.api.parallel.Isolated;
 @Isolated("asserts on the audit log, which all members in the JVM share")
 final class ClusterAdminIT {
 
-  private static final Duration LIMIT = Duration.ofSeconds(30);
   private static final List<String> IDS = List.of("n1", "n2", "n3");
   private static final Map<String, TlsFiles> TLS = new HashMap<>();
 
@@ -86,7 +86,7 @@ final class ClusterAdminIT {
     ClusterAdmin local = running.get("n3").admin();
     try (RemoteLeases client = RemoteLeases.connect(as("ops"))) {
       for (ClusterAdmin admin : List.of(local, client.admin(), ClusterAdmin.connect(as("ops")))) {
-        await().atMost(LIMIT).untilAsserted(() -> assertAllServe(join(admin.status())));
+        awaitAsserted(() -> assertAllServe(join(admin.status())));
       }
     }
 
@@ -164,23 +164,21 @@ final class ClusterAdminIT {
     Lease lease = hold("invoices");
     // List n3 first: once wiped, it cannot add itself, so the admin must use another member.
     ClusterAdmin admin = ClusterAdmin.connect(as("ops", "n3", "n2", "n1").withName("laptop"));
-    await().atMost(LIMIT).until(() -> join(admin.transferLeadership("n1")));
+    awaitUntil(() -> join(admin.transferLeadership("n1")));
     stop("n3");
     start("n3", "n3-empty");
     ClusterAdmin local = running.get("n1").admin();
-    await().atMost(LIMIT).until(() -> join(local.status()).failureTolerance() == 0);
+    awaitUntil(() -> join(local.status()).failureTolerance() == 0);
 
     join(admin.addMember(members.get(2)));
     awaitServing();
-    await().atMost(LIMIT).until(() -> join(local.status()).failureTolerance() == 1);
+    awaitUntil(() -> join(local.status()).failureTolerance() == 1);
 
     assertThat(join(admin.snapshot("n2"))).isPositive();
-    await()
-        .atMost(LIMIT)
-        .untilAsserted(() -> {
-          TableDigest digest = join(admin.digestAt("n1", 0));
-          assertThat(join(admin.digestAt("n3", digest.index()))).isEqualTo(digest);
-        });
+    awaitAsserted(() -> {
+      TableDigest digest = join(admin.digestAt("n1", 0));
+      assertThat(join(admin.digestAt("n3", digest.index()))).isEqualTo(digest);
+    });
     assertFails(
         admin.snapshot("n9\n"),
         InvalidLeaseArgumentException.class,
@@ -189,7 +187,7 @@ final class ClusterAdminIT {
 
     join(admin.removeMember("n3"));
 
-    await().atMost(LIMIT).until(() -> running.get("n1").status().members().size() == 2);
+    awaitUntil(() -> running.get("n1").status().members().size() == 2);
     assertThat(lease.checkAlive()).isTrue();
     String caller = "client ops/laptop at 127.0.0.1";
     assertThat(String.join("\n", audit.messages()))
@@ -253,9 +251,7 @@ final class ClusterAdminIT {
         LeaseUnavailableException.class,
         "cannot be written");
     assertThat(directory.resolve("backups").toFile().list()).containsExactly("leases.zip");
-    await()
-        .atMost(LIMIT)
-        .untilAsserted(() -> assertThat(directory.resolve("n2/backup.new")).isEmptyDirectory());
+    awaitAsserted(() -> assertThat(directory.resolve("n2/backup.new")).isEmptyDirectory());
 
     MemberConfig restored =
         MemberConfig.of("next", "r1", List.of(FreeMembers.named("r1")), directory.resolve("r1"))
@@ -278,7 +274,7 @@ final class ClusterAdminIT {
     stop("n1");
     stop("n2");
     start("n1", "n1-empty");
-    await().atMost(LIMIT).until(() -> running.get("n3").status().leader().isEmpty());
+    awaitUntil(() -> running.get("n3").status().leader().isEmpty());
     ClusterAdmin admin = ClusterAdmin.connect(as("ops", "n1", "n2", "n3"));
 
     BackupReport report = join(admin.backup(directory.resolve("survivor.zip")));
@@ -319,7 +315,7 @@ final class ClusterAdminIT {
     stop("d1");
 
     running.put("d1", RaftLeases.start(config.withClientAdmins(Set.of("*"))));
-    await().atMost(LIMIT).until(() -> join(admin.status()).serves());
+    awaitUntil(() -> join(admin.status()).serves());
     assertFails(
         ClusterAdmin.connect(RemoteLeasesConfig.of("other", seeds)).snapshot("d1"),
         LeaseUnavailableException.class,
@@ -343,9 +339,7 @@ final class ClusterAdminIT {
   }
 
   private void awaitServing() {
-    await()
-        .atMost(LIMIT)
-        .until(() -> running.values().stream().allMatch(each -> join(each.health()).serves()));
+    awaitUntil(() -> running.values().stream().allMatch(each -> join(each.health()).serves()));
   }
 
   private RemoteLeasesConfig as(String identity, String... via) {

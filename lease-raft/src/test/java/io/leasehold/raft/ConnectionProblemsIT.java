@@ -1,6 +1,8 @@
 package io.leasehold.raft;
 
 import static io.leasehold.raft.ServingCluster.LIMIT;
+import static io.leasehold.testing.Waits.awaitAsserted;
+import static io.leasehold.testing.Waits.awaitUntil;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -89,7 +91,7 @@ final class ConnectionProblemsIT {
       assertThat(member.status().warning()).isEmpty();
 
       install(valid);
-      await().atMost(LIMIT).until(() -> client.warning().isEmpty());
+      awaitUntil(() -> client.warning().isEmpty());
       assertThat(daysLeft("c1")).isEqualTo(89);
       assertThat(warningGauge("c1")).isZero();
       assertThat(lease.checkAlive()).isTrue();
@@ -106,7 +108,7 @@ final class ConnectionProblemsIT {
       awaitLog("node n1 rejected", "\"URI:leasehold-client:dev/billing\"" + expired);
 
       install(valid);
-      await().atMost(LIMIT).until(() -> client.health().toCompletableFuture().join().serves());
+      awaitUntil(() -> client.health().toCompletableFuture().join().serves());
     }
   }
 
@@ -150,7 +152,7 @@ final class ConnectionProblemsIT {
             member()
                 .withTls(new TlsFiles(ofMember.key(), ofMember.certificates(), trusted))
                 .withClientAdmins(Set.of("ops")));
-    await().atMost(LIMIT).until(() -> member.health().toCompletableFuture().join().serves());
+    awaitUntil(() -> member.health().toCompletableFuture().join().serves());
     ClusterAdmin admin =
         ClusterAdmin.connect(at(port).withTls(new TlsFiles(own.key(), own.certificates(), both)));
     assertThat(admin.backup(directory.resolve("before.zip"))).succeedsWithin(LIMIT);
@@ -198,9 +200,9 @@ final class ConnectionProblemsIT {
       var connected = meters.get("leasehold.remote.connected").gauge();
 
       link.cut();
-      await().atMost(LIMIT).until(() -> !lease.checkAlive() && connected.value() == 0);
+      awaitUntil(() -> !lease.checkAlive() && connected.value() == 0);
       link.mend();
-      await().atMost(LIMIT).until(() -> connected.value() == 1);
+      awaitUntil(() -> connected.value() == 1);
     }
   }
 
@@ -267,10 +269,8 @@ final class ConnectionProblemsIT {
     try (RaftLeases member =
         RaftLeases.builder(MemberConfig.of("dev", "n2", members, directory.resolve("n2")))
             .start()) {
-      await()
-          .atMost(LIMIT)
-          .untilAsserted(() ->
-              assertThat(member.status().waitsFor().orElseThrow()).contains("; n1: ", expected));
+      awaitAsserted(
+          () -> assertThat(member.status().waitsFor().orElseThrow()).contains("; n1: ", expected));
     }
   }
 
@@ -278,22 +278,17 @@ final class ConnectionProblemsIT {
     try (RemoteLeases client =
         RemoteLeases.connect(config.withRequestTimeout(Duration.ofMillis(100)))) {
       Lease lease = client.lease(LeaseSettings.of("invoices", "a", Duration.ofMinutes(1)));
-      await()
-          .atMost(LIMIT)
-          .untilAsserted(() ->
-              assertThatThrownBy(() -> lease.acquire().toCompletableFuture().join())
-                  .hasMessageContaining(expected)
-                  .hasMessageNotContainingAny(
-                      "error(", "Hex dump", "unknown reason", "SSL/TLS record"));
+      awaitAsserted(() ->
+          assertThatThrownBy(() -> lease.acquire().toCompletableFuture().join())
+              .hasMessageContaining(expected)
+              .hasMessageNotContainingAny(
+                  "error(", "Hex dump", "unknown reason", "SSL/TLS record"));
     }
   }
 
   private void awaitLog(String start, String part) {
-    await()
-        .atMost(LIMIT)
-        .untilAsserted(() ->
-            assertThat(log.messages())
-                .anyMatch(line -> line.startsWith(start) && line.contains(part)));
+    awaitAsserted(() ->
+        assertThat(log.messages()).anyMatch(line -> line.startsWith(start) && line.contains(part)));
   }
 
   private double warningGauge(String node) {

@@ -1,7 +1,7 @@
 package io.leasehold.raft;
 
+import static io.leasehold.testing.Waits.awaitUntil;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.leasehold.raft.internal.network.GrpcNetwork;
 import io.leasehold.raft.internal.remote.Address;
@@ -35,7 +35,7 @@ final class FullMemberIT {
             .withClientMaxConnections(1);
     try (RaftLeases member = RaftLeases.start(config);
         RemoteLeases first = RemoteLeases.connect(RemoteLeasesConfig.of("shop", port.toString()))) {
-      await().atMost(TIMEOUT).until(() -> first.health().toCompletableFuture().join().serves());
+      awaitUntil(() -> first.health().toCompletableFuture().join().serves());
 
       for (boolean standby : List.of(false, true)) {
         assertThat(failureOf(port, Requests.hello("shop", "b").setStandby(standby)))

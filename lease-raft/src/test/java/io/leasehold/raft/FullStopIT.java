@@ -1,6 +1,7 @@
 package io.leasehold.raft;
 
 import static io.leasehold.raft.ServingCluster.LIMIT;
+import static io.leasehold.testing.Waits.awaitUntil;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -45,7 +46,7 @@ final class FullStopIT {
 
   static void stopWithUncommittedReleases(ServingCluster cluster) {
     RaftLeases last = cluster.member("n3");
-    await().atMost(LIMIT).until(() -> last.health().toCompletableFuture().join().serves());
+    awaitUntil(() -> last.health().toCompletableFuture().join().serves());
     held(last, "finished").releaseOnClose();
     held(last, "working");
     assertThat(last.timedLease("timed", "a").orElseThrow().acquire(TTL))

@@ -2,6 +2,8 @@ package io.leasehold.raft;
 
 import static io.leasehold.raft.ServingCluster.LIMIT;
 import static io.leasehold.raft.ServingCluster.NAME;
+import static io.leasehold.testing.Waits.awaitAsserted;
+import static io.leasehold.testing.Waits.awaitUntil;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -101,12 +103,10 @@ final class RemoteLeasesIT {
   private void assertUnavailable(RemoteLeasesConfig config, String... parts) {
     try (RemoteLeases client =
         RemoteLeases.connect(config.withRequestTimeout(Duration.ofMillis(100)))) {
-      await()
-          .atMost(LIMIT)
-          .untilAsserted(() ->
-              assertThatThrownBy(() -> held(client, "unavailable"))
-                  .hasCauseInstanceOf(LeaseUnavailableException.class)
-                  .hasMessageContainingAll(parts));
+      awaitAsserted(() ->
+          assertThatThrownBy(() -> held(client, "unavailable"))
+              .hasCauseInstanceOf(LeaseUnavailableException.class)
+              .hasMessageContainingAll(parts));
       assertThat(join(client.health()).problem().orElseThrow()).contains(parts);
     }
   }
@@ -118,16 +118,16 @@ final class RemoteLeasesIT {
     Lease lease = held(client, "failover");
     List<LeaseEvent.Kind> seen = new CopyOnWriteArrayList<>();
     var _ = client.inspector().watch("watched", event -> seen.add(event.kind()));
-    await().atMost(LIMIT).until(() -> seen.size() == 1);
+    awaitUntil(() -> seen.size() == 1);
 
     cluster.stop(leader);
     awaitOtherMemberThan(leader, client);
     cluster.start(leader);
 
     assertThat(lease.checkAlive()).isTrue();
-    await().atMost(LIMIT).until(() -> seen.size() > 1);
+    awaitUntil(() -> seen.size() > 1);
     held(connect(via(leader)), "watched");
-    await().atMost(LIMIT).until(() -> seen.contains(LeaseEvent.Kind.GRANTED));
+    awaitUntil(() -> seen.contains(LeaseEvent.Kind.GRANTED));
   }
 
   @Test
@@ -149,13 +149,11 @@ final class RemoteLeasesIT {
     }
 
     try (RaftLeases other = RaftLeases.start(singleNode(directory.resolve("other"), otherPort))) {
-      await()
-          .atMost(LIMIT)
-          .until(() -> join(client.health()).problem().orElse("").contains("another cluster"));
+      awaitUntil(() -> join(client.health()).problem().orElse("").contains("another cluster"));
       assertThat(lease.checkAlive()).isTrue();
 
       try (RaftLeases recreated = RaftLeases.start(singleNode(directory.resolve("new"), ownPort))) {
-        await().atMost(LIMIT).until(() -> !lease.checkAlive());
+        awaitUntil(() -> !lease.checkAlive());
         held(client, "nightly");
         assertThat(join(recreated.inspector().find("nightly"))).isPresent();
         assertThat(join(other.inspector().find("nightly"))).isEmpty();
@@ -193,7 +191,7 @@ final class RemoteLeasesIT {
     cluster.add("n4");
     join(cluster.member("n4").admin().removeMember(removed));
     awaitOtherMemberThan(removed, client);
-    await().atMost(LIMIT).until(() -> join(cluster.member("n4").admin().transferLeadership("n4")));
+    awaitUntil(() -> join(cluster.member("n4").admin().transferLeadership("n4")));
 
     await()
         .pollInterval(Duration.ofMillis(1))
@@ -213,12 +211,12 @@ final class RemoteLeasesIT {
                 tokens.add(context.fencingToken());
                 new CountDownLatch(1).await();
               });
-      await().atMost(LIMIT).until(() -> tokens.size() == 1);
+      awaitUntil(() -> tokens.size() == 1);
     }
 
     clients.getFirst().close();
 
-    await().atMost(LIMIT).until(() -> tokens.size() == 2);
+    awaitUntil(() -> tokens.size() == 2);
     assertThat(tokens.get(1)).isGreaterThan(tokens.get(0));
   }
 
@@ -267,10 +265,10 @@ final class RemoteLeasesIT {
                 .start(context -> context.sleep(ChronoUnit.FOREVER.getDuration()));
     try (RecordedLog log = RecordedLog.of(Partitions.class);
         Partitions first = join.get()) {
-      await().atMost(LIMIT).until(() -> !log.linesWith("client-max-leases").isEmpty());
+      awaitUntil(() -> !log.linesWith("client-max-leases").isEmpty());
 
       try (Partitions second = join.get()) {
-        await().atMost(LIMIT).until(() -> first.owned().size() + second.owned().size() == count);
+        awaitUntil(() -> first.owned().size() + second.owned().size() == count);
       }
     }
   }
@@ -353,8 +351,8 @@ final class RemoteLeasesIT {
     }
 
     assertThat(registry.getMeters()).isEmpty();
-    await().atMost(LIMIT).until(() -> threadsOf("measured").isEmpty());
-    await().atMost(LIMIT).until(() -> threadsOf("lease-remote-timer").isEmpty());
+    awaitUntil(() -> threadsOf("measured").isEmpty());
+    awaitUntil(() -> threadsOf("lease-remote-timer").isEmpty());
   }
 
   private static List<Thread> threadsOf(String client) {

@@ -1,10 +1,12 @@
 package io.leasehold.raft;
 
+import static io.leasehold.testing.Waits.awaitUntil;
 import static org.awaitility.Awaitility.await;
 
 import io.leasehold.store.FreeMembers;
 import io.leasehold.store.Member;
 import io.leasehold.store.StoreStatus;
+import io.leasehold.testing.Waits;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,7 +21,7 @@ import java.util.function.UnaryOperator;
 final class ServingCluster implements AutoCloseable {
 
   static final String NAME = "shop";
-  static final Duration LIMIT = Duration.ofSeconds(30);
+  static final Duration LIMIT = Waits.LIMIT;
 
   private final Path directory;
   private final UnaryOperator<MemberConfig> settings;
@@ -53,7 +55,7 @@ final class ServingCluster implements AutoCloseable {
     start(id);
     member(leader()).admin().addMember(member).toCompletableFuture().join();
     // Wait for the new member, because the majority that commits the change need not include it.
-    await().atMost(LIMIT).until(() -> member(id).health().toCompletableFuture().join().serves());
+    awaitUntil(() -> member(id).health().toCompletableFuture().join().serves());
   }
 
   RaftLeases member(String id) {

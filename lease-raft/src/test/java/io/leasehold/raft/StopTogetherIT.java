@@ -1,6 +1,7 @@
 package io.leasehold.raft;
 
 import static io.leasehold.raft.ServingCluster.LIMIT;
+import static io.leasehold.testing.Waits.awaitUntil;
 import static java.time.Duration.ofHours;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -62,7 +63,7 @@ final class StopTogetherIT {
     var worker = close(List.of("n1"));
 
     assertThat(close(List.of("n2"))).succeedsWithin(LIMIT);
-    await().atMost(LIMIT).until(() -> Stream.of("n1", "n3", "n4", "n5").allMatch(this::serves));
+    awaitUntil(() -> Stream.of("n1", "n3", "n4", "n5").allMatch(this::serves));
     assertThat(close(List.of("n3"))).succeedsWithin(LIMIT);
     var rest = close(List.of("n4", "n5"));
 
@@ -126,9 +127,7 @@ final class StopTogetherIT {
   void idleJobsDelayNoMember() {
     List<String> all = List.of("n1", "n2", "n3");
     List<Singleton> jobs = all.stream().map(id -> job(id).start(_ -> {})).toList();
-    await()
-        .atMost(LIMIT)
-        .until(() -> jobs.stream().anyMatch(job -> job.statistics().finishedRuns() == 1));
+    awaitUntil(() -> jobs.stream().anyMatch(job -> job.statistics().finishedRuns() == 1));
 
     assertThat(close(all)).succeedsWithin(LIMIT);
   }

@@ -1,8 +1,9 @@
 package io.leasehold.raft;
 
 import static io.leasehold.raft.ServingCluster.LIMIT;
+import static io.leasehold.testing.Waits.awaitAsserted;
+import static io.leasehold.testing.Waits.awaitUntil;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.leasehold.Lease;
 import io.leasehold.LeaseDeniedException;
@@ -57,7 +58,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
@@ -303,7 +303,7 @@ final class TwoApplicationsIT {
         assertDenied(call, "client billing/", "\"shop/a");
       }
       try (Partitions group = partitions(billing, "shop/denied")) {
-        eventually(() -> !log.linesWith("shop/denied").isEmpty());
+        awaitUntil(() -> !log.linesWith("shop/denied").isEmpty());
         assertThat(log.linesWith("shop/denied").getFirst())
             .startsWith("ERROR")
             .contains("client billing/");
@@ -342,7 +342,7 @@ final class TwoApplicationsIT {
                 .start(context -> context.sleep(ChronoUnit.FOREVER.getDuration()));
         Partitions first = partitions(shop, "shop/orders");
         Partitions second = partitions(shop, "shop/orders")) {
-      eventually(() ->
+      awaitUntil(() ->
           singleton.state() == Singleton.State.RUNNING
               && first.owned().size() == 1
               && second.owned().size() == 1);
@@ -375,7 +375,7 @@ final class TwoApplicationsIT {
     CompletableFuture<LeaseEvent> seen = new CompletableFuture<>();
     try (RecordedLog log = RecordedLog.of("io.leasehold.raft.internal.lease.LeaseWatch")) {
       var _ = shop.inspector().watch("renamed/a", seen::complete);
-      eventually(() -> !log.warningsWith("renamed/a").isEmpty());
+      awaitUntil(() -> !log.warningsWith("renamed/a").isEmpty());
       assertThat(seen).isNotDone();
 
       restart(config.withClientPrefixes(Map.of("shop", Set.of("renamed/"))));
@@ -410,9 +410,9 @@ final class TwoApplicationsIT {
               LeaseSemaphore.of(shop, settings("both/exports"), 1).acquireAsync(TTL),
               ReadWriteLease.of(shop, settings("both/catalog")).acquireReadAsync(TTL));
       for (String waiting : List.of("both/exports/permits#", "both/catalog/readers/")) {
-        eventually(() -> !join(member.inspector().listPrefix(waiting, "", 1)).isEmpty());
+        awaitUntil(() -> !join(member.inspector().listPrefix(waiting, "", 1)).isEmpty());
       }
-      eventually(() -> leaving.owned().size() == 1 && staying.owned().size() == 1);
+      awaitUntil(() -> leaving.owned().size() == 1 && staying.owned().size() == 1);
 
       restart(
           config.withClientPrefixes(Map.of("shop", Set.of("shop/"), "billing", Set.of("both/"))));
@@ -422,11 +422,11 @@ final class TwoApplicationsIT {
       writer.close();
       exports.acquire(LIMIT).close();
       ReadWriteLease.of(billing, settings("both/catalog")).acquireWrite(LIMIT).close();
-      eventually(() -> staying.owned().size() == 2 && leaving.ownerOf(0).isEmpty());
+      awaitUntil(() -> staying.owned().size() == 2 && leaving.ownerOf(0).isEmpty());
       assertThat(shop.warning()).get().asString().contains("suspended", "both/");
 
       restart(shared);
-      eventually(() -> shop.warning().isEmpty() && leaving.ownerOf(0).isPresent());
+      awaitUntil(() -> shop.warning().isEmpty() && leaving.ownerOf(0).isPresent());
     } finally {
       shop.close();
       billing.close();
@@ -442,7 +442,7 @@ final class TwoApplicationsIT {
 
   private static void handOver(
       HeldLease holder, CompletionStage<? extends HeldLease> waiter, String waiting) {
-    eventually(() -> !join(member.inspector().listPrefix(waiting, "", 1)).isEmpty());
+    awaitUntil(() -> !join(member.inspector().listPrefix(waiting, "", 1)).isEmpty());
     holder.close();
     join(waiter).close();
   }
@@ -494,10 +494,6 @@ final class TwoApplicationsIT {
     return lease;
   }
 
-  private static void eventually(Callable<Boolean> condition) {
-    await().atMost(LIMIT).until(condition);
-  }
-
   private static <T> T join(CompletionStage<T> stage) {
     return stage.toCompletableFuture().join();
   }
@@ -520,10 +516,8 @@ final class TwoApplicationsIT {
 
     // In real time, a job's first claim would have expired before its fourth.
     for (; minute.get() < 4; minute.incrementAndGet()) {
-      await()
-          .atMost(LIMIT)
-          .untilAsserted(() ->
-              assertThat(jobs).allMatch(job -> job.statistics().taskStarts() == minute.get() + 1));
+      awaitAsserted(() ->
+          assertThat(jobs).allMatch(job -> job.statistics().taskStarts() == minute.get() + 1));
     }
   }
 }

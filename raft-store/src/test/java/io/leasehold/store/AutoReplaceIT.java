@@ -1,6 +1,8 @@
 package io.leasehold.store;
 
 import static io.leasehold.store.StoreCluster.LIMIT;
+import static io.leasehold.testing.Waits.awaitAsserted;
+import static io.leasehold.testing.Waits.awaitUntil;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -75,9 +77,7 @@ final class AutoReplaceIT {
   }
 
   private static void awaitWaiting(StoreNode node, String why) {
-    await()
-        .atMost(LIMIT)
-        .untilAsserted(() -> assertThat(node.status().waitsFor()).get().asString().contains(why));
+    awaitAsserted(() -> assertThat(node.status().waitsFor()).get().asString().contains(why));
   }
 
   private static void assertStaysOutside(StoreNode... nodes) {
@@ -103,7 +103,7 @@ final class AutoReplaceIT {
     StoreNode wiped = wipe(id);
 
     awaitMember(wiped);
-    await().atMost(LIMIT).until(() -> !log.linesWith(id + " has been replaced").isEmpty());
+    awaitUntil(() -> !log.linesWith(id + " has been replaced").isEmpty());
     String leader = cluster.leader().node();
     assertThat(log.linesWith(id + " has a new, empty data directory")).isNotEmpty();
     assertThat(log.linesWith("replacing member " + id))
@@ -119,7 +119,7 @@ final class AutoReplaceIT {
     start("limit", AutoReplaceIT::replacing);
     String id = cluster.follower().node();
     awaitMember(wipe(id));
-    await().atMost(LIMIT).until(() -> !log.linesWith(id + " has been replaced").isEmpty());
+    awaitUntil(() -> !log.linesWith(id + " has been replaced").isEmpty());
     for (Member member : cluster.members()) {
       if (!member.id().equals(id)) {
         cluster.stop(member.id());
@@ -137,14 +137,10 @@ final class AutoReplaceIT {
     StoreNode again = wipe(id);
 
     awaitWaiting(again, "at most once an hour");
-    await()
-        .atMost(LIMIT)
-        .until(() -> !log.linesWith(id + " has a new, empty data directory, but").isEmpty());
+    awaitUntil(() -> !log.linesWith(id + " has a new, empty data directory, but").isEmpty());
     StoreNode other =
         cluster.nodes().stream().filter(node -> !node.node().equals(id)).findFirst().orElseThrow();
-    await()
-        .atMost(LIMIT)
-        .until(() -> other.status().memberWarnings().getOrDefault(id, "").contains("once an hour"));
+    awaitUntil(() -> other.status().memberWarnings().getOrDefault(id, "").contains("once an hour"));
     assertThat(log.linesWith("replacing member " + id)).hasSize(1);
     StoreCluster.get(other.addMember(cluster.member(id)), LIMIT);
     assertStillHeldOn(again);
@@ -210,7 +206,7 @@ final class AutoReplaceIT {
 
     StoreNode former = cluster.start(id);
 
-    await().atMost(LIMIT).until(() -> former.status().dismissed());
+    awaitUntil(() -> former.status().dismissed());
     assertThat(log.linesWith(id + " has a new")).hasSize(logged);
   }
 
@@ -267,7 +263,7 @@ final class AutoReplaceIT {
     cluster.start(leader);
 
     try (StoreNode restarted = StoreNode.start(replacing(config))) {
-      await().atMost(LIMIT).until(() -> restarted.status().waitsFor().isEmpty());
+      awaitUntil(() -> restarted.status().waitsFor().isEmpty());
       assertStillHeldOn(restarted);
     }
   }

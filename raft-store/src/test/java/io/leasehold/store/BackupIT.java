@@ -3,6 +3,7 @@ package io.leasehold.store;
 import static io.leasehold.store.StoreCluster.LIMIT;
 import static io.leasehold.store.StoreCluster.acquire;
 import static io.leasehold.store.StoreCluster.get;
+import static io.leasehold.testing.Waits.awaitUntil;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -134,9 +135,9 @@ final class BackupIT {
 
       StoreNode node = cluster.start(again);
 
-      await("the node waits to be added")
-          .atMost(LIMIT)
-          .until(() -> node.status().waitsFor().orElse("").contains("members add " + again));
+      awaitUntil(
+          "the node waits to be added",
+          () -> node.status().waitsFor().orElse("").contains("members add " + again));
       get(leader.addMember(cluster.member(again)), LIMIT);
       assertThat(get(node.readAt(leader.status().appliedIndex()), LIMIT).all().leases()).hasSize(3);
     }

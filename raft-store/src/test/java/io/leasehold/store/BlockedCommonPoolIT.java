@@ -1,7 +1,7 @@
 package io.leasehold.store;
 
+import static io.leasehold.testing.Waits.awaitUntil;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.leasehold.store.member.StoreNode;
 import io.leasehold.testing.BlockedCommonPool;
@@ -25,9 +25,7 @@ final class BlockedCommonPoolIT {
       cluster.stop(id);
       StoreCluster.delete(cluster.folder(id));
       StoreNode wiped = cluster.start(id);
-      await()
-          .atMost(StoreCluster.LIMIT)
-          .until(() -> wiped.status().waitsFor().orElse("").contains("members add"));
+      awaitUntil(() -> wiped.status().waitsFor().orElse("").contains("members add"));
 
       assertThat(leader.addMember(cluster.member(id))).succeedsWithin(StoreCluster.LIMIT);
     }

@@ -1,9 +1,8 @@
 package io.leasehold.store;
 
-import static io.leasehold.store.StoreCluster.LIMIT;
 import static io.leasehold.store.StoreCluster.acquire;
+import static io.leasehold.testing.Waits.awaitUntil;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.leasehold.Subscription;
 import io.leasehold.store.StoreCluster.Client;
@@ -36,7 +35,7 @@ final class BlockedFileIT {
             .singleElement()
             .isInstanceOf(Reply.Granted.class);
 
-        await().atMost(LIMIT).until(() -> node.figures().leases() == 0);
+        awaitUntil(() -> node.figures().leases() == 0);
       } finally {
         blocked.close();
       }

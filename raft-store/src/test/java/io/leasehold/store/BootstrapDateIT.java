@@ -1,6 +1,7 @@
 package io.leasehold.store;
 
 import static io.leasehold.store.StoreCluster.LIMIT;
+import static io.leasehold.testing.Waits.awaitUntil;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -57,11 +58,11 @@ final class BootstrapDateIT {
   @Test
   void permissionEndsWhileAMemberWaitsForItsPeer() {
     Replica n1 = start("n1", DATE);
-    await().atMost(LIMIT).until(n1::isAccepted);
+    awaitUntil(n1::isAccepted);
 
     now = END;
 
-    await().atMost(LIMIT).until(() -> !n1.isAccepted());
+    awaitUntil(() -> !n1.isAccepted());
     Replica n2 = start("n2", DATE.plusDays(1));
     assertKeepsWaiting(n1, "no listed member", "2026-03-31 has passed");
     assertKeepsWaiting(n2, "n1 may not bootstrap", "bootstrap=2026-04-01");
@@ -86,7 +87,7 @@ final class BootstrapDateIT {
 
   private static void awaitLeader(Replica... nodes) {
     for (Replica node : nodes) {
-      await().atMost(LIMIT).until(() -> node.status().leader().isPresent());
+      awaitUntil(() -> node.status().leader().isPresent());
     }
   }
 

@@ -3,6 +3,7 @@ package io.leasehold.store;
 import static io.leasehold.store.StoreCluster.LIMIT;
 import static io.leasehold.store.StoreCluster.acquire;
 import static io.leasehold.store.StoreCluster.get;
+import static io.leasehold.testing.Waits.awaitUntil;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -78,7 +79,7 @@ final class CheckpointBackupIT {
     StoreNode leader = cluster.leader();
     Client client = new Client(session);
     client.open(leader, TTL);
-    await("the gate opens").atMost(LIMIT).until(() -> read(leader, 0).isGateOpen());
+    awaitUntil("the gate opens", () -> read(leader, 0).isGateOpen());
     List<Reply> grants =
         client
             .call(

@@ -2,6 +2,7 @@ package io.leasehold.store;
 
 import static io.leasehold.store.StoreCluster.LIMIT;
 import static io.leasehold.store.StoreCluster.get;
+import static io.leasehold.testing.Waits.awaitAsserted;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -76,14 +77,12 @@ record ClusterLifecycle(Path root, List<Member> members, UnaryOperator<StoreConf
     for (int i = 1; i <= LEASES; i++) {
       client.call(n2, StoreCluster.acquire(NAME + i, TTL, i));
     }
-    await()
-        .atMost(LIMIT)
-        .untilAsserted(() -> {
-          client.call(n1);
-          get(n1.snapshot(), LIMIT);
-          get(n2.snapshot(), LIMIT);
-          assertThat(files()).noneMatch(name -> name.matches("log_(inprogress_)?0(-.*)?"));
-        });
+    awaitAsserted(() -> {
+      client.call(n1);
+      get(n1.snapshot(), LIMIT);
+      get(n2.snapshot(), LIMIT);
+      assertThat(files()).noneMatch(name -> name.matches("log_(inprogress_)?0(-.*)?"));
+    });
   }
 
   /** Lists file names; files may disappear meanwhile. */

@@ -3,6 +3,7 @@ package io.leasehold.store;
 import static io.leasehold.store.StoreCluster.LIMIT;
 import static io.leasehold.store.StoreCluster.acquire;
 import static io.leasehold.store.StoreCluster.get;
+import static io.leasehold.testing.Waits.awaitAsserted;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -52,15 +53,13 @@ final class CombinedEntriesIT {
       }
 
       long last = index;
-      await()
-          .atMost(LIMIT)
-          .untilAsserted(() -> {
-            Set<TableDigest> digests = new HashSet<>();
-            for (StoreNode node : cluster.nodes()) {
-              digests.add(get(node.digestAt(last), LIMIT));
-            }
-            assertThat(digests).hasSize(1);
-          });
+      awaitAsserted(() -> {
+        Set<TableDigest> digests = new HashSet<>();
+        for (StoreNode node : cluster.nodes()) {
+          digests.add(get(node.digestAt(last), LIMIT));
+        }
+        assertThat(digests).hasSize(1);
+      });
     }
   }
 

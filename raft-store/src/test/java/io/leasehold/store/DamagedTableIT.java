@@ -4,9 +4,10 @@ import static io.leasehold.store.StoppedCluster.TTL;
 import static io.leasehold.store.StoreCluster.LIMIT;
 import static io.leasehold.store.StoreCluster.acquire;
 import static io.leasehold.store.StoreCluster.get;
+import static io.leasehold.testing.Waits.awaitAsserted;
+import static io.leasehold.testing.Waits.awaitPresent;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.leasehold.store.StoreCluster.Client;
 import io.leasehold.store.config.StoreConfig;
@@ -15,7 +16,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -109,12 +109,8 @@ final class DamagedTableIT {
   }
 
   private static void awaitTolerance(StoreCluster cluster, int expected) {
-    await()
-        .atMost(LIMIT)
-        .untilAsserted(() ->
-            assertThat(cluster.nodes())
-                .extracting(StoreNode::failureTolerance)
-                .containsOnly(expected));
+    awaitAsserted(() ->
+        assertThat(cluster.nodes()).extracting(StoreNode::failureTolerance).containsOnly(expected));
   }
 
   private long grant() {
@@ -139,11 +135,6 @@ final class DamagedTableIT {
   }
 
   private String warning() {
-    return await()
-        .atMost(LIMIT)
-        .until(
-            () -> node.status().warning().filter(text -> text.contains("is damaged")),
-            Optional::isPresent)
-        .orElseThrow();
+    return awaitPresent(() -> node.status().warning().filter(text -> text.contains("is damaged")));
   }
 }

@@ -1,6 +1,7 @@
 package io.leasehold.store;
 
 import static io.leasehold.store.StoreCluster.LIMIT;
+import static io.leasehold.testing.Waits.awaitUntil;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -136,9 +137,7 @@ final class DefaultBootstrapIT {
     cluster
         .members()
         .forEach(member -> cluster.start(member.id(), own -> own.withBootstrap(today)));
-    await()
-        .atMost(LIMIT)
-        .until(() -> cluster.nodes().stream().allMatch(node -> node.status().leader().isPresent()));
+    awaitUntil(() -> cluster.nodes().stream().allMatch(node -> node.status().leader().isPresent()));
     Client client = new Client(1);
     client.open(cluster.leader(), TTL);
     return client.call(cluster.leader(), StoreCluster.acquire("held", TTL, 1)).index();

@@ -3,6 +3,8 @@ package io.leasehold.store;
 import static io.leasehold.store.StoreCluster.LIMIT;
 import static io.leasehold.store.StoreCluster.acquire;
 import static io.leasehold.store.StoreCluster.get;
+import static io.leasehold.testing.Waits.awaitAsserted;
+import static io.leasehold.testing.Waits.awaitUntil;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -68,20 +70,16 @@ final class DeletedFilesIT {
   }
 
   private static void awaitAlarm(StoreNode node, String... parts) {
-    await()
-        .atMost(LIMIT)
-        .untilAsserted(
-            () -> assertThat(node.status().warning().orElse("")).contains(ALARM).contains(parts));
+    awaitAsserted(
+        () -> assertThat(node.status().warning().orElse("")).contains(ALARM).contains(parts));
   }
 
   private static void awaitTolerance(StoreCluster cluster, int expected) {
     for (StoreNode node : cluster.nodes()) {
-      await()
-          .atMost(LIMIT)
-          .until(() ->
-              FailureTolerance.of(get(node.replica().administration().checkMembers(), LIMIT))
-                      == expected
-                  && node.failureTolerance() == expected);
+      awaitUntil(() ->
+          FailureTolerance.of(get(node.replica().administration().checkMembers(), LIMIT))
+                  == expected
+              && node.failureTolerance() == expected);
     }
   }
 
@@ -154,9 +152,7 @@ final class DeletedFilesIT {
       delete(root, "raft-meta.conf");
 
       cluster.nodes().forEach(node -> awaitAlarm(node, "raft-meta.conf"));
-      await()
-          .atMost(LIMIT)
-          .until(() -> get(cluster.leader().transferLeadership(cluster.follower().node()), LIMIT));
+      awaitUntil(() -> get(cluster.leader().transferLeadership(cluster.follower().node()), LIMIT));
       awaitTolerance(cluster, 1);
       assertThat(find(root, "raft-meta.conf")).hasSize(3);
     }
@@ -233,9 +229,7 @@ final class DeletedFilesIT {
       cluster.nodes().forEach(node -> awaitAlarm(node, "was emptied", "stop no other member"));
 
       // The new term closes the emptied segments, and stops no member.
-      await()
-          .atMost(LIMIT)
-          .until(() -> get(cluster.leader().transferLeadership(cluster.follower().node()), LIMIT));
+      awaitUntil(() -> get(cluster.leader().transferLeadership(cluster.follower().node()), LIMIT));
       StoreNode leader = cluster.leader();
       cluster.nodes().forEach(node -> awaitAlarm(node, "log_0-", "was emptied"));
       awaitTolerance(cluster, 0);
@@ -298,8 +292,8 @@ final class DeletedFilesIT {
 
       replace(cluster, first);
 
-      await().atMost(LIMIT).until(() -> get(leader.transferLeadership(first), LIMIT));
-      await().atMost(LIMIT).until(() -> followers.get(1).status().failure().isPresent());
+      awaitUntil(() -> get(leader.transferLeadership(first), LIMIT));
+      awaitUntil(() -> followers.get(1).status().failure().isPresent());
       assertHeldOn(leader);
     }
   }

@@ -3,6 +3,7 @@ package io.leasehold.store;
 import static io.leasehold.store.StoreCluster.LIMIT;
 import static io.leasehold.store.StoreCluster.acquire;
 import static io.leasehold.store.StoreCluster.get;
+import static io.leasehold.testing.Waits.awaitUntil;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -206,9 +207,9 @@ final class DiskFailureIT {
         .isInstanceOfSatisfying(
             ProposeException.class, e -> assertThat(e.certainlyNotApplied()).isTrue())
         .hasMessageContaining(why);
-    await("the remaining members have a leader")
-        .atMost(LIMIT)
-        .until(() ->
+    awaitUntil(
+        "the remaining members have a leader",
+        () ->
             cluster.nodes().stream()
                 .filter(node -> node != failed)
                 .allMatch(node ->

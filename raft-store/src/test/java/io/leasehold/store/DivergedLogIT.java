@@ -2,6 +2,7 @@ package io.leasehold.store;
 
 import static io.leasehold.store.LostAcknowledgementIT.RECEIVED;
 import static io.leasehold.store.StoreCluster.LIMIT;
+import static io.leasehold.testing.Waits.awaitUntil;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -83,7 +84,7 @@ final class DivergedLogIT {
           }
         });
     proposeMany(leader);
-    await().atMost(LIMIT).until(() -> appended.get() >= shared + ENTRIES);
+    awaitUntil(() -> appended.get() >= shared + ENTRIES);
     cluster.stop(leader.node());
     return leader.node();
   }

@@ -2,9 +2,10 @@ package io.leasehold.store;
 
 import static io.leasehold.store.StoreCluster.LIMIT;
 import static io.leasehold.store.StoreCluster.get;
+import static io.leasehold.testing.Waits.awaitAsserted;
+import static io.leasehold.testing.Waits.awaitUntil;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.leasehold.store.StoreCluster.Client;
 import io.leasehold.store.config.StoreConfig;
@@ -55,7 +56,7 @@ final class GateIT {
     try (Release15Member n3 = startN3();
         StoreCluster cluster = startOnOldData()) {
       assertClosed(cluster);
-      await().atMost(LIMIT).until(() -> cluster.leader().failureTolerance() == 1);
+      awaitUntil(() -> cluster.leader().failureTolerance() == 1);
       assertThat(cluster.leader().status().warning()).isEmpty();
       assertThat(cluster.leader().status().memberWarnings()).isEmpty();
       assertThat(n3.newestFormat()).isBetween(1, 2);
@@ -63,7 +64,7 @@ final class GateIT {
 
       get(cluster.leader().removeMember("n3"), LIMIT);
 
-      await().atMost(LIMIT).until(() -> isOpen(cluster.follower()));
+      awaitUntil(() -> isOpen(cluster.follower()));
       assertThat(n3.newestFormat()).isLessThan(3);
     }
   }
@@ -80,19 +81,17 @@ final class GateIT {
     try (Release15Member n3 = startN3();
         StoreCluster cluster = startOnOldData()) {
       new Client(11).open(cluster.leader(), TTL);
-      await().atMost(LIMIT).until(() -> n3.newestFormat() > 0);
+      awaitUntil(() -> n3.newestFormat() > 0);
 
       n3.report(3);
-      await().atMost(LIMIT).until(() -> isOpen(cluster.follower()) && n3.rejections() > 0);
+      awaitUntil(() -> isOpen(cluster.follower()) && n3.rejections() > 0);
       n3.report(2);
       StoreNode next = cluster.follower();
-      await().atMost(LIMIT).until(() -> get(next.transferLeadership(next.node()), LIMIT));
+      awaitUntil(() -> get(next.transferLeadership(next.node()), LIMIT));
 
-      await()
-          .atMost(LIMIT)
-          .untilAsserted(() ->
-              assertThat(next.status().memberWarnings())
-                  .containsEntry("n3", MemberFailures.BEFORE_GATE));
+      awaitAsserted(() ->
+          assertThat(next.status().memberWarnings())
+              .containsEntry("n3", MemberFailures.BEFORE_GATE));
       assertThat(n3.newestFormat()).isLessThan(3);
       assertThat(next.failureTolerance()).isLessThan(1);
       assertThat(List.of(directoryFormat("n1"), directoryFormat("n2"))).containsOnly(3);
@@ -120,11 +119,9 @@ final class GateIT {
       Client client = new Client(11 + cluster.nodes().indexOf(node));
       client.open(node, TTL);
       var save = client.batch(new Command.SaveCheckpoint("any", 1, "text", false));
-      await()
-          .atMost(LIMIT)
-          .untilAsserted(() ->
-              assertThatThrownBy(() -> get(node.propose(save, 0), LIMIT))
-                  .hasMessageContaining("checkpoints need all members on release 16"));
+      awaitAsserted(() ->
+          assertThatThrownBy(() -> get(node.propose(save, 0), LIMIT))
+              .hasMessageContaining("checkpoints need all members on release 16"));
       assertThat(directoryFormat(node.node())).isEqualTo(2);
     }
   }

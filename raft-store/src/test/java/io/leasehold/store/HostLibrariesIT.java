@@ -1,9 +1,10 @@
 package io.leasehold.store;
 
 import static io.leasehold.store.StoreCluster.LIMIT;
+import static io.leasehold.testing.Waits.awaitAsserted;
+import static io.leasehold.testing.Waits.awaitUntil;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.leasehold.store.StoreCluster.Client;
 import io.leasehold.store.config.StoreConfig;
@@ -51,13 +52,13 @@ final class HostLibrariesIT {
       // The member's periodic flush queues behind it, and then a snapshot needs another.
       apply(node, client, RocksLeaseTable.ENTRIES_PER_FLUSH + 1);
       CompletableFuture<Long> snapshot = node.snapshot().toCompletableFuture();
-      await().atMost(LIMIT).until(BesideAnotherRocksDb::isSnapshotFlushing);
+      awaitUntil(BesideAnotherRocksDb::isSnapshotFlushing);
       apply(node, client, RocksLeaseTable.ENTRIES_PER_FLUSH + 1);
 
-      await().atMost(LIMIT).until(snapshot::isCompletedExceptionally);
+      awaitUntil(snapshot::isCompletedExceptionally);
       assertThat(node.status().warning().orElseThrow()).contains("other RocksDB");
       flush.mayEnd.complete(null);
-      await().atMost(LIMIT).untilAsserted(() -> assertThat(node.snapshot()).succeedsWithin(LIMIT));
+      awaitAsserted(() -> assertThat(node.snapshot()).succeedsWithin(LIMIT));
       node.close();
       other.close();
       options.close();

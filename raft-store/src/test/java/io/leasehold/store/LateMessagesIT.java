@@ -6,6 +6,8 @@ import static io.leasehold.store.member.patches.ScriptedPeer.at;
 import static io.leasehold.store.member.patches.ScriptedPeer.configuration;
 import static io.leasehold.store.member.patches.ScriptedPeer.entries;
 import static io.leasehold.store.member.patches.ScriptedPeer.entry;
+import static io.leasehold.testing.Waits.awaitAsserted;
+import static io.leasehold.testing.Waits.awaitUntil;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -262,7 +264,7 @@ final class LateMessagesIT {
     // The member may stop before it responds.
     var _ = catchThrowable(() -> port.send(leader(1).append(at(1, 1), 1)));
 
-    await().atMost(LIMIT).until(() -> cluster.node("n1").status().failure().isPresent());
+    awaitUntil(() -> cluster.node("n1").status().failure().isPresent());
     assertThat(cluster.node("n1").status().failure().orElseThrow())
         .contains("the Raft server has stopped");
     assertThat(failing.getStateMachine().getLastAppliedTermIndex().getIndex()).isNegative();
@@ -291,11 +293,9 @@ final class LateMessagesIT {
 
     Files.delete(saved);
 
-    await()
-        .atMost(LIMIT)
-        .untilAsserted(() ->
-            assertThat(cluster.node("n1").status().warning().orElse(""))
-                .contains("needs for a restart", "raft-meta.conf"));
+    awaitAsserted(() ->
+        assertThat(cluster.node("n1").status().warning().orElse(""))
+            .contains("needs for a restart", "raft-meta.conf"));
     cluster.stop("n1");
     assertNoStartWithout(saved);
   }
@@ -377,9 +377,9 @@ final class LateMessagesIT {
     for (InstallSnapshotRequestProto chunk : chunks) {
       assertThat(port.send(chunk).getResult()).isEqualTo(InstallSnapshotResult.SUCCESS);
     }
-    await("n1 has installed the snapshot")
-        .atMost(LIMIT)
-        .until(() -> division("n1").getInfo().getLastAppliedIndex() == snapshotEnd.getIndex());
+    awaitUntil(
+        "n1 has installed the snapshot",
+        () -> division("n1").getInfo().getLastAppliedIndex() == snapshotEnd.getIndex());
   }
 
   private void restart() {

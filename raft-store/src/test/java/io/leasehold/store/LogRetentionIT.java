@@ -3,6 +3,7 @@ package io.leasehold.store;
 import static io.leasehold.store.StoreCluster.LIMIT;
 import static io.leasehold.store.StoreCluster.acquire;
 import static io.leasehold.store.StoreCluster.get;
+import static io.leasehold.testing.Waits.awaitUntil;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -71,9 +72,9 @@ final class LogRetentionIT {
       logBytes.set(StoreConfig.of("test", "n1", alone, root).snapshotLogBytes());
       assertReplaysEveryLease(cluster);
 
-      await("the large segments are purged")
-          .atMost(LIMIT)
-          .until(() -> {
+      awaitUntil(
+          "the large segments are purged",
+          () -> {
             grantAndSnapshot(cluster.leader());
             return segments("n1").stream().allMatch(file -> file.length() <= SEGMENT_BYTES);
           });

@@ -1,6 +1,8 @@
 package io.leasehold.store;
 
 import static io.leasehold.store.StoreCluster.LIMIT;
+import static io.leasehold.testing.Waits.awaitAsserted;
+import static io.leasehold.testing.Waits.awaitUntil;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -42,10 +44,8 @@ final class LostQuorumIT {
   }
 
   private static void awaitWarning(String node) {
-    await()
-        .atMost(LIMIT)
-        .untilAsserted(
-            () -> assertThat(log.linesWith("WARN node " + node + " has had no leader")).hasSize(1));
+    awaitAsserted(
+        () -> assertThat(log.linesWith("WARN node " + node + " has had no leader")).hasSize(1));
   }
 
   @Test
@@ -57,7 +57,7 @@ final class LostQuorumIT {
           StoreNode.start(
               StoreConfig.of("test", extra.id(), all, root.resolve(extra.id())).asListener())) {
         StoreCluster.get(cluster.leader().addMember(extra), LIMIT);
-        await().atMost(LIMIT).until(() -> listener.status().waitsFor().isEmpty());
+        awaitUntil(() -> listener.status().waitsFor().isEmpty());
         String leader = cluster.leader().node();
 
         cluster.stop(cluster.follower().node());
@@ -82,7 +82,7 @@ final class LostQuorumIT {
           .map(StoreNode::node)
           .filter(id -> !id.equals(leader.node()))
           .forEach(cluster::stop);
-      await().atMost(LIMIT).until(info::isFollower);
+      awaitUntil(info::isFollower);
       long followerSince = System.nanoTime();
 
       // A rejected campaign makes it a follower again, which restarts the role's time.

@@ -1,5 +1,6 @@
 package io.leasehold.store;
 
+import static io.leasehold.testing.Waits.awaitUntil;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -84,9 +85,7 @@ final class MembershipIT {
     change(leader.addMember(cluster.member(id)));
 
     assertHeldOn(wiped);
-    await("the node knows that it was added")
-        .atMost(StoreCluster.LIMIT)
-        .until(() -> wiped.status().waitsFor().isEmpty());
+    awaitUntil("the node knows that it was added", () -> wiped.status().waitsFor().isEmpty());
   }
 
   @Test
@@ -124,9 +123,8 @@ final class MembershipIT {
     StoreNode again = cluster.start(id);
 
     assertHeldOn(again);
-    await("the node finds its membership in its log")
-        .atMost(StoreCluster.LIMIT)
-        .until(() -> again.status().waitsFor().isEmpty());
+    awaitUntil(
+        "the node finds its membership in its log", () -> again.status().waitsFor().isEmpty());
     assertThat(StoreCluster.propose(again, client.batch()).status())
         .isEqualTo(BatchReply.Status.APPLIED);
   }
@@ -203,9 +201,7 @@ final class MembershipIT {
         .atMost(StoreCluster.LIMIT)
         .until(() -> late.status().leader().isEmpty());
     cluster.start(stopped);
-    await("the two intact members elect a leader")
-        .atMost(StoreCluster.LIMIT)
-        .until(() -> late.status().leader().isPresent());
+    awaitUntil("the two intact members elect a leader", () -> late.status().leader().isPresent());
     await("the lagging member has the lease that it missed")
         .atMost(StoreCluster.LIMIT)
         .untilAsserted(() ->
@@ -240,9 +236,8 @@ final class MembershipIT {
                 leader.propose(client.batch(StoreCluster.acquire("free", TTL, 9)), 0),
                 Duration.ofSeconds(3)))
         .isInstanceOfAny(ExecutionException.class, TimeoutException.class);
-    await("the leader loses its quorum")
-        .atMost(StoreCluster.LIMIT)
-        .until(() -> leader.status().role() != StoreStatus.Role.LEADER);
+    awaitUntil(
+        "the leader loses its quorum", () -> leader.status().role() != StoreStatus.Role.LEADER);
   }
 
   /** The other members start and restart with a member list that has the old address. */
@@ -268,9 +263,9 @@ final class MembershipIT {
       }
       cluster.stop(others.get(0));
 
-      await("the moved member completes the quorum")
-          .atMost(StoreCluster.LIMIT)
-          .until(() ->
+      awaitUntil(
+          "the moved member completes the quorum",
+          () ->
               elsewhere.status().leader().filter(others.get(1)::equals).isPresent()
                   || elsewhere.status().role() == StoreStatus.Role.LEADER);
       client.call(elsewhere, StoreCluster.acquire("later", TTL, 2));
@@ -308,17 +303,16 @@ final class MembershipIT {
         change(cluster.follower().addMember(member));
         assertHeldOn(node);
       }
-      await("every node lists five members")
-          .atMost(StoreCluster.LIMIT)
-          .until(() ->
-              cluster.nodes().stream().allMatch(each -> each.status().members().equals(five)));
+      awaitUntil(
+          "every node lists five members",
+          () -> cluster.nodes().stream().allMatch(each -> each.status().members().equals(five)));
 
       for (String leaves : List.of("n1", "n2")) {
         change(more.get(0).removeMember(leaves));
         StoreNode gone = cluster.node(leaves);
-        await(leaves + " reports its removal")
-            .atMost(StoreCluster.LIMIT)
-            .until(() -> gone.status().failure().orElse("").contains("was removed"));
+        awaitUntil(
+            leaves + " reports its removal",
+            () -> gone.status().failure().orElse("").contains("was removed"));
         cluster.stop(leaves);
       }
 
@@ -433,9 +427,9 @@ final class MembershipIT {
       change(cluster.follower().addMember(fourth.self()));
       assertHeldOn(listener);
       assertThat(listener.status().role()).isEqualTo(StoreStatus.Role.LISTENER);
-      await("the leader lists the listener")
-          .atMost(StoreCluster.LIMIT)
-          .until(() -> cluster.leader().status().listeners().equals(List.of("n4")));
+      awaitUntil(
+          "the leader lists the listener",
+          () -> cluster.leader().status().listeners().equals(List.of("n4")));
       assertThat(StoreCluster.propose(listener, client.batch()).status())
           .isEqualTo(BatchReply.Status.APPLIED);
 
@@ -453,9 +447,9 @@ final class MembershipIT {
       change(cluster.follower().addMember(fourth.self()));
       cluster.stop(cluster.follower().node());
       cluster.stop(cluster.follower().node());
-      await("the remaining voter has no leader")
-          .atMost(StoreCluster.LIMIT)
-          .until(() -> cluster.nodes().getFirst().status().leader().isEmpty());
+      awaitUntil(
+          "the remaining voter has no leader",
+          () -> cluster.nodes().getFirst().status().leader().isEmpty());
       assertThat(listener.status().role()).isEqualTo(StoreStatus.Role.LISTENER);
     }
   }

@@ -1,8 +1,7 @@
 package io.leasehold.store;
 
-import static io.leasehold.store.StoreCluster.LIMIT;
+import static io.leasehold.testing.Waits.awaitAsserted;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.leasehold.store.member.StoreNode;
 import io.leasehold.store.member.membership.Membership;
@@ -30,13 +29,11 @@ final class MembershipWarningsIT {
   }
 
   private static void awaitWaiting(StoreNode node, String why) {
-    await()
-        .atMost(LIMIT)
-        .untilAsserted(() -> assertThat(node.status().waitsFor()).get().asString().contains(why));
+    awaitAsserted(() -> assertThat(node.status().waitsFor()).get().asString().contains(why));
   }
 
   private static void awaitWarning(RecordedLog log, String text) {
-    await().atMost(LIMIT).untilAsserted(() -> assertThat(log.warningsWith(text)).isNotEmpty());
+    awaitAsserted(() -> assertThat(log.warningsWith(text)).isNotEmpty());
   }
 
   @Test

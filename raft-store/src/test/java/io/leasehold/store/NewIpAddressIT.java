@@ -2,6 +2,7 @@ package io.leasehold.store;
 
 import static io.leasehold.store.StoreCluster.LIMIT;
 import static io.leasehold.store.StoreCluster.get;
+import static io.leasehold.testing.Waits.awaitUntil;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -83,9 +84,7 @@ final class NewIpAddressIT {
         Client client = new Client(1);
         client.open(cluster.leader(), Duration.ofMinutes(5));
         for (String leader : List.of("n1", "n2")) {
-          await()
-              .atMost(LIMIT)
-              .until(() -> get(cluster.leader().transferLeadership(leader), LIMIT));
+          awaitUntil(() -> get(cluster.leader().transferLeadership(leader), LIMIT));
           client.call(cluster.node(leader));
         }
 
@@ -109,7 +108,7 @@ final class NewIpAddressIT {
           // Both successors are possible: n1 either leads, or forwards its batch to n3.
           cluster.stop("n2");
           client.call(cluster.node("n1"));
-          await().atMost(LIMIT).until(() -> get(cluster.leader().transferLeadership("n1"), LIMIT));
+          awaitUntil(() -> get(cluster.leader().transferLeadership("n1"), LIMIT));
           client.call(cluster.node("n1"));
 
           assertThat(old.acceptAll()).as("connections to the old address").isZero();

@@ -1,8 +1,8 @@
 package io.leasehold.store;
 
-import static io.leasehold.store.StoreCluster.LIMIT;
+import static io.leasehold.testing.Waits.awaitPresent;
+import static io.leasehold.testing.Waits.awaitUntil;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.leasehold.store.member.patches.ElectionRaces;
 import io.leasehold.store.member.patches.RatisInternals;
@@ -13,7 +13,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
@@ -64,7 +63,7 @@ final class NewLeaderIT {
   void unreadyLeaderWithoutAQuorumStepsDownAndGrantsAPreVote() throws Exception {
     races.elect();
 
-    await().atMost(LIMIT).until(this::grantsPreVote);
+    awaitUntil(this::grantsPreVote);
     assertThat(n1.getInfo().isLeader()).isFalse();
   }
 
@@ -87,7 +86,7 @@ final class NewLeaderIT {
 
     synchronized (RatisInternals.lock(n1)) { // Keeps the leader from stepping down.
       assertThat(view.lastEntry()).isNotNull();
-      await().atMost(LIMIT).until(() -> follower.wouldLose(List.of("n1")).join());
+      awaitUntil(() -> follower.wouldLose(List.of("n1")).join());
     }
   }
 
@@ -109,9 +108,6 @@ final class NewLeaderIT {
   }
 
   private RaftServer.Division division(String id) {
-    return await()
-        .atMost(LIMIT)
-        .until(() -> RaftPort.divisionOf(cluster.node(id)), Optional::isPresent)
-        .orElseThrow();
+    return awaitPresent(() -> RaftPort.divisionOf(cluster.node(id)));
   }
 }

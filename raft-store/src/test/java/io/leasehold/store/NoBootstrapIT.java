@@ -1,6 +1,7 @@
 package io.leasehold.store;
 
 import static io.leasehold.store.StoreCluster.LIMIT;
+import static io.leasehold.testing.Waits.awaitUntil;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -73,7 +74,7 @@ final class NoBootstrapIT {
             member.id(), own -> withoutBootstrap(own).withAutoReplaceAfter(Duration.ofSeconds(1)));
       }
 
-      await().atMost(LIMIT).until(() -> cluster.node("n1").status().waitsFor().isEmpty());
+      awaitUntil(() -> cluster.node("n1").status().waitsFor().isEmpty());
       assertHeld(cluster.node("n1"), index);
     }
   }

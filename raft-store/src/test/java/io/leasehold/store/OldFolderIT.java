@@ -3,10 +3,11 @@ package io.leasehold.store;
 import static io.leasehold.store.StoreCluster.LIMIT;
 import static io.leasehold.store.StoreCluster.acquire;
 import static io.leasehold.store.StoreCluster.get;
+import static io.leasehold.testing.Waits.awaitAsserted;
+import static io.leasehold.testing.Waits.awaitUntil;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
-import static org.awaitility.Awaitility.await;
 
 import io.leasehold.SavedCheckpoint;
 import io.leasehold.store.StoreCluster.Client;
@@ -219,14 +220,12 @@ final class OldFolderIT {
       assertHoldsTheValues(n2, new Client(12));
       assertThat(StoreCluster.checkpoints(n1).isGateOpen()).isFalse();
       get(n1.removeMember("n3"), LIMIT);
-      await().atMost(LIMIT).until(() -> StoreCluster.checkpoints(n2).isGateOpen());
+      awaitUntil(() -> StoreCluster.checkpoints(n2).isGateOpen());
 
-      await()
-          .atMost(LIMIT)
-          .untilAsserted(() -> {
-            TableDigest first = get(n1.digestAt(n2.status().appliedIndex()), LIMIT);
-            assertThat(get(n2.digestAt(first.index()), LIMIT)).isEqualTo(first);
-          });
+      awaitAsserted(() -> {
+        TableDigest first = get(n1.digestAt(n2.status().appliedIndex()), LIMIT);
+        assertThat(get(n2.digestAt(first.index()), LIMIT)).isEqualTo(first);
+      });
     }
   }
 

@@ -2,6 +2,8 @@ package io.leasehold.store;
 
 import static io.leasehold.store.StoreCluster.LIMIT;
 import static io.leasehold.store.StoreCluster.get;
+import static io.leasehold.testing.Waits.awaitAsserted;
+import static io.leasehold.testing.Waits.awaitUntil;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -73,21 +75,17 @@ final class ProcedureSequencesIT {
 
     start("n2", three);
 
-    await()
-        .atMost(LIMIT)
-        .untilAsserted(() ->
-            assertThat(second.status().warning())
-                .get()
-                .asString()
-                .contains("n2 calls this node as a member of another cluster"));
+    awaitAsserted(() ->
+        assertThat(second.status().warning())
+            .get()
+            .asString()
+            .contains("n2 calls this node as a member of another cluster"));
 
     Files.delete(root.resolve("n1/table/CURRENT")); // Neither warning may hide the other.
 
-    await()
-        .atMost(LIMIT)
-        .untilAsserted(() ->
-            assertThat(second.status().warning().orElse(""))
-                .contains("a member of another cluster", "needs for a restart"));
+    awaitAsserted(() ->
+        assertThat(second.status().warning().orElse(""))
+            .contains("a member of another cluster", "needs for a restart"));
   }
 
   @ParameterizedTest
@@ -116,9 +114,7 @@ final class ProcedureSequencesIT {
           StoreNode.start(
               config.withElectionTimeout(Duration.ofMinutes(1), Duration.ofMinutes(1))));
     }
-    await()
-        .atMost(LIMIT)
-        .until(() -> nodes.values().stream().allMatch(node -> node.status().waitsFor().isEmpty()));
+    awaitUntil(() -> nodes.values().stream().allMatch(node -> node.status().waitsFor().isEmpty()));
     stopAll();
     for (String id : List.of("n1", "n2")) {
       edit(
@@ -160,7 +156,7 @@ final class ProcedureSequencesIT {
 
     StoreNode repaired = start("n3", moved);
 
-    await().atMost(LIMIT).until(() -> repaired.status().members().equals(moved));
+    awaitUntil(() -> repaired.status().members().equals(moved));
     await()
         .atMost(LIMIT)
         .ignoreExceptions()
@@ -179,7 +175,7 @@ final class ProcedureSequencesIT {
     stop("n2");
     start("n2", moved);
 
-    await().atMost(LIMIT).until(() -> nodes.get("n1").status().members().equals(moved));
+    awaitUntil(() -> nodes.get("n1").status().members().equals(moved));
     assertServes("n1");
   }
 
@@ -248,8 +244,6 @@ final class ProcedureSequencesIT {
   }
 
   private static void awaitWaiting(StoreNode node, String why) {
-    await()
-        .atMost(LIMIT)
-        .untilAsserted(() -> assertThat(node.status().waitsFor()).get().asString().contains(why));
+    awaitAsserted(() -> assertThat(node.status().waitsFor()).get().asString().contains(why));
   }
 }

@@ -3,6 +3,7 @@ package io.leasehold.store;
 import static io.leasehold.store.StoreCluster.LIMIT;
 import static io.leasehold.store.StoreCluster.acquire;
 import static io.leasehold.store.StoreCluster.get;
+import static io.leasehold.testing.Waits.awaitUntil;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -121,10 +122,8 @@ final class RecoveryIT {
     WithoutWait.recover(old.resolve("n3"), config("n3"));
 
     try (StoreCluster cluster = StoreCluster.start("new", root, members)) {
-      await()
-          .atMost(LIMIT)
-          .until(
-              () -> cluster.node("n1").status().waitsFor().orElse("").contains("the same backup"));
+      awaitUntil(
+          () -> cluster.node("n1").status().waitsFor().orElse("").contains("the same backup"));
     }
   }
 

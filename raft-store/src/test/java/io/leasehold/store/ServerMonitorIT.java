@@ -5,6 +5,8 @@ import static io.leasehold.store.member.patches.ScriptedPeer.START;
 import static io.leasehold.store.member.patches.ScriptedPeer.at;
 import static io.leasehold.store.member.patches.ScriptedPeer.configuration;
 import static io.leasehold.store.member.patches.ScriptedPeer.entry;
+import static io.leasehold.testing.Waits.awaitPresent;
+import static io.leasehold.testing.Waits.awaitUntil;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -15,7 +17,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
 import org.apache.ratis.protocol.ClientId;
@@ -65,9 +66,7 @@ final class ServerMonitorIT {
     RaftServer.Division follower = division(cluster.follower().node());
     synchronized (RatisInternals.lock(follower)) {
       List<Object> before = termAndRole(follower);
-      await()
-          .atMost(LIMIT)
-          .until(() -> ElectionRaces.blockedIn(".FollowerState", follower).isPresent());
+      awaitUntil(() -> ElectionRaces.blockedIn(".FollowerState", follower).isPresent());
       assertThat(termAndRole(follower)).isEqualTo(before);
     }
   }
@@ -95,7 +94,7 @@ final class ServerMonitorIT {
     startAlone();
     try (ElectionRaces races = new ElectionRaces(n1, n2)) {
       assertThat(races.termRisesWithoutTheMonitor()).isFalse();
-      await().atMost(LIMIT).until(() -> n1.getInfo().getCurrentTerm() > 0);
+      awaitUntil(() -> n1.getInfo().getCurrentTerm() > 0);
     }
   }
 
@@ -123,7 +122,7 @@ final class ServerMonitorIT {
     synchronized (RatisInternals.lock(server)) {
       before = termAndRole(server);
       new Thread(task).start();
-      await().atMost(LIMIT).until(() -> ElectionRaces.blockedIn(inClass, server).isPresent());
+      awaitUntil(() -> ElectionRaces.blockedIn(inClass, server).isPresent());
       assertThat(termAndRole(server)).isEqualTo(before);
     }
     await()
@@ -155,9 +154,6 @@ final class ServerMonitorIT {
   }
 
   private RaftServer.Division division(String id) {
-    return await()
-        .atMost(LIMIT)
-        .until(() -> RaftPort.divisionOf(cluster.node(id)), Optional::isPresent)
-        .orElseThrow();
+    return awaitPresent(() -> RaftPort.divisionOf(cluster.node(id)));
   }
 }

@@ -1,6 +1,7 @@
 package io.leasehold.store;
 
 import static io.leasehold.store.StoreCluster.LIMIT;
+import static io.leasehold.testing.Waits.awaitUntil;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assumptions.assumeThat;
@@ -116,7 +117,7 @@ final class SharedVolumeIT {
 
   private void partition() throws Exception {
     Path file = Files.createFile(root.resolve("partition"));
-    await().atMost(LIMIT).until(() -> Files.size(file) > 0);
+    awaitUntil(() -> Files.size(file) > 0);
   }
 
   private void signalOwner(String signal) throws Exception {

@@ -1,6 +1,7 @@
 package io.leasehold.store;
 
 import static io.leasehold.store.StoreCluster.LIMIT;
+import static io.leasehold.testing.Waits.awaitUntil;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -71,7 +72,7 @@ final class SlowLeaderIT {
     Block block = new Block();
     var unusedWatch = leader.watch(block);
     var _ = proposer.propose(trigger.batch(StoreCluster.acquire("trigger", TTL, 1)), 0);
-    await().atMost(LIMIT).until(block.reached::isDone);
+    awaitUntil(block.reached::isDone);
     return block;
   }
 

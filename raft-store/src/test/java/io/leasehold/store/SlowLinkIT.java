@@ -2,6 +2,7 @@ package io.leasehold.store;
 
 import static io.leasehold.store.StoreCluster.LIMIT;
 import static io.leasehold.store.StoreCluster.get;
+import static io.leasehold.testing.Waits.awaitUntil;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -65,7 +66,7 @@ final class SlowLinkIT {
       List<Long> installed = new CopyOnWriteArrayList<>();
       behind.watch(new StoreFailoverIT.Replacements(installed));
       // The leader now needs the member that is catching up for its quorum.
-      await().atMost(LIMIT).until(() -> link.stalls() > 0);
+      awaitUntil(() -> link.stalls() > 0);
       cluster.stop(leader.node().equals("n1") ? "n2" : "n1");
       await().atMost(LIMIT.multipliedBy(2)).until(() -> behind.status().appliedIndex() >= index);
 

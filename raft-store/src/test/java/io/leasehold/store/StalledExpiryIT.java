@@ -3,6 +3,7 @@ package io.leasehold.store;
 import static io.leasehold.store.StoreCluster.LIMIT;
 import static io.leasehold.store.StoreCluster.acquire;
 import static io.leasehold.store.StoreCluster.get;
+import static io.leasehold.testing.Waits.awaitUntil;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -55,14 +56,14 @@ final class StalledExpiryIT {
     ((Executor) StoreLock.field(leader.replica(), "parts", "expiryScans")).execute(unblocked::join);
     client.call(leader, acquire("dead", TTL, 1));
 
-    await().atMost(LIMIT).until(() -> warningOf(leader).contains(WARNING));
+    awaitUntil(() -> warningOf(leader).contains(WARNING));
     assertThat(leader.figures().leases()).isOne();
 
     StoreNode successor = cluster.follower();
     assertThat(get(leader.transferLeadership(successor.node()), LIMIT)).isTrue();
 
-    await().atMost(LIMIT).until(() -> leader.figures().leases() == 0);
-    await().atMost(LIMIT).until(() -> !warningOf(leader).contains(WARNING));
+    awaitUntil(() -> leader.figures().leases() == 0);
+    awaitUntil(() -> !warningOf(leader).contains(WARNING));
     assertThat(log.warningsWith(WARNING)).singleElement().asString().contains("leasehold transfer");
   }
 
@@ -72,12 +73,12 @@ final class StalledExpiryIT {
     ScanFaults.failReads(StoreLock.field(leader.replica(), "parts", "events", "expiry"));
     client.call(leader, acquire("dead", TTL, 1));
 
-    await().atMost(LIMIT).until(() -> leader.status().failure().isPresent());
+    awaitUntil(() -> leader.status().failure().isPresent());
 
     assertThat(leader.status().failure().orElseThrow())
         .contains("cannot read its table", "Input/output error");
     cluster.awaitSameIndex(follower, leader);
-    await().atMost(LIMIT).until(() -> follower.figures().leases() == 0);
+    awaitUntil(() -> follower.figures().leases() == 0);
   }
 
   @Test
@@ -90,7 +91,7 @@ final class StalledExpiryIT {
               .mapToObj(i -> acquire("lease-" + i, ttl, i))
               .toArray(Command[]::new));
     }
-    await().atMost(LIMIT).until(() -> leader.figures().leases() == 100_000);
+    awaitUntil(() -> leader.figures().leases() == 100_000);
 
     await().atMost(Duration.ofMinutes(5)).until(() -> leader.figures().leases() == 0);
 

@@ -2,6 +2,7 @@ package io.leasehold.store;
 
 import static io.leasehold.store.StoreCluster.LIMIT;
 import static io.leasehold.store.StoreCluster.get;
+import static io.leasehold.testing.Waits.awaitUntil;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -62,7 +63,7 @@ final class StalledMemberIT {
 
   private void assertServes(StoreNode node, int members) {
     assertThat(client.call(node).status()).isEqualTo(BatchReply.Status.APPLIED);
-    await().atMost(LIMIT).until(() -> node.status().members().size() == members);
+    awaitUntil(() -> node.status().members().size() == members);
   }
 
   @Test
@@ -113,9 +114,7 @@ final class StalledMemberIT {
     four.add(FreeMembers.named("n4"));
     try (StoreNode added =
         StoreNode.start(StoreConfig.of("test", "n4", four, root.resolve("n4")))) {
-      await()
-          .atMost(LIMIT)
-          .until(() -> added.status().waitsFor().orElse("").contains("members add"));
+      awaitUntil(() -> added.status().waitsFor().orElse("").contains("members add"));
       Subscription alsoStalled = StoreLock.LOG_SYNC.hold(added);
       CompletionStage<Void> addition;
       try {

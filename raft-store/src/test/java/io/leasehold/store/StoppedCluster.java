@@ -3,8 +3,8 @@ package io.leasehold.store;
 import static io.leasehold.store.StoreCluster.LIMIT;
 import static io.leasehold.store.StoreCluster.acquire;
 import static io.leasehold.store.StoreCluster.get;
+import static io.leasehold.testing.Waits.awaitUntil;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.leasehold.store.StoreCluster.Client;
 import io.leasehold.store.config.StoreConfig;
@@ -69,7 +69,7 @@ record StoppedCluster(Path root, List<Member> members, List<HeldLease> leases, l
       List<HeldLease> leases = leasesAt(n1, index);
       assertThat(leases).hasSize(count);
       assertThat(token).isGreaterThan(TOKEN_FLOOR);
-      await().atMost(LIMIT).until(() -> Files.exists(root.resolve("n1/node.applied")));
+      awaitUntil(() -> Files.exists(root.resolve("n1/node.applied")));
       return new StoppedCluster(root, members, leases, token);
     }
   }

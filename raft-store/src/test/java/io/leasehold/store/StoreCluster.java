@@ -11,6 +11,7 @@ import io.leasehold.store.core.Placeholders;
 import io.leasehold.store.core.SessionId;
 import io.leasehold.store.member.StoreNode;
 import io.leasehold.store.protocol.LeaseStore;
+import io.leasehold.testing.Waits;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,7 +36,7 @@ import org.awaitility.Awaitility;
  */
 final class StoreCluster implements AutoCloseable {
 
-  static final Duration LIMIT = Duration.ofSeconds(30);
+  static final Duration LIMIT = Waits.LIMIT;
 
   // Ratis threads die with an exception when their log is closed. That must not fail an unrelated
   // wait in this JVM.

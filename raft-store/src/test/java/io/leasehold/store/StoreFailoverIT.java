@@ -4,6 +4,7 @@ import static io.leasehold.store.StoreCluster.LIMIT;
 import static io.leasehold.store.StoreCluster.acquire;
 import static io.leasehold.store.StoreCluster.get;
 import static io.leasehold.store.StoreCluster.propose;
+import static io.leasehold.testing.Waits.awaitUntil;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -108,9 +109,7 @@ final class StoreFailoverIT {
       client.call(cluster.leader());
       cluster.awaitSameIndex(back, cluster.leader());
 
-      await("the watcher is notified of the snapshot")
-          .atMost(LIMIT)
-          .until(() -> !replaced.isEmpty());
+      awaitUntil("the watcher is notified of the snapshot", () -> !replaced.isEmpty());
       assertThat(replaced).as("snapshots installed to bridge the purged log").hasSize(1);
       assertThat(digest(back)).isEqualTo(digest(cluster.leader()));
     }
@@ -188,14 +187,11 @@ final class StoreFailoverIT {
       get(leader.addMember(cluster.member(lost)), LIMIT);
       cluster.awaitSameIndex(back, cluster.leader());
 
-      await("the watcher is notified of the snapshot")
-          .atMost(LIMIT)
-          .until(() -> !replaced.isEmpty());
+      awaitUntil("the watcher is notified of the snapshot", () -> !replaced.isEmpty());
       assertThat(names(back)).isEqualTo(names(cluster.leader())).hasSize(100);
       client.call(back, acquire("after", TTL, 200));
-      await("the member applies what comes after the snapshot")
-          .atMost(LIMIT)
-          .until(() -> names(back).contains("after"));
+      awaitUntil(
+          "the member applies what comes after the snapshot", () -> names(back).contains("after"));
     }
   }
 
@@ -233,9 +229,7 @@ final class StoreFailoverIT {
 
       cluster.stop(cluster.leader().node());
       StoreNode left = cluster.nodes().getFirst();
-      await("the remaining node has no leader")
-          .atMost(LIMIT)
-          .until(() -> left.status().leader().isEmpty());
+      awaitUntil("the remaining node has no leader", () -> left.status().leader().isEmpty());
       assertThatThrownBy(() -> get(left.transferLeadership(left.node()), LIMIT))
           .cause()
           .hasMessageContaining("no leader is known");
@@ -253,9 +247,7 @@ final class StoreFailoverIT {
       cluster.stop(first.node());
       String second = cluster.leader().node();
 
-      await("the survivor reports the new leader")
-          .atMost(LIMIT)
-          .until(() -> leaders.contains(second));
+      awaitUntil("the survivor reports the new leader", () -> leaders.contains(second));
       assertThat(leaders).doesNotContain(first.node());
     }
   }

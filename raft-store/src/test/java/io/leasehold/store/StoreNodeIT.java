@@ -4,6 +4,7 @@ import static io.leasehold.store.StoreCluster.LIMIT;
 import static io.leasehold.store.StoreCluster.acquire;
 import static io.leasehold.store.StoreCluster.get;
 import static io.leasehold.store.StoreCluster.propose;
+import static io.leasehold.testing.Waits.awaitUntil;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -121,9 +122,9 @@ final class StoreNodeIT {
     long token = ((Reply.Granted) granted.replies().getFirst()).token();
     client.call(cluster.leader(), new Command.Release("watched", token));
 
-    await("all nodes have reported the release")
-        .atMost(LIMIT)
-        .until(() ->
+    awaitUntil(
+        "all nodes have reported the release",
+        () ->
             received.stream()
                 .allMatch(events -> events.stream().anyMatch(Event.Released.class::isInstance)));
     assertThat(received.get(1)).isEqualTo(received.get(0));
@@ -177,9 +178,9 @@ final class StoreNodeIT {
     Subscription subscription = cluster.leader().watch(new Collecting(client.id(), received));
     client.open(cluster.leader(), Duration.ofMillis(300));
 
-    await("the session has ended")
-        .atMost(LIMIT)
-        .until(() -> received.stream().anyMatch(Event.SessionEnded.class::isInstance));
+    awaitUntil(
+        "the session has ended",
+        () -> received.stream().anyMatch(Event.SessionEnded.class::isInstance));
 
     assertThat(client.call(cluster.leader()).status()).isEqualTo(BatchReply.Status.SESSION_UNKNOWN);
     subscription.close();

@@ -1,8 +1,8 @@
 package io.leasehold.store;
 
+import static io.leasehold.testing.Waits.awaitUntil;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.leasehold.store.StoreCluster.Client;
 import io.leasehold.store.config.StoreConfig;
@@ -298,9 +298,7 @@ final class StoreStartIT {
     try (StoreNode node = SingleNodes.start(alone)) {
       new Client(1).open(node, Duration.ofMinutes(1));
       Files.write(only(folder("alone"), "raft-meta"), new byte[0]);
-      await("the empty vote file is detected")
-          .atMost(StoreCluster.LIMIT)
-          .until(() -> node.status().failure().isPresent());
+      awaitUntil("the empty vote file is detected", () -> node.status().failure().isPresent());
       assertThat(node.status().failure().orElseThrow())
           .contains("this member cannot write its vote", "start this node again");
       term = node.status().term();
@@ -348,9 +346,9 @@ final class StoreStartIT {
       try (StoreNode foreign = StoreNode.start(at("d", "n3", folder("stranger")))) {
         new Client(1).open(cluster.follower(), Duration.ofMinutes(1));
 
-        await("the foreign node detects the cluster mismatch")
-            .atMost(StoreCluster.LIMIT)
-            .until(() -> foreign.status().waitsFor().orElse("").contains("another cluster"));
+        awaitUntil(
+            "the foreign node detects the cluster mismatch",
+            () -> foreign.status().waitsFor().orElse("").contains("another cluster"));
         assertThat(foreign.status().leader()).isEmpty();
         assertThat(foreign.status().appliedIndex()).isLessThanOrEqualTo(0);
       }

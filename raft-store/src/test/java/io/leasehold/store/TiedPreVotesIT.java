@@ -1,8 +1,8 @@
 package io.leasehold.store;
 
 import static io.leasehold.store.StoreCluster.LIMIT;
+import static io.leasehold.testing.Waits.awaitUntil;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.leasehold.store.StoreCluster.Client;
 import io.leasehold.store.member.StoreNode;
@@ -35,7 +35,7 @@ final class TiedPreVotesIT {
           ServerSocket _ = silent(cluster.member("n3"));
           RaftPort port = new RaftPort(cluster.member("n2"))) {
         RaftServer.Division n2 = division(cluster.start("n2"));
-        await().atMost(LIMIT).until(() -> n2.getInfo().isCandidate());
+        awaitUntil(() -> n2.getInfo().isCandidate());
 
         assertThat(grantsPreVote(port, n2, ids.get("n1"))).isTrue();
         assertThat(grantsPreVote(port, n2, ids.get("n3"))).isFalse();

@@ -1,9 +1,9 @@
 package io.leasehold.store;
 
 import static io.leasehold.store.TlsFixtures.files;
+import static io.leasehold.testing.Waits.awaitUntil;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
-import static org.awaitility.Awaitility.await;
 
 import io.leasehold.store.config.StoreConfig;
 import io.leasehold.store.core.BatchReply;
@@ -68,9 +68,7 @@ final class TlsFormatsIT {
         mapped(certificate).withIdentity(TlsIdentity.parse(rule + ",n1=dns:alpha.example"));
     try (StoreNode peer = start("n2", members, misconfigured);
         StoreNode node = start("n1", members, mapped("mapped-n1.crt"))) {
-      await("the rejection")
-          .atMost(StoreCluster.LIMIT)
-          .until(() -> node.refused(PeerRefusal.CERTIFICATE) > 0);
+      awaitUntil("the rejection", () -> node.refused(PeerRefusal.CERTIFICATE) > 0);
 
       assertThat(node.status().leader()).isEmpty();
       assertThat(peer.status().leader()).isEmpty();

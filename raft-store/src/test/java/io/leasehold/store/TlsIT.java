@@ -1,5 +1,6 @@
 package io.leasehold.store;
 
+import static io.leasehold.testing.Waits.awaitUntil;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
@@ -115,9 +116,7 @@ final class TlsIT {
 
       StoreNode former = cluster.start(id);
 
-      await("the removed member has stopped")
-          .atMost(StoreCluster.LIMIT)
-          .until(() -> former.status().failure().isPresent());
+      awaitUntil("the removed member has stopped", () -> former.status().failure().isPresent());
       assertThat(former.status().failure().orElseThrow()).contains("was removed from its cluster");
     }
   }
@@ -139,9 +138,9 @@ final class TlsIT {
 
       copy(certificates.node("n1", "newca"), root.resolve("tls-n1"), trusted);
 
-      await("the new certificate is presented")
-          .atMost(StoreCluster.LIMIT)
-          .until(() -> issuer(cluster.member("n1")).equals("CN=newca"));
+      awaitUntil(
+          "the new certificate is presented",
+          () -> issuer(cluster.member("n1")).equals("CN=newca"));
       cluster.stop("n2");
       cluster.start("n2"); // reconnects to n1
       cluster.awaitSameIndex(cluster.node("n2"), cluster.leader());
@@ -171,7 +170,7 @@ final class TlsIT {
           StoreNode second = start("n2", members, secondPort, ofSecond)) {
         StoreCluster.Client client = new StoreCluster.Client(1);
         client.open(first, Duration.ofMinutes(1));
-        await().atMost(StoreCluster.LIMIT).until(() -> healthyVoters(first).contains("n2"));
+        awaitUntil(() -> healthyVoters(first).contains("n2"));
         Files.writeString(trusted, Files.readString(files(FILES, "n1").trusted()));
         await().until(() -> log.messages().toString().contains("node first reloaded"));
         assertThat(client.call(second).status())
@@ -226,9 +225,9 @@ final class TlsIT {
                 withTls(StoreConfig.of("test", "n3", List.of(misplaced), root.resolve("n3"))));
         StoreNode node =
             StoreNode.start(withTls(StoreConfig.of("test", "n1", members, root.resolve("n1"))))) {
-      await("the certificate of n3 is refused where n2 is expected")
-          .atMost(StoreCluster.LIMIT)
-          .until(() -> node.refused(PeerRefusal.CERTIFICATE) > 0);
+      awaitUntil(
+          "the certificate of n3 is refused where n2 is expected",
+          () -> node.refused(PeerRefusal.CERTIFICATE) > 0);
       assertThat(other.refused(PeerRefusal.CERTIFICATE)).isZero();
     }
   }
@@ -282,9 +281,7 @@ final class TlsIT {
           own.certificates(),
           StandardCopyOption.REPLACE_EXISTING);
 
-      await("the next file is read")
-          .atMost(StoreCluster.LIMIT)
-          .until(() -> issuer(member).equals("CN=later"));
+      awaitUntil("the next file is read", () -> issuer(member).equals("CN=later"));
     }
   }
 

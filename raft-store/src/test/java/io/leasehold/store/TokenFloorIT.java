@@ -2,6 +2,8 @@ package io.leasehold.store;
 
 import static io.leasehold.store.StoreCluster.LIMIT;
 import static io.leasehold.store.StoreCluster.get;
+import static io.leasehold.testing.Waits.awaitAsserted;
+import static io.leasehold.testing.Waits.awaitUntil;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -65,11 +67,11 @@ final class TokenFloorIT {
       StoreNode raised = cluster.start("n3", floor(FLOOR));
 
       assertThat(grant(raised)).isEqualTo(before + 1);
-      await().atMost(LIMIT).until(() -> warnsOfTheFloor(raised));
+      awaitUntil(() -> warnsOfTheFloor(raised));
       assertEqualDigests(raised, cluster.node("n1"));
 
       lead(raised);
-      await().atMost(LIMIT).until(() -> !warnsOfTheFloor(raised));
+      awaitUntil(() -> !warnsOfTheFloor(raised));
       lead(cluster.node("n1"));
 
       assertThat(grant(cluster.node("n1"))).isEqualTo(FLOOR + 1);
@@ -89,12 +91,10 @@ final class TokenFloorIT {
   }
 
   private static void assertEqualDigests(StoreNode one, StoreNode other) {
-    await()
-        .atMost(LIMIT)
-        .untilAsserted(() -> {
-          TableDigest first = get(one.digestAt(other.status().appliedIndex()), LIMIT);
-          assertThat(get(other.digestAt(first.index()), LIMIT)).isEqualTo(first);
-        });
+    awaitAsserted(() -> {
+      TableDigest first = get(one.digestAt(other.status().appliedIndex()), LIMIT);
+      assertThat(get(other.digestAt(first.index()), LIMIT)).isEqualTo(first);
+    });
   }
 
   private Path backup(long floor) throws Exception {

@@ -1,6 +1,7 @@
 package io.leasehold.store;
 
 import static io.leasehold.store.StoreCluster.LIMIT;
+import static io.leasehold.testing.Waits.awaitUntil;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -61,9 +62,7 @@ final class UnconfirmedLeaderIT {
 
       deliverAppends();
 
-      await()
-          .atMost(LIMIT)
-          .until(() -> cluster.leader().status().role() == StoreStatus.Role.LEADER);
+      awaitUntil(() -> cluster.leader().status().role() == StoreStatus.Role.LEADER);
     }
   }
 

@@ -1,5 +1,6 @@
 package io.leasehold.raft.spring;
 
+import static io.leasehold.testing.Waits.awaitUntil;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
@@ -141,7 +142,7 @@ final class AutoRoleIT {
           .isEqualTo(true);
 
       closing(leases.inspector().watch(id, _ -> {}));
-      await().atMost(LIMIT).until(() -> callbacks.get() > 0);
+      awaitUntil(() -> callbacks.get() > 0);
       await().until(() -> meters.find("leasehold.acquires").tag("lease", id).timer() != null);
     }
   }

@@ -1,10 +1,10 @@
 package io.leasehold.server.cli;
 
+import static io.leasehold.testing.Waits.awaitAsserted;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import java.io.StringWriter;
-import java.time.Duration;
 import java.util.stream.Stream;
 
 /** A {@code watch} command that runs until it is closed. */
@@ -21,9 +21,7 @@ final class Watching implements AutoCloseable {
 
   /** Waits until stdout has these texts in order. */
   void awaitOutput(String... texts) {
-    await()
-        .atMost(Duration.ofSeconds(30))
-        .untilAsserted(() -> assertThat(out()).as(err()).containsSubsequence(texts));
+    awaitAsserted(() -> assertThat(out()).as(err()).containsSubsequence(texts));
   }
 
   String out() {

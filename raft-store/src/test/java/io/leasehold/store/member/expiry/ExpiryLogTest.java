@@ -39,9 +39,7 @@ final class ExpiryLogTest {
     log.beginAfter(() -> 7);
     expire(6);
 
-    assertThat(logged.messages())
-        .singleElement()
-        .asString()
+    assertThat(logged.onlyMessage())
         .endsWith(
             "lease 'job' of 'first', acquired through n2, expired and may be granted to others");
   }
@@ -66,7 +64,7 @@ final class ExpiryLogTest {
     time.advance(Duration.ofMinutes(1));
     log.applied(22, List.of());
 
-    assertThat(logged.messages()).singleElement().asString().contains("lease 'job' of 'first'");
+    assertThat(logged.onlyMessage()).contains("lease 'job' of 'first'");
   }
 
   @ParameterizedTest
@@ -75,7 +73,7 @@ final class ExpiryLogTest {
     log.beginAfter(() -> 0);
     expire(1, name, owner);
 
-    assertThat(logged.messages()).singleElement().asString().contains(name, owner);
+    assertThat(logged.onlyMessage()).contains(name, owner);
   }
 
   @Test
@@ -83,9 +81,7 @@ final class ExpiryLogTest {
     log.beginAfter(() -> 0);
     expire(1, "a\u202eb", "c\u2028d");
 
-    assertThat(logged.messages())
-        .singleElement()
-        .asString()
+    assertThat(logged.onlyMessage())
         .contains("lease 'a\\u202eb' of 'c\\u2028d'");
   }
 

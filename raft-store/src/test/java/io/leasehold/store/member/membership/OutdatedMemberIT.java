@@ -1,9 +1,10 @@
 package io.leasehold.store.member.membership;
 
+import static io.leasehold.testing.Waits.awaitAsserted;
+import static io.leasehold.testing.Waits.awaitUntil;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.leasehold.store.FreeMembers;
 import io.leasehold.store.Member;
@@ -20,7 +21,6 @@ import io.leasehold.store.protocol.proto.RunProto;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -39,8 +39,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The real node n1 beside n2, which sends the messages of a release that is too old. */
 final class OutdatedMemberIT {
-
-  private static final Duration LIMIT = Duration.ofSeconds(30);
 
   private static final IntroductionQuestionProto ANONYMOUS =
       IntroductionQuestionProto.newBuilder().setHeedsBootstrap(true).build();
@@ -97,7 +95,7 @@ final class OutdatedMemberIT {
   }
 
   private void assertWaitsWithoutConsent(StoreNode n1, String reason) {
-    await().atMost(LIMIT).untilAsserted(() -> assertThat(n1.status().toString()).contains(reason));
+    awaitAsserted(() -> assertThat(n1.status().toString()).contains(reason));
     IntroductionProto response = askN1(ANONYMOUS);
     assertThat(response.hasGroup()).isFalse();
     assertThat(response.getProposal()).isEmpty();
@@ -149,16 +147,14 @@ final class OutdatedMemberIT {
   void clusterRejectsAnOutdatedNode() throws IOException {
     Server n2 = startN2(true);
     try (StoreNode n1 = startN1(members.subList(0, 1))) {
-      await().atMost(LIMIT).until(() -> n1.status().leader().isPresent());
+      awaitUntil(() -> n1.status().leader().isPresent());
 
       assertThatThrownBy(() -> askN1(IntroductionQuestionProto.getDefaultInstance()))
           .hasMessageContaining(Release.COLD_UPGRADE);
-      await()
-          .atMost(LIMIT)
-          .untilAsserted(() ->
-              assertThatThrownBy(
-                      () -> n1.addMember(members.get(1)).toCompletableFuture().get(30, SECONDS))
-                  .hasMessageContaining(Release.COLD_UPGRADE));
+      awaitAsserted(() ->
+          assertThatThrownBy(
+                  () -> n1.addMember(members.get(1)).toCompletableFuture().get(30, SECONDS))
+              .hasMessageContaining(Release.COLD_UPGRADE));
     } finally {
       n2.shutdownNow();
     }

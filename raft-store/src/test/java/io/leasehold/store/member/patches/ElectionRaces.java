@@ -1,5 +1,7 @@
 package io.leasehold.store.member.patches;
 
+import static io.leasehold.testing.Waits.awaitPresent;
+import static io.leasehold.testing.Waits.awaitUntil;
 import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
@@ -65,7 +67,7 @@ public final class ElectionRaces implements AutoCloseable {
     Runnable preVote = nextGrant();
     synchronized (server) {
       preVote.run();
-      await().atMost(LIMIT).until(() -> term() > term || blockedElection().isPresent());
+      awaitUntil(() -> term() > term || blockedElection().isPresent());
       return term() > term;
     }
   }
@@ -81,19 +83,12 @@ public final class ElectionRaces implements AutoCloseable {
     long winner;
     synchronized (server) {
       vote.run();
-      winner =
-          await()
-              .atMost(LIMIT)
-              .until(this::blockedElection, Optional::isPresent)
-              .orElseThrow()
-              .getThreadId();
+      winner = awaitPresent(this::blockedElection).getThreadId();
       ScriptedPeer leader = new ScriptedPeer(voter.getId(), term() + 1, server.getMemberId());
       var _ = RatisInternals.append(server, leader.append(ScriptedPeer.at(1, 99), -1));
       timeOut();
     }
-    await()
-        .atMost(LIMIT)
-        .until(() -> ManagementFactory.getThreadMXBean().getThreadInfo(winner) == null);
+    awaitUntil(() -> ManagementFactory.getThreadMXBean().getThreadInfo(winner) == null);
     return server.getInfo().isLeader();
   }
 
@@ -133,20 +128,16 @@ public final class ElectionRaces implements AutoCloseable {
   /** Makes the server a leader. It never becomes ready, because nobody accepts its appends. */
   public void elect() throws Exception {
     requestElection();
-    await()
-        .atMost(LIMIT)
-        .until(() -> {
-          Optional.ofNullable(grants.poll()).ifPresent(Runnable::run);
-          return server.getInfo().isLeader();
-        });
+    awaitUntil(() -> {
+      Optional.ofNullable(grants.poll()).ifPresent(Runnable::run);
+      return server.getInfo().isLeader();
+    });
   }
 
   /** Lets the longest election timeout pass. Ratis runs on real time. */
   public void awaitElectionTimeout() {
     Timestamp start = Timestamp.currentTime();
-    await()
-        .atMost(LIMIT)
-        .until(() -> start.elapsedTimeMs() > server.properties().maxRpcTimeoutMs());
+    awaitUntil(() -> start.elapsedTimeMs() > server.properties().maxRpcTimeoutMs());
   }
 
   /** Returns a pre-vote with a longer log, which a leader rejects unless it steps down. */

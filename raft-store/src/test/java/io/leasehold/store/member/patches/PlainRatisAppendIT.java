@@ -4,8 +4,8 @@ import static io.leasehold.store.member.patches.ScriptedPeer.START;
 import static io.leasehold.store.member.patches.ScriptedPeer.at;
 import static io.leasehold.store.member.patches.ScriptedPeer.entries;
 import static io.leasehold.store.member.patches.ScriptedPeer.entry;
+import static io.leasehold.testing.Waits.awaitUntil;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -40,7 +40,7 @@ final class PlainRatisAppendIT {
     AutoCloseableLock delaysTheAppend = ((RaftLogBase) n1.log()).writeLock();
     try {
       new Thread(reply).start();
-      await().atMost(PlainServer.LIMIT).until(() -> n1.division().getInfo().getCurrentTerm() == 1);
+      awaitUntil(() -> n1.division().getInfo().getCurrentTerm() == 1);
 
       assertThat(n1.grants(n1.in(2).vote(at(0, 0)))).as("votes for an empty log").isTrue();
     } finally {

@@ -5,8 +5,8 @@ import static io.leasehold.store.member.patches.ScriptedPeer.at;
 import static io.leasehold.store.member.patches.ScriptedPeer.configuration;
 import static io.leasehold.store.member.patches.ScriptedPeer.entries;
 import static io.leasehold.store.member.patches.ScriptedPeer.entry;
+import static io.leasehold.testing.Waits.awaitUntil;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -75,15 +75,13 @@ final class PlainRatisSnapshotIT {
   void snapshotThatArrivesDuringAnInstallationIsSkipped() throws IOException {
     n1.reload = new CompletableFuture<>();
     n1.install(snapshot(at(2, 10)));
-    await().atMost(PlainServer.LIMIT).until(() -> !n1.loaded.isEmpty());
+    awaitUntil(() -> !n1.loaded.isEmpty());
     n1.install(snapshot(at(2, 20)));
     n1.reload.complete(null);
 
     n1.append(n1.in(2).append(at(2, 20), 21, entry(2, 21)));
 
-    await()
-        .atMost(PlainServer.LIMIT)
-        .until(() -> n1.division().getInfo().getLastAppliedIndex() == 21);
+    awaitUntil(() -> n1.division().getInfo().getLastAppliedIndex() == 21);
     assertThat(n1.loaded).containsExactly(10L);
   }
 
@@ -91,7 +89,7 @@ final class PlainRatisSnapshotIT {
   @Test
   void crashDuringAnInstallationLosesThePreviousSnapshot() throws IOException {
     n1.install(snapshot(at(2, 10)));
-    await().atMost(PlainServer.LIMIT).until(() -> !n1.loaded.isEmpty());
+    awaitUntil(() -> !n1.loaded.isEmpty());
     n1.stop();
     Files.move(n1.file("sm"), n1.file("sm.tmp20260101-120000_000"));
 

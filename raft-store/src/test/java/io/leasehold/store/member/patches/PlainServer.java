@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.Subscription;
 import io.leasehold.testing.FreePorts;
+import io.leasehold.testing.Waits;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -48,7 +49,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class PlainServer implements AutoCloseable {
 
-  static final Duration LIMIT = Duration.ofSeconds(30);
+  static final Duration LIMIT = Waits.LIMIT;
   private static final TimeDuration NEVER = TimeDuration.ONE_MINUTE.multiply(10);
 
   final List<RaftPeer> five =

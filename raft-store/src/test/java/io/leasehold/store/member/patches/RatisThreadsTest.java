@@ -1,10 +1,10 @@
 package io.leasehold.store.member.patches;
 
 import static io.leasehold.testing.Proxies.proxy;
+import static io.leasehold.testing.Waits.awaitUntil;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.leasehold.internal.concurrent.Threads;
 import java.time.Duration;
@@ -92,9 +92,7 @@ final class RatisThreadsTest {
     Thread supervisor = Threads.daemon("supervisor", checks);
     synchronized (division) {
       supervisor.start();
-      await()
-          .atMost(LIMIT)
-          .until(() -> checks.isDone() || supervisor.getState() == Thread.State.BLOCKED);
+      awaitUntil(() -> checks.isDone() || supervisor.getState() == Thread.State.BLOCKED);
       start("FollowerState");
     }
 

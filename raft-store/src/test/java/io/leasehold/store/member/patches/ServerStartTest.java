@@ -1,12 +1,11 @@
 package io.leasehold.store.member.patches;
 
+import static io.leasehold.testing.Waits.awaitUntil;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -49,7 +48,7 @@ final class ServerStartTest {
       assertThatThrownBy(() -> ServerStart.start(server)).hasStackTraceContaining("simulated");
     }
 
-    await().atMost(Duration.ofSeconds(30)).until(() -> groupCreator().isEmpty());
+    awaitUntil(() -> groupCreator().isEmpty());
   }
 
   /** Lets the thread that creates the group run as far as it can before the build ends. */
@@ -58,9 +57,7 @@ final class ServerStartTest {
     @Override
     public RaftServer build() throws IOException {
       RaftServer server = super.build();
-      await()
-          .atMost(Duration.ofSeconds(30))
-          .until(() -> groupCreator().orElseThrow().getState() == Thread.State.WAITING);
+      awaitUntil(() -> groupCreator().orElseThrow().getState() == Thread.State.WAITING);
       assertThat(groupFailed).as("the group failed during the build").isFalse();
       return server;
     }

@@ -22,7 +22,7 @@ final class PauseDetectorTest {
 
       tickAfter(true, 200);
       tickAfter(false, 5_000);
-      assertThat(log.messages()).singleElement().asString().contains("stalled for 5 s");
+      assertThat(log.onlyMessage()).contains("stalled for 5 s");
     }
   }
 

@@ -201,10 +201,7 @@ final class GateOpenerTest {
         poll(3, 2);
       }
 
-      assertThat(log.messages())
-          .singleElement()
-          .asString()
-          .contains("because n3 runs an earlier release:");
+      assertThat(log.onlyMessage()).contains("because n3 runs an earlier release:");
     }
   }
 }

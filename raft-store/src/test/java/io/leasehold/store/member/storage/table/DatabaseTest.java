@@ -1,19 +1,16 @@
 package io.leasehold.store.member.storage.table;
 
+import static io.leasehold.testing.Waits.awaitUntil;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class DatabaseTest {
-
-  private static final Duration LIMIT = Duration.ofSeconds(30);
 
   @TempDir Path folder;
 
@@ -28,7 +25,7 @@ final class DatabaseTest {
       for (int i = 0; i < Database.FLUSHES_AT_START; i++) {
         database.flushSoon();
       }
-      await().atMost(LIMIT).until(() -> files() == 1);
+      awaitUntil(() -> files() == 1);
     }
   }
 
@@ -37,7 +34,7 @@ final class DatabaseTest {
     restartWithAWrite(RocksOptions.FILES_PER_COMPACTION_AT_START);
 
     try (Database database = Database.open(folder)) {
-      await().atMost(LIMIT).until(() -> files() == 1);
+      awaitUntil(() -> files() == 1);
       assertThat(database.get(database.latest(), KeyLayout.STATE)).isNotNull();
     }
   }
