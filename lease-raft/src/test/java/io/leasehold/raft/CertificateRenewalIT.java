@@ -3,7 +3,6 @@ package io.leasehold.raft;
 import static io.leasehold.raft.ServingCluster.LIMIT;
 import static io.leasehold.raft.ServingCluster.NAME;
 import static io.leasehold.testing.Waits.awaitUntil;
-import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -12,9 +11,9 @@ import io.leasehold.LeaseSettings;
 import io.leasehold.store.TestCertificates;
 import io.leasehold.store.TlsFiles;
 import io.leasehold.store.member.connections.RefusalLog;
+import io.leasehold.store.tls.TlsSetup;
 import io.leasehold.testing.RecordedLog;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -154,10 +153,8 @@ final class CertificateRenewalIT {
 
   /** Replaces the key and the certificates together, by one rename. */
   private TlsFiles install(TlsFiles issued) throws IOException {
-    Path next = directory.resolve("next");
-    Files.writeString(
-        next, Files.readString(issued.key()) + Files.readString(issued.certificates()));
-    Path file = Files.move(next, directory.resolve("client.pem"), ATOMIC_MOVE);
+    Path file =
+        TlsSetup.install(directory.resolve("client.pem"), issued.key(), issued.certificates());
     return new TlsFiles(file, file, root);
   }
 

@@ -1,5 +1,6 @@
 package io.leasehold.raft;
 
+import static io.leasehold.store.StoreAssertions.assertStartFails;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -47,9 +48,7 @@ final class JdkFlagsIT {
     public static void main(String[] args) {
       RemoteLeasesConfig client = RemoteLeasesConfig.of("shop", "127.0.0.1:" + FreePorts.next());
 
-      assertThatThrownBy(() -> RaftLeases.startSingleNode(DATA))
-          .isInstanceOf(StoreStartException.class)
-          .hasMessageContaining(ALLOW_UNSAFE);
+      assertStartFails(() -> RaftLeases.startSingleNode(DATA), ALLOW_UNSAFE);
       assertThatIllegalStateException()
           .isThrownBy(() -> RemoteLeases.connect(client))
           .withMessageContaining(ALLOW_UNSAFE);

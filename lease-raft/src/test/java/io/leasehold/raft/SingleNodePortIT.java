@@ -1,5 +1,6 @@
 package io.leasehold.raft;
 
+import static io.leasehold.store.StoreAssertions.assertStartFails;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -45,9 +46,9 @@ final class SingleNodePortIT {
 
   @Test
   void attemptsAreLimited() {
-    assertThatThrownBy(() -> SingleNodeConfig.start(directory, SingleNodePortIT::startOnTakenPort))
-        .isInstanceOf(StoreStartException.class)
-        .hasMessageContaining("cannot listen");
+    assertStartFails(
+        () -> SingleNodeConfig.start(directory, SingleNodePortIT::startOnTakenPort),
+        "cannot listen");
   }
 
   @Test

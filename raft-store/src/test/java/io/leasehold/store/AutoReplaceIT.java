@@ -1,7 +1,8 @@
 package io.leasehold.store;
 
+import static io.leasehold.store.StoreAssertions.awaitWaiting;
 import static io.leasehold.store.StoreCluster.LIMIT;
-import static io.leasehold.testing.Waits.awaitAsserted;
+import static io.leasehold.store.StoreCluster.token;
 import static io.leasehold.testing.Waits.awaitUntil;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -11,11 +12,9 @@ import io.leasehold.store.config.StoreConfig;
 import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.BatchReply;
 import io.leasehold.store.core.Command;
-import io.leasehold.store.core.Reply;
 import io.leasehold.store.core.SessionId;
 import io.leasehold.store.member.StoreNode;
 import io.leasehold.testing.RecordedLog;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -55,29 +54,14 @@ final class AutoReplaceIT {
 
   /** Starts members with a unique name prefix, because concurrent tests share the log output. */
   private void start(String prefix, UnaryOperator<StoreConfig> options) {
-    cluster =
-        StoreCluster.start(
-            root,
-            Stream.of("1", "2", "3").map(number -> FreeMembers.named(prefix + number)).toList(),
-            options);
-    client.open(cluster.leader(), TTL);
-    granted = client.call(cluster.leader(), StoreCluster.acquire("held", TTL, 1));
-  }
-
-  private StoreNode wipe(String id) throws IOException {
-    cluster.stop(id);
-    StoreCluster.delete(cluster.folder(id));
-    return cluster.start(id);
+    cluster = StoreCluster.startNamed(prefix, root, options);
+    granted = client.hold(cluster.leader(), "held", TTL);
   }
 
   private static void awaitMember(StoreNode node) {
     await(node.node() + " is a member")
         .atMost(PROMISED)
         .until(() -> node.status().waitsFor().isEmpty());
-  }
-
-  private static void awaitWaiting(StoreNode node, String why) {
-    awaitAsserted(() -> assertThat(node.status().waitsFor()).get().asString().contains(why));
   }
 
   private static void assertStaysOutside(StoreNode... nodes) {
@@ -92,7 +76,7 @@ final class AutoReplaceIT {
     assertThat(StoreCluster.get(node.readAt(index), LIMIT).find("held").leases())
         .singleElement()
         .extracting(held -> held.lease().token())
-        .isEqualTo(((Reply.Granted) granted.replies().getFirst()).token());
+        .isEqualTo(token(granted));
   }
 
   @Test
@@ -100,7 +84,7 @@ final class AutoReplaceIT {
     start("votes", AutoReplaceIT::replacing);
     String id = cluster.leader().node();
 
-    StoreNode wiped = wipe(id);
+    StoreNode wiped = cluster.wipe(id);
 
     awaitMember(wiped);
     awaitUntil(() -> !log.linesWith(id + " has been replaced").isEmpty());
@@ -118,7 +102,7 @@ final class AutoReplaceIT {
   void hourlyLimitSurvivesARollingRestart() throws Exception {
     start("limit", AutoReplaceIT::replacing);
     String id = cluster.follower().node();
-    awaitMember(wipe(id));
+    awaitMember(cluster.wipe(id));
     awaitUntil(() -> !log.linesWith(id + " has been replaced").isEmpty());
     for (Member member : cluster.members()) {
       if (!member.id().equals(id)) {
@@ -134,7 +118,7 @@ final class AutoReplaceIT {
         .atMost(LIMIT)
         .until(() -> cluster.node(id).status().leader().isPresent());
 
-    StoreNode again = wipe(id);
+    StoreNode again = cluster.wipe(id);
 
     awaitWaiting(again, "at most once an hour");
     awaitUntil(() -> !log.linesWith(id + " has a new, empty data directory, but").isEmpty());
@@ -158,7 +142,7 @@ final class AutoReplaceIT {
     lost.forEach(cluster::stop);
     Path original = Files.move(cluster.folder(lost.get(0)), root.resolve("original"));
 
-    StoreNode[] empty = {cluster.start(lost.get(0)), wipe(lost.get(1))};
+    StoreNode[] empty = {cluster.start(lost.get(0)), cluster.wipe(lost.get(1))};
 
     assertStaysOutside(empty);
     for (StoreNode node : cluster.nodes()) {
@@ -183,7 +167,7 @@ final class AutoReplaceIT {
     cluster.stop(id);
     StoreCluster.get(leader.removeMember(id), LIMIT);
 
-    StoreNode returned = wipe(id);
+    StoreNode returned = cluster.wipe(id);
 
     assertStaysOutside(returned);
     assertThat(leader.status().members()).extracting(Member::id).doesNotContain(id);
@@ -272,7 +256,7 @@ final class AutoReplaceIT {
   void wipedMemberIsNotReplacedByDefault() throws Exception {
     start("off", own -> own);
 
-    StoreNode wiped = wipe(cluster.follower().node());
+    StoreNode wiped = cluster.wipe(cluster.follower().node());
 
     assertStaysOutside(wiped);
     assertThat(wiped.status().waitsFor().orElseThrow())

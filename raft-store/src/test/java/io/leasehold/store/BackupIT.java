@@ -1,8 +1,10 @@
 package io.leasehold.store;
 
+import static io.leasehold.store.StoreAssertions.assertStartFails;
 import static io.leasehold.store.StoreCluster.LIMIT;
 import static io.leasehold.store.StoreCluster.acquire;
 import static io.leasehold.store.StoreCluster.get;
+import static io.leasehold.store.StoreCluster.token;
 import static io.leasehold.testing.Waits.awaitUntil;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -45,8 +47,7 @@ final class BackupIT {
     try (StoreCluster old = StoreCluster.start(sharedRoot.resolve("old"))) {
       members = old.members();
       Client client = new Client(1);
-      client.open(old.leader(), TTL);
-      heldToken = token(client.call(old.leader(), acquire("held", TTL, 1)));
+      heldToken = token(client.hold(old.leader(), "held", TTL));
       long index = client.call(old.leader(), acquire("too", TTL, 2)).index();
       StoreNode follower = old.follower();
       get(follower.readAt(index), LIMIT);
@@ -55,10 +56,6 @@ final class BackupIT {
 
       lastTokenOfOldCluster = token(client.call(old.leader(), acquire("later", TTL, 3)));
     }
-  }
-
-  private static long token(io.leasehold.store.core.BatchReply reply) {
-    return ((Reply.Granted) reply.replies().getFirst()).token();
   }
 
   private StoreConfig config(String id) {
@@ -145,19 +142,17 @@ final class BackupIT {
 
   @Test
   void restoreUnderTheOriginalClusterNameIsRejected() {
-    assertThatThrownBy(() ->
-            WithoutWait.restore(file, StoreConfig.of("test", "n1", members, root.resolve("again"))))
-        .isInstanceOf(StoreStartException.class)
-        .hasMessageContaining("is a backup of cluster test")
-        .hasMessageContaining("give the new cluster another name");
+    assertStartFails(
+        () ->
+            WithoutWait.restore(file, StoreConfig.of("test", "n1", members, root.resolve("again"))),
+        "is a backup of cluster test",
+        "give the new cluster another name");
   }
 
   @Test
   void restoreIntoANonEmptyDirectoryIsRejected() throws IOException {
     WithoutWait.restore(file, config("n1"));
-    assertThatThrownBy(() -> WithoutWait.restore(file, config("n1")))
-        .isInstanceOf(StoreStartException.class)
-        .hasMessageContaining("is not empty");
+    assertStartFails(() -> WithoutWait.restore(file, config("n1")), "is not empty");
   }
 
   @Test

@@ -22,9 +22,7 @@ final class BlockedCommonPoolIT {
         var _ = new BlockedCommonPool()) {
       StoreNode leader = cluster.leader();
       String id = cluster.follower().node();
-      cluster.stop(id);
-      StoreCluster.delete(cluster.folder(id));
-      StoreNode wiped = cluster.start(id);
+      StoreNode wiped = cluster.wipe(id);
       awaitUntil(() -> wiped.status().waitsFor().orElse("").contains("members add"));
 
       assertThat(leader.addMember(cluster.member(id))).succeedsWithin(StoreCluster.LIMIT);

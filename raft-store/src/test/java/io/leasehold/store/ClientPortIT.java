@@ -1,5 +1,6 @@
 package io.leasehold.store;
 
+import static io.leasehold.store.StoreAssertions.assertStartFails;
 import static io.leasehold.store.member.port.clients.Requests.OPEN;
 import static io.leasehold.store.member.port.clients.Requests.acquire;
 import static io.leasehold.store.member.port.clients.Requests.assertRefused;
@@ -267,9 +268,9 @@ final class ClientPortIT {
 
   @Test
   void anOccupiedPortFailsTheStart() {
-    assertThatThrownBy(() -> StoreNode.start(single("late", ClientPortConfig.of(port("n1")))))
-        .isInstanceOf(StoreStartException.class)
-        .hasMessageContaining("client port " + port("n1"));
+    assertStartFails(
+        () -> StoreNode.start(single("late", ClientPortConfig.of(port("n1")))),
+        "client port " + port("n1"));
   }
 
   private static StoreConfig single(String id, ClientPortConfig port) {

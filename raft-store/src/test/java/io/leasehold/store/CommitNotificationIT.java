@@ -2,6 +2,7 @@ package io.leasehold.store;
 
 import static io.leasehold.store.StoreCluster.LIMIT;
 import static io.leasehold.store.StoreCluster.acquire;
+import static io.leasehold.store.StoreCluster.token;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -9,7 +10,6 @@ import io.leasehold.store.StoreCluster.Client;
 import io.leasehold.store.config.StoreConfig;
 import io.leasehold.store.core.BatchReply;
 import io.leasehold.store.core.Command;
-import io.leasehold.store.core.Reply;
 import io.leasehold.store.member.StoreNode;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -52,7 +52,7 @@ final class CommitNotificationIT {
         assertThat(ownerAfter(granted, follower, name)).contains("owner");
 
         waiter.call(follower, new Command.Acquire(name, "waiter", TTL.toNanos(), i, true, false));
-        long token = ((Reply.Granted) granted.replies().getFirst()).token();
+        long token = token(granted);
         BatchReply released = holder.call(leader, new Command.Release(name, token));
         assertThat(ownerAfter(released, follower, name)).contains("waiter");
       }

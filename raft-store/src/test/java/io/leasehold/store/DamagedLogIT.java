@@ -1,5 +1,6 @@
 package io.leasehold.store;
 
+import static io.leasehold.store.StoreAssertions.assertStartFails;
 import static io.leasehold.store.StoreCluster.LIMIT;
 import static io.leasehold.store.StoreCluster.acquire;
 import static io.leasehold.store.StoreCluster.get;
@@ -20,11 +21,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -54,9 +55,7 @@ final class DamagedLogIT {
       StoreCluster.delete(cluster.folder("n1").resolve("table"));
       loseASector(cluster.folder("n1"));
 
-      assertThatThrownBy(() -> cluster.start("n1"))
-          .isInstanceOf(StoreStartException.class)
-          .hasMessageContaining("A lost disk");
+      assertStartFails(() -> cluster.start("n1"), "A lost disk");
     }
   }
 
@@ -89,9 +88,7 @@ final class DamagedLogIT {
     try (StoreCluster cluster = StoreCluster.start(root);
         RecordedLog log = RecordedLog.of(LogAppenders.class)) {
       long last = grantAndEvict(cluster);
-      cluster.stop("n3");
-      StoreCluster.delete(cluster.folder("n3"));
-      StoreNode replaced = cluster.start("n3");
+      StoreNode replaced = cluster.wipe("n3");
       Path segment = largestClosedSegment(cluster.folder("n1"));
       byte[] intact = Files.readAllBytes(segment);
       zeroASector(segment);
@@ -158,12 +155,9 @@ final class DamagedLogIT {
   }
 
   private static Path largestClosedSegment(Path directory) throws IOException {
-    try (Stream<Path> files = Files.walk(directory.resolve("raft"))) {
-      return files
-          .filter(file -> file.toFile().getName().matches("log_\\d+-\\d+"))
-          .max(Comparator.comparingLong(file -> file.toFile().length()))
-          .orElseThrow();
-    }
+    return Collections.max(
+        new FileTree(directory.resolve("raft")).findAll("log_\\d+-\\d+"),
+        Comparator.comparingLong(file -> file.toFile().length()));
   }
 
   /** Returns the index of the last grant. */
@@ -189,11 +183,9 @@ final class DamagedLogIT {
 
   /** Zeroes one sector in each segment that is large enough to contain grants. */
   private static void loseASector(Path folder) throws IOException {
-    try (Stream<Path> files = Files.walk(folder.resolve("raft"))) {
-      for (Path file : files.filter(each -> each.toFile().getName().startsWith("log_")).toList()) {
-        if (Files.size(file) >= 5 * SECTOR_BYTES) {
-          zeroASector(file);
-        }
+    for (Path file : new FileTree(folder.resolve("raft")).findAll("log_.*")) {
+      if (Files.size(file) >= 5 * SECTOR_BYTES) {
+        zeroASector(file);
       }
     }
   }

@@ -88,8 +88,7 @@ final class DamagedTableIT {
     try (StoreCluster cluster = StoreCluster.start(root.resolve("three"))) {
       StoreNode voter = cluster.follower();
       Client own = new Client(2);
-      own.open(voter, TTL);
-      get(voter.readAt(own.call(voter, acquire("saved", TTL, 1)).index()), LIMIT);
+      get(voter.readAt(own.hold(voter, "saved", TTL).index()), LIMIT);
       get(voter.backupConfirmed(root.resolve("first.zip")), LIMIT); // writes a table file
       get(voter.readAt(own.call(voter, acquire("later", TTL, 2)).index()), LIMIT);
       awaitTolerance(cluster, 1);

@@ -1,9 +1,10 @@
 package io.leasehold.store;
 
+import static io.leasehold.store.StoreAssertions.assertHeld;
+import static io.leasehold.store.StoreAssertions.assertKeepsWaiting;
 import static io.leasehold.store.StoreCluster.LIMIT;
 import static io.leasehold.testing.Waits.awaitUntil;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.leasehold.store.StoreCluster.Client;
@@ -52,7 +53,7 @@ final class DefaultBootstrapIT {
 
         cluster.startAll();
 
-        cluster.nodes().forEach(DefaultBootstrapIT::assertKeepsWaiting);
+        cluster.nodes().forEach(DefaultBootstrapIT::assertAsksForADate);
       }
     }
   }
@@ -75,7 +76,7 @@ final class DefaultBootstrapIT {
         assertHeld(restored.start("n1"), index);
         empty(restored);
 
-        assertKeepsWaiting(restored.start("n1"));
+        assertAsksForADate(restored.start("n1"));
       }
     }
   }
@@ -89,7 +90,7 @@ final class DefaultBootstrapIT {
     public static void main(String[] args) {
       try (StoreCluster cluster = cluster("shop", "n1")) {
         StoreNode node = cluster.start("n1", own -> own.withBootstrap(true));
-        assertKeepsWaiting(node);
+        assertAsksForADate(node);
         String why = node.status().waitsFor().orElseThrow();
         LocalDate advised = LocalDate.parse(why.replaceFirst(".*bootstrap=(\\S+) .*", "$1"));
         cluster.stopAll();
@@ -139,8 +140,7 @@ final class DefaultBootstrapIT {
         .forEach(member -> cluster.start(member.id(), own -> own.withBootstrap(today)));
     awaitUntil(() -> cluster.nodes().stream().allMatch(node -> node.status().leader().isPresent()));
     Client client = new Client(1);
-    client.open(cluster.leader(), TTL);
-    return client.call(cluster.leader(), StoreCluster.acquire("held", TTL, 1)).index();
+    return client.hold(cluster.leader(), "held", TTL).index();
   }
 
   private static void empty(StoreCluster cluster) throws Exception {
@@ -150,18 +150,7 @@ final class DefaultBootstrapIT {
     }
   }
 
-  private static void assertHeld(StoreNode node, long index) throws Exception {
-    assertThat(StoreCluster.get(node.readAt(index), LIMIT).find("held").leases()).hasSize(1);
-  }
-
-  private static void assertKeepsWaiting(StoreNode node) {
-    await()
-        .during(Duration.ofSeconds(1))
-        .atMost(LIMIT)
-        .untilAsserted(() ->
-            assertThat(node.status().waitsFor().orElse("it has formed a cluster"))
-                .containsSubsequence(
-                    "never served", "bootstrap=2", "otherwise", "restore a backup"));
-    assertThat(node.status().leader()).isEmpty();
+  private static void assertAsksForADate(StoreNode node) {
+    assertKeepsWaiting(node, "never served", "bootstrap=2", "otherwise", "restore a backup");
   }
 }

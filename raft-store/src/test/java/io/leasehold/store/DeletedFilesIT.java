@@ -1,5 +1,6 @@
 package io.leasehold.store;
 
+import static io.leasehold.store.StoreAssertions.assertHeld;
 import static io.leasehold.store.StoreCluster.LIMIT;
 import static io.leasehold.store.StoreCluster.acquire;
 import static io.leasehold.store.StoreCluster.get;
@@ -20,7 +21,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -37,8 +37,7 @@ final class DeletedFilesIT {
   private final Client client = new Client(1);
 
   private void hold(StoreCluster cluster) throws Exception {
-    client.open(cluster.leader(), TTL);
-    long index = client.call(cluster.leader(), acquire("held", TTL, 1)).index();
+    long index = client.hold(cluster.leader(), "held", TTL).index();
     for (StoreNode node : cluster.nodes()) {
       get(node.readAt(index), LIMIT);
       get(node.snapshot(), LIMIT);
@@ -47,10 +46,7 @@ final class DeletedFilesIT {
   }
 
   private static List<Path> find(Path directory, String names) throws IOException {
-    List<Path> files;
-    try (Stream<Path> all = Files.walk(directory)) {
-      files = all.filter(file -> file.getFileName().toString().matches(names)).toList();
-    }
+    List<Path> files = new FileTree(directory).findAll(names);
     assertThat(files).isNotEmpty();
     return files;
   }
@@ -84,7 +80,7 @@ final class DeletedFilesIT {
   }
 
   private void assertHeldOn(StoreNode node) throws Exception {
-    assertThat(get(node.readAt(client.call(node).index()), LIMIT).find("held").leases()).hasSize(1);
+    assertHeld(node, client.call(node).index());
     assertThat(node.status().failure()).isEmpty();
   }
 

@@ -1,7 +1,7 @@
 package io.leasehold.store;
 
+import static io.leasehold.store.StoreAssertions.assertStartFails;
 import static io.leasehold.store.StoreCluster.LIMIT;
-import static io.leasehold.store.StoreCluster.acquire;
 import static io.leasehold.store.StoreCluster.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -38,8 +38,7 @@ final class DirectoryLayoutsIT {
     for (String name : List.of("nightly", "second")) {
       try (StoreNode node = SingleNodes.start(config("shop", samples.resolve(name)))) {
         Client holder = new Client(1);
-        holder.open(node, TTL);
-        holder.call(node, acquire(name, TTL, 1));
+        holder.hold(node, name, TTL);
         get(node.backup(samples.resolve(name + ".zip")), LIMIT);
       }
     }
@@ -154,7 +153,7 @@ final class DirectoryLayoutsIT {
   }
 
   private static StoreConfig config(String cluster, Path directory) {
-    return StoreConfig.of(cluster, "n1", List.of(FreeMembers.named("n1")), directory)
+    return SingleNodes.alone(cluster, directory)
         .withElectionTimeout(Duration.ofMillis(100), Duration.ofMillis(200));
   }
 
@@ -176,7 +175,7 @@ final class DirectoryLayoutsIT {
   private void assertRejected(ThrowingCallable call, String message) throws IOException {
     Map<Path, Integer> before = new FileTree(root).hashes();
 
-    assertThatThrownBy(call).isInstanceOf(StoreStartException.class).hasMessageContaining(message);
+    assertStartFails(call, message);
     assertThat(new FileTree(root).hashes()).isEqualTo(before);
   }
 }

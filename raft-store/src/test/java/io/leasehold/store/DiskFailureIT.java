@@ -1,5 +1,6 @@
 package io.leasehold.store;
 
+import static io.leasehold.store.StoreAssertions.assertStartFails;
 import static io.leasehold.store.StoreCluster.LIMIT;
 import static io.leasehold.store.StoreCluster.acquire;
 import static io.leasehold.store.StoreCluster.get;
@@ -108,9 +109,7 @@ final class DiskFailureIT {
       await("a restart can help").until(new StoreInternals(full)::canRestart);
       fill(ballast);
       cluster.stop("n1");
-      assertThatThrownBy(() -> cluster.start("n1"))
-          .isInstanceOf(StoreStartException.class)
-          .hasMessageContaining("is full");
+      assertStartFails(() -> cluster.start("n1"), "is full");
       Files.delete(ballast);
       StoreNode back = cluster.start("n1");
       cluster.awaitSameIndex(back, cluster.leader());
@@ -225,10 +224,7 @@ final class DiskFailureIT {
   /** Creates directories named like the node's next segments, so that creating those fails. */
   private static void failAtNextSegment(StoreCluster cluster, StoreNode node) throws IOException {
     cluster.awaitSameIndex(node, cluster.leader());
-    Path current;
-    try (Stream<Path> all = Files.walk(cluster.folder(node.node()))) {
-      current = all.filter(file -> file.endsWith("current")).findFirst().orElseThrow();
-    }
+    Path current = new FileTree(cluster.folder(node.node())).find("current");
     long next = node.status().appliedIndex() + 1;
     for (long index = next; index < next + 100; index++) {
       Files.createDirectories(current.resolve("log_inprogress_" + index));

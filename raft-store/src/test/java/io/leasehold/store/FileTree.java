@@ -37,10 +37,12 @@ public record FileTree(Path root) {
 
   /** Returns the last path, in sorted order, whose file name matches. */
   public Path find(String regex) throws IOException {
-    return paths().stream()
-        .filter(path -> path.getFileName().toString().matches(regex))
-        .reduce((_, later) -> later)
-        .orElseThrow();
+    return findAll(regex).getLast();
+  }
+
+  /** Returns the paths whose file names match, in sorted order. */
+  public List<Path> findAll(String regex) throws IOException {
+    return paths().stream().filter(path -> path.getFileName().toString().matches(regex)).toList();
   }
 
   /** Returns a hash of each file's contents; empty if the root does not exist. */

@@ -1,5 +1,6 @@
 package io.leasehold.store;
 
+import static io.leasehold.store.StoreAssertions.assertStartFails;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -72,9 +73,7 @@ final class HostEnvironmentIT {
       StoreConfig config =
           StoreConfig.of("c", "n1", members, Path.of("data")).withInsecureNetwork();
 
-      assertThatThrownBy(() -> StoreNode.start(config).close())
-          .isInstanceOf(StoreStartException.class)
-          .hasMessageContainingAll("n2 at peer:7101", "Linux", "WSL");
+      assertStartFails(() -> StoreNode.start(config).close(), "n2 at peer:7101", "Linux", "WSL");
     }
   }
 

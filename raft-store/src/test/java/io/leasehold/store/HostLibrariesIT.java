@@ -1,10 +1,10 @@
 package io.leasehold.store;
 
+import static io.leasehold.store.StoreAssertions.assertStartFails;
 import static io.leasehold.store.StoreCluster.LIMIT;
 import static io.leasehold.testing.Waits.awaitAsserted;
 import static io.leasehold.testing.Waits.awaitUntil;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.leasehold.store.StoreCluster.Client;
 import io.leasehold.store.config.StoreConfig;
@@ -105,9 +105,7 @@ final class HostLibrariesIT {
       Security.removeProvider("SUN");
       Security.insertProviderAt(filtered, 1);
 
-      assertThatThrownBy(HostLibrariesIT::start)
-          .isInstanceOf(StoreStartException.class)
-          .hasMessageContainingAll("lacks the algorithm MD5", "remote client");
+      assertStartFails(HostLibrariesIT::start, "lacks the algorithm MD5", "remote client");
     }
   }
 

@@ -1,14 +1,12 @@
 package io.leasehold.store;
 
-import static io.leasehold.store.StoreCluster.LIMIT;
+import static io.leasehold.store.StoreAssertions.assertServes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
-import io.leasehold.store.StoreCluster.Client;
 import io.leasehold.store.config.StoreConfig;
-import io.leasehold.store.core.BatchReply;
 import io.leasehold.store.member.StoreNode;
 import io.leasehold.store.member.storage.DataDirectory;
 import java.io.FileInputStream;
@@ -100,10 +98,6 @@ final class HostLimitsIT {
         return e;
       }
     }
-  }
-
-  private static void assertServes(StoreNode node) {
-    assertThat(new Client(1).open(node, LIMIT).status()).isEqualTo(BatchReply.Status.APPLIED);
   }
 
   private static int run(String... command) throws Exception {

@@ -1,5 +1,6 @@
 package io.leasehold.store;
 
+import static io.leasehold.store.StoreAssertions.assertStartFails;
 import static io.leasehold.store.StoreCluster.LIMIT;
 import static io.leasehold.store.member.patches.ScriptedPeer.START;
 import static io.leasehold.store.member.patches.ScriptedPeer.at;
@@ -21,7 +22,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
@@ -90,7 +90,7 @@ final class LateMessagesIT {
     port = new RaftPort(cluster.member("n1"));
     List<RaftPeer> peers = new ArrayList<>();
     for (Member member : cluster.members()) {
-      peers.add(peer(division(member.id()).getId().toString(), member));
+      peers.add(peer(cluster.division(member.id()).getId().toString(), member));
     }
     for (String name : List.of("n4", "n5")) {
       peers.add(
@@ -138,7 +138,7 @@ final class LateMessagesIT {
   void repeatedAppendNeverShowsTheOlderMembership() {
     append(leader(1).append(START, 0, configuration(1, 0, three)));
     append(leader(1).append(at(1, 0), 0, entry(1, 1), configuration(1, 2, five)));
-    RaftServer.Division division = division("n1");
+    RaftServer.Division division = cluster.division("n1");
     List<Integer> duringAppend = new CopyOnWriteArrayList<>();
     CodeInjectionForTesting.put(
         RaftPort.WITHIN_APPEND,
@@ -258,7 +258,7 @@ final class LateMessagesIT {
     Path saved = current().resolve("raft-meta.conf");
     // Ratis writes the file under this name first.
     Path obstacle = Files.createDirectories(current().resolve("raft-meta.conf.tmp"));
-    RaftServer.Division failing = division("n1");
+    RaftServer.Division failing = cluster.division("n1");
 
     append(leader(1).append(START, -1, configuration(1, 0, five), entry(1, 1)));
     // The member may stop before it responds.
@@ -320,14 +320,10 @@ final class LateMessagesIT {
 
   private void assertNoStartWithout(Path membership) throws Exception {
     Files.write(membership, new byte[0]);
-    assertThatThrownBy(() -> cluster.start("n1"))
-        .isInstanceOf(StoreStartException.class)
-        .hasMessageContaining("raft-meta.conf is missing or damaged");
+    assertStartFails(() -> cluster.start("n1"), "raft-meta.conf is missing or damaged");
 
     Files.delete(membership);
-    assertThatThrownBy(() -> cluster.start("n1"))
-        .isInstanceOf(StoreStartException.class)
-        .hasMessageContaining("raft-meta.conf is missing or damaged");
+    assertStartFails(() -> cluster.start("n1"), "raft-meta.conf is missing or damaged");
   }
 
   @Test
@@ -355,13 +351,13 @@ final class LateMessagesIT {
   }
 
   private Path current() {
-    return division("n1").getRaftStorage().getStorageDir().getCurrentDir().toPath();
+    return cluster.division("n1").getRaftStorage().getStorageDir().getCurrentDir().toPath();
   }
 
   /** The leader of an odd term is n2, and that of an even term is n3. */
   private ScriptedPeer leader(long term) {
     return new ScriptedPeer(
-        three.get(term % 2 == 1 ? 1 : 2).getId(), term, division("n1").getMemberId());
+        three.get(term % 2 == 1 ? 1 : 2).getId(), term, cluster.division("n1").getMemberId());
   }
 
   private List<InstallSnapshotRequestProto> snapshot(
@@ -379,7 +375,7 @@ final class LateMessagesIT {
     }
     awaitUntil(
         "n1 has installed the snapshot",
-        () -> division("n1").getInfo().getLastAppliedIndex() == snapshotEnd.getIndex());
+        () -> cluster.division("n1").getInfo().getLastAppliedIndex() == snapshotEnd.getIndex());
   }
 
   private void restart() {
@@ -398,19 +394,11 @@ final class LateMessagesIT {
   }
 
   private int voters() {
-    return division("n1").getRaftConf().getCurrentPeers().size();
+    return cluster.division("n1").getRaftConf().getCurrentPeers().size();
   }
 
   private RaftLog log() {
-    return division("n1").getRaftLog();
-  }
-
-  private RaftServer.Division division(String id) {
-    return await()
-        .atMost(LIMIT)
-        .pollDelay(Duration.ZERO)
-        .until(() -> RaftPort.divisionOf(cluster.node(id)), Optional::isPresent)
-        .orElseThrow();
+    return cluster.division("n1").getRaftLog();
   }
 
   private static RaftPeer peer(String id, Member member) {

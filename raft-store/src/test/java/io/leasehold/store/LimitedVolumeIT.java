@@ -1,8 +1,8 @@
 package io.leasehold.store;
 
+import static io.leasehold.store.StoreAssertions.assertStartFails;
 import static io.leasehold.store.StoreCluster.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.leasehold.store.StoreCluster.Client;
@@ -46,9 +46,7 @@ final class LimitedVolumeIT {
 
   static final class Refused {
     public static void main(String[] args) {
-      assertThatThrownBy(LimitedVolumeIT::start)
-          .isInstanceOf(StoreStartException.class)
-          .hasMessageContaining(args[0]);
+      assertStartFails(LimitedVolumeIT::start, args[0]);
     }
   }
 

@@ -37,10 +37,7 @@ final class LostQuorumIT {
 
   /** Starts members with unique names, because concurrent tests share the log output. */
   private StoreCluster start(String prefix) {
-    return StoreCluster.start(
-        root,
-        Stream.of("1", "2", "3").map(number -> FreeMembers.named(prefix + number)).toList(),
-        own -> own);
+    return StoreCluster.startNamed(prefix, root, own -> own);
   }
 
   private static void awaitWarning(String node) {

@@ -1,5 +1,7 @@
 package io.leasehold.store;
 
+import static io.leasehold.store.StoreAssertions.assertHeld;
+import static io.leasehold.store.StoreAssertions.awaitWaiting;
 import static io.leasehold.testing.Waits.awaitUntil;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -48,19 +50,7 @@ final class MembershipIT {
   @BeforeEach
   void start() {
     cluster = StoreCluster.start(root);
-    client.open(cluster.leader(), TTL);
-    heldAt = client.call(cluster.leader(), StoreCluster.acquire("held", TTL, 1)).index();
-  }
-
-  private static void awaitWaiting(StoreNode node, String why) {
-    await(node.node() + " reports that it is waiting")
-        .atMost(StoreCluster.LIMIT)
-        .untilAsserted(() -> assertThat(node.status().waitsFor()).get().asString().contains(why));
-  }
-
-  private void assertHeldOn(StoreNode node) throws Exception {
-    assertThat(StoreCluster.get(node.readAt(heldAt), StoreCluster.LIMIT).find("held").leases())
-        .hasSize(1);
+    heldAt = client.hold(cluster.leader(), "held", TTL).index();
   }
 
   private static void change(CompletionStage<Void> change) throws Exception {
@@ -84,7 +74,7 @@ final class MembershipIT {
 
     change(leader.addMember(cluster.member(id)));
 
-    assertHeldOn(wiped);
+    assertHeld(wiped, heldAt);
     awaitUntil("the node knows that it was added", () -> wiped.status().waitsFor().isEmpty());
   }
 
@@ -92,9 +82,7 @@ final class MembershipIT {
   void wipedMemberCanRestartWhileWaitingToBeAdded() throws Exception {
     StoreNode leader = cluster.leader();
     String id = cluster.follower().node();
-    cluster.stop(id);
-    StoreCluster.delete(cluster.folder(id));
-    awaitWaiting(cluster.start(id), "members add " + id);
+    awaitWaiting(cluster.wipe(id), "members add " + id);
     cluster.stop(id);
 
     StoreNode again = cluster.start(id);
@@ -102,7 +90,7 @@ final class MembershipIT {
     awaitWaiting(again, "members add " + id);
     assertThat(again.status().members()).extracting(Member::id).contains(id).hasSize(3);
     change(leader.addMember(cluster.member(id)));
-    assertHeldOn(again);
+    assertHeld(again, heldAt);
   }
 
   /** Simulates a kill after the addition was logged, but before node.properties was updated. */
@@ -110,19 +98,17 @@ final class MembershipIT {
   void memberWhoseAdditionIsOnlyInItsLogServesAfterARestart() throws Exception {
     StoreNode leader = cluster.leader();
     String id = cluster.follower().node();
-    cluster.stop(id);
-    StoreCluster.delete(cluster.folder(id));
-    awaitWaiting(cluster.start(id), "members add " + id);
+    awaitWaiting(cluster.wipe(id), "members add " + id);
     Path identity = cluster.folder(id).resolve("node.properties");
     String beforehand = Files.readString(identity);
     change(leader.addMember(cluster.member(id)));
-    assertHeldOn(cluster.node(id));
+    assertHeld(cluster.node(id), heldAt);
     cluster.stop(id);
     Files.writeString(identity, beforehand);
 
     StoreNode again = cluster.start(id);
 
-    assertHeldOn(again);
+    assertHeld(again, heldAt);
     awaitUntil(
         "the node finds its membership in its log", () -> again.status().waitsFor().isEmpty());
     assertThat(StoreCluster.propose(again, client.batch()).status())
@@ -287,7 +273,7 @@ final class MembershipIT {
           .isInstanceOf(ProposeException.class)
           .hasMessageContaining(id + " is a member and runs at " + cluster.member(id).address());
     }
-    assertHeldOn(present);
+    assertHeld(present, heldAt);
   }
 
   @Test
@@ -301,7 +287,7 @@ final class MembershipIT {
             StoreNode.start(StoreConfig.of("test", member.id(), five, root.resolve(member.id())));
         more.add(node);
         change(cluster.follower().addMember(member));
-        assertHeldOn(node);
+        assertHeld(node, heldAt);
       }
       awaitUntil(
           "every node lists five members",
@@ -316,7 +302,7 @@ final class MembershipIT {
         cluster.stop(leaves);
       }
 
-      assertHeldOn(more.get(1));
+      assertHeld(more.get(1), heldAt);
       BatchReply reply = StoreCluster.propose(more.get(1), client.batch());
       assertThat(reply.status()).isEqualTo(BatchReply.Status.APPLIED);
       assertThat(more.get(0).status().members()).isEqualTo(five.subList(2, 5));
@@ -331,8 +317,7 @@ final class MembershipIT {
     StoreConfig alone = StoreConfig.of("single", "n1", three.subList(0, 1), apart.resolve("n1"));
     try (StoreNode first = StoreNode.start(alone)) {
       Client own = new Client(2);
-      own.open(first, TTL);
-      own.call(first, StoreCluster.acquire("held", TTL, 1));
+      own.hold(first, "held", TTL);
       for (String id : List.of("n2", "n3")) {
         StoreConfig config = StoreConfig.of("single", id, three, apart.resolve(id));
         try (StoreNode joining = StoreNode.start(config)) {
@@ -386,7 +371,7 @@ final class MembershipIT {
     try (StoreNode newcomer = StoreNode.start(config)) {
       change(cluster.follower().addMember(config.self()));
 
-      assertHeldOn(newcomer);
+      assertHeld(newcomer, heldAt);
       assertThat(newcomer.status().failure()).isEmpty();
     }
   }
@@ -400,7 +385,7 @@ final class MembershipIT {
     try (StoreNode newcomer = StoreNode.start(config)) {
       change(cluster.follower().addMember(config.self()));
 
-      assertHeldOn(newcomer);
+      assertHeld(newcomer, heldAt);
       assertThat(newcomer.status().leader()).isNotEqualTo(Optional.of(former.node()));
       assertThat(former.status().warning())
           .hasValueSatisfying(why ->
@@ -425,7 +410,7 @@ final class MembershipIT {
     StoreConfig fourth = fourth().asListener();
     try (StoreNode listener = StoreNode.start(fourth)) {
       change(cluster.follower().addMember(fourth.self()));
-      assertHeldOn(listener);
+      assertHeld(listener, heldAt);
       assertThat(listener.status().role()).isEqualTo(StoreStatus.Role.LISTENER);
       awaitUntil(
           "the leader lists the listener",

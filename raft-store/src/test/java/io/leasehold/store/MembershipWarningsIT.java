@@ -1,9 +1,9 @@
 package io.leasehold.store;
 
+import static io.leasehold.store.StoreAssertions.awaitWaiting;
 import static io.leasehold.testing.Waits.awaitAsserted;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leasehold.store.member.StoreNode;
 import io.leasehold.store.member.membership.Membership;
 import io.leasehold.store.member.membership.Watchdog;
 import io.leasehold.testing.RecordedLog;
@@ -22,16 +22,6 @@ final class MembershipWarningsIT {
     return StoreCluster.start(root, ids.stream().map(FreeMembers::named).toList(), own -> own);
   }
 
-  private static void wipe(StoreCluster cluster, String id) throws IOException {
-    cluster.stop(id);
-    StoreCluster.delete(cluster.folder(id));
-    cluster.start(id);
-  }
-
-  private static void awaitWaiting(StoreNode node, String why) {
-    awaitAsserted(() -> assertThat(node.status().waitsFor()).get().asString().contains(why));
-  }
-
   private static void awaitWarning(RecordedLog log, String text) {
     awaitAsserted(() -> assertThat(log.warningsWith(text)).isNotEmpty());
   }
@@ -43,16 +33,16 @@ final class MembershipWarningsIT {
         StoreCluster cluster = start(ids)) {
       cluster.leader();
 
-      wipe(cluster, "pod1");
+      cluster.wipe("pod1");
       awaitWaiting(cluster.node("pod1"), "add it on another member");
 
-      wipe(cluster, "pod2");
+      cluster.wipe("pod2");
       for (String id : ids) {
         awaitWarning(log, "node " + id + " is waiting: no majority of the voters has");
       }
       awaitWaiting(cluster.node("pod2"), "keep the directories of [pod3]");
 
-      wipe(cluster, "pod3");
+      cluster.wipe("pod3");
       for (String id : ids) {
         awaitWaiting(cluster.node(id), "no member has the cluster's data");
         awaitWarning(log, "node " + id + " is waiting: no member has the cluster's data");

@@ -1,5 +1,7 @@
 package io.leasehold.store;
 
+import static io.leasehold.store.SingleNodes.alone;
+import static io.leasehold.store.StoreAssertions.assertStartFails;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -8,7 +10,6 @@ import io.leasehold.store.member.StoreNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,11 +30,10 @@ final class MistakenDirectoryTest {
         "leases leasehold.bootstrap=false"
       })
   void newDirectoryFailsAStartAndARestore(String name) {
-    StoreConfig config = config(parent.resolve(name));
+    StoreConfig config = alone("shop", parent.resolve(name));
 
-    assertThatThrownBy(() -> SingleNodes.start(config).close())
-        .isInstanceOf(StoreStartException.class)
-        .hasMessageContainingAll("The data directory contains", "create it first");
+    assertStartFails(
+        () -> SingleNodes.start(config).close(), "The data directory contains", "create it first");
     assertThatThrownBy(() -> StoreNode.restore(parent.resolve("backup"), config))
         .hasMessageContaining("create it first");
     assertThat(parent).isEmptyDirectory();
@@ -44,12 +44,8 @@ final class MistakenDirectoryTest {
   void existingDirectoryOpensInBothLayouts(String below) throws IOException {
     Path store = Files.createDirectories(parent.resolve("~/$A # b")).resolve(below);
 
-    SingleNodes.start(config(store)).close();
+    SingleNodes.start(alone("shop", store)).close();
 
     assertThat(store.resolve("node.properties")).exists();
-  }
-
-  private static StoreConfig config(Path directory) {
-    return StoreConfig.of("shop", "n1", List.of(FreeMembers.named("n1")), directory);
   }
 }

@@ -3,10 +3,9 @@ package io.leasehold.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import java.io.File;
+import io.leasehold.servers.Programs;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,7 +26,7 @@ final class ModelIT {
 
   @Test
   void modelsSatisfyTheirInvariantsAndEverySeededErrorIsCaught() throws Exception {
-    boolean canCheck = isInstalled("spin") && isInstalled("gcc");
+    boolean canCheck = Programs.areInstalled("spin", "gcc");
     if (!canCheck) {
       LOG.warn(NOT_CHECKED);
     }
@@ -56,12 +55,5 @@ final class ModelIT {
       process.descendants().forEach(ProcessHandle::destroyForcibly);
       process.destroyForcibly();
     }
-  }
-
-  private static boolean isInstalled(String program) {
-    String path = System.getenv("PATH");
-    return path != null
-        && Arrays.stream(path.split(File.pathSeparator))
-            .anyMatch(place -> Files.isExecutable(Path.of(place, program)));
   }
 }

@@ -1,6 +1,5 @@
 package io.leasehold.store;
 
-import static io.leasehold.testing.Waits.awaitPresent;
 import static io.leasehold.testing.Waits.awaitUntil;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -39,8 +38,8 @@ final class NewLeaderIT {
   @BeforeEach
   void start(@TempDir Path root) throws IOException {
     cluster = StoreCluster.start(root, config -> config.withElectionTimeout(TIMEOUT, TIMEOUT));
-    n1 = division("n1");
-    RaftPeer n2 = n1.getRaftConf().getPeer(division("n2").getId());
+    n1 = cluster.division("n1");
+    RaftPeer n2 = n1.getRaftConf().getPeer(cluster.division("n2").getId());
     cluster.stop("n2");
     cluster.stop("n3");
     races = new ElectionRaces(n1, n2);
@@ -105,9 +104,5 @@ final class NewLeaderIT {
           .getServerReply()
           .getSuccess();
     }
-  }
-
-  private RaftServer.Division division(String id) {
-    return awaitPresent(() -> RaftPort.divisionOf(cluster.node(id)));
   }
 }

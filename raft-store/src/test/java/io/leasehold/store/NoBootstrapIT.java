@@ -1,13 +1,13 @@
 package io.leasehold.store;
 
+import static io.leasehold.store.StoreAssertions.assertHeld;
+import static io.leasehold.store.StoreAssertions.assertKeepsWaiting;
 import static io.leasehold.store.StoreCluster.LIMIT;
 import static io.leasehold.testing.Waits.awaitUntil;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.leasehold.store.StoreCluster.Client;
 import io.leasehold.store.config.StoreConfig;
-import io.leasehold.store.member.StoreNode;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -23,14 +23,6 @@ final class NoBootstrapIT {
   private static final Duration TTL = Duration.ofMinutes(5);
 
   @TempDir Path root;
-
-  private static void assertKeepsWaiting(StoreNode node, String why) {
-    await()
-        .during(Duration.ofSeconds(1))
-        .atMost(LIMIT)
-        .untilAsserted(() -> assertThat(node.status().waitsFor()).get().asString().contains(why));
-    assertThat(node.status().leader()).isEmpty();
-  }
 
   @Test
   void emptyMembersWaitUntilAllOfThemMayBootstrap() {
@@ -64,8 +56,7 @@ final class NoBootstrapIT {
   void existingClusterRestartsAndReplacesAWipedMember() throws Exception {
     try (StoreCluster cluster = StoreCluster.start(root)) {
       Client client = new Client(1);
-      client.open(cluster.leader(), TTL);
-      long index = client.call(cluster.leader(), StoreCluster.acquire("held", TTL, 1)).index();
+      long index = client.hold(cluster.leader(), "held", TTL).index();
       cluster.stopAll();
       StoreCluster.delete(cluster.folder("n1"));
 
@@ -85,8 +76,7 @@ final class NoBootstrapIT {
     long index;
     try (StoreCluster old = StoreCluster.start("old", root, List.of(FreeMembers.named("old")))) {
       Client client = new Client(1);
-      client.open(old.leader(), TTL);
-      index = client.call(old.leader(), StoreCluster.acquire("held", TTL, 1)).index();
+      index = client.hold(old.leader(), "held", TTL).index();
       StoreCluster.get(old.leader().backup(backup), LIMIT);
     }
     List<Member> three = FreeMembers.three();
@@ -104,10 +94,6 @@ final class NoBootstrapIT {
         assertHeld(cluster.leader(), index);
       }
     }
-  }
-
-  private static void assertHeld(StoreNode node, long index) throws Exception {
-    assertThat(StoreCluster.get(node.readAt(index), LIMIT).find("held").leases()).hasSize(1);
   }
 
   private static StoreConfig withoutBootstrap(StoreConfig own) {

@@ -1,12 +1,12 @@
 package io.leasehold.store;
 
+import static io.leasehold.store.StoreAssertions.assertStartFails;
 import static io.leasehold.store.StoreCluster.LIMIT;
 import static io.leasehold.store.StoreCluster.acquire;
 import static io.leasehold.store.StoreCluster.get;
 import static io.leasehold.testing.Waits.awaitAsserted;
 import static io.leasehold.testing.Waits.awaitUntil;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.leasehold.SavedCheckpoint;
@@ -239,9 +239,8 @@ final class OldFolderIT {
     Files.delete(root.resolve("n1/node.applied"));
     Files.delete(new FileTree(root.resolve("n1")).find("log_inprogress_.*"));
 
-    assertThatThrownBy(() -> StoreNode.start(fixtureMember("n1", FreeMembers.three())).close())
-        .isInstanceOf(StoreStartException.class)
-        .hasMessageContaining("it had entry");
+    assertStartFails(
+        () -> StoreNode.start(fixtureMember("n1", FreeMembers.three())).close(), "it had entry");
   }
 
   @ParameterizedTest

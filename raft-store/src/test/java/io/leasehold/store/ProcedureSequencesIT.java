@@ -1,5 +1,7 @@
 package io.leasehold.store;
 
+import static io.leasehold.store.StoreAssertions.assertHeld;
+import static io.leasehold.store.StoreAssertions.awaitWaiting;
 import static io.leasehold.store.StoreCluster.LIMIT;
 import static io.leasehold.store.StoreCluster.get;
 import static io.leasehold.testing.Waits.awaitAsserted;
@@ -234,16 +236,11 @@ final class ProcedureSequencesIT {
   }
 
   private void acquire(StoreNode node) {
-    client.open(node, TTL);
-    client.call(node, StoreCluster.acquire("held", TTL, 1));
+    client.hold(node, "held", TTL);
   }
 
   private void assertServes(String id) throws Exception {
     StoreNode node = nodes.get(id);
-    assertThat(get(node.readAt(client.call(node).index()), LIMIT).find("held").leases()).hasSize(1);
-  }
-
-  private static void awaitWaiting(StoreNode node, String why) {
-    awaitAsserted(() -> assertThat(node.status().waitsFor()).get().asString().contains(why));
+    assertHeld(node, client.call(node).index());
   }
 }

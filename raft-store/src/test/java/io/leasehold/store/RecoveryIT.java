@@ -1,17 +1,16 @@
 package io.leasehold.store;
 
+import static io.leasehold.store.StoreAssertions.assertStartFails;
 import static io.leasehold.store.StoreCluster.LIMIT;
 import static io.leasehold.store.StoreCluster.acquire;
 import static io.leasehold.store.StoreCluster.get;
+import static io.leasehold.store.StoreCluster.token;
 import static io.leasehold.testing.Waits.awaitUntil;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.leasehold.store.StoreCluster.Client;
 import io.leasehold.store.config.StoreConfig;
-import io.leasehold.store.core.BatchReply;
-import io.leasehold.store.core.Reply;
 import io.leasehold.store.member.StoreNode;
 import io.leasehold.store.member.storage.backup.BackupFile;
 import java.io.IOException;
@@ -73,10 +72,6 @@ final class RecoveryIT {
   @BeforeEach
   void copySurvivor() throws IOException {
     survivor = new FileTree(old.resolve("n1")).copyTo(root.resolve("survivor"));
-  }
-
-  private static long token(BatchReply reply) {
-    return ((Reply.Granted) reply.replies().getFirst()).token();
   }
 
   private StoreConfig config(String id) {
@@ -164,8 +159,7 @@ final class RecoveryIT {
                   n1.addMember(members.get(1)).thenCompose(_ -> n1.transferLeadership("n2")),
                   LIMIT));
       Client client = new Client(2);
-      client.open(n2, TTL);
-      assertThat(token(client.call(n2, acquire("missed", TTL, 1)))).isGreaterThan(missedToken);
+      assertThat(token(client.hold(n2, "missed", TTL))).isGreaterThan(missedToken);
     }
   }
 
@@ -202,8 +196,7 @@ final class RecoveryIT {
     assertThat(report.advice()).contains("Keep every node of the old cluster stopped");
     try (StoreNode node = SingleNodes.start(config)) {
       Client client = new Client(2);
-      client.open(node, TTL);
-      long first = token(client.call(node, acquire("missed", TTL, 1)));
+      long first = token(client.hold(node, "missed", TTL));
       assertThat(first).isGreaterThan(missedToken);
       assertThat(report.warnings())
           .singleElement()
@@ -347,8 +340,7 @@ final class RecoveryIT {
     }
     try (StoreNode node = StoreNode.start(second.withFencingTokenFloor(floor))) {
       Client client = new Client(3);
-      client.open(node, longer);
-      client.call(node, acquire("long", longer, 1));
+      client.hold(node, "long", longer);
     }
     StoreCluster.delete(second.folder().resolve("table"));
     Files.delete(new FileTree(second.folder()).find("log_\\d+-\\d+"));
@@ -358,8 +350,7 @@ final class RecoveryIT {
 
     try (StoreNode node = SingleNodes.start(third)) {
       Client client = new Client(4);
-      client.open(node, TTL);
-      assertThat(token(client.call(node, acquire("long", TTL, 1)))).isGreaterThan(floor + 1);
+      assertThat(token(client.hold(node, "long", TTL))).isGreaterThan(floor + 1);
     }
   }
 
@@ -429,8 +420,6 @@ final class RecoveryIT {
   }
 
   private static void assertRejected(Path source, StoreConfig config, String message) {
-    assertThatThrownBy(() -> WithoutWait.recover(source, config))
-        .isInstanceOf(StoreStartException.class)
-        .hasMessageContaining(message);
+    assertStartFails(() -> WithoutWait.recover(source, config), message);
   }
 }

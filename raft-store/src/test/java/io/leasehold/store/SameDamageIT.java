@@ -3,6 +3,7 @@ package io.leasehold.store;
 import static io.leasehold.store.StoreCluster.LIMIT;
 import static io.leasehold.store.StoreCluster.acquire;
 import static io.leasehold.store.StoreCluster.get;
+import static io.leasehold.store.StoreCluster.token;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.store.StoreCluster.Client;
@@ -79,8 +80,7 @@ final class SameDamageIT {
     for (int i = 1; i <= 20; i++) {
       String name = "held-" + GRANTS.size();
       BatchReply reply = holder.call(leader, acquire(name, TTL, i));
-      GRANTS.add(
-          new Grant(name, ((Reply.Granted) reply.replies().getFirst()).token(), reply.index()));
+      GRANTS.add(new Grant(name, token(reply), reply.index()));
     }
     cluster.nodes().forEach(node -> cluster.awaitSameIndex(node, leader));
   }

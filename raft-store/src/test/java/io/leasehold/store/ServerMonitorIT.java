@@ -5,7 +5,6 @@ import static io.leasehold.store.member.patches.ScriptedPeer.START;
 import static io.leasehold.store.member.patches.ScriptedPeer.at;
 import static io.leasehold.store.member.patches.ScriptedPeer.configuration;
 import static io.leasehold.store.member.patches.ScriptedPeer.entry;
-import static io.leasehold.testing.Waits.awaitPresent;
 import static io.leasehold.testing.Waits.awaitUntil;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -63,7 +62,7 @@ final class ServerMonitorIT {
   void electionTimerWaitsForTheMonitor() {
     cluster = StoreCluster.start(root);
     // The leader's heartbeats wait for the monitor too, so the election timeout expires.
-    RaftServer.Division follower = division(cluster.follower().node());
+    RaftServer.Division follower = cluster.division(cluster.follower().node());
     synchronized (RatisInternals.lock(follower)) {
       List<Object> before = termAndRole(follower);
       awaitUntil(() -> ElectionRaces.blockedIn(".FollowerState", follower).isPresent());
@@ -74,7 +73,7 @@ final class ServerMonitorIT {
   @Test
   void stepDownWaitsForTheMonitor() throws Exception {
     cluster = StoreCluster.start(root);
-    RaftServer.Division leader = division(cluster.leader().node());
+    RaftServer.Division leader = cluster.division(cluster.leader().node());
     TransferLeadershipRequest stepDown =
         new TransferLeadershipRequest(
             ClientId.randomId(),
@@ -143,17 +142,13 @@ final class ServerMonitorIT {
 
   private void startAlone(Duration timeout) {
     cluster = StoreCluster.start(root, config -> config.withElectionTimeout(timeout, timeout));
-    n1 = division("n1");
-    n2 = n1.getRaftConf().getPeer(division("n2").getId());
+    n1 = cluster.division("n1");
+    n2 = n1.getRaftConf().getPeer(cluster.division("n2").getId());
     cluster.stop("n2");
     cluster.stop("n3");
   }
 
   private ScriptedPeer n2In(long term) {
     return new ScriptedPeer(n2.getId(), term, n1.getMemberId());
-  }
-
-  private RaftServer.Division division(String id) {
-    return awaitPresent(() -> RaftPort.divisionOf(cluster.node(id)));
   }
 }

@@ -1,5 +1,7 @@
 package io.leasehold.store;
 
+import static io.leasehold.store.SingleNodes.alone;
+import static io.leasehold.store.StoreAssertions.assertServes;
 import static io.leasehold.store.StoreCluster.LIMIT;
 import static io.leasehold.testing.Waits.awaitUntil;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -7,9 +9,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assumptions.assumeThat;
 import static org.awaitility.Awaitility.await;
 
-import io.leasehold.store.StoreCluster.Client;
-import io.leasehold.store.config.StoreConfig;
-import io.leasehold.store.core.BatchReply;
 import io.leasehold.store.member.StoreInternals;
 import io.leasehold.store.member.StoreNode;
 import io.leasehold.store.member.storage.FolderLock;
@@ -145,7 +144,7 @@ final class SharedVolumeIT {
   @Test
   void localDiskHasNoHeartbeat() {
     Path directory = root.resolve("n1");
-    try (StoreNode node = SingleNodes.start(config("old", directory))) {
+    try (StoreNode node = SingleNodes.start(alone("old", directory))) {
       assertServes(node);
     }
 
@@ -180,7 +179,7 @@ final class SharedVolumeIT {
     public static void main(String[] args) {
       assertThatThrownBy(SharedVolumeIT::startOnShare)
           .hasMessageContaining("is in use by another node");
-      assertThatThrownBy(() -> StoreNode.recover(Path.of("mount/n1"), config("new", Path.of("n1"))))
+      assertThatThrownBy(() -> StoreNode.recover(Path.of("mount/n1"), alone("new", Path.of("n1"))))
           .hasMessageContaining("the source is in use");
     }
   }
@@ -208,15 +207,6 @@ final class SharedVolumeIT {
   }
 
   private static StoreNode startOnShare() {
-    return SingleNodes.start(config("old", Path.of("mount/n1")));
-  }
-
-  private static StoreConfig config(String cluster, Path directory) {
-    return StoreConfig.of(cluster, "n1", List.of(FreeMembers.named("n1")), directory);
-  }
-
-  private static void assertServes(StoreNode node) {
-    assertThat(new Client(System.nanoTime()).open(node, LIMIT).status())
-        .isEqualTo(BatchReply.Status.APPLIED);
+    return SingleNodes.start(alone("old", Path.of("mount/n1")));
   }
 }

@@ -1,10 +1,10 @@
 package io.leasehold.store;
 
+import static io.leasehold.store.StoreAssertions.assertStartFails;
 import static io.leasehold.store.StoreCluster.LIMIT;
 import static io.leasehold.store.StoreCluster.acquire;
 import static io.leasehold.store.StoreCluster.get;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.leasehold.store.StoreCluster.Client;
 import io.leasehold.store.config.StoreConfig;
@@ -93,9 +93,8 @@ final class ShortenedLogIT {
 
   private void assertRejected() throws IOException {
     Map<Path, Integer> before = data.hashes();
-    assertThatThrownBy(() -> start(data.root()).close())
-        .isInstanceOf(StoreStartException.class)
-        .hasMessageContainingAll("is missing or corrupt", "keep the data directory");
+    assertStartFails(
+        () -> start(data.root()).close(), "is missing or corrupt", "keep the data directory");
     assertThat(data.hashes()).isEqualTo(before);
   }
 

@@ -1,7 +1,7 @@
 package io.leasehold.store;
 
+import static io.leasehold.store.SingleNodes.alone;
 import static io.leasehold.store.StoreCluster.LIMIT;
-import static io.leasehold.store.StoreCluster.acquire;
 import static io.leasehold.store.StoreCluster.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -36,8 +36,7 @@ final class StartRemediesIT {
   static void grantALease() throws Exception {
     try (StoreNode node = SingleNodes.start(alone("dev", original.resolve("n1")))) {
       Client client = new Client(1);
-      client.open(node, TTL);
-      client.call(node, acquire("held", TTL, 1));
+      client.hold(node, "held", TTL);
       get(node.backup(original.resolve("leases.zip")), LIMIT);
     }
   }
@@ -182,10 +181,6 @@ final class StartRemediesIT {
       }
       assertHasTheLease(alone("dev", data.root()));
     }
-  }
-
-  private static StoreConfig alone(String cluster, Path directory) {
-    return StoreConfig.of(cluster, "n1", List.of(FreeMembers.named("n1")), directory);
   }
 
   private static AbstractStringAssert<?> assertThatStartError(Path directory) {

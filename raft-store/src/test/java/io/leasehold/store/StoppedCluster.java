@@ -3,6 +3,7 @@ package io.leasehold.store;
 import static io.leasehold.store.StoreCluster.LIMIT;
 import static io.leasehold.store.StoreCluster.acquire;
 import static io.leasehold.store.StoreCluster.get;
+import static io.leasehold.store.StoreCluster.token;
 import static io.leasehold.testing.Waits.awaitUntil;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -10,7 +11,6 @@ import io.leasehold.store.StoreCluster.Client;
 import io.leasehold.store.config.StoreConfig;
 import io.leasehold.store.core.Command;
 import io.leasehold.store.core.HeldLease;
-import io.leasehold.store.core.Reply;
 import io.leasehold.store.member.StoreNode;
 import io.leasehold.store.protocol.LeaseReading;
 import java.io.IOException;
@@ -60,10 +60,7 @@ record StoppedCluster(Path root, List<Member> members, List<HeldLease> leases, l
       }
       StoreNode n1 = cluster.node("n1");
       get(n1.backupConfirmed(root.resolve("backup.zip")), LIMIT);
-      long token =
-          ((Reply.Granted)
-                  client.call(n1, acquire("released", TTL, count + 1)).replies().getFirst())
-              .token();
+      long token = token(client.call(n1, acquire("released", TTL, count + 1)));
       long index = client.call(n1, new Command.Release("released", token)).index();
       awaitEverywhere(cluster, index);
       List<HeldLease> leases = leasesAt(n1, index);

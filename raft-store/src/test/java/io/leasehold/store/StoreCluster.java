@@ -8,6 +8,7 @@ import io.leasehold.store.core.BatchReply;
 import io.leasehold.store.core.CheckpointPage;
 import io.leasehold.store.core.Command;
 import io.leasehold.store.core.Placeholders;
+import io.leasehold.store.core.Reply;
 import io.leasehold.store.core.SessionId;
 import io.leasehold.store.member.StoreNode;
 import io.leasehold.store.protocol.LeaseStore;
@@ -28,6 +29,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import org.apache.ratis.server.RaftServer;
 import org.awaitility.Awaitility;
 
 /**
@@ -78,6 +80,12 @@ final class StoreCluster implements AutoCloseable {
     return cluster;
   }
 
+  /** Starts the members prefix1 to prefix3, for concurrent tests that share the log or a hook. */
+  static StoreCluster startNamed(String prefix, Path root, UnaryOperator<StoreConfig> settings) {
+    return start(
+        root, Stream.of(1, 2, 3).map(i -> FreeMembers.named(prefix + i)).toList(), settings);
+  }
+
   List<Member> members() {
     return members;
   }
@@ -124,6 +132,13 @@ final class StoreCluster implements AutoCloseable {
     }
   }
 
+  /** Restarts a member with an empty data directory. */
+  StoreNode wipe(String id) throws IOException {
+    stop(id);
+    delete(folder(id));
+    return start(id);
+  }
+
   /** Stops all nodes in parallel, which is faster than stopping them in turn. */
   void stopAll() {
     CompletableFuture.allOf(
@@ -144,6 +159,15 @@ final class StoreCluster implements AutoCloseable {
       throw new IllegalStateException(id + " is not running");
     }
     return node;
+  }
+
+  /** Waits until a member has its Raft server. */
+  RaftServer.Division division(String id) {
+    return await()
+        .atMost(LIMIT)
+        .pollDelay(Duration.ZERO)
+        .until(() -> RaftPort.divisionOf(node(id)), Optional::isPresent)
+        .orElseThrow();
   }
 
   /** Waits until the running nodes agree on a running leader. */
@@ -249,6 +273,17 @@ final class StoreCluster implements AutoCloseable {
     BatchReply call(StoreNode node, Command... commands) {
       return propose(node, batch(commands));
     }
+
+    /** Opens the session, and acquires a lease in it. */
+    BatchReply hold(StoreNode node, String name, Duration ttl) {
+      open(node, ttl);
+      return call(node, acquire(name, ttl, 1));
+    }
+  }
+
+  /** Returns the token that a batch's first command was granted. */
+  static long token(BatchReply reply) {
+    return ((Reply.Granted) reply.replies().getFirst()).token();
   }
 
   static Command.Acquire acquire(String name, Duration ttl, long acquisitionId) {

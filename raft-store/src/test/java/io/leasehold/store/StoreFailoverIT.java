@@ -4,6 +4,7 @@ import static io.leasehold.store.StoreCluster.LIMIT;
 import static io.leasehold.store.StoreCluster.acquire;
 import static io.leasehold.store.StoreCluster.get;
 import static io.leasehold.store.StoreCluster.propose;
+import static io.leasehold.store.StoreCluster.token;
 import static io.leasehold.testing.Waits.awaitUntil;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -12,18 +13,15 @@ import static org.awaitility.Awaitility.await;
 import io.leasehold.store.StoreCluster.Client;
 import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.BatchReply;
-import io.leasehold.store.core.Reply;
 import io.leasehold.store.member.StoreNode;
 import io.leasehold.store.protocol.LeaseStore;
 import io.leasehold.store.protocol.ProposeException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -84,8 +82,7 @@ final class StoreFailoverIT {
       StoreNode leader = cluster.leader();
       assertThat(leader.status().leaseTimeNanos()).isGreaterThanOrEqualTo(leaseTime);
       LeaseStore.Reading reading = get(leader.readAt(leader.status().appliedIndex()), LIMIT);
-      assertThat(reading.find("kept").leases().getFirst().lease().token())
-          .isEqualTo(((Reply.Granted) first.replies().getFirst()).token());
+      assertThat(reading.find("kept").leases().getFirst().lease().token()).isEqualTo(token(first));
     }
   }
 
@@ -159,11 +156,8 @@ final class StoreFailoverIT {
   }
 
   private static long logBytes(Path folder) throws IOException {
-    try (Stream<Path> all = Files.walk(folder)) {
-      return all.filter(file -> file.getFileName().toString().startsWith("log_"))
-          .mapToLong(file -> file.toFile().length())
-          .sum();
-    }
+    return new FileTree(folder)
+        .findAll("log_.*").stream().mapToLong(file -> file.toFile().length()).sum();
   }
 
   @Test

@@ -4,6 +4,7 @@ import static io.leasehold.store.StoreCluster.LIMIT;
 import static io.leasehold.store.StoreCluster.acquire;
 import static io.leasehold.store.StoreCluster.get;
 import static io.leasehold.store.StoreCluster.propose;
+import static io.leasehold.store.StoreCluster.token;
 import static io.leasehold.testing.Waits.awaitUntil;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -86,7 +87,7 @@ final class StoreNodeIT {
 
     BatchReply reply = client.call(cluster.leader(), acquire("token", TTL, 1));
 
-    long token = ((Reply.Granted) reply.replies().getFirst()).token();
+    long token = token(reply);
     assertThat(token >>> 20).isBetween(1_600_000_000L, 1L << 33);
   }
 
@@ -119,7 +120,7 @@ final class StoreNodeIT {
 
     client.open(cluster.leader(), TTL);
     BatchReply granted = client.call(cluster.follower(), acquire("watched", TTL, 1));
-    long token = ((Reply.Granted) granted.replies().getFirst()).token();
+    long token = token(granted);
     client.call(cluster.leader(), new Command.Release("watched", token));
 
     awaitUntil(
@@ -155,8 +156,7 @@ final class StoreNodeIT {
   @Test
   void nothingIsWrittenWhileNothingIsDue() {
     Client client = new Client(6);
-    client.open(cluster.leader(), TTL);
-    client.call(cluster.leader(), acquire("held", TTL, 1));
+    client.hold(cluster.leader(), "held", TTL);
     long before = cluster.leader().status().appliedIndex();
     long leaseTime = cluster.leader().status().leaseTimeNanos();
 
@@ -254,8 +254,7 @@ final class StoreNodeIT {
   @Test
   void requestedSnapshotReturnsItsIndex() throws Exception {
     Client client = new Client(9);
-    client.open(cluster.leader(), TTL);
-    long index = client.call(cluster.leader(), acquire("in-a-snapshot", TTL, 1)).index();
+    long index = client.hold(cluster.leader(), "in-a-snapshot", TTL).index();
     for (StoreNode node : cluster.nodes()) {
       get(node.readAt(index), LIMIT);
 
@@ -274,8 +273,7 @@ final class StoreNodeIT {
   @Test
   void everyNodeReportsItsMetrics() throws Exception {
     Client client = new Client(11);
-    client.open(cluster.leader(), TTL);
-    long index = client.call(cluster.leader(), acquire("measured", TTL, 1)).index();
+    long index = client.hold(cluster.leader(), "measured", TTL).index();
     for (StoreNode node : cluster.nodes()) {
       get(node.readAt(index), LIMIT);
       get(node.snapshot(), LIMIT);

@@ -1,5 +1,6 @@
 package io.leasehold.store;
 
+import static io.leasehold.store.StoreAssertions.assertStartFails;
 import static io.leasehold.testing.Waits.awaitUntil;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -32,9 +33,7 @@ final class StoreStartIT {
     try (StoreNode running = StoreNode.start(config("c", "n1"))) {
       assertThat(running.node()).isEqualTo("n1");
 
-      assertThatThrownBy(() -> StoreNode.start(config("c", "n1")))
-          .isInstanceOf(StoreStartException.class)
-          .hasMessageContaining("is in use by another node");
+      assertStartFails(() -> StoreNode.start(config("c", "n1")), "is in use by another node");
     }
   }
 
@@ -42,9 +41,9 @@ final class StoreStartIT {
   void directoryOfAnotherNodeIsRejected() {
     StoreNode.start(config("c", "n1")).close();
 
-    assertThatThrownBy(() -> StoreNode.start(at("c", "n2", folder("n1"))))
-        .isInstanceOf(StoreStartException.class)
-        .hasMessageContaining("belongs to node 'n1' and not to 'n2': check that the right volume");
+    assertStartFails(
+        () -> StoreNode.start(at("c", "n2", folder("n1"))),
+        "belongs to node 'n1' and not to 'n2': check that the right volume");
   }
 
   /** The node has not voted or acknowledged an entry yet. */
@@ -77,9 +76,8 @@ final class StoreStartIT {
   void directoryOfAnotherClusterIsRejected() {
     StoreNode.start(config("c", "n1")).close();
 
-    assertThatThrownBy(() -> StoreNode.start(config("d", "n1")))
-        .isInstanceOf(StoreStartException.class)
-        .hasMessageContaining("belongs to cluster 'c' and not to 'd'");
+    assertStartFails(
+        () -> StoreNode.start(config("d", "n1")), "belongs to cluster 'c' and not to 'd'");
   }
 
   @Test
@@ -88,9 +86,8 @@ final class StoreStartIT {
     Path identity = folder("n1").resolve("node.properties");
     Files.writeString(identity, Files.readString(identity).replaceFirst("format=.", "format=4"));
 
-    assertThatThrownBy(() -> StoreNode.start(config("c", "n1")))
-        .isInstanceOf(StoreStartException.class)
-        .hasMessageContaining("has format '4' and this version reads 3");
+    assertStartFails(
+        () -> StoreNode.start(config("c", "n1")), "has format '4' and this version reads 3");
   }
 
   /** No prefix of the file can be trusted, especially not as evidence that the node never voted. */
@@ -117,9 +114,7 @@ final class StoreStartIT {
     StoreNode.start(config("c", "n1")).close();
     Files.write(folder("n1").resolve("node.properties"), new byte[] {'a', '=', (byte) 0xff});
 
-    assertThatThrownBy(() -> StoreNode.start(config("c", "n1")))
-        .isInstanceOf(StoreStartException.class)
-        .hasMessageContaining("node.properties is damaged");
+    assertStartFails(() -> StoreNode.start(config("c", "n1")), "node.properties is damaged");
   }
 
   @Test
@@ -127,9 +122,8 @@ final class StoreStartIT {
     Files.createDirectories(folder("n1"));
     Files.writeString(folder("n1").resolve("letter.txt"), "dear");
 
-    assertThatThrownBy(() -> StoreNode.start(config("c", "n1")))
-        .isInstanceOf(StoreStartException.class)
-        .hasMessageContaining("is not empty and does not belong to a node");
+    assertStartFails(
+        () -> StoreNode.start(config("c", "n1")), "is not empty and does not belong to a node");
   }
 
   @Test
@@ -159,7 +153,7 @@ final class StoreStartIT {
   @Test
   void inaccessibleRaftStateIsNotReportedAsLost() throws IOException {
     SingleNodes.start(alone("c")).close();
-    Path current = only(folder("alone"), "current");
+    Path current = new FileTree(folder("alone")).find("current");
     Files.move(current, root.resolve("unmounted"));
     Files.createSymbolicLink(current, root.resolve("volume"));
 
@@ -181,10 +175,10 @@ final class StoreStartIT {
   void directoryThatCannotBeCreatedIsRejected() throws IOException {
     Files.writeString(root.resolve("file"), "not a folder");
 
-    assertThatThrownBy(() -> StoreNode.start(at("c", "n1", root.resolve("file/under"))))
-        .isInstanceOf(StoreStartException.class)
-        .hasMessageContaining("cannot be written")
-        .hasMessageContaining("ReadWritePaths=");
+    assertStartFails(
+        () -> StoreNode.start(at("c", "n1", root.resolve("file/under"))),
+        "cannot be written",
+        "ReadWritePaths=");
   }
 
   @Test
@@ -197,9 +191,7 @@ final class StoreStartIT {
     }
     Files.delete(meta);
 
-    assertThatThrownBy(() -> StoreNode.start(alone("c")))
-        .isInstanceOf(StoreStartException.class)
-        .hasMessageContaining("has lost its Raft state");
+    assertStartFails(() -> StoreNode.start(alone("c")), "has lost its Raft state");
   }
 
   @Test
@@ -207,9 +199,7 @@ final class StoreStartIT {
     SingleNodes.start(alone("c")).close();
     Files.writeString(folder("alone").resolve("table/CURRENT"), "garbage");
 
-    assertThatThrownBy(() -> StoreNode.start(alone("c")))
-        .isInstanceOf(StoreStartException.class)
-        .hasMessageContaining("cannot use its table");
+    assertStartFails(() -> StoreNode.start(alone("c")), "cannot use its table");
   }
 
   @Test
@@ -232,10 +222,9 @@ final class StoreStartIT {
           .hasSize(75);
     }
 
-    StoreCluster.delete(only(folder("alone"), "sm"));
-    assertThatThrownBy(() -> StoreNode.start(alone))
-        .isInstanceOf(StoreStartException.class)
-        .hasMessageContaining("has lost its snapshots, and its log only begins at entry ");
+    StoreCluster.delete(new FileTree(folder("alone")).find("sm"));
+    assertStartFails(
+        () -> StoreNode.start(alone), "has lost its snapshots, and its log only begins at entry ");
   }
 
   /** Restarts the node several times, because only closed log segments are purged. */
@@ -252,19 +241,13 @@ final class StoreStartIT {
     }
   }
 
-  private static Path only(Path root, String name) throws IOException {
-    try (Stream<Path> all = Files.walk(root)) {
-      return all.filter(path -> path.endsWith(name)).findFirst().orElseThrow();
-    }
-  }
-
   @Test
   void tornLogIsRepairedButCorruptLogIsRejected() throws IOException {
     StoreConfig alone = alone("c1");
     try (StoreNode node = SingleNodes.start(alone)) {
       new Client(1).open(node, Duration.ofMinutes(1));
     }
-    Path segment = openSegment(folder("alone"));
+    Path segment = new FileTree(folder("alone")).find("log_inprogress_.*");
     byte[] whole = Files.readAllBytes(segment);
     byte[] half = Arrays.copyOf(whole, whole.length + 4_096);
     // A 4,000-byte entry of which only the first sector was written.
@@ -278,15 +261,13 @@ final class StoreStartIT {
           .isEqualTo(BatchReply.Status.APPLIED);
     }
 
-    byte[] corrupt = Files.readAllBytes(openSegment(folder("alone")));
+    byte[] corrupt = Files.readAllBytes(new FileTree(folder("alone")).find("log_inprogress_.*"));
     corrupt[20] ^= 1;
-    Files.write(openSegment(folder("alone")), corrupt);
-    assertThatThrownBy(() -> StoreNode.start(alone))
-        .isInstanceOf(StoreStartException.class)
-        .hasMessageContainingAll("corrupt", "the only voter, so recover");
+    Files.write(new FileTree(folder("alone")).find("log_inprogress_.*"), corrupt);
+    assertStartFails(() -> StoreNode.start(alone), "corrupt", "the only voter, so recover");
 
     corrupt[20] ^= 1;
-    Files.write(openSegment(folder("alone")), corrupt);
+    Files.write(new FileTree(folder("alone")).find("log_inprogress_.*"), corrupt);
     StoreNode.start(alone).close(); // the failed start has left nothing open
   }
 
@@ -297,7 +278,7 @@ final class StoreStartIT {
     long term;
     try (StoreNode node = SingleNodes.start(alone)) {
       new Client(1).open(node, Duration.ofMinutes(1));
-      Files.write(only(folder("alone"), "raft-meta"), new byte[0]);
+      Files.write(new FileTree(folder("alone")).find("raft-meta"), new byte[0]);
       awaitUntil("the empty vote file is detected", () -> node.status().failure().isPresent());
       assertThat(node.status().failure().orElseThrow())
           .contains("this member cannot write its vote", "start this node again");
@@ -309,20 +290,10 @@ final class StoreStartIT {
       assertThat(node.status().term()).isGreaterThan(term);
     }
     // The node has voted again since the term was recorded.
-    Files.write(only(folder("alone"), "raft-meta"), new byte[0]);
+    Files.write(new FileTree(folder("alone")).find("raft-meta"), new byte[0]);
 
     for (int i = 0; i < 2; i++) {
-      assertThatThrownBy(() -> StoreNode.start(alone))
-          .isInstanceOf(StoreStartException.class)
-          .hasMessageContaining("has lost its vote");
-    }
-  }
-
-  private static Path openSegment(Path folder) throws IOException {
-    try (Stream<Path> all = Files.walk(folder)) {
-      return all.filter(file -> file.getFileName().toString().startsWith("log_inprogress_"))
-          .findFirst()
-          .orElseThrow();
+      assertStartFails(() -> StoreNode.start(alone), "has lost its vote");
     }
   }
 
@@ -330,9 +301,9 @@ final class StoreStartIT {
   void portInUseFailsTheStartAndLeavesTheDirectoryUnlocked() throws IOException {
     int port = members.getFirst().port();
     try (ServerSocket taken = new ServerSocket(port, 1, InetAddress.getByName("127.0.0.1"))) {
-      assertThatThrownBy(() -> StoreNode.start(config("c", "n1")))
-          .isInstanceOf(StoreStartException.class)
-          .hasMessageContaining("cannot listen on 127.0.0.1 port " + taken.getLocalPort());
+      assertStartFails(
+          () -> StoreNode.start(config("c", "n1")),
+          "cannot listen on 127.0.0.1 port " + taken.getLocalPort());
     }
 
     StoreNode.start(config("c", "n1")).close();

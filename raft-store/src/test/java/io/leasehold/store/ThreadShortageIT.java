@@ -1,5 +1,6 @@
 package io.leasehold.store;
 
+import static io.leasehold.store.StoreAssertions.assertServes;
 import static io.leasehold.store.StoreCluster.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
@@ -7,8 +8,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.leasehold.internal.concurrent.ThreadContext;
-import io.leasehold.store.StoreCluster.Client;
-import io.leasehold.store.core.BatchReply;
 import io.leasehold.store.member.StoreNode;
 import io.leasehold.testing.CallerContext;
 import java.net.ConnectException;
@@ -19,7 +18,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.grpc.server.GrpcServicesImpl;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
@@ -38,8 +36,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Three members in a JVM for which the operating system starts no thread for a while. */
 @EnabledOnOs(OS.LINUX)
 final class ThreadShortageIT {
-
-  private static final AtomicLong SESSIONS = new AtomicLong();
 
   @TempDir Path root;
 
@@ -72,7 +68,7 @@ final class ThreadShortageIT {
         assertNoneStops(cluster, Duration.ofSeconds(spare == 0 ? 5 : 2));
         limit.lift();
 
-        cluster.nodes().forEach(ThreadShortageIT::assertServes);
+        cluster.nodes().forEach(StoreAssertions::assertServes);
       }
       // Each member can still win an election.
       for (StoreNode node : cluster.nodes()) {
@@ -114,7 +110,7 @@ final class ThreadShortageIT {
         assertNoneStops(cluster, Duration.ofSeconds(4));
         limit.lift();
 
-        cluster.nodes().forEach(ThreadShortageIT::assertServes);
+        cluster.nodes().forEach(StoreAssertions::assertServes);
       }
       assertNoneStops(cluster, Duration.ZERO);
     }
@@ -158,7 +154,7 @@ final class ThreadShortageIT {
           .until(() -> follower.getRaftStorage().getMetadataFile().getMetadata().getTerm() == term);
 
       limit.lift();
-      cluster.nodes().forEach(ThreadShortageIT::assertServes);
+      cluster.nodes().forEach(StoreAssertions::assertServes);
     }
   }
 
@@ -231,13 +227,8 @@ final class ThreadShortageIT {
   private static StoreCluster servingCluster() {
     Awaitility.pollInSameThread();
     StoreCluster cluster = StoreCluster.start(Path.of("data"));
-    cluster.nodes().forEach(ThreadShortageIT::assertServes);
+    cluster.nodes().forEach(StoreAssertions::assertServes);
     return cluster;
-  }
-
-  private static void assertServes(StoreNode node) {
-    assertThat(new Client(SESSIONS.incrementAndGet()).open(node, LIMIT).status())
-        .isEqualTo(BatchReply.Status.APPLIED);
   }
 
   private static RaftServer.Division divisionOf(StoreNode node) {

@@ -1,6 +1,5 @@
 package io.leasehold.store.tls;
 
-import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -9,8 +8,6 @@ import io.leasehold.Subscription;
 import io.leasehold.store.Member;
 import io.leasehold.store.TestCertificates;
 import io.leasehold.store.TlsFiles;
-import io.leasehold.store.config.StoreConfig;
-import io.leasehold.store.member.connections.RefusalLog;
 import io.leasehold.testing.RecordedLog;
 import io.leasehold.time.VirtualTime;
 import java.io.IOException;
@@ -20,7 +17,6 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AutoClose;
@@ -395,21 +391,12 @@ final class CertificateExpiryTest {
 
   private MemberTls member(TlsFiles files) {
     List<Member> members = List.of(new Member("expiry-test", "127.0.0.1", 1));
-    return MemberTls.open(
-        StoreConfig.of("test", "expiry-test", members, directory).withTls(files),
-        files,
-        new AddressBook(() -> members),
-        new RefusalLog("expiry-test", time)::serverRejected,
-        time,
-        wallClock.withZone(ZoneOffset.UTC));
+    return TlsSetup.open(members, directory, files, time, wallClock);
   }
 
   /** Replaces the key and the certificate together, by one rename. */
   private TlsFiles install(TlsFiles issued) throws IOException {
-    Path next = directory.resolve("next");
-    Files.writeString(
-        next, Files.readString(issued.key()) + Files.readString(issued.certificates()));
-    Path file = Files.move(next, directory.resolve("tls.crt"), ATOMIC_MOVE);
+    Path file = TlsSetup.install(directory.resolve("tls.crt"), issued.key(), issued.certificates());
     return new TlsFiles(file, file, issued.trusted());
   }
 

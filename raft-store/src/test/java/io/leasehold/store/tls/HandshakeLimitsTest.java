@@ -6,8 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.leasehold.store.Member;
 import io.leasehold.store.TestCertificates;
 import io.leasehold.store.TlsFiles;
-import io.leasehold.store.config.StoreConfig;
-import io.leasehold.store.member.connections.RefusalLog;
 import io.leasehold.time.VirtualTime;
 import java.io.IOException;
 import java.net.Socket;
@@ -99,14 +97,7 @@ final class HandshakeLimitsTest {
 
   private MemberTls member(TlsFiles files) {
     List<Member> members = List.of(new Member("n1", "127.0.0.1", 2));
-    VirtualTime time = new VirtualTime();
-    return MemberTls.open(
-        StoreConfig.of("test", "n1", members, directory).withTls(files),
-        files,
-        new AddressBook(() -> members),
-        new RefusalLog("n1", time)::serverRejected,
-        time,
-        Clock.systemUTC());
+    return TlsSetup.open(members, directory, files, new VirtualTime(), Clock.systemUTC());
   }
 
   /** Presents one certificate, and records the names of the CAs that the server has sent. */

@@ -1,23 +1,18 @@
 package io.leasehold.store.tls;
 
-import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.leasehold.store.Member;
 import io.leasehold.store.TestCertificates;
 import io.leasehold.store.TlsFiles;
-import io.leasehold.store.config.StoreConfig;
-import io.leasehold.store.member.connections.RefusalLog;
 import io.leasehold.testing.RecordedLog;
 import io.leasehold.time.VirtualTime;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.time.ZoneOffset;
 import java.util.List;
 import java.util.stream.Stream;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
@@ -233,13 +228,15 @@ final class RenewalTest {
   void memberLoadsTheThreeStepsToANewCaSilently() throws IOException {
     try (MemberTls member = member(memberOfOld, "old")) {
       member.start();
-      install("trusted", certificates.together("old", "new"));
+      TlsSetup.install(directory.resolve("trusted"), certificates.together("old", "new"));
       awaitReloads(1);
-      install("own", memberOfNew.key(), memberOfNew.certificates());
+      TlsSetup.install(directory.resolve("own"), memberOfNew.key(), memberOfNew.certificates());
       awaitReloads(2);
-      install("trusted", memberOfNew.trusted());
+      TlsSetup.install(directory.resolve("trusted"), memberOfNew.trusted());
       awaitReloads(3);
-      install("trusted", memberOfNew.trusted()); // its reload follows any warning of the last
+      TlsSetup.install(
+          directory.resolve("trusted"),
+          memberOfNew.trusted()); // its reload follows any warning of the last
       awaitReloads(4);
 
       assertThat(warnings()).isEmpty();
@@ -313,27 +310,12 @@ final class RenewalTest {
   private MemberTls member(TlsFiles own, String... trusted) throws IOException {
     TlsFiles files = install(own, trusted);
     List<Member> members = List.of(new Member(NAME, "127.0.0.1", 1));
-    VirtualTime time = new VirtualTime();
-    return MemberTls.open(
-        StoreConfig.of("test", NAME, members, directory).withTls(files),
-        files,
-        new AddressBook(() -> members),
-        new RefusalLog(NAME, time)::serverRejected,
-        time,
-        wallClock.withZone(ZoneOffset.UTC));
+    return TlsSetup.open(members, directory, files, new VirtualTime(), wallClock);
   }
 
   private TlsFiles install(TlsFiles own, String... trusted) throws IOException {
-    Path file = install("own", own.key(), own.certificates());
-    return new TlsFiles(file, file, install("trusted", certificates.together(trusted)));
-  }
-
-  private Path install(String name, Path... parts) throws IOException {
-    StringBuilder text = new StringBuilder();
-    for (Path part : parts) {
-      text.append(Files.readString(part));
-    }
-    return Files.move(
-        Files.writeString(directory.resolve("next"), text), directory.resolve(name), ATOMIC_MOVE);
+    Path file = TlsSetup.install(directory.resolve("own"), own.key(), own.certificates());
+    return new TlsFiles(
+        file, file, TlsSetup.install(directory.resolve("trusted"), certificates.together(trusted)));
   }
 }

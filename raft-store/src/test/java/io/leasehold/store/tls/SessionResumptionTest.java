@@ -1,6 +1,5 @@
 package io.leasehold.store.tls;
 
-import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -8,19 +7,15 @@ import static org.awaitility.Awaitility.await;
 import io.leasehold.store.Member;
 import io.leasehold.store.TestCertificates;
 import io.leasehold.store.TlsFiles;
-import io.leasehold.store.config.StoreConfig;
-import io.leasehold.store.member.connections.RefusalLog;
 import io.leasehold.testing.RecordedLog;
 import io.leasehold.time.VirtualTime;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.time.ZoneOffset;
 import java.util.List;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
@@ -167,9 +162,12 @@ final class SessionResumptionTest {
   }
 
   private void connectAndResume(Side side) throws IOException {
-    Path identity = install("own", own.key(), own.certificates());
+    Path identity = TlsSetup.install(directory.resolve("own"), own.key(), own.certificates());
     TlsFiles files =
-        new TlsFiles(identity, identity, install("trusted", certificates.together("ca", "old")));
+        new TlsFiles(
+            identity,
+            identity,
+            TlsSetup.install(directory.resolve("trusted"), certificates.together("ca", "old")));
     local =
         switch (side) {
           case RAFT_PORT -> kept(startMember(files).forBeingCalled());
@@ -192,15 +190,7 @@ final class SessionResumptionTest {
   private MemberTls startMember(TlsFiles files) {
     List<Member> members =
         List.of(new Member(NODE, "127.0.0.1", 1), new Member("n2", "127.0.0.1", 2));
-    VirtualTime time = new VirtualTime();
-    member =
-        MemberTls.open(
-            StoreConfig.of("test", NODE, members, directory).withTls(files),
-            files,
-            new AddressBook(() -> members),
-            new RefusalLog(NODE, time)::serverRejected,
-            time,
-            wallClock.withZone(ZoneOffset.UTC));
+    member = TlsSetup.open(members, directory, files, new VirtualTime(), wallClock);
     member.start();
     return member;
   }
@@ -233,19 +223,10 @@ final class SessionResumptionTest {
   }
 
   private void reload(String name, Path... parts) throws IOException {
-    install(name, parts);
+    TlsSetup.install(directory.resolve(name), parts);
     if (member != null) {
       await().until(() -> log.messages().toString().contains(NODE + " reloaded its TLS files"));
     }
-  }
-
-  private Path install(String name, Path... parts) throws IOException {
-    StringBuilder text = new StringBuilder();
-    for (Path part : parts) {
-      text.append(Files.readString(part));
-    }
-    return Files.move(
-        Files.writeString(directory.resolve("next"), text), directory.resolve(name), ATOMIC_MOVE);
   }
 
   private boolean resumes() throws SSLException {

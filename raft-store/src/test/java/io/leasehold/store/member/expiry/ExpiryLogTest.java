@@ -81,8 +81,7 @@ final class ExpiryLogTest {
     log.beginAfter(() -> 0);
     expire(1, "a\u202eb", "c\u2028d");
 
-    assertThat(logged.onlyMessage())
-        .contains("lease 'a\\u202eb' of 'c\\u2028d'");
+    assertThat(logged.onlyMessage()).contains("lease 'a\\u202eb' of 'c\\u2028d'");
   }
 
   private void expire(long index) {

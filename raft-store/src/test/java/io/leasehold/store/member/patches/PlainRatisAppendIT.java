@@ -8,7 +8,6 @@ import static io.leasehold.testing.Waits.awaitUntil;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
@@ -16,21 +15,10 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.server.raftlog.RaftLogBase;
 import org.apache.ratis.util.AutoCloseableLock;
-import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Defects in Ratis' appends. See {@link PlainServer}. */
-final class PlainRatisAppendIT {
-
-  @AutoClose private PlainServer n1;
-
-  @BeforeEach
-  void start(@TempDir Path folder) throws IOException {
-    n1 = new PlainServer(folder);
-    n1.start();
-  }
+final class PlainRatisAppendIT extends PlainRatisFixture {
 
   @Test
   void followerVotesBetweenTheTermCheckAndTheAppend() throws Exception {

@@ -4,7 +4,6 @@ import static io.leasehold.store.member.patches.ScriptedPeer.at;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.nio.file.Path;
 import org.apache.ratis.client.RaftClient;
 import org.apache.ratis.client.impl.ClientProtoUtils;
 import org.apache.ratis.conf.RaftProperties;
@@ -15,21 +14,10 @@ import org.apache.ratis.protocol.RaftGroupMemberId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.exceptions.ReadException;
 import org.apache.ratis.util.ProtoUtils;
-import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Ratis trusts every caller and every reply. See {@link PlainServer}. */
-final class PlainRatisIdentityIT {
-
-  @AutoClose private PlainServer n1;
-
-  @BeforeEach
-  void start(@TempDir Path folder) throws IOException {
-    n1 = new PlainServer(folder);
-    n1.start();
-  }
+final class PlainRatisIdentityIT extends PlainRatisFixture {
 
   @Test
   void serverVotesInTheNameOfAnotherPeer() throws IOException {

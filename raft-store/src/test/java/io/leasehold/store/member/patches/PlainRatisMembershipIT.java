@@ -7,25 +7,13 @@ import static io.leasehold.store.member.patches.ScriptedPeer.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.nio.file.Path;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
-import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Ratis forgets membership changes. See {@link PlainServer}. */
-final class PlainRatisMembershipIT {
-
-  @AutoClose private PlainServer n1;
-
-  @BeforeEach
-  void start(@TempDir Path folder) throws IOException {
-    n1 = new PlainServer(folder);
-    n1.start();
-  }
+final class PlainRatisMembershipIT extends PlainRatisFixture {
 
   @Test
   void rejectedSnapshotChunkUndoesAMembershipChange() throws IOException {

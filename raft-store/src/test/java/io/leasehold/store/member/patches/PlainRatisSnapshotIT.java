@@ -10,7 +10,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -18,21 +17,10 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.protocol.TermIndex;
-import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Defects in Ratis' installation of snapshots. See {@link PlainServer}. */
-final class PlainRatisSnapshotIT {
-
-  @AutoClose private PlainServer n1;
-
-  @BeforeEach
-  void start(@TempDir Path folder) throws IOException {
-    n1 = new PlainServer(folder);
-    n1.start();
-  }
+final class PlainRatisSnapshotIT extends PlainRatisFixture {
 
   /** As the leader, the server would replicate these entries, which were never committed. */
   @Test

@@ -13,23 +13,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
-import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Defects in Ratis' storage. A test edits the files as the fault would. See {@link PlainServer}.
  */
-final class PlainRatisStorageIT {
-
-  @AutoClose private PlainServer n1;
-
-  @BeforeEach
-  void start(@TempDir Path folder) throws IOException {
-    n1 = new PlainServer(folder);
-    n1.start();
-  }
+final class PlainRatisStorageIT extends PlainRatisFixture {
 
   /** Ratis does not sync the rename of the temporary file, so a power failure can undo it. */
   @Test

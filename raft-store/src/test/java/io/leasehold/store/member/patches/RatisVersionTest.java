@@ -1,10 +1,10 @@
 package io.leasehold.store.member.patches;
 
+import static io.leasehold.store.StoreAssertions.assertStartFails;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.leasehold.store.StoreStartException;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -34,10 +34,11 @@ final class RatisVersionTest {
   void oneArtifactOfAnotherVersionIsRejectedUnlessAllowed() throws IOException {
     URL[] jars = {jar(RatisVersion.SUPPORTED, COMMON, VERSION_FILE), jar("3.2.0", SERVER, POM)};
 
-    assertThatThrownBy(() -> check(false, jars))
-        .isInstanceOf(StoreStartException.class)
-        .hasMessageContainingAll(
-            "(ratis-server 3.2.0)", RatisVersion.SUPPORTED, "allow-unsupported-ratis");
+    assertStartFails(
+        () -> check(false, jars),
+        "(ratis-server 3.2.0)",
+        RatisVersion.SUPPORTED,
+        "allow-unsupported-ratis");
     assertThatCode(() -> check(true, jars)).doesNotThrowAnyException();
   }
 

@@ -1,5 +1,6 @@
 package io.leasehold.store.member.ratis;
 
+import static io.leasehold.store.StoreAssertions.assertStartFails;
 import static io.leasehold.testing.Proxies.proxy;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -757,9 +758,7 @@ final class LeaseStateMachineTest {
     Files.writeString(log().resolve("log_54-61"), "");
     Files.writeString(log().resolve("log_62-70"), "");
 
-    assertThatThrownBy(this::start)
-        .isInstanceOf(StoreStartException.class)
-        .hasMessageContaining("has lost its snapshots, and its log only begins at entry 54");
+    assertStartFails(this::start, "has lost its snapshots, and its log only begins at entry 54");
 
     directory.close();
     logUpTo(53);
@@ -776,9 +775,7 @@ final class LeaseStateMachineTest {
     FileUtils.deleteFully(directory.table());
     Files.move(asOnDisk, directory.table());
 
-    assertThatThrownBy(this::start)
-        .isInstanceOf(StoreStartException.class)
-        .hasMessageContaining("has lost the end of its log, which had entry 1 and is missing");
+    assertStartFails(this::start, "has lost the end of its log, which had entry 1 and is missing");
 
     directory.close();
     logUpTo(2);
@@ -798,9 +795,7 @@ final class LeaseStateMachineTest {
     stop();
     logUpTo(9);
 
-    assertThatThrownBy(this::start)
-        .isInstanceOf(StoreStartException.class)
-        .hasMessageContaining("has lost the end of its log, which had entry 10 and ends at 9");
+    assertStartFails(this::start, "has lost the end of its log, which had entry 10 and ends at 9");
 
     directory.close();
     logUpTo(10);
@@ -818,9 +813,7 @@ final class LeaseStateMachineTest {
     FileUtils.deleteFully(snapshot);
     Files.createDirectory(snapshot);
 
-    assertThatThrownBy(this::start)
-        .isInstanceOf(StoreStartException.class)
-        .hasMessageContainingAll("the snapshot of entry 2", "is damaged");
+    assertStartFails(this::start, "the snapshot of entry 2", "is damaged");
 
     // The next start must not accept files left by the failed one.
     directory.close();
@@ -836,9 +829,7 @@ final class LeaseStateMachineTest {
     flipABitOf(tableFileOfTheSnapshot());
 
     machine.pause();
-    assertThatThrownBy(machine::reinitialize)
-        .isInstanceOf(StoreStartException.class)
-        .hasMessageContaining("the snapshot of entry 2 is damaged");
+    assertStartFails(machine::reinitialize, "the snapshot of entry 2 is damaged");
 
     assertThat(listener.calls).last().asString().startsWith("failed: this member cannot install");
     stop();

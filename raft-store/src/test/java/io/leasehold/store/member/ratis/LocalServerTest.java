@@ -25,12 +25,10 @@ final class LocalServerTest {
             (_, _, _) -> {
               throw new IllegalStateException("the log is closed");
             });
-    RaftServer.Division division =
-        proxy(RaftServer.Division.class, (_, _, _) -> closed);
+    RaftServer.Division division = proxy(RaftServer.Division.class, (_, _, _) -> closed);
     LocalServer server =
         new LocalServer(RaftPeerId::valueOf, new ProposalThread("n1", () -> 0, _ -> {}));
-    server.bind(
-        proxy(RaftServer.class, (_, _, _) -> division), RaftGroupId.randomId());
+    server.bind(proxy(RaftServer.class, (_, _, _) -> division), RaftGroupId.randomId());
 
     assertThat(
             server

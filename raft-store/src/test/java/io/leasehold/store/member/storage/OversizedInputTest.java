@@ -1,11 +1,11 @@
 package io.leasehold.store.member.storage;
 
+import static io.leasehold.store.StoreAssertions.assertStartFails;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.leasehold.store.FileTree;
 import io.leasehold.store.Member;
-import io.leasehold.store.StoreStartException;
 import io.leasehold.store.config.StoreConfig;
 import io.leasehold.store.member.StoreNode;
 import io.leasehold.store.member.patches.files.LogTail;
@@ -143,9 +143,7 @@ final class OversizedInputTest {
 
   private void assertNotRestored(Path backup, String message) throws IOException {
     Path target = root.resolve("target");
-    assertThatThrownBy(() -> StoreNode.restore(backup, config(target)))
-        .isInstanceOf(StoreStartException.class)
-        .hasMessageContaining(message);
+    assertStartFails(() -> StoreNode.restore(backup, config(target)), message);
     assertThat(new FileTree(target).hashes()).isEmpty();
   }
 

@@ -1,5 +1,6 @@
 package io.leasehold.store.member.storage;
 
+import static io.leasehold.store.StoreAssertions.assertStartFails;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -30,11 +31,10 @@ final class StartFailuresTest {
   @Test
   void portInUseIsReportedWithARemedy() throws IOException {
     try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
-      assertThatThrownBy(
-              () -> StartFailures.requireFreePort(config("127.0.0.1", taken.getLocalPort())))
-          .isInstanceOf(StoreStartException.class)
-          .hasMessageContaining("port " + taken.getLocalPort())
-          .hasMessageContaining("stop the process using the port");
+      assertStartFails(
+          () -> StartFailures.requireFreePort(config("127.0.0.1", taken.getLocalPort())),
+          "port " + taken.getLocalPort(),
+          "stop the process using the port");
     }
   }
 

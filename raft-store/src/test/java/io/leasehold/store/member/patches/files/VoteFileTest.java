@@ -1,9 +1,8 @@
 package io.leasehold.store.member.patches.files;
 
+import static io.leasehold.store.StoreAssertions.assertStartFails;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.leasehold.store.StoreStartException;
 import io.leasehold.store.member.patches.files.TermFile.Noted;
 import java.io.IOException;
 import java.io.StringReader;
@@ -79,9 +78,7 @@ final class VoteFileTest {
     write(file, "?");
     Files.write(file.resolveSibling("log_inprogress_0"), LogTailTest.segment(4));
 
-    assertThatThrownBy(() -> open().restore(true))
-        .isInstanceOf(StoreStartException.class)
-        .hasMessageContaining("has lost its vote");
+    assertStartFails(() -> open().restore(true), "has lost its vote");
     assertThat(file).isEmptyFile();
   }
 
@@ -91,9 +88,7 @@ final class VoteFileTest {
     write(file, "?");
     TermFile.open(root).write(new Noted(5, false));
 
-    assertThatThrownBy(() -> open().restore(true))
-        .isInstanceOf(StoreStartException.class)
-        .hasMessageContaining("has lost its vote");
+    assertStartFails(() -> open().restore(true), "has lost its vote");
   }
 
   @Test

@@ -1,11 +1,11 @@
 package io.leasehold.store.member.storage.backup;
 
+import static io.leasehold.store.StoreAssertions.assertStartFails;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.leasehold.internal.time.Ticks;
 import io.leasehold.store.Member;
-import io.leasehold.store.StoreStartException;
 import io.leasehold.store.config.StoreConfig;
 import io.leasehold.store.core.Change;
 import io.leasehold.store.core.HeldLease;
@@ -303,11 +303,11 @@ final class BackupFileTest {
     Path file = root.resolve("leases.zip");
     write(file);
 
-    assertThatThrownBy(() ->
+    assertStartFails(
+        () ->
             new BackupFile(file)
-                .restore(config("n1"), Optional.empty(), at(BACKUP.minusSeconds(1))))
-        .isInstanceOf(StoreStartException.class)
-        .hasMessageContaining("this machine's clock is before the time");
+                .restore(config("n1"), Optional.empty(), at(BACKUP.minusSeconds(1))),
+        "this machine's clock is before the time");
   }
 
   @Test
@@ -316,10 +316,9 @@ final class BackupFileTest {
     write(file);
     editManifest(file, "term=3", "term=77");
 
-    assertThatThrownBy(
-            () -> new BackupFile(file).restore(config("n1"), Optional.empty(), at(BACKUP)))
-        .isInstanceOf(StoreStartException.class)
-        .hasMessageContaining("does not end at the entry in the manifest");
+    assertStartFails(
+        () -> new BackupFile(file).restore(config("n1"), Optional.empty(), at(BACKUP)),
+        "does not end at the entry in the manifest");
   }
 
   @Test
