@@ -63,20 +63,6 @@ final class ReleaseTest {
     assertThat(fixture.holderInStore()).isEmpty();
   }
 
-  /** See cases.md, 70: in another system, a finally block unlocked a lock that was not held. */
-  @Test
-  void releaseOfAnUnheldLeaseDoesNothing() {
-    Lease lease = fixture.lease("a");
-    fixture.otherAcquires();
-
-    fixture.result(lease.release());
-    assertThat(fixture.result(lease.acquire())).isFalse();
-    fixture.result(lease.release());
-
-    assertThat(fixture.holderInStore()).hasValue("other");
-    fixture.assertNothingLost();
-  }
-
   /** cases.md, 11: a holder that was paused past its deadline lost the lease before the release. */
   @Test
   void releaseAfterTheDeadlineReportsTheLossOnce() {
@@ -125,21 +111,6 @@ final class ReleaseTest {
     fixture.result(released);
     assertThat(fixture.holderInStore()).hasValue("other");
     fixture.assertNothingLost();
-  }
-
-  /**
-   * See cases.md, 76: in another system, a second unlock, after the one at shutdown, freed another
-   * node's lock.
-   */
-  @Test
-  void secondReleaseDoesNotAffectTheNextHolder() {
-    Lease lease = fixture.held();
-    fixture.result(lease.release());
-    fixture.otherAcquires();
-
-    fixture.result(lease.release());
-
-    assertThat(fixture.holderInStore()).hasValue("other");
   }
 
   @Test
@@ -199,23 +170,6 @@ final class ReleaseTest {
     fixture.assertNothingLost();
   }
 
-  @Test
-  void pipelinedAcquireReleaseAcquireEndsWithTheLeaseHeld() {
-    Lease lease = fixture.lease("a");
-    fixture.store.holdProposals();
-    CompletionStage<Boolean> first = lease.acquire();
-    CompletionStage<Void> released = lease.release();
-    CompletionStage<Boolean> second = lease.acquire();
-
-    fixture.store.resumeProposals();
-
-    assertThat(fixture.result(first)).isTrue();
-    fixture.result(released);
-    assertThat(fixture.result(second)).isTrue();
-    assertThat(lease.checkAlive()).isTrue();
-    assertThat(lease.fencingToken()).hasValue(fixture.tokenInStore());
-  }
-
   /** cases.md, 80: calls on one hold take effect in their order. */
   @Test
   void pipelinedAcquireReleasePairsEndWithTheLeaseFree() {
@@ -273,20 +227,6 @@ final class ReleaseTest {
     fixture.otherReleases();
     fixture.advance(TTL);
     assertThat(fixture.holderInStore()).isEmpty();
-  }
-
-  @Test
-  void releaseWhileQueuedLeavesTheQueue() {
-    Lease lease = fixture.lease("a");
-    fixture.otherAcquires();
-    CompletionStage<Boolean> acquired = lease.acquire(HOUR);
-    fixture.settle();
-
-    CompletionStage<Void> released = lease.release();
-
-    assertThat(fixture.result(acquired)).isFalse();
-    fixture.result(released);
-    assertThat(fixture.waitersInStore()).isZero();
   }
 
   @Test

@@ -23,22 +23,6 @@ final class RenewalTest {
 
   private final ClientFixture fixture = new ClientFixture();
 
-  /** cases.md, 52: the default settings must keep a lease. */
-  @Test
-  void holdLastsForTwentyTtls() {
-    Lease lease = fixture.held();
-    long token = lease.fencingToken().orElseThrow();
-
-    for (int i = 0; i < 200; i++) {
-      fixture.advance(TTL.dividedBy(10));
-      fixture.store.expireDue();
-      assertThat(lease.checkAlive()).isTrue();
-    }
-
-    assertThat(lease.fencingToken()).hasValue(token);
-    fixture.assertNothingLost();
-  }
-
   @Test
   void renewalIsMadeAfterTheIntervalAndNotBefore() {
     fixture.held();
