@@ -1,4 +1,5 @@
 package io.leasehold.etcd;
+import static io.leasehold.testing.Waits.awaitFailure;
 
 import static io.leasehold.testing.Waits.awaitPresent;
 import static io.leasehold.testing.Waits.awaitUntil;
@@ -170,12 +171,7 @@ final class EtcdFaultsIT {
   private static void assertRejected(ClientBuilder builder, String cause) {
     try (Client client = builder.build();
         LeaseProvider leases = EtcdLeases.onAnyVersion(client)) {
-      assertThat(leases.lease(PRINTER).acquire(Duration.ofHours(1)))
-          .failsWithin(TIMEOUT)
-          .withThrowableThat()
-          .havingCause()
-          .isInstanceOf(LeaseUnavailableException.class)
-          .withMessageContaining(cause);
+      assertThat(awaitFailure(leases.lease(PRINTER).acquire(Duration.ofHours(1)), TIMEOUT)).isInstanceOf(LeaseUnavailableException.class).hasMessageContaining(cause);
     }
   }
 

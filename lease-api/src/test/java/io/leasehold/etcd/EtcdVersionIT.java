@@ -1,4 +1,5 @@
 package io.leasehold.etcd;
+import static io.leasehold.testing.Waits.awaitFailure;
 
 import static io.leasehold.testing.Waits.awaitUntil;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -59,12 +60,7 @@ final class EtcdVersionIT {
       awaitUntil(
           () -> fails(leases.lease(PRINTER.withName("" + attempts.incrementAndGet())).acquire()));
 
-      assertThat(leases.lease(PRINTER).acquire(Duration.ofHours(1)))
-          .failsWithin(TIMEOUT)
-          .withThrowableThat()
-          .havingCause()
-          .isInstanceOf(LeaseUnavailableException.class)
-          .withMessageContainingAll(etcd.name(), installed, "upgrade etcd", "onAnyVersion");
+      assertThat(awaitFailure(leases.lease(PRINTER).acquire(Duration.ofHours(1)), TIMEOUT)).isInstanceOf(LeaseUnavailableException.class).hasMessageContainingAll(etcd.name(), installed, "upgrade etcd", "onAnyVersion");
       try (LeaseProvider allowed = EtcdLeases.onAnyVersion(client)) {
         assertThat(allowed.lease(PRINTER).acquire()).succeedsWithin(TIMEOUT).isEqualTo(true);
       }
@@ -87,10 +83,7 @@ final class EtcdVersionIT {
   void firstAcquireIsRejectedAndALaterOneNoticesTheUpgrade() {
     try (Client client = reportingClient();
         VersionCheck check = new VersionCheck(client, time)) {
-      assertThat(check.admit(TTL))
-          .failsWithin(TIMEOUT)
-          .withThrowableThat()
-          .withMessageContaining("3.5.12");
+      assertThat(awaitFailure(check.admit(TTL), TIMEOUT)).hasMessageContaining("3.5.12");
 
       version.set("3.5.13");
       assertThat(fails(check.admit(TTL))).isTrue();

@@ -53,26 +53,13 @@ record Database(String url, Connection keptOpen) implements AutoCloseable {
 
   /** Returns the tokens of all writes, in write order. */
   List<Long> tokens() throws SQLException {
-    List<Long> tokens = new ArrayList<>();
-    try (Statement select = keptOpen.createStatement();
-        ResultSet rows = select.executeQuery("select token from written order by number")) {
-      while (rows.next()) {
-        tokens.add(rows.getLong(1));
-      }
-    }
-    return tokens;
-  }
+return Sql.numbers(keptOpen, "select token from written order by number");
+}
 
   /** Returns whether a transaction waits for a row that another one has locked. */
   boolean hasBlockedSession() throws SQLException {
-    try (Statement select = keptOpen.createStatement();
-        ResultSet row =
-            select.executeQuery(
-                "select count(*) from information_schema.sessions where blocker_id is not null")) {
-      row.next();
-      return row.getInt(1) > 0;
-    }
-  }
+String blocked = "select 1 from information_schema.sessions where blocker_id is not null"; return !Sql.numbers(keptOpen, blocked).isEmpty();
+}
 
   @Override
   public void close() throws SQLException {

@@ -191,12 +191,8 @@ abstract class FencingTableContract {
   }
 
   private static int total(Connection transaction) throws SQLException {
-    try (Statement statement = transaction.createStatement();
-        ResultSet row = statement.executeQuery("select total from counter")) {
-      row.next();
-      return row.getInt(1);
-    }
-  }
+return Sql.numbers(transaction, "select total from counter").getFirst().intValue();
+}
 
   private interface Work {
     void run(Connection transaction, int round, int client) throws SQLException;

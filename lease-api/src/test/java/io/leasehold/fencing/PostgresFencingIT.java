@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@EnabledIf(value = "isInstalled", disabledReason = "PostgreSQL is not installed")
+@NeedsPostgres
 final class PostgresFencingIT extends FencingTableContract {
 
   private static final String IDLE_LIMIT_MILLIS =
@@ -31,9 +31,6 @@ final class PostgresFencingIT extends FencingTableContract {
       "create or replace trigger limit_idle before update of fencing_token on account"
           + " execute function limit_idle();";
 
-  static boolean isInstalled() {
-    return Programs.areInstalled("initdb", "postgres");
-  }
 
   @Override
   DatabaseServer start(Path directory) throws IOException {

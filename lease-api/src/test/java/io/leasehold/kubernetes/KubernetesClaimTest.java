@@ -1,4 +1,5 @@
 package io.leasehold.kubernetes;
+import static io.leasehold.testing.Waits.awaitFailure;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -171,10 +172,7 @@ final class KubernetesClaimTest {
     Claim a = claim("a");
     giveBack(a);
 
-    assertThat(a.ask())
-        .failsWithin(Duration.ZERO)
-        .withThrowableThat()
-        .withCauseInstanceOf(LeaseUnavailableException.class);
+    assertThat(awaitFailure(a.ask(), Duration.ZERO)).isInstanceOf(LeaseUnavailableException.class);
     assertThat(object().get()).isNull();
   }
 

@@ -1,4 +1,5 @@
 package io.leasehold.memory;
+import static io.leasehold.testing.Waits.awaitFailure;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -43,13 +44,6 @@ final class InMemoryClusterTest {
     return result.join();
   }
 
-  private static Throwable failure(CompletableFuture<?> future) {
-    try {
-      return new AssertionError("expected a failure, but got " + future.join());
-    } catch (CompletionException failed) {
-      return failed.getCause() == null ? failed : failed.getCause();
-    }
-  }
 
   @Test
   void watchForgetsALeaseWhoseEndItHasReported() {
@@ -226,7 +220,7 @@ final class InMemoryClusterTest {
 
     CompletableFuture<Boolean> tooMany = waiting("one too many");
 
-    assertThat(failure(tooMany)).isInstanceOf(LeaseUnavailableException.class);
+    assertThat(tooMany.exceptionNow()).isInstanceOf(LeaseUnavailableException.class);
   }
 
   private CompletableFuture<Boolean> waiting(String owner) {
@@ -278,7 +272,7 @@ final class InMemoryClusterTest {
     assertThat(result).isNotDone();
     time.advance(NANO);
 
-    assertThat(failure(result)).isInstanceOf(LeaseIndeterminateException.class);
+    assertThat(result.exceptionNow()).isInstanceOf(LeaseIndeterminateException.class);
   }
 
   @Test
@@ -315,7 +309,7 @@ final class InMemoryClusterTest {
     assertThat(lease.checkAlive()).isFalse();
     assertThat(losses).isEmpty();
     assertThat(waiting).isNotDone();
-    assertThat(failure(lease.acquire().toCompletableFuture()))
+    assertThat(lease.acquire().toCompletableFuture().exceptionNow())
         .isInstanceOf(LeaseUnavailableException.class);
     assertThat(cluster.node("n1").lease(PRINTER).checkAlive()).as("a new process").isFalse();
   }
@@ -354,7 +348,7 @@ final class InMemoryClusterTest {
     cluster.close();
 
     assertThat(lease.checkAlive()).isFalse();
-    assertThat(failure(lease.acquire().toCompletableFuture()))
+    assertThat(lease.acquire().toCompletableFuture().exceptionNow())
         .isInstanceOf(LeaseUnavailableException.class);
   }
 
@@ -372,7 +366,7 @@ final class InMemoryClusterTest {
 
     assertThat(lease.checkAlive()).isFalse();
     CompletableFuture<Boolean> late = lease.acquire().toCompletableFuture();
-    assertThat(failure(late.orTimeout(10, TimeUnit.SECONDS)))
+    assertThat(awaitFailure(late, Duration.ofSeconds(10)))
         .isInstanceOf(LeaseUnavailableException.class);
   }
 }

@@ -1,4 +1,5 @@
 package io.leasehold.memory;
+import static io.leasehold.testing.Waits.awaitFailure;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -49,10 +50,7 @@ final class MassLossTest {
 
     pause(Duration.ofSeconds(9));
 
-    assertThat(queued)
-        .failsWithin(Duration.ZERO)
-        .withThrowableThat()
-        .withCauseInstanceOf(LeaseIndeterminateException.class);
+    assertThat(awaitFailure(queued, Duration.ZERO)).isInstanceOf(LeaseIndeterminateException.class);
     assertThat(losses).extracting(LeaseLost::lease).containsExactly("printer");
     assertThat(longer.remaining()).isEqualTo(Duration.ofSeconds(80));
   }

@@ -1,4 +1,5 @@
 package io.leasehold.spring;
+import io.leasehold.fencing.NeedsPostgres;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -31,7 +32,7 @@ import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.interceptor.TransactionInterceptor;
 
 /** Two deposits on PostgreSQL, each with a lock and a transactional method. */
-@EnabledIf(value = "isInstalled", disabledReason = "PostgreSQL is not installed")
+@NeedsPostgres
 final class LockedUpdatesIT {
 
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
@@ -54,9 +55,6 @@ final class LockedUpdatesIT {
     void run(Runnable work);
   }
 
-  static boolean isInstalled() {
-    return Programs.areInstalled("initdb", "postgres");
-  }
 
   @BeforeAll
   static void start(@TempDir Path directory) throws Exception {

@@ -1,4 +1,8 @@
 package io.leasehold.testing;
+import static org.assertj.core.api.Assertions.assertThat;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CompletableFuture;
 
 import static org.awaitility.Awaitility.await;
 
@@ -29,4 +33,8 @@ public final class Waits {
   public static <T> T awaitPresent(Callable<Optional<T>> value) {
     return await().atMost(LIMIT).until(value, Optional::isPresent).orElseThrow();
   }
+
+/** Asserts that a stage fails within a limit, and returns the cause. */
+public static Throwable awaitFailure(CompletionStage<?> stage, Duration limit) { CompletableFuture<?> future = stage.toCompletableFuture(); assertThat(future).failsWithin(limit).withThrowableOfType(ExecutionException.class); return future.exceptionNow(); }
+
 }

@@ -215,7 +215,7 @@ final class AcquireTest {
     assertThat(acquired).isNotDone();
     CompletionStage<Boolean> second =
         acquired.thenCompose(_ -> {
-          Lease next = fixture.holder.lease(ClientFixture.settings("a").withName("scanner"));
+          Lease next = fixture.named("scanner");
           acquiredInside.add(next);
           return next.acquire();
         });
@@ -228,12 +228,12 @@ final class AcquireTest {
   void pendingCallLimitRejectsAcquiresButNotReleases() {
     Lease held = fixture.held();
     fixture.store.holdProposals();
-    CompletionStage<Boolean> inFlight = fixture.holder.lease(named("in flight")).acquire();
+    CompletionStage<Boolean> inFlight = fixture.named("in flight").acquire();
     List<CompletionStage<Boolean>> waiting = new ArrayList<>();
     for (int i = 0; i < ClientDriver.CALLS_MAX; i++) {
-      waiting.add(fixture.holder.lease(named("waits-" + i)).acquire());
+      waiting.add(fixture.named("waits-" + i).acquire());
     }
-    CompletionStage<Boolean> refused = fixture.holder.lease(named("too many")).acquire();
+    CompletionStage<Boolean> refused = fixture.named("too many").acquire();
     CompletionStage<Void> released = held.release();
 
     assertThat(fixture.failure(refused)).isInstanceOf(LeaseUnavailableException.class);
@@ -245,16 +245,13 @@ final class AcquireTest {
     assertThat(fixture.store.table().lease("too many")).isEmpty();
   }
 
-  private static LeaseSettings named(String name) {
-    return ClientFixture.settings("a").withName(name);
-  }
 
   @Test
   void acquireRejectedByTheStoreFailsWithTheReason() {
     ClientFixture small = new ClientFixture(new Limits(100, 100, 1, 100, 100, 100));
     small.held();
 
-    Throwable failure = small.failure(small.holder.lease(named("second")).acquire());
+    Throwable failure = small.failure(small.named("second").acquire());
 
     assertThat(failure).isInstanceOf(LeaseUnavailableException.class);
     assertThat(failure).hasMessageContaining("limit");

@@ -1,4 +1,5 @@
 package io.leasehold.raft;
+import static io.leasehold.testing.Waits.awaitFailure;
 
 import static io.leasehold.LeaseLost.Reason.CLOSED;
 import static io.leasehold.LeaseLost.Reason.REVOKED;
@@ -354,10 +355,7 @@ final class BlockedStrandTest {
         StallCheck.around(runtime, () -> CompletableFuture.completedFuture(true));
     time.advance(QuorumProbe.LIMIT);
 
-    assertThat(blocked)
-        .failsWithin(Duration.ZERO)
-        .withThrowableThat()
-        .withMessageContaining("is blocked");
+    assertThat(awaitFailure(blocked, Duration.ZERO)).hasMessageContaining("is blocked");
     assertThat(noQuorum).isCompletedExceptionally();
   }
 

@@ -109,6 +109,10 @@ public final class ClientFixture {
     return lease;
   }
 
+
+/** Returns a handle of owner a for another lease, whose losses are not recorded. */
+public Lease named(String name) { return holder.lease(settings("a").withName(name)); }
+
   /** Returns a handle of owner a that holds the lease. */
   public Lease held() {
     Lease lease = lease("a");
@@ -146,16 +150,8 @@ public final class ClientFixture {
 
   /** Asserts that a stage has failed, and returns the cause. */
   Throwable failure(CompletionStage<?> stage) {
-    settle();
-    CompletableFuture<?> future = stage.toCompletableFuture();
-    assertThat(future).as("has failed").isCompletedExceptionally();
-    try {
-      throw new AssertionError("completed with " + future.join());
-    } catch (CompletionException failed) {
-      Throwable cause = failed.getCause();
-      return cause == null ? failed : cause;
-    }
-  }
+settle(); CompletableFuture<?> future = stage.toCompletableFuture(); assertThat(future).as("has failed").isCompletedExceptionally(); return future.exceptionNow();
+}
 
   boolean isDone(CompletionStage<?> stage) {
     settle();
@@ -179,6 +175,10 @@ public final class ClientFixture {
   Reply otherDoes(Command command) {
     return other.does(command).replies().getFirst();
   }
+
+
+/** Makes the contender acquire the lease, and queues the handle behind it. */
+CompletionStage<Boolean> queueBehindOther(Lease lease, Duration maxWait) { otherAcquires(); CompletionStage<Boolean> acquired = lease.acquire(maxWait); settle(); return acquired; }
 
   void otherReleases() {
     HeldLease lease = store.table().lease(PRINTER).orElseThrow();

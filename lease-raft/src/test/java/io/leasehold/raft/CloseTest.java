@@ -33,7 +33,7 @@ final class CloseTest {
   void allLeasesOfTheNodeAreReleasedByOneCommand() {
     List<Lease> leases = new ArrayList<>();
     for (int i = 0; i < 10; i++) {
-      Lease lease = fixture.holder.lease(ClientFixture.settings("a").withName("lease-" + i));
+      Lease lease = fixture.named("lease-" + i);
       lease.releaseOnClose();
       lease.onLost(fixture.losses::add);
       assertThat(fixture.result(lease.acquire())).isTrue();
@@ -110,10 +110,7 @@ final class CloseTest {
    */
   @Test
   void acquireBehindAPendingQueueExitFailsAndLeavesNothingHeld() {
-    fixture.otherAcquires();
-    Lease lease = fixture.lease("a");
-    CompletionStage<Boolean> leaving = lease.acquire(Duration.ofSeconds(1));
-    fixture.settle();
+    Lease lease = fixture.lease("a"); CompletionStage<Boolean> leaving = fixture.queueBehindOther(lease, Duration.ofSeconds(1));
     fixture.store.holdProposals();
     fixture.advance(Duration.ofSeconds(1));
     CompletionStage<Boolean> behind = lease.acquire(HOUR);
@@ -131,10 +128,7 @@ final class CloseTest {
 
   @Test
   void waitersFailAndLeaveTheQueue() {
-    fixture.otherAcquires();
-    Lease lease = fixture.lease("a");
-    CompletionStage<Boolean> acquired = lease.acquire(HOUR);
-    fixture.settle();
+    Lease lease = fixture.lease("a"); CompletionStage<Boolean> acquired = fixture.queueBehindOther(lease, HOUR);
 
     assertThat(fixture.result(fixture.holder.close())).isTrue();
 
@@ -149,10 +143,7 @@ final class CloseTest {
    */
   @Test
   void waiterWithAnUndeliveredGrantFailsAsIndeterminate() {
-    fixture.otherAcquires();
-    Lease lease = fixture.lease("a");
-    CompletionStage<Boolean> acquired = lease.acquire(HOUR);
-    fixture.settle();
+    Lease lease = fixture.lease("a"); CompletionStage<Boolean> acquired = fixture.queueBehindOther(lease, HOUR);
     fixture.store.holdEvents();
     fixture.otherReleases();
 
@@ -166,10 +157,7 @@ final class CloseTest {
 
   @Test
   void waiterGrantedWhileLeavingTheQueueFailsAsIndeterminate() {
-    fixture.otherAcquires();
-    Lease lease = fixture.lease("a");
-    CompletionStage<Boolean> acquired = lease.acquire(Duration.ofSeconds(1));
-    fixture.settle();
+    Lease lease = fixture.lease("a"); CompletionStage<Boolean> acquired = fixture.queueBehindOther(lease, Duration.ofSeconds(1));
     fixture.store.holdEvents();
     fixture.store.holdProposals();
     fixture.advance(Duration.ofSeconds(1));

@@ -1,4 +1,5 @@
 package io.leasehold.raft;
+import static io.leasehold.testing.Waits.awaitFailure;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -64,10 +65,7 @@ final class ClusterIdentityTest {
             .toCompletableFuture();
     time.advance(Duration.ofMinutes(1));
 
-    assertThat(acquired)
-        .failsWithin(Duration.ZERO)
-        .withThrowableThat()
-        .withMessageContaining(Release.COLD_UPGRADE);
+    assertThat(awaitFailure(acquired, Duration.ZERO)).hasMessageContaining(Release.COLD_UPGRADE);
   }
 
   @Test

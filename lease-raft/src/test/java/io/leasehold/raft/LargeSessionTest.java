@@ -193,7 +193,7 @@ final class LargeSessionTest {
   }
 
   private Lease lease(String name) {
-    Lease lease = fixture.holder.lease(ClientFixture.settings("a").withName(name));
+    Lease lease = fixture.named(name);
     lease.onLost(fixture.losses::add);
     return lease;
   }

@@ -303,25 +303,9 @@ public final class ManualStore implements MinimalStore {
     return membersChange;
   }
 
-  @Override
-  public CompletionStage<Boolean> transferLeadership(String to) {
-    throw new UnsupportedOperationException("this test store does not support administration");
-  }
 
-  @Override
-  public CompletionStage<Long> backup(Path file) {
-    throw new UnsupportedOperationException("this test store does not support administration");
-  }
 
-  @Override
-  public CompletionStage<TableDigest> digestAt(long upTo) {
-    throw new UnsupportedOperationException("this test store does not support administration");
-  }
 
-  @Override
-  public CompletionStage<Long> snapshot() {
-    throw new UnsupportedOperationException("this test store does not support administration");
-  }
 
   /** One attempt to send a batch. */
   public final class Proposal {

@@ -1,4 +1,5 @@
 package io.leasehold.raft;
+import static io.leasehold.testing.Waits.awaitFailure;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
@@ -137,11 +138,6 @@ final class OldHoldersIT {
   }
 
   private static void assertRejected(CompletionStage<?> acquire) {
-    assertThat(acquire)
-        .failsWithin(LIMIT)
-        .withThrowableThat()
-        .havingCause()
-        .isInstanceOf(LeaseUnavailableException.class)
-        .withMessageContaining(WAITING);
+    assertThat(awaitFailure(acquire, LIMIT)).isInstanceOf(LeaseUnavailableException.class).hasMessageContaining(WAITING);
   }
 }

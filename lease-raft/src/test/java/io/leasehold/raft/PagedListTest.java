@@ -18,7 +18,7 @@ final class PagedListTest {
   @Test
   void pagesFollowTheByteOrderOfNames() {
     for (String name : List.of("\ud83d\ude00", "\uff21", "ab", "a")) {
-      fixture.result(fixture.holder.lease(ClientFixture.settings("a").withName(name)).acquire());
+      fixture.result(fixture.named(name).acquire());
     }
 
     assertThat(page("", 3)).containsExactly("a", "ab", "\uff21");

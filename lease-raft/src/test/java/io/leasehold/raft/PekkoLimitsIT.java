@@ -1,4 +1,5 @@
 package io.leasehold.raft;
+import static io.leasehold.testing.Waits.awaitFailure;
 
 import static io.leasehold.raft.ServingCluster.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -52,10 +53,7 @@ final class PekkoLimitsIT {
           client,
           system -> {
             for (int decision = 0; decision < 2; decision++) {
-              assertThat(lease(system, "shop-shard-other-0").acquire())
-                  .failsWithin(LIMIT)
-                  .withThrowableThat()
-                  .withMessageContaining("client-max-leases");
+              assertThat(awaitFailure(lease(system, "shop-shard-other-0").acquire(), LIMIT)).hasMessageContaining("client-max-leases");
               assertResolverWins(system);
             }
           });

@@ -1,4 +1,5 @@
 package io.leasehold.raft;
+import static io.leasehold.testing.Waits.awaitFailure;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -70,12 +71,7 @@ final class PublicOptionsIT {
     try (RaftLeases first = RaftLeases.start(config("n1").withCallsMax(2))) {
       List<CompletionStage<Boolean>> accepted = List.of(acquire(first, "a"), acquire(first, "b"));
 
-      assertThat(acquire(first, "c"))
-          .failsWithin(MINUTE)
-          .withThrowableThat()
-          .havingCause()
-          .isInstanceOf(LeaseUnavailableException.class)
-          .withMessageContaining("calls-max");
+      assertThat(awaitFailure(acquire(first, "c"), MINUTE)).isInstanceOf(LeaseUnavailableException.class).hasMessageContaining("calls-max");
 
       try (RaftLeases second = RaftLeases.start(config("n2"))) {
         accepted.forEach(call -> assertThat(call).succeedsWithin(MINUTE).isEqualTo(true));

@@ -199,7 +199,7 @@ final class ReleaseTest {
   void releaseBeforeTheAcquireIsSentLeavesTheLeaseFree() {
     fixture.store.holdProposals();
     CompletionStage<Boolean> ahead =
-        fixture.holder.lease(ClientFixture.settings("a").withName("x")).acquire();
+        fixture.named("x").acquire();
     Lease lease = fixture.lease("a");
     CompletionStage<Boolean> acquired = lease.acquire();
     CompletionStage<Void> released = lease.release();
@@ -231,10 +231,7 @@ final class ReleaseTest {
 
   @Test
   void releaseWaitsForAPendingQueueExit() {
-    Lease lease = fixture.lease("a");
-    fixture.otherAcquires();
-    CompletionStage<Boolean> acquired = lease.acquire(Duration.ofSeconds(1));
-    fixture.settle();
+    Lease lease = fixture.lease("a"); CompletionStage<Boolean> acquired = fixture.queueBehindOther(lease, Duration.ofSeconds(1));
     fixture.store.holdProposals();
     fixture.advance(Duration.ofSeconds(1));
     fixture.otherReleases();

@@ -1,4 +1,5 @@
 package io.leasehold.raft;
+import static io.leasehold.testing.Waits.awaitFailure;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -151,10 +152,7 @@ final class RemoteQueueTest {
     members.setAll(Fault.OVERLOADED);
     members.time.advance(Duration.ofMinutes(1));
 
-    assertThat(waiter)
-        .failsWithin(Duration.ZERO)
-        .withThrowableThat()
-        .withCauseInstanceOf(LeaseUnavailableException.class);
+    assertThat(awaitFailure(waiter, Duration.ZERO)).isInstanceOf(LeaseUnavailableException.class);
     assertThat(storedNames()).isEmpty();
   }
 

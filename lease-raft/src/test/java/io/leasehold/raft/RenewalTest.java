@@ -40,7 +40,7 @@ final class RenewalTest {
   void oneRenewalKeepsAllLeasesOfTheNode() {
     List<Lease> leases = new ArrayList<>();
     for (int i = 0; i < 100; i++) {
-      Lease lease = fixture.holder.lease(ClientFixture.settings("a").withName("lease-" + i));
+      Lease lease = fixture.named("lease-" + i);
       assertThat(fixture.result(lease.acquire())).isTrue();
       leases.add(lease);
     }
@@ -271,7 +271,7 @@ final class RenewalTest {
     fixture.store.next().reject();
 
     for (int i = 0; i < 300; i++) {
-      var _ = fixture.holder.lease(ClientFixture.settings("a").withName("x" + i)).acquire();
+      var _ = fixture.named("x" + i).acquire();
       fixture.advance(Duration.ofMillis(1));
     }
 

@@ -1,4 +1,5 @@
 package io.leasehold.raft;
+import io.leasehold.fencing.NeedsPostgres;
 
 import static java.nio.file.StandardOpenOption.APPEND;
 import static java.nio.file.StandardOpenOption.CREATE;
@@ -75,12 +76,9 @@ final class SigtermIT {
                 .toList());
   }
 
-  static boolean hasPostgres() {
-    return Programs.areInstalled("initdb", "postgres");
-  }
 
   @Test
-  @EnabledIf(value = "hasPostgres", disabledReason = "PostgreSQL is not installed")
+  @NeedsPostgres
   void workThatIsNoBeanKeepsSpringsConnectionPool(@TempDir Path data) throws Exception {
     try (DatabaseServer database = DatabaseServer.postgres(data)) {
       database.execute("create table steps (step text primary key)");

@@ -1,4 +1,5 @@
 package io.leasehold.raft;
+import static io.leasehold.testing.Waits.awaitFailure;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -68,10 +69,7 @@ final class SingleNodeIT {
 
       assertThat(report.index()).isPositive();
       assertThat(report).isEqualTo(new BackupReport(report.index(), 1, true, MINUTE));
-      assertThat(leases.admin().backup(file))
-          .failsWithin(MINUTE)
-          .withThrowableThat()
-          .withCauseInstanceOf(LeaseUnavailableException.class);
+      assertThat(awaitFailure(leases.admin().backup(file), MINUTE)).isInstanceOf(LeaseUnavailableException.class);
       assertThat(BackupFile.report(file)).hasValue(report);
       assertThat(lease.checkAlive()).isTrue();
     }

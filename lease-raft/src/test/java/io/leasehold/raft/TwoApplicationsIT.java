@@ -1,4 +1,5 @@
 package io.leasehold.raft;
+import static io.leasehold.testing.Waits.awaitFailure;
 
 import static io.leasehold.raft.ServingCluster.LIMIT;
 import static io.leasehold.testing.Waits.awaitAsserted;
@@ -454,12 +455,7 @@ final class TwoApplicationsIT {
   }
 
   private static void assertDenied(CompletionStage<?> call, String... parts) {
-    assertThat(call)
-        .failsWithin(LIMIT)
-        .withThrowableThat()
-        .havingCause()
-        .isInstanceOf(LeaseDeniedException.class)
-        .withMessageContainingAll(parts);
+    assertThat(awaitFailure(call, LIMIT)).isInstanceOf(LeaseDeniedException.class).hasMessageContainingAll(parts);
   }
 
   private static RemoteLeasesConfig remote(String identity) {

@@ -1,4 +1,5 @@
 package io.leasehold.internal.claims;
+import static io.leasehold.testing.Waits.awaitFailure;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -55,10 +56,7 @@ final class FailureReportingTest {
 
     forTwoMinutes(() -> store.releases.forEach(release -> release.completeExceptionally(failure)));
 
-    assertThat(released)
-        .failsWithin(Duration.ZERO)
-        .withThrowableThat()
-        .withMessageContaining(CAUSE);
+    assertThat(awaitFailure(released, Duration.ZERO)).hasMessageContaining(CAUSE);
   }
 
   private Lease held() {

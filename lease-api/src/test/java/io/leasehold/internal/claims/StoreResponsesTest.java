@@ -73,11 +73,7 @@ final class StoreResponsesTest {
 
     last(store.acquires).completeExceptionally(new LeaseUnavailableException("no leader"));
 
-    assertThat(result)
-        .isCompletedExceptionally()
-        .failsWithin(Duration.ZERO)
-        .withThrowableThat()
-        .withCauseInstanceOf(LeaseUnavailableException.class);
+    assertThat(result.exceptionNow()).isInstanceOf(LeaseUnavailableException.class);
     assertThat(store.releases).isEmpty();
   }
 
@@ -87,10 +83,7 @@ final class StoreResponsesTest {
 
     last(store.acquires).completeExceptionally(broken);
 
-    assertThat(result)
-        .failsWithin(Duration.ZERO)
-        .withThrowableThat()
-        .withCauseInstanceOf(LeaseIndeterminateException.class);
+    assertThat(result.exceptionNow()).isInstanceOf(LeaseIndeterminateException.class);
     assertThat(store.releases).hasSize(1);
     assertThat(lease.checkAlive()).isFalse();
   }
@@ -103,10 +96,7 @@ final class StoreResponsesTest {
     assertThat(result).isNotDone();
     time.advance(NANO);
 
-    assertThat(result)
-        .failsWithin(Duration.ZERO)
-        .withThrowableThat()
-        .withCauseInstanceOf(LeaseIndeterminateException.class);
+    assertThat(result.exceptionNow()).isInstanceOf(LeaseIndeterminateException.class);
     assertThat(store.releases).hasSize(1);
     last(store.acquires).complete(OptionalLong.of(7));
     assertThat(lease.checkAlive()).as("alive after a late response").isFalse();
@@ -127,10 +117,7 @@ final class StoreResponsesTest {
     assertThat(store.acquires).as("a final attempt at the end of the wait").hasSize(3);
     last(store.acquires).completeExceptionally(new LeaseUnavailableException("again no leader"));
 
-    assertThat(result)
-        .failsWithin(Duration.ZERO)
-        .withThrowableThat()
-        .withCauseInstanceOf(LeaseUnavailableException.class);
+    assertThat(result.exceptionNow()).isInstanceOf(LeaseUnavailableException.class);
   }
 
   @Test
@@ -290,10 +277,7 @@ final class StoreResponsesTest {
 
     last(store.renewals).completeExceptionally(broken);
 
-    assertThat(again)
-        .failsWithin(Duration.ZERO)
-        .withThrowableThat()
-        .withCauseInstanceOf(LeaseIndeterminateException.class);
+    assertThat(again.exceptionNow()).isInstanceOf(LeaseIndeterminateException.class);
     assertThat(lease.fencingToken()).hasValue(7);
   }
 
@@ -306,10 +290,7 @@ final class StoreResponsesTest {
 
     store.renewals.getFirst().complete(Optional.empty());
 
-    assertThat(again)
-        .failsWithin(Duration.ZERO)
-        .withThrowableThat()
-        .withCauseInstanceOf(LeaseIndeterminateException.class);
+    assertThat(again.exceptionNow()).isInstanceOf(LeaseIndeterminateException.class);
     assertThat(store.acquires).hasSize(1);
     losses.assertOnce(lease, 7, LeaseLost.Reason.UNREACHABLE);
   }
@@ -321,10 +302,7 @@ final class StoreResponsesTest {
 
     time.advance(Duration.ofSeconds(30));
 
-    assertThat(result)
-        .failsWithin(Duration.ZERO)
-        .withThrowableThat()
-        .withCauseInstanceOf(LeaseIndeterminateException.class);
+    assertThat(result.exceptionNow()).isInstanceOf(LeaseIndeterminateException.class);
   }
 
   // --- Releasing ------------------------------------------------------------------------------
@@ -342,10 +320,7 @@ final class StoreResponsesTest {
       time.advance(RETRY_DELAY);
     }
 
-    assertThat(released)
-        .failsWithin(Duration.ZERO)
-        .withThrowableThat()
-        .withCauseInstanceOf(LeaseIndeterminateException.class);
+    assertThat(released.exceptionNow()).isInstanceOf(LeaseIndeterminateException.class);
     time.advance(TTL);
     assertThat(store.releases).hasSize((int) TTL.toSeconds());
     losses.assertNone();
@@ -369,10 +344,7 @@ final class StoreResponsesTest {
 
     leases.close();
 
-    assertThat(result)
-        .failsWithin(Duration.ZERO)
-        .withThrowableThat()
-        .withCauseInstanceOf(LeaseUnavailableException.class);
+    assertThat(result.exceptionNow()).isInstanceOf(LeaseUnavailableException.class);
     assertThat(store.releases).hasSize(1);
     last(store.acquires).complete(OptionalLong.of(7));
     assertThat(lease.checkAlive()).isFalse();

@@ -1,4 +1,5 @@
 package io.leasehold.raft.consumer;
+import io.leasehold.fencing.NeedsPostgres;
 
 import static io.leasehold.raft.consumer.ConsumerProcesses.IDS;
 import static io.leasehold.raft.consumer.OrderDatabase.PARTITIONS;
@@ -19,16 +20,13 @@ import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks the manual's consumer by the rows that it writes, while orders keep arriving. */
-@EnabledIf(value = "isInstalled", disabledReason = "PostgreSQL is not installed")
+@NeedsPostgres
 final class OrderConsumerIT {
 
   private ConsumerPage page;
   private OrderDatabase database;
   private ConsumerProcesses consumers;
 
-  static boolean isInstalled() {
-    return Programs.areInstalled("initdb", "postgres");
-  }
 
   @BeforeEach
   void startDatabase(@TempDir Path data, @TempDir Path work) throws Exception {

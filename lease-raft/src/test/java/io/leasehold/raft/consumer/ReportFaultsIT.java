@@ -1,4 +1,5 @@
 package io.leasehold.raft.consumer;
+import io.leasehold.fencing.NeedsPostgres;
 
 import static io.leasehold.raft.consumer.ConsumerProcesses.IDS;
 import static io.leasehold.raft.consumer.ReportMain.PAGES;
@@ -32,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Checks a job with {@code atLeastOnce()} by its rows. The primary key makes a repeat harmless, as
  * in docs/billing.md, so the test also checks the attempts.
  */
-@EnabledIf(value = "isInstalled", disabledReason = "PostgreSQL is not installed")
+@NeedsPostgres
 final class ReportFaultsIT {
 
   private static final int KILLS = 10;
@@ -42,9 +43,6 @@ final class ReportFaultsIT {
   private DatabaseServer database;
   private ConsumerProcesses instances;
 
-  static boolean isInstalled() {
-    return Programs.areInstalled("initdb", "postgres");
-  }
 
   @BeforeEach
   void startDatabase(@TempDir Path data, @TempDir Path work) throws Exception {

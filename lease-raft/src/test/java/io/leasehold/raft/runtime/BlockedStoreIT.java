@@ -1,4 +1,5 @@
 package io.leasehold.raft.runtime;
+import static io.leasehold.testing.Waits.awaitFailure;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -236,10 +237,7 @@ final class BlockedStoreIT {
             return StoreLock.waitsForLogQueue(store(member));
           });
 
-      assertThat(returns(() -> member.inspector().find("kept")))
-          .failsWithin(LIMIT)
-          .withThrowableThat()
-          .withCauseInstanceOf(LeaseException.class);
+      assertThat(awaitFailure(returns(() -> member.inspector().find("kept")), LIMIT)).isInstanceOf(LeaseException.class);
 
       awaitHealth("disk");
       scrape();

@@ -180,35 +180,11 @@ final class SimulatedStore implements MinimalStore, Combiner.Log {
     return StoreFigures.NONE;
   }
 
-  @Override
-  public CompletionStage<Void> addMember(Member member) {
-    throw new UnsupportedOperationException("this test store does not support administration");
-  }
 
-  @Override
-  public CompletionStage<Void> removeMember(String id) {
-    throw new UnsupportedOperationException("this test store does not support administration");
-  }
 
-  @Override
-  public CompletionStage<Boolean> transferLeadership(String to) {
-    throw new UnsupportedOperationException("this test store does not support administration");
-  }
 
-  @Override
-  public CompletionStage<Long> snapshot() {
-    throw new UnsupportedOperationException("this test store does not support administration");
-  }
 
-  @Override
-  public CompletionStage<Long> backup(Path file) {
-    throw new UnsupportedOperationException("this test store does not support administration");
-  }
 
-  @Override
-  public CompletionStage<TableDigest> digestAt(long index) {
-    throw new UnsupportedOperationException("this test store does not support administration");
-  }
 
   /** Reads the current table on each call, like the production implementation. */
   private final class TableReading implements WholeTableReading {

@@ -1,4 +1,5 @@
 package io.leasehold.server.client;
+import static io.leasehold.testing.Waits.awaitFailure;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -55,11 +56,7 @@ final class StalledResponseTest {
   }
 
   private static void assertFailsAfterSilence(CompletableFuture<?> response) {
-    assertThat(response)
-        .failsWithin(WAIT_MAX)
-        .withThrowableThat()
-        .withCauseInstanceOf(NodeCallException.class)
-        .withMessageContaining("sent nothing for");
+    assertThat(awaitFailure(response, WAIT_MAX)).isInstanceOf(NodeCallException.class).hasMessageContaining("sent nothing for");
   }
 
   private Socket respondInPart(String type) throws IOException {

@@ -1,4 +1,5 @@
 package io.leasehold.server.http;
+import static io.leasehold.testing.Waits.awaitFailure;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -53,10 +54,7 @@ final class BackupOverHttpTest {
               .toList();
 
       // The rejection of the ninth shows that the other eight wait.
-      assertThat(CompletableFuture.anyOf(requests.toArray(CompletableFuture<?>[]::new)))
-          .failsWithin(Duration.ofMinutes(1))
-          .withThrowableThat()
-          .withMessageContaining("already sending a backup");
+      assertThat(awaitFailure(CompletableFuture.anyOf(requests.toArray(CompletableFuture<?>[]::new)), Duration.ofMinutes(1))).hasMessageContaining("already sending a backup");
       assertThat(spool.toFile().list()).hasSize(1);
     }
 

@@ -1,4 +1,5 @@
 package io.leasehold.server.node;
+import static io.leasehold.testing.Waits.awaitFailure;
 
 import static io.leasehold.server.client.NodeClient.await;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -254,10 +255,7 @@ final class ServerNodeIT {
               NodeClient.of(member.http()).backup(directory.resolve("http.zip")),
               client.admin().backup(directory.resolve("client.zip")).toCompletableFuture());
 
-      assertThat(CompletableFuture.anyOf(requests.get(0), requests.get(1)))
-          .failsWithin(Duration.ofMinutes(1))
-          .withThrowableThat()
-          .withMessageContaining("already sending a backup");
+      assertThat(awaitFailure(CompletableFuture.anyOf(requests.get(0), requests.get(1)), Duration.ofMinutes(1))).hasMessageContaining("already sending a backup");
       writing.cancel(false);
 
       assertThat(requests)

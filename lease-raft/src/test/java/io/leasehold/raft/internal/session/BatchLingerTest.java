@@ -171,7 +171,7 @@ final class BatchLingerTest {
     acquired.add(fixture.lease("before").acquire());
     List<Lease> leases = new ArrayList<>();
     for (int i = 0; i < count; i++) {
-      Lease lease = fixture.holder.lease(ClientFixture.settings("a").withName("lease-" + i));
+      Lease lease = fixture.named("lease-" + i);
       leases.add(lease);
       acquired.add(lease.acquire());
     }

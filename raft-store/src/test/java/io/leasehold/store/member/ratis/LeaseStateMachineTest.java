@@ -1,4 +1,5 @@
 package io.leasehold.store.member.ratis;
+import io.leasehold.store.FileTree;
 
 import static io.leasehold.store.StoreAssertions.assertStartFails;
 import static io.leasehold.testing.Proxies.proxy;
@@ -186,6 +187,14 @@ final class LeaseStateMachineTest {
   private void logUpTo(long index) throws IOException {
     Files.writeString(log().resolve("log_0-" + index), "");
   }
+
+
+private Path snapshots() { return log().resolveSibling("sm"); }
+
+/** Leaves a snapshot of entry 2, which granted a lease. */
+private void snapshotOfOneLease() { apply(1, open()); apply(2, acquire(2, "printer")); snapshot(); }
+
+private void stopAndLoseTheTable() throws IOException { stop(); FileUtils.deleteFully(directory.table()); }
 
   private Path log() {
     return directory.raft().resolve(group.getUuid() + "/current");
@@ -486,12 +495,9 @@ final class LeaseStateMachineTest {
   @Test
   @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs POSIX's unprivileged symbolic links")
   void installSucceedsWhileRatisRenamesALogSegment() throws IOException {
-    apply(1, open());
-    apply(2, acquire(2, "printer"));
-    snapshot();
+    snapshotOfOneLease();
     // Like a segment that is renamed after the listing, a broken link is listed but unreadable.
-    Path segments = directory.raft().resolve(group.getUuid() + "/current");
-    Files.createSymbolicLink(segments.resolve("log_inprogress_3"), segments.resolve("renamed"));
+    Files.createSymbolicLink(log().resolve("log_inprogress_3"), log().resolve("renamed"));
 
     machine.pause();
     machine.reinitialize();
@@ -578,18 +584,15 @@ final class LeaseStateMachineTest {
 
   /** Replaces the snapshot as Ratis does, here with one whose name has the wrong index. */
   private void replaceSnapshots() throws IOException {
-    Path snapshots = directory.raft().resolve(group.getUuid() + "/sm");
+    Path snapshots = snapshots();
     Files.move(snapshots.resolve("snapshot.3_1"), snapshots.resolve("snapshot.3_9"));
   }
 
   @Test
   void crashBetweenTheTwoRenamesOfAnInstallLosesNothing() throws IOException {
-    apply(1, open());
-    apply(2, acquire(2, "printer"));
-    snapshot();
-    stop();
-    FileUtils.deleteFully(directory.table());
-    Path snapshots = directory.raft().resolve(group.getUuid() + "/sm");
+    snapshotOfOneLease();
+    stopAndLoseTheTable();
+    Path snapshots = snapshots();
     Files.createDirectories(snapshots.resolveSibling("sm.tmp20200101-000000"));
     Files.move(snapshots, snapshots.resolveSibling("sm.tmp20200102-000000"));
     Path incoming = Files.createDirectories(snapshots.resolveSibling("tmp").resolve("snapshot-7"));
@@ -699,7 +702,7 @@ final class LeaseStateMachineTest {
     }
 
     assertThat(log.purged).containsExactly(index - RocksLeaseTable.ENTRIES_PER_FLUSH - 1L);
-    Path snapshots = directory.raft().resolve(group.getUuid().toString()).resolve("sm");
+    Path snapshots = snapshots();
     if (OS.WINDOWS.isCurrentOs()) {
       stop(); // The names of deleted links can last until the table closes its files.
     }
@@ -708,11 +711,8 @@ final class LeaseStateMachineTest {
 
   @Test
   void missingTableIsRebuiltFromTheSnapshot() throws IOException {
-    apply(1, open());
-    apply(2, acquire(2, "printer"));
-    snapshot();
-    stop();
-    FileUtils.deleteFully(directory.table());
+    snapshotOfOneLease();
+    stopAndLoseTheTable();
 
     start();
 
@@ -723,9 +723,7 @@ final class LeaseStateMachineTest {
   @ParameterizedTest
   @ValueSource(strings = {"CURRENT", "MANIFEST-.*"})
   void tableThatHasLostAFileIsRejectedUntilItIsDeleted(String lost) throws IOException {
-    apply(1, open());
-    apply(2, acquire(2, "printer"));
-    snapshot();
+    snapshotOfOneLease();
     stop();
     Path gone = only(directory.table(), lost);
     Files.delete(gone);
@@ -743,13 +741,8 @@ final class LeaseStateMachineTest {
   }
 
   private static Path only(Path parent, String name) throws IOException {
-    try (Stream<Path> files = Files.list(parent)) {
-      List<Path> found =
-          files.filter(file -> String.valueOf(file.getFileName()).matches(name)).toList();
-      assertThat(found).hasSize(1);
-      return found.getFirst();
-    }
-  }
+List<Path> found = new FileTree(parent).findAll(name); assertThat(found).hasSize(1); return found.getFirst();
+}
 
   @Test
   void purgedLogWithoutASnapshotIsRejected() throws IOException {
@@ -771,8 +764,7 @@ final class LeaseStateMachineTest {
     apply(2, acquire(2, "printer"));
     Path asOnDisk = root.resolve("crashed");
     copyTable(asOnDisk);
-    stop();
-    FileUtils.deleteFully(directory.table());
+    stopAndLoseTheTable();
     Files.move(asOnDisk, directory.table());
 
     assertStartFails(this::start, "has lost the end of its log, which had entry 1 and is missing");
@@ -804,12 +796,9 @@ final class LeaseStateMachineTest {
 
   @Test
   void emptySnapshotIsRejected() throws IOException {
-    apply(1, open());
-    apply(2, acquire(2, "printer"));
-    snapshot();
-    stop();
-    FileUtils.deleteFully(directory.table());
-    Path snapshot = only(directory.raft().resolve(group.getUuid() + "/sm"), "snapshot.*");
+    snapshotOfOneLease();
+    stopAndLoseTheTable();
+    Path snapshot = only(snapshots(), "snapshot.*");
     FileUtils.deleteFully(snapshot);
     Files.createDirectory(snapshot);
 
@@ -822,9 +811,7 @@ final class LeaseStateMachineTest {
 
   @Test
   void corruptSnapshotIsRejectedAndTheTableIsKept() throws IOException {
-    apply(1, open());
-    apply(2, acquire(2, "printer"));
-    snapshot();
+    snapshotOfOneLease();
     apply(3, acquire(3, "scanner"));
     flipABitOf(tableFileOfTheSnapshot());
 
@@ -839,11 +826,8 @@ final class LeaseStateMachineTest {
   }
 
   private Path tableFileOfTheSnapshot() throws IOException {
-    Path snapshot = only(directory.raft().resolve(group.getUuid() + "/sm"), "snapshot.*");
-    try (Stream<Path> files = Files.list(snapshot)) {
-      return files.filter(file -> file.toString().endsWith(".sst")).findAny().orElseThrow();
-    }
-  }
+return new FileTree(only(snapshots(), "snapshot.*")).find(".*\\.sst");
+}
 
   private List<FileInfo> filesToSend() {
     return requireNonNull(machine.snapshots().getLatestSnapshot()).getFiles();
@@ -859,9 +843,7 @@ final class LeaseStateMachineTest {
    */
   @Test
   void corruptSnapshotIsReplacedInsteadOfSent() throws IOException {
-    apply(1, open());
-    apply(2, acquire(2, "printer"));
-    snapshot();
+    snapshotOfOneLease();
     flipABitOf(tableFileOfTheSnapshot());
     awaitRefusalToSend("is damaged");
 
@@ -877,9 +859,7 @@ final class LeaseStateMachineTest {
   /** The snapshot and the table share the file through a hard link. */
   @Test
   void corruptTableIsReportedAndNotSent() throws IOException {
-    apply(1, open());
-    apply(2, acquire(2, "printer"));
-    snapshot();
+    snapshotOfOneLease();
     Path shared = tableFileOfTheSnapshot();
     Files.write(shared, withABitFlipped(shared)); // in place, so it also corrupts the table
     awaitRefusalToSend("is damaged");
@@ -923,7 +903,7 @@ final class LeaseStateMachineTest {
   @Test
   void snapshotThatCannotBeTakenStopsTheMember() throws IOException {
     apply(1, open());
-    Path snapshots = directory.raft().resolve(group.getUuid() + "/sm");
+    Path snapshots = snapshots();
     FileUtils.deleteFully(snapshots);
     Files.writeString(snapshots, "not a folder");
 

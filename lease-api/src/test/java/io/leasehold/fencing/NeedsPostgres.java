@@ -1,0 +1,9 @@
+package io.leasehold.fencing;
+import org.junit.jupiter.api.condition.EnabledIf;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+
+/** Skips a test unless {@link DatabaseServer#postgres} finds its programs. */
+@Retention(RetentionPolicy.RUNTIME)
+@EnabledIf(value = "io.leasehold.fencing.DatabaseServer#hasPostgres", disabledReason = "PostgreSQL is not installed")
+public @interface NeedsPostgres {}
