@@ -1,6 +1,6 @@
 package io.leasehold.etcd;
-import static io.leasehold.testing.Waits.awaitFailure;
 
+import static io.leasehold.testing.Waits.awaitFailure;
 import static io.leasehold.testing.Waits.awaitPresent;
 import static io.leasehold.testing.Waits.awaitUntil;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -171,7 +171,9 @@ final class EtcdFaultsIT {
   private static void assertRejected(ClientBuilder builder, String cause) {
     try (Client client = builder.build();
         LeaseProvider leases = EtcdLeases.onAnyVersion(client)) {
-      assertThat(awaitFailure(leases.lease(PRINTER).acquire(Duration.ofHours(1)), TIMEOUT)).isInstanceOf(LeaseUnavailableException.class).hasMessageContaining(cause);
+      assertThat(awaitFailure(leases.lease(PRINTER).acquire(Duration.ofHours(1)), TIMEOUT))
+          .isInstanceOf(LeaseUnavailableException.class)
+          .hasMessageContaining(cause);
     }
   }
 

@@ -1,6 +1,6 @@
 package io.leasehold.etcd;
-import static io.leasehold.testing.Waits.awaitFailure;
 
+import static io.leasehold.testing.Waits.awaitFailure;
 import static io.leasehold.testing.Waits.awaitUntil;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -60,7 +60,9 @@ final class EtcdVersionIT {
       awaitUntil(
           () -> fails(leases.lease(PRINTER.withName("" + attempts.incrementAndGet())).acquire()));
 
-      assertThat(awaitFailure(leases.lease(PRINTER).acquire(Duration.ofHours(1)), TIMEOUT)).isInstanceOf(LeaseUnavailableException.class).hasMessageContainingAll(etcd.name(), installed, "upgrade etcd", "onAnyVersion");
+      assertThat(awaitFailure(leases.lease(PRINTER).acquire(Duration.ofHours(1)), TIMEOUT))
+          .isInstanceOf(LeaseUnavailableException.class)
+          .hasMessageContainingAll(etcd.name(), installed, "upgrade etcd", "onAnyVersion");
       try (LeaseProvider allowed = EtcdLeases.onAnyVersion(client)) {
         assertThat(allowed.lease(PRINTER).acquire()).succeedsWithin(TIMEOUT).isEqualTo(true);
       }

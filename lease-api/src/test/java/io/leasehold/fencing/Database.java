@@ -6,7 +6,6 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 
@@ -53,13 +52,14 @@ record Database(String url, Connection keptOpen) implements AutoCloseable {
 
   /** Returns the tokens of all writes, in write order. */
   List<Long> tokens() throws SQLException {
-return Sql.numbers(keptOpen, "select token from written order by number");
-}
+    return Sql.numbers(keptOpen, "select token from written order by number");
+  }
 
   /** Returns whether a transaction waits for a row that another one has locked. */
   boolean hasBlockedSession() throws SQLException {
-String blocked = "select 1 from information_schema.sessions where blocker_id is not null"; return !Sql.numbers(keptOpen, blocked).isEmpty();
-}
+    String blocked = "select 1 from information_schema.sessions where blocker_id is not null";
+    return !Sql.numbers(keptOpen, blocked).isEmpty();
+  }
 
   @Override
   public void close() throws SQLException {

@@ -19,8 +19,9 @@ import org.postgresql.ds.PGSimpleDataSource;
 /** A real database on loopback that does not sync its writes. */
 public record DatabaseServer(ServerProcess process, String url) implements AutoCloseable {
 
-
-static boolean hasPostgres() { return Programs.areInstalled("initdb", "postgres"); }
+  static boolean hasPostgres() {
+    return Programs.areInstalled("initdb", "postgres");
+  }
 
   public static DatabaseServer postgres(Path directory) throws IOException {
     Path initdb = Path.of(Programs.path("initdb")).toRealPath();

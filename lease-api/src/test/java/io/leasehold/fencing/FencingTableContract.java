@@ -14,7 +14,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
@@ -191,8 +190,8 @@ abstract class FencingTableContract {
   }
 
   private static int total(Connection transaction) throws SQLException {
-return Sql.numbers(transaction, "select total from counter").getFirst().intValue();
-}
+    return Sql.numbers(transaction, "select total from counter").getFirst().intValue();
+  }
 
   private interface Work {
     void run(Connection transaction, int round, int client) throws SQLException;

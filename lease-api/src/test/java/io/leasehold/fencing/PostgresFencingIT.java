@@ -5,7 +5,6 @@ import static io.leasehold.fencing.Sql.numbers;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.leasehold.servers.Programs;
 import io.leasehold.testing.FreePorts;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -15,7 +14,6 @@ import java.sql.SQLException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -30,7 +28,6 @@ final class PostgresFencingIT extends FencingTableContract {
   private static final String ROW_TRIGGER =
       "create or replace trigger limit_idle before update of fencing_token on account"
           + " execute function limit_idle();";
-
 
   @Override
   DatabaseServer start(Path directory) throws IOException {

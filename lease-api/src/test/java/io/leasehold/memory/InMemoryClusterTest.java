@@ -1,6 +1,6 @@
 package io.leasehold.memory;
-import static io.leasehold.testing.Waits.awaitFailure;
 
+import static io.leasehold.testing.Waits.awaitFailure;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -18,7 +18,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
@@ -43,7 +42,6 @@ final class InMemoryClusterTest {
     assertThat(result).as("completed immediately").isDone();
     return result.join();
   }
-
 
   @Test
   void watchForgetsALeaseWhoseEndItHasReported() {

@@ -1,12 +1,15 @@
 package io.leasehold.pekko;
 
+import static io.leasehold.testing.Proxies.proxy;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.fail;
 
 import io.leasehold.Lease;
 import io.leasehold.LeaseLost;
 import io.leasehold.LeaseSettings;
 import io.leasehold.Subscription;
 import io.leasehold.internal.concurrent.Threads;
+import io.leasehold.testing.ForwardingLease;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -128,10 +131,14 @@ final class LossCallbacksTest {
   }
 
   /** A stub lease whose token and losses are set by the test. */
-  private static final class HeldLease implements Lease {
+  private static final class HeldLease extends ForwardingLease {
 
     private final List<Consumer<LeaseLost>> handlers = new ArrayList<>();
     private OptionalLong token = OptionalLong.empty();
+
+    HeldLease() {
+      super(proxy(Lease.class, (_, method, _) -> fail("unexpected call of " + method)));
+    }
 
     void reportLossOf(long lost) {
       LeaseLost event =
@@ -153,31 +160,6 @@ final class LossCallbacksTest {
     @Override
     public LeaseSettings settings() {
       return LeaseSettings.of("printer", "a", Duration.ofSeconds(1));
-    }
-
-    @Override
-    public CompletionStage<Boolean> acquire() {
-      throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public CompletionStage<Boolean> acquire(Duration maxWait) {
-      throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public CompletionStage<Void> release() {
-      throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public boolean checkAlive() {
-      throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public Duration remaining() {
-      throw new UnsupportedOperationException();
     }
   }
 }

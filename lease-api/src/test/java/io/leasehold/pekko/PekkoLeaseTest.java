@@ -4,6 +4,7 @@ import static io.leasehold.pekko.PekkoNodes.A;
 import static io.leasehold.pekko.PekkoNodes.B;
 import static io.leasehold.pekko.PekkoNodes.TTL;
 import static io.leasehold.pekko.PekkoNodes.WAIT;
+import static io.leasehold.testing.Waits.awaitFailure;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -14,8 +15,6 @@ import io.leasehold.time.VirtualTime;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.apache.pekko.ConfigurationException;
 import org.apache.pekko.actor.ActorSystem;
@@ -54,12 +53,7 @@ final class PekkoLeaseTest {
   }
 
   private static Throwable failure(CompletableFuture<?> future) {
-    try {
-      return new AssertionError(
-          "expected a failure, but got " + future.orTimeout(10, TimeUnit.SECONDS).join());
-    } catch (CompletionException failed) {
-      return failed.getCause() == null ? failed : failed.getCause();
-    }
+    return awaitFailure(future, Duration.ofSeconds(10));
   }
 
   // Loading

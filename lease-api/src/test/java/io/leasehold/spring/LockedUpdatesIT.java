@@ -1,13 +1,12 @@
 package io.leasehold.spring;
-import io.leasehold.fencing.NeedsPostgres;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
 import io.leasehold.fencing.DatabaseServer;
+import io.leasehold.fencing.NeedsPostgres;
 import io.leasehold.memory.InMemoryLeases;
-import io.leasehold.servers.Programs;
 import io.leasehold.testing.ExclusiveLock;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,7 +18,6 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Named;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -54,7 +52,6 @@ final class LockedUpdatesIT {
     @Transactional
     void run(Runnable work);
   }
-
 
   @BeforeAll
   static void start(@TempDir Path directory) throws Exception {

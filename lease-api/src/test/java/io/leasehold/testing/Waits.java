@@ -1,14 +1,14 @@
 package io.leasehold.testing;
-import static org.assertj.core.api.Assertions.assertThat;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.CompletableFuture;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
 import org.awaitility.core.ThrowingRunnable;
 
 /** Waits in real time, for at most {@link #LIMIT}. Use Awaitility directly for other options. */
@@ -34,7 +34,10 @@ public final class Waits {
     return await().atMost(LIMIT).until(value, Optional::isPresent).orElseThrow();
   }
 
-/** Asserts that a stage fails within a limit, and returns the cause. */
-public static Throwable awaitFailure(CompletionStage<?> stage, Duration limit) { CompletableFuture<?> future = stage.toCompletableFuture(); assertThat(future).failsWithin(limit).withThrowableOfType(ExecutionException.class); return future.exceptionNow(); }
-
+  /** Asserts that a stage fails within a limit, and returns the cause. */
+  public static Throwable awaitFailure(CompletionStage<?> stage, Duration limit) {
+    CompletableFuture<?> future = stage.toCompletableFuture();
+    assertThat(future).failsWithin(limit).withThrowableOfType(ExecutionException.class);
+    return future.exceptionNow();
+  }
 }

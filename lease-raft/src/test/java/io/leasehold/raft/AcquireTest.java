@@ -245,7 +245,6 @@ final class AcquireTest {
     assertThat(fixture.store.table().lease("too many")).isEmpty();
   }
 
-
   @Test
   void acquireRejectedByTheStoreFailsWithTheReason() {
     ClientFixture small = new ClientFixture(new Limits(100, 100, 1, 100, 100, 100));

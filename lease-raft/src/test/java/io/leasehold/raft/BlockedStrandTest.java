@@ -1,9 +1,9 @@
 package io.leasehold.raft;
-import static io.leasehold.testing.Waits.awaitFailure;
 
 import static io.leasehold.LeaseLost.Reason.CLOSED;
 import static io.leasehold.LeaseLost.Reason.REVOKED;
 import static io.leasehold.LeaseLost.Reason.UNREACHABLE;
+import static io.leasehold.testing.Waits.awaitFailure;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;

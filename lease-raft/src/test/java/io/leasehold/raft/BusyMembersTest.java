@@ -22,9 +22,7 @@ final class BusyMembersTest {
   private final VirtualTime time = members.time;
 
   private Lease held(RemoteLeases client, String name) {
-    Lease lease = client.lease(LeaseSettings.of(name, "a", TTL));
-    assertThat(members.result(lease.acquire())).isTrue();
-    return lease;
+    return members.held(client, name, TTL);
   }
 
   @Test

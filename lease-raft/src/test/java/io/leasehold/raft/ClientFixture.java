@@ -21,7 +21,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
@@ -109,9 +108,10 @@ public final class ClientFixture {
     return lease;
   }
 
-
-/** Returns a handle of owner a for another lease, whose losses are not recorded. */
-public Lease named(String name) { return holder.lease(settings("a").withName(name)); }
+  /** Returns a handle of owner a for another lease, whose losses are not recorded. */
+  public Lease named(String name) {
+    return holder.lease(settings("a").withName(name));
+  }
 
   /** Returns a handle of owner a that holds the lease. */
   public Lease held() {
@@ -150,8 +150,11 @@ public Lease named(String name) { return holder.lease(settings("a").withName(nam
 
   /** Asserts that a stage has failed, and returns the cause. */
   Throwable failure(CompletionStage<?> stage) {
-settle(); CompletableFuture<?> future = stage.toCompletableFuture(); assertThat(future).as("has failed").isCompletedExceptionally(); return future.exceptionNow();
-}
+    settle();
+    CompletableFuture<?> future = stage.toCompletableFuture();
+    assertThat(future).as("has failed").isCompletedExceptionally();
+    return future.exceptionNow();
+  }
 
   boolean isDone(CompletionStage<?> stage) {
     settle();
@@ -176,9 +179,13 @@ settle(); CompletableFuture<?> future = stage.toCompletableFuture(); assertThat(
     return other.does(command).replies().getFirst();
   }
 
-
-/** Makes the contender acquire the lease, and queues the handle behind it. */
-CompletionStage<Boolean> queueBehindOther(Lease lease, Duration maxWait) { otherAcquires(); CompletionStage<Boolean> acquired = lease.acquire(maxWait); settle(); return acquired; }
+  /** Makes the contender acquire the lease, and queues the handle behind it. */
+  CompletionStage<Boolean> queueBehindOther(Lease lease, Duration maxWait) {
+    otherAcquires();
+    CompletionStage<Boolean> acquired = lease.acquire(maxWait);
+    settle();
+    return acquired;
+  }
 
   void otherReleases() {
     HeldLease lease = store.table().lease(PRINTER).orElseThrow();

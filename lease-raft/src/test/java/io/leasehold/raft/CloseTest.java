@@ -110,7 +110,8 @@ final class CloseTest {
    */
   @Test
   void acquireBehindAPendingQueueExitFailsAndLeavesNothingHeld() {
-    Lease lease = fixture.lease("a"); CompletionStage<Boolean> leaving = fixture.queueBehindOther(lease, Duration.ofSeconds(1));
+    Lease lease = fixture.lease("a");
+    CompletionStage<Boolean> leaving = fixture.queueBehindOther(lease, Duration.ofSeconds(1));
     fixture.store.holdProposals();
     fixture.advance(Duration.ofSeconds(1));
     CompletionStage<Boolean> behind = lease.acquire(HOUR);
@@ -128,7 +129,8 @@ final class CloseTest {
 
   @Test
   void waitersFailAndLeaveTheQueue() {
-    Lease lease = fixture.lease("a"); CompletionStage<Boolean> acquired = fixture.queueBehindOther(lease, HOUR);
+    Lease lease = fixture.lease("a");
+    CompletionStage<Boolean> acquired = fixture.queueBehindOther(lease, HOUR);
 
     assertThat(fixture.result(fixture.holder.close())).isTrue();
 
@@ -143,7 +145,8 @@ final class CloseTest {
    */
   @Test
   void waiterWithAnUndeliveredGrantFailsAsIndeterminate() {
-    Lease lease = fixture.lease("a"); CompletionStage<Boolean> acquired = fixture.queueBehindOther(lease, HOUR);
+    Lease lease = fixture.lease("a");
+    CompletionStage<Boolean> acquired = fixture.queueBehindOther(lease, HOUR);
     fixture.store.holdEvents();
     fixture.otherReleases();
 
@@ -157,7 +160,8 @@ final class CloseTest {
 
   @Test
   void waiterGrantedWhileLeavingTheQueueFailsAsIndeterminate() {
-    Lease lease = fixture.lease("a"); CompletionStage<Boolean> acquired = fixture.queueBehindOther(lease, Duration.ofSeconds(1));
+    Lease lease = fixture.lease("a");
+    CompletionStage<Boolean> acquired = fixture.queueBehindOther(lease, Duration.ofSeconds(1));
     fixture.store.holdEvents();
     fixture.store.holdProposals();
     fixture.advance(Duration.ofSeconds(1));

@@ -1,6 +1,6 @@
 package io.leasehold.raft;
-import static io.leasehold.testing.Waits.awaitFailure;
 
+import static io.leasehold.testing.Waits.awaitFailure;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.Lease;
@@ -24,9 +24,7 @@ final class ClusterIdentityTest {
   private final VirtualTime time = members.time;
 
   private Lease held(RemoteLeases client) {
-    Lease lease = client.lease(LeaseSettings.of("nightly", "a", TTL));
-    assertThat(members.result(lease.acquire())).isTrue();
-    return lease;
+    return members.held(client, "nightly", TTL);
   }
 
   private void assertNothingReachedTheOtherCluster() {

@@ -2,6 +2,8 @@ package io.leasehold.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leasehold.Lease;
+import io.leasehold.LeaseSettings;
 import io.leasehold.Subscription;
 import io.leasehold.raft.internal.meters.ClientMetrics;
 import io.leasehold.raft.internal.network.GrpcNetwork;
@@ -149,6 +151,13 @@ final class FakeMembers implements Network {
 
   RemoteTransport transport(RemoteLeasesConfig config, ClientRuntime runtime) {
     return new RemoteTransport(this, runtime, config.remoteSettings("c1"), random);
+  }
+
+  /** Returns a handle of owner a that holds the lease. */
+  Lease held(RemoteLeases client, String name, Duration ttl) {
+    Lease lease = client.lease(LeaseSettings.of(name, "a", ttl));
+    assertThat(result(lease.acquire())).isTrue();
+    return lease;
   }
 
   /** Advances time until a stage completes. */

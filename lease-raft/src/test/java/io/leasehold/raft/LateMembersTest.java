@@ -38,9 +38,7 @@ final class LateMembersTest {
   }
 
   private Lease held(RemoteLeases client) {
-    Lease lease = client.lease(LeaseSettings.of("held", "a", TTL));
-    assertThat(members.result(lease.acquire())).isTrue();
-    return lease;
+    return members.held(client, "held", TTL);
   }
 
   private CompletableFuture<Boolean> acquireInOverload(RemoteLeases client) {

@@ -4,7 +4,6 @@ import io.leasehold.Subscription;
 import io.leasehold.raft.internal.lease.ClientDriver;
 import io.leasehold.store.Member;
 import io.leasehold.store.StoreStatus;
-import io.leasehold.store.TableDigest;
 import io.leasehold.store.WholeTableReading;
 import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.BatchReply;
@@ -24,7 +23,6 @@ import io.leasehold.store.core.StoreState;
 import io.leasehold.store.protocol.ProposeException;
 import io.leasehold.store.protocol.StoreFigures;
 import io.leasehold.time.Ticker;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -302,10 +300,6 @@ public final class ManualStore implements MinimalStore {
   public CompletionStage<Void> removeMember(String id) {
     return membersChange;
   }
-
-
-
-
 
   /** One attempt to send a batch. */
   public final class Proposal {

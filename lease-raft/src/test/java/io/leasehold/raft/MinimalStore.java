@@ -1,8 +1,8 @@
 package io.leasehold.raft;
-import io.leasehold.store.TableDigest;
-import io.leasehold.store.Member;
 
+import io.leasehold.store.Member;
 import io.leasehold.store.PeerRefusal;
+import io.leasehold.store.TableDigest;
 import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.BatchReply;
 import io.leasehold.store.protocol.LeaseStore;
@@ -73,22 +73,33 @@ public interface MinimalStore extends LeaseStore {
   @Override
   default void abort(Throwable cause) {}
 
-@Override
-default CompletionStage<Void> addMember(Member member) { throw new UnsupportedOperationException("this test store does not support administration"); }
+  @Override
+  default CompletionStage<Void> addMember(Member member) {
+    throw new UnsupportedOperationException("this test store does not support administration");
+  }
 
-@Override
-default CompletionStage<Void> removeMember(String id) { throw new UnsupportedOperationException("this test store does not support administration"); }
+  @Override
+  default CompletionStage<Void> removeMember(String id) {
+    throw new UnsupportedOperationException("this test store does not support administration");
+  }
 
-@Override
-default CompletionStage<Boolean> transferLeadership(String to) { throw new UnsupportedOperationException("this test store does not support administration"); }
+  @Override
+  default CompletionStage<Boolean> transferLeadership(String to) {
+    throw new UnsupportedOperationException("this test store does not support administration");
+  }
 
-@Override
-default CompletionStage<Long> snapshot() { throw new UnsupportedOperationException("this test store does not support administration"); }
+  @Override
+  default CompletionStage<Long> snapshot() {
+    throw new UnsupportedOperationException("this test store does not support administration");
+  }
 
-@Override
-default CompletionStage<Long> backup(Path file) { throw new UnsupportedOperationException("this test store does not support administration"); }
+  @Override
+  default CompletionStage<Long> backup(Path file) {
+    throw new UnsupportedOperationException("this test store does not support administration");
+  }
 
-@Override
-default CompletionStage<TableDigest> digestAt(long index) { throw new UnsupportedOperationException("this test store does not support administration"); }
-
+  @Override
+  default CompletionStage<TableDigest> digestAt(long index) {
+    throw new UnsupportedOperationException("this test store does not support administration");
+  }
 }

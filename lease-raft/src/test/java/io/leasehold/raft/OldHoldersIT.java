@@ -1,6 +1,6 @@
 package io.leasehold.raft;
-import static io.leasehold.testing.Waits.awaitFailure;
 
+import static io.leasehold.testing.Waits.awaitFailure;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.awaitility.Awaitility.await;
@@ -138,6 +138,8 @@ final class OldHoldersIT {
   }
 
   private static void assertRejected(CompletionStage<?> acquire) {
-    assertThat(awaitFailure(acquire, LIMIT)).isInstanceOf(LeaseUnavailableException.class).hasMessageContaining(WAITING);
+    assertThat(awaitFailure(acquire, LIMIT))
+        .isInstanceOf(LeaseUnavailableException.class)
+        .hasMessageContaining(WAITING);
   }
 }

@@ -1,7 +1,7 @@
 package io.leasehold.raft;
-import static io.leasehold.testing.Waits.awaitFailure;
 
 import static io.leasehold.raft.ServingCluster.LIMIT;
+import static io.leasehold.testing.Waits.awaitFailure;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
@@ -53,7 +53,8 @@ final class PekkoLimitsIT {
           client,
           system -> {
             for (int decision = 0; decision < 2; decision++) {
-              assertThat(awaitFailure(lease(system, "shop-shard-other-0").acquire(), LIMIT)).hasMessageContaining("client-max-leases");
+              assertThat(awaitFailure(lease(system, "shop-shard-other-0").acquire(), LIMIT))
+                  .hasMessageContaining("client-max-leases");
               assertResolverWins(system);
             }
           });

@@ -1,6 +1,6 @@
 package io.leasehold.raft;
-import static io.leasehold.testing.Waits.awaitFailure;
 
+import static io.leasehold.testing.Waits.awaitFailure;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -71,7 +71,9 @@ final class PublicOptionsIT {
     try (RaftLeases first = RaftLeases.start(config("n1").withCallsMax(2))) {
       List<CompletionStage<Boolean>> accepted = List.of(acquire(first, "a"), acquire(first, "b"));
 
-      assertThat(awaitFailure(acquire(first, "c"), MINUTE)).isInstanceOf(LeaseUnavailableException.class).hasMessageContaining("calls-max");
+      assertThat(awaitFailure(acquire(first, "c"), MINUTE))
+          .isInstanceOf(LeaseUnavailableException.class)
+          .hasMessageContaining("calls-max");
 
       try (RaftLeases second = RaftLeases.start(config("n2"))) {
         accepted.forEach(call -> assertThat(call).succeedsWithin(MINUTE).isEqualTo(true));

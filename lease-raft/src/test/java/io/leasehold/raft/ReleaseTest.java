@@ -198,8 +198,7 @@ final class ReleaseTest {
   @Test
   void releaseBeforeTheAcquireIsSentLeavesTheLeaseFree() {
     fixture.store.holdProposals();
-    CompletionStage<Boolean> ahead =
-        fixture.named("x").acquire();
+    CompletionStage<Boolean> ahead = fixture.named("x").acquire();
     Lease lease = fixture.lease("a");
     CompletionStage<Boolean> acquired = lease.acquire();
     CompletionStage<Void> released = lease.release();
@@ -231,7 +230,8 @@ final class ReleaseTest {
 
   @Test
   void releaseWaitsForAPendingQueueExit() {
-    Lease lease = fixture.lease("a"); CompletionStage<Boolean> acquired = fixture.queueBehindOther(lease, Duration.ofSeconds(1));
+    Lease lease = fixture.lease("a");
+    CompletionStage<Boolean> acquired = fixture.queueBehindOther(lease, Duration.ofSeconds(1));
     fixture.store.holdProposals();
     fixture.advance(Duration.ofSeconds(1));
     fixture.otherReleases();

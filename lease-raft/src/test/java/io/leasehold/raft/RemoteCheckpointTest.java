@@ -38,9 +38,7 @@ final class RemoteCheckpointTest {
   }
 
   private Lease held(RemoteLeases client, String name) {
-    Lease lease = client.lease(LeaseSettings.of(name, "a", TTL));
-    assertThat(members.result(lease.acquire())).isTrue();
-    return lease;
+    return members.held(client, name, TTL);
   }
 
   private static Checkpoint checkpointOf(Lease lease) {

@@ -32,9 +32,7 @@ final class RemoteFailoverTest {
   private int leases;
 
   private Lease held(RemoteLeases client, Duration ttl) {
-    Lease lease = client.lease(LeaseSettings.of("lease-" + leases++, "a", ttl));
-    assertThat(members.result(lease.acquire())).isTrue();
-    return lease;
+    return members.held(client, "lease-" + leases++, ttl);
   }
 
   private List<Lease> fleet(Duration ttl) {

@@ -1,6 +1,6 @@
 package io.leasehold.raft;
-import static io.leasehold.testing.Waits.awaitFailure;
 
+import static io.leasehold.testing.Waits.awaitFailure;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.LeaseEvent;

@@ -1,5 +1,4 @@
 package io.leasehold.raft;
-import io.leasehold.fencing.NeedsPostgres;
 
 import static java.nio.file.StandardOpenOption.APPEND;
 import static java.nio.file.StandardOpenOption.CREATE;
@@ -13,8 +12,8 @@ import com.zaxxer.hikari.HikariDataSource;
 import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
 import io.leasehold.fencing.DatabaseServer;
+import io.leasehold.fencing.NeedsPostgres;
 import io.leasehold.partition.Partitions;
-import io.leasehold.servers.Programs;
 import io.leasehold.singleton.Singleton;
 import io.leasehold.singleton.SingletonContext;
 import io.leasehold.store.ChildJvm;
@@ -33,7 +32,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -75,7 +73,6 @@ final class SigtermIT {
                     kind -> IntStream.rangeClosed(1, PARTS).mapToObj(part -> kind + " " + part))
                 .toList());
   }
-
 
   @Test
   @NeedsPostgres

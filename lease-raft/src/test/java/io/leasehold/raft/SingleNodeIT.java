@@ -1,6 +1,6 @@
 package io.leasehold.raft;
-import static io.leasehold.testing.Waits.awaitFailure;
 
+import static io.leasehold.testing.Waits.awaitFailure;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.LeaseUnavailableException;
@@ -69,7 +69,8 @@ final class SingleNodeIT {
 
       assertThat(report.index()).isPositive();
       assertThat(report).isEqualTo(new BackupReport(report.index(), 1, true, MINUTE));
-      assertThat(awaitFailure(leases.admin().backup(file), MINUTE)).isInstanceOf(LeaseUnavailableException.class);
+      assertThat(awaitFailure(leases.admin().backup(file), MINUTE))
+          .isInstanceOf(LeaseUnavailableException.class);
       assertThat(BackupFile.report(file)).hasValue(report);
       assertThat(lease.checkAlive()).isTrue();
     }

@@ -1,8 +1,8 @@
 package io.leasehold.raft;
-import static io.leasehold.testing.Waits.awaitFailure;
 
 import static io.leasehold.raft.ServingCluster.LIMIT;
 import static io.leasehold.testing.Waits.awaitAsserted;
+import static io.leasehold.testing.Waits.awaitFailure;
 import static io.leasehold.testing.Waits.awaitUntil;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -455,7 +455,9 @@ final class TwoApplicationsIT {
   }
 
   private static void assertDenied(CompletionStage<?> call, String... parts) {
-    assertThat(awaitFailure(call, LIMIT)).isInstanceOf(LeaseDeniedException.class).hasMessageContainingAll(parts);
+    assertThat(awaitFailure(call, LIMIT))
+        .isInstanceOf(LeaseDeniedException.class)
+        .hasMessageContainingAll(parts);
   }
 
   private static RemoteLeasesConfig remote(String identity) {

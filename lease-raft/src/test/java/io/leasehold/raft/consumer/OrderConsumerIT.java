@@ -1,11 +1,10 @@
 package io.leasehold.raft.consumer;
-import io.leasehold.fencing.NeedsPostgres;
 
 import static io.leasehold.raft.consumer.ConsumerProcesses.IDS;
 import static io.leasehold.raft.consumer.OrderDatabase.PARTITIONS;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leasehold.servers.Programs;
+import io.leasehold.fencing.NeedsPostgres;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -16,7 +15,6 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks the manual's consumer by the rows that it writes, while orders keep arriving. */
@@ -26,7 +24,6 @@ final class OrderConsumerIT {
   private ConsumerPage page;
   private OrderDatabase database;
   private ConsumerProcesses consumers;
-
 
   @BeforeEach
   void startDatabase(@TempDir Path data, @TempDir Path work) throws Exception {

@@ -1,5 +1,4 @@
 package io.leasehold.raft.consumer;
-import io.leasehold.fencing.NeedsPostgres;
 
 import static io.leasehold.raft.consumer.ConsumerProcesses.IDS;
 import static io.leasehold.raft.consumer.ReportMain.PAGES;
@@ -8,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.fencing.DatabaseServer;
 import io.leasehold.fencing.FencingPage;
-import io.leasehold.servers.Programs;
+import io.leasehold.fencing.NeedsPostgres;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -26,7 +25,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -42,7 +40,6 @@ final class ReportFaultsIT {
   private final List<Long> interruptedTicks = new ArrayList<>();
   private DatabaseServer database;
   private ConsumerProcesses instances;
-
 
   @BeforeEach
   void startDatabase(@TempDir Path data, @TempDir Path work) throws Exception {

@@ -1,6 +1,6 @@
 package io.leasehold.raft.runtime;
-import static io.leasehold.testing.Waits.awaitFailure;
 
+import static io.leasehold.testing.Waits.awaitFailure;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
@@ -237,7 +237,8 @@ final class BlockedStoreIT {
             return StoreLock.waitsForLogQueue(store(member));
           });
 
-      assertThat(awaitFailure(returns(() -> member.inspector().find("kept")), LIMIT)).isInstanceOf(LeaseException.class);
+      assertThat(awaitFailure(returns(() -> member.inspector().find("kept")), LIMIT))
+          .isInstanceOf(LeaseException.class);
 
       awaitHealth("disk");
       scrape();

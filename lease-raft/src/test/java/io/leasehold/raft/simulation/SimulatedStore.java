@@ -2,9 +2,7 @@ package io.leasehold.raft.simulation;
 
 import io.leasehold.Subscription;
 import io.leasehold.raft.MinimalStore;
-import io.leasehold.store.Member;
 import io.leasehold.store.StoreStatus;
-import io.leasehold.store.TableDigest;
 import io.leasehold.store.WholeTableReading;
 import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.BatchReply;
@@ -17,7 +15,6 @@ import io.leasehold.store.member.replica.Combiner;
 import io.leasehold.store.protocol.ProposeException;
 import io.leasehold.store.protocol.StoreFigures;
 import io.leasehold.store.protocol.codec.BatchCodec;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -179,12 +176,6 @@ final class SimulatedStore implements MinimalStore, Combiner.Log {
   public StoreFigures figures() {
     return StoreFigures.NONE;
   }
-
-
-
-
-
-
 
   /** Reads the current table on each call, like the production implementation. */
   private final class TableReading implements WholeTableReading {

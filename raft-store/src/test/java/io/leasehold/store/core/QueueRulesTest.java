@@ -67,8 +67,7 @@ final class QueueRulesTest {
 
   @Test
   void waitersAreGrantedInArrivalOrder() {
-    Scenario scenario =
-        scenario().with(A, acquire("a", 1)).with(B, queue("b", 1)).with(C, queue("c", 1));
+    Scenario scenario = bWaitsForA().with(C, queue("c", 1));
 
     Outcome first = scenario.send(A, release(1));
     Outcome second = scenario.send(B, release(2));
@@ -82,8 +81,7 @@ final class QueueRulesTest {
 
   @Test
   void handOverIsReportedInTheWaitersNextReply() {
-    Scenario scenario =
-        scenario().with(A, acquire("a", 1)).with(B, queue("b", 1)).with(A, release(1));
+    Scenario scenario = bWaitsForA().with(A, release(1));
 
     Outcome outcome = scenario.send(B);
 
@@ -120,8 +118,7 @@ final class QueueRulesTest {
 
   @Test
   void releaseFreesTheLeaseIfAllWaitersHaveExpired() {
-    Scenario scenario =
-        scenario().with(A, acquire("a", 1)).with(B, queue("b", 1)).at(9_999).with(A);
+    Scenario scenario = bWaitsForA().at(9_999).with(A);
 
     Outcome outcome = scenario.at(10_000).send(A, release(1));
 
@@ -131,8 +128,7 @@ final class QueueRulesTest {
 
   @Test
   void repeatedAcquireKeepsItsQueuePosition() {
-    Scenario scenario =
-        scenario().with(A, acquire("a", 1)).with(B, queue("b", 1)).with(C, queue("c", 1));
+    Scenario scenario = bWaitsForA().with(C, queue("c", 1));
 
     Outcome outcome = scenario.send(B, queue("b", 1));
 
@@ -144,8 +140,7 @@ final class QueueRulesTest {
 
   @Test
   void laterAcquireMovesAWaiterToTheEndOfTheQueue() {
-    Scenario scenario =
-        scenario().with(A, acquire("a", 1)).with(B, queue("b", 1)).with(C, queue("c", 1));
+    Scenario scenario = bWaitsForA().with(C, queue("c", 1));
 
     scenario.with(B, queue("b", 2));
 
@@ -156,7 +151,7 @@ final class QueueRulesTest {
 
   @Test
   void laterNonWaitingAcquireRemovesTheWaiter() {
-    Scenario scenario = scenario().with(A, acquire("a", 1)).with(B, queue("b", 1));
+    Scenario scenario = bWaitsForA();
 
     Outcome outcome = scenario.send(B, acquire("b", 2));
 
@@ -205,8 +200,7 @@ final class QueueRulesTest {
 
   @Test
   void leaveAfterTheGrantReleasesTheLease() {
-    Scenario scenario =
-        scenario().with(A, acquire("a", 1)).with(B, queue("b", 1)).with(A, release(1));
+    Scenario scenario = bWaitsForA().with(A, release(1));
 
     Outcome outcome = scenario.send(B, leave(1));
 
@@ -218,7 +212,7 @@ final class QueueRulesTest {
 
   @Test
   void leaveWithoutAMatchingAcquireHasNoEffect() {
-    Scenario scenario = scenario().with(A, acquire("a", 1)).with(B, queue("b", 1));
+    Scenario scenario = bWaitsForA();
 
     Outcome others = scenario.send(C, leave(1));
     Outcome another = scenario.send(B, leave(2));
@@ -229,6 +223,10 @@ final class QueueRulesTest {
       assertThat(outcome.events()).isEmpty();
     }
     assertThat(queueOf(scenario)).containsExactly(new Waiter(holder(B, "b"), TTL, 1, ""));
+  }
+
+  private static Scenario bWaitsForA() {
+    return scenario().with(A, acquire("a", 1)).with(B, queue("b", 1));
   }
 
   private static List<Waiter> queueOf(Scenario scenario) {

@@ -1,6 +1,6 @@
 package io.leasehold.server.client;
-import static io.leasehold.testing.Waits.awaitFailure;
 
+import static io.leasehold.testing.Waits.awaitFailure;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -56,7 +56,9 @@ final class StalledResponseTest {
   }
 
   private static void assertFailsAfterSilence(CompletableFuture<?> response) {
-    assertThat(awaitFailure(response, WAIT_MAX)).isInstanceOf(NodeCallException.class).hasMessageContaining("sent nothing for");
+    assertThat(awaitFailure(response, WAIT_MAX))
+        .isInstanceOf(NodeCallException.class)
+        .hasMessageContaining("sent nothing for");
   }
 
   private Socket respondInPart(String type) throws IOException {

@@ -1,6 +1,6 @@
 package io.leasehold.server.http;
-import static io.leasehold.testing.Waits.awaitFailure;
 
+import static io.leasehold.testing.Waits.awaitFailure;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -54,7 +54,11 @@ final class BackupOverHttpTest {
               .toList();
 
       // The rejection of the ninth shows that the other eight wait.
-      assertThat(awaitFailure(CompletableFuture.anyOf(requests.toArray(CompletableFuture<?>[]::new)), Duration.ofMinutes(1))).hasMessageContaining("already sending a backup");
+      assertThat(
+              awaitFailure(
+                  CompletableFuture.anyOf(requests.toArray(CompletableFuture<?>[]::new)),
+                  Duration.ofMinutes(1)))
+          .hasMessageContaining("already sending a backup");
       assertThat(spool.toFile().list()).hasSize(1);
     }
 

@@ -1,7 +1,7 @@
 package io.leasehold.server.node;
-import static io.leasehold.testing.Waits.awaitFailure;
 
 import static io.leasehold.server.client.NodeClient.await;
+import static io.leasehold.testing.Waits.awaitFailure;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -255,7 +255,10 @@ final class ServerNodeIT {
               NodeClient.of(member.http()).backup(directory.resolve("http.zip")),
               client.admin().backup(directory.resolve("client.zip")).toCompletableFuture());
 
-      assertThat(awaitFailure(CompletableFuture.anyOf(requests.get(0), requests.get(1)), Duration.ofMinutes(1))).hasMessageContaining("already sending a backup");
+      assertThat(
+              awaitFailure(
+                  CompletableFuture.anyOf(requests.get(0), requests.get(1)), Duration.ofMinutes(1)))
+          .hasMessageContaining("already sending a backup");
       writing.cancel(false);
 
       assertThat(requests)

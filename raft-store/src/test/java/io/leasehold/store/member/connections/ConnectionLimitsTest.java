@@ -21,9 +21,7 @@ final class ConnectionLimitsTest {
 
   @Test
   void excessSilentConnectionsAreEvictedAfterTheGracePeriod() {
-    limits.opened("a", HOST_A);
-    limits.opened("b", HOST_A);
-    limits.opened("c", HOST_A);
+    openFromHostA("a", "b", "c");
     time.advance(GRACE_PERIOD);
 
     assertThat(limits.opened("d", HOST_A)).containsExactly("a");
@@ -35,9 +33,7 @@ final class ConnectionLimitsTest {
 
   @Test
   void connectionThatHasSentDataIsEvictedOnlyAtTheHardLimit() {
-    limits.opened("a", HOST_A);
-    limits.opened("b", HOST_A);
-    limits.opened("c", HOST_A);
+    openFromHostA("a", "b", "c");
     limits.handshakeStarted("a");
     time.advance(GRACE_PERIOD);
 
@@ -48,9 +44,7 @@ final class ConnectionLimitsTest {
 
   @Test
   void connectionInItsGracePeriodIsEvictedOnlyAtTheHardLimit() {
-    limits.opened("a", HOST_A);
-    limits.opened("b", HOST_A);
-    limits.opened("c", HOST_A);
+    openFromHostA("a", "b", "c");
     time.advance(GRACE_PERIOD.minusNanos(1));
 
     assertThat(limits.opened("d", HOST_A)).isEmpty();
@@ -61,9 +55,7 @@ final class ConnectionLimitsTest {
   void identifiedConnectionIsNotEvicted() {
     limits.opened("a", HOST_A);
     assertThat(limits.shown("a")).isTrue();
-    limits.opened("b", HOST_A);
-    limits.opened("c", HOST_A);
-    limits.opened("d", HOST_A);
+    openFromHostA("b", "c", "d");
     time.advance(GRACE_PERIOD);
 
     assertThat(limits.opened("e", HOST_A)).containsExactly("b");
@@ -84,9 +76,7 @@ final class ConnectionLimitsTest {
 
   @Test
   void closedConnectionFreesItsSlot() {
-    limits.opened("a", HOST_A);
-    limits.opened("b", HOST_A);
-    limits.opened("c", HOST_A);
+    openFromHostA("a", "b", "c");
     limits.closed("b", false);
     time.advance(GRACE_PERIOD);
 
@@ -117,10 +107,14 @@ final class ConnectionLimitsTest {
     limits.opened("established", HOST_B);
     limits.shown("established");
     limits.opened("member", HOST_B);
-    limits.opened("a", HOST_A);
-    limits.opened("b", HOST_A);
-    limits.opened("c", HOST_A);
+    openFromHostA("a", "b", "c");
 
     assertThat(limits.opened("d", HOST_A)).containsExactly("a");
+  }
+
+  private void openFromHostA(String... connections) {
+    for (String each : connections) {
+      limits.opened(each, HOST_A);
+    }
   }
 }

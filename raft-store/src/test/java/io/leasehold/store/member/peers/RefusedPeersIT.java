@@ -43,7 +43,6 @@ import java.util.logging.Handler;
 import java.util.logging.LogRecord;
 import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.GroupListRequestProto;
-import org.apache.ratis.proto.RaftProtos.RaftClientReplyProto;
 import org.apache.ratis.proto.RaftProtos.RaftClientRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
@@ -76,7 +75,6 @@ import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslProvider;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -102,7 +100,7 @@ final class RefusedPeersIT {
 
   @TempDir Path root;
   @AutoClose private final RecordedLog logged = RecordedLog.of(RefusalLog.class);
-  private Member member;
+  private final Member member = FreeMembers.named(NODE);
   @AutoClose private StoreNode node;
   private long sequence;
 
@@ -111,11 +109,6 @@ final class RefusedPeersIT {
     certificates = new TestCertificates(certificateFolder).authority("ca");
     first = certificates.node(NODE, "ca");
     second = certificates.node("n2", "ca");
-  }
-
-  @BeforeEach
-  void listen() {
-    member = FreeMembers.named(NODE);
   }
 
   private void startWithPlaintext() {
@@ -191,14 +184,16 @@ final class RefusedPeersIT {
     assertThat(channel.awaitTermination(5, TimeUnit.SECONDS)).isTrue();
   }
 
+  private static PeerInfo ask(ManagedChannel channel) throws Exception {
+    return PeerInfoService.ask(channel, PeerQuestion.PLAIN, Duration.ofSeconds(5))
+        .get(10, TimeUnit.SECONDS);
+  }
+
   private void assertTwoCallsFail(Optional<SslContext> tls) throws Exception {
     for (int i = 0; i < 2; i++) {
       ManagedChannel channel = channel(tls);
       try {
-        assertThatThrownBy(() ->
-                PeerInfoService.ask(channel, PeerQuestion.PLAIN, Duration.ofSeconds(5))
-                    .get(10, TimeUnit.SECONDS))
-            .hasCauseInstanceOf(StatusRuntimeException.class);
+        assertThatThrownBy(() -> ask(channel)).hasCauseInstanceOf(StatusRuntimeException.class);
       } finally {
         close(channel);
       }
@@ -281,9 +276,7 @@ final class RefusedPeersIT {
     long term = node.status().term();
     ManagedChannel channel = channel(tls(second));
     try {
-      PeerInfo asked =
-          PeerInfoService.ask(channel, PeerQuestion.PLAIN, Duration.ofSeconds(5))
-              .get(10, TimeUnit.SECONDS);
+      PeerInfo asked = ask(channel);
       PeerIdentity own = PeerIdentity.of(asked.peer());
       String third =
           new PeerIdentity("n3", own.cluster(), own.beginning(), own.incarnation())
@@ -312,7 +305,7 @@ final class RefusedPeersIT {
     ManagedChannel channel = channel(tls(second));
     try {
       RaftClientProtocolServiceGrpc.newStub(channel)
-          .unordered(new FailureObserver(ended))
+          .unordered(new FailureObserver<>(ended))
           .onNext(RaftClientRequestProto.getDefaultInstance());
 
       assertThat(ended.get(10, TimeUnit.SECONDS))
@@ -334,7 +327,7 @@ final class RefusedPeersIT {
     ManagedChannel channel = channel(Optional.empty());
     try {
       RaftClientProtocolServiceGrpc.newStub(channel)
-          .unordered(new FailureObserver(ended))
+          .unordered(new FailureObserver<>(ended))
           .onNext(
               RaftClientRequestProto.newBuilder()
                   .setWrite(WriteRequestTypeProto.getDefaultInstance())
@@ -354,9 +347,7 @@ final class RefusedPeersIT {
     startWithPlaintext();
     ManagedChannel channel = channel(Optional.empty());
     try {
-      PeerInfo asked =
-          PeerInfoService.ask(channel, PeerQuestion.PLAIN, Duration.ofSeconds(5))
-              .get(10, TimeUnit.SECONDS);
+      PeerInfo asked = ask(channel);
       String self = asked.peer().toString();
       RaftGroupId group = asked.group().orElseThrow().getGroupId();
       var votes = RaftServerProtocolServiceGrpc.newBlockingStub(channel);
@@ -423,7 +414,7 @@ final class RefusedPeersIT {
     ManagedChannel channel = channel(Optional.empty());
     try (GrpcLog grpcLog = GrpcLog.listen()) {
       StreamObserver<RaftClientRequestProto> requests =
-          RaftClientProtocolServiceGrpc.newStub(channel).unordered(new FailureObserver(ended));
+          RaftClientProtocolServiceGrpc.newStub(channel).unordered(new FailureObserver<>(ended));
       RaftClientRequestProto.Builder large = RaftClientRequestProto.newBuilder();
       large
           .getMessageBuilder()
@@ -447,8 +438,7 @@ final class RefusedPeersIT {
     List<ManagedChannel> channels =
         Stream.generate(() -> channel(Optional.empty())).limit(5).toList();
     for (ManagedChannel channel : channels) { // connect first, or writes run on gRPC's threads
-      PeerInfoService.ask(channel, PeerQuestion.PLAIN, Duration.ofSeconds(5))
-          .get(10, TimeUnit.SECONDS);
+      ask(channel);
     }
     AtomicInteger unfinished = new AtomicInteger();
     try (PartialMessages partial = new PartialMessages()) {
@@ -615,20 +605,7 @@ final class RefusedPeersIT {
                 .build(),
             CallOptions.DEFAULT),
         bytes,
-        new StreamObserver<byte[]>() {
-          @Override
-          public void onNext(byte[] reply) {}
-
-          @Override
-          public void onError(Throwable failure) {
-            ended.complete(failure);
-          }
-
-          @Override
-          public void onCompleted() {
-            ended.complete(new IllegalStateException("the call succeeded unexpectedly"));
-          }
-        });
+        new FailureObserver<>(ended));
     return ended.get(10, TimeUnit.SECONDS);
   }
 
@@ -661,11 +638,11 @@ final class RefusedPeersIT {
     }
   }
 
-  private record FailureObserver(CompletableFuture<Throwable> ended)
-      implements StreamObserver<RaftClientReplyProto> {
+  private record FailureObserver<T>(CompletableFuture<Throwable> ended)
+      implements StreamObserver<T> {
 
     @Override
-    public void onNext(RaftClientReplyProto reply) {}
+    public void onNext(T reply) {}
 
     @Override
     public void onError(Throwable failure) {
@@ -673,7 +650,9 @@ final class RefusedPeersIT {
     }
 
     @Override
-    public void onCompleted() {}
+    public void onCompleted() {
+      ended.complete(new IllegalStateException("the call succeeded unexpectedly"));
+    }
   }
 
   @Test

@@ -1,5 +1,4 @@
 package io.leasehold.store.member.ratis;
-import io.leasehold.store.FileTree;
 
 import static io.leasehold.store.StoreAssertions.assertStartFails;
 import static io.leasehold.testing.Proxies.proxy;
@@ -9,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.leasehold.internal.platform.PlatformFiles;
+import io.leasehold.store.FileTree;
 import io.leasehold.store.Member;
 import io.leasehold.store.StoreStartException;
 import io.leasehold.store.config.StoreConfig;
@@ -188,13 +188,21 @@ final class LeaseStateMachineTest {
     Files.writeString(log().resolve("log_0-" + index), "");
   }
 
+  private Path snapshots() {
+    return log().resolveSibling("sm");
+  }
 
-private Path snapshots() { return log().resolveSibling("sm"); }
+  /** Leaves a snapshot of entry 2, which granted a lease. */
+  private void snapshotOfOneLease() {
+    apply(1, open());
+    apply(2, acquire(2, "printer"));
+    snapshot();
+  }
 
-/** Leaves a snapshot of entry 2, which granted a lease. */
-private void snapshotOfOneLease() { apply(1, open()); apply(2, acquire(2, "printer")); snapshot(); }
-
-private void stopAndLoseTheTable() throws IOException { stop(); FileUtils.deleteFully(directory.table()); }
+  private void stopAndLoseTheTable() throws IOException {
+    stop();
+    FileUtils.deleteFully(directory.table());
+  }
 
   private Path log() {
     return directory.raft().resolve(group.getUuid() + "/current");
@@ -741,8 +749,10 @@ private void stopAndLoseTheTable() throws IOException { stop(); FileUtils.delete
   }
 
   private static Path only(Path parent, String name) throws IOException {
-List<Path> found = new FileTree(parent).findAll(name); assertThat(found).hasSize(1); return found.getFirst();
-}
+    List<Path> found = new FileTree(parent).findAll(name);
+    assertThat(found).hasSize(1);
+    return found.getFirst();
+  }
 
   @Test
   void purgedLogWithoutASnapshotIsRejected() throws IOException {
@@ -826,8 +836,8 @@ List<Path> found = new FileTree(parent).findAll(name); assertThat(found).hasSize
   }
 
   private Path tableFileOfTheSnapshot() throws IOException {
-return new FileTree(only(snapshots(), "snapshot.*")).find(".*\\.sst");
-}
+    return new FileTree(only(snapshots(), "snapshot.*")).find(".*\\.sst");
+  }
 
   private List<FileInfo> filesToSend() {
     return requireNonNull(machine.snapshots().getLatestSnapshot()).getFiles();
