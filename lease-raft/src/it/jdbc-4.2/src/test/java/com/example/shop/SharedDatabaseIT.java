@@ -53,9 +53,6 @@ final class SharedDatabaseIT {
     assertThat(Manual.page("jobs.md"))
         .contains(source("main", "ReportJob", "import"))
         .contains(source("main", "ReportService", "import"));
-    assertThat(Path.of("../quickstart/src/test/java/com/example/reports/ReportServiceTest.java"))
-        .content() // jobs.md links to this copy
-        .contains(source("test", "ReportServiceTest", "@SpringBootTest"));
     assertThat(Manual.page("spring.md")).contains(source("main", "OrderConsumer", "import"));
     assertThat(Manual.page("tasks.md")).contains("Partitions.partitionOf(\"customer-17\", 6)");
   }

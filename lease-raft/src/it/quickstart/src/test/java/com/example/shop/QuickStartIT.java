@@ -53,17 +53,6 @@ final class QuickStartIT {
   }
 
   @Test
-  void jobsPagePrintsTheTestedExample() throws IOException {
-    assertThat(Files.readString(DOCS.resolve("jobs.md")))
-        .contains(reportsBlock("ReportJob"), reportsBlock("ReportService"));
-  }
-
-  private static String reportsBlock(String type) throws IOException {
-    String source = Files.readString(Path.of("src/test/java/com/example/reports", type + ".java"));
-    return "```java\n" + source.substring(source.indexOf("import")) + "```";
-  }
-
-  @Test
   void threeMembersARemoteClientAndAFourthInstanceShareTheWork() throws Exception {
     int clientPort = FreePorts.next();
     startServices(clientPort, LocalDate.now(ZoneOffset.UTC));

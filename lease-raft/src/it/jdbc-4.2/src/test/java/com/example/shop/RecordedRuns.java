@@ -1,4 +1,4 @@
-package com.example.reports;
+package com.example.shop;
 
 import static java.util.Objects.requireNonNull;
 

@@ -1,10 +1,18 @@
-package com.example.reports;
+package com.example.shop;
+import io.leasehold.LeaseProvider;
+import io.leasehold.fencing.FencingTable;
+import io.leasehold.spring.FencedTransactions;
+import javax.sql.DataSource;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Import;
+import org.springframework.transaction.PlatformTransactionManager;
 
 import static com.example.support.JavaProcess.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.example.reports.RecordedRuns.Run;
+import com.example.shop.RecordedRuns.Run;
 import com.example.support.Manual;
 import com.example.support.Postgres;
 import io.leasehold.memory.InMemoryCluster;
@@ -37,7 +45,7 @@ import org.springframework.test.context.DynamicPropertySource;
  */
 final class ReportJobIT {
 
-  private static final String EVERY_SECOND = "* * * * * *";
+  private static final String NODE = "n1";
 
   @AutoClose private static Postgres database;
 
@@ -79,10 +87,10 @@ final class ReportJobIT {
     try (var application = start()) {
       Run run = blockedRun(application);
       InMemoryCluster cluster = application.getBean(InMemoryCluster.class);
-      cluster.disconnect(ReportApplication.NODE);
+      cluster.disconnect(NODE);
 
       assertRollsBackOnceCancelled(run);
-      cluster.reconnect(ReportApplication.NODE);
+      cluster.reconnect(NODE);
     }
   }
 
@@ -131,18 +139,30 @@ final class ReportJobIT {
     }
   }
 
-  @Nested
-  final class DocumentedTest extends ReportServiceTest {
-    @DynamicPropertySource
-    static void configure(DynamicPropertyRegistry properties) {
-      properties.add("spring.datasource.url", database::url);
-      properties.add("report.cron", () -> EVERY_SECOND);
+  /** Hosts only the job, on a node that a test can disconnect. No component scan finds it. */
+  @EnableAutoConfiguration
+  @Import({ReportJob.class, ReportService.class})
+  static class Application {
+
+    @Bean
+    InMemoryCluster cluster() {
+      return InMemoryCluster.inRealTime();
+    }
+
+    @Bean
+    LeaseProvider leases(InMemoryCluster cluster) {
+      return cluster.node(NODE);
+    }
+
+    @Bean
+    FencedTransactions fenced(PlatformTransactionManager manager, DataSource database) {
+      return new FencedTransactions(new FencingTable("fencing"), manager, database);
     }
   }
 
   private static ConfigurableApplicationContext start(String... arguments) {
-    return new SpringApplicationBuilder(ReportApplication.class, RecordedRuns.class)
-        .properties("spring.datasource.url=" + database.url(), "report.cron=" + EVERY_SECOND)
+    return new SpringApplicationBuilder(Application.class, RecordedRuns.class)
+        .properties("spring.datasource.url=" + database.url(), "spring.flyway.enabled=false")
         .run(arguments);
   }
 
