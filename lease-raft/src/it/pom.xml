@@ -15,6 +15,7 @@
     <module>async</module>
     <module>conflicts</module>
     <module>modular</module>
+    <module>spring-parent</module>
     <module>boot-4.2</module>
     <module>lifecycle-4.2</module>
     <module>jdbc-4.2</module>

@@ -4,28 +4,13 @@
 
   <parent>
     <groupId>com.example</groupId>
-    <artifactId>consumers</artifactId>
+    <artifactId>spring-parent</artifactId>
     <version>1</version>
+    <relativePath>../spring-parent</relativePath>
   </parent>
 
   <artifactId>billing</artifactId>
   <description>A Spring Boot service with a billing job and an outbox</description>
-
-  <properties>
-    <spring-boot.version>4.2.1</spring-boot.version>
-  </properties>
-
-  <dependencyManagement>
-    <dependencies>
-      <dependency>
-        <groupId>org.springframework.boot</groupId>
-        <artifactId>spring-boot-dependencies</artifactId>
-        <version>${spring-boot.version}</version>
-        <type>pom</type>
-        <scope>import</scope>
-      </dependency>
-    </dependencies>
-  </dependencyManagement>
 
   <dependencies>
     <dependency>
@@ -40,12 +25,6 @@
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter-jdbc</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>com.example</groupId>
-      <artifactId>test-support</artifactId>
-      <version>1</version>
-      <scope>test</scope>
     </dependency>
   </dependencies>
 </project>

@@ -4,8 +4,9 @@
 
   <parent>
     <groupId>com.example</groupId>
-    <artifactId>consumers</artifactId>
+    <artifactId>spring-parent</artifactId>
     <version>1</version>
+    <relativePath>../spring-parent</relativePath>
   </parent>
 
   <artifactId>boot-4.0</artifactId>
@@ -16,28 +17,10 @@
     <spring-boot.version>4.0.0</spring-boot.version>
   </properties>
 
-  <dependencyManagement>
-    <dependencies>
-      <dependency>
-        <groupId>org.springframework.boot</groupId>
-        <artifactId>spring-boot-dependencies</artifactId>
-        <version>${spring-boot.version}</version>
-        <type>pom</type>
-        <scope>import</scope>
-      </dependency>
-    </dependencies>
-  </dependencyManagement>
-
   <dependencies>
     <dependency>
       <groupId>com.example</groupId>
       <artifactId>jdbc-4.2</artifactId>
-      <version>1</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>com.example</groupId>
-      <artifactId>test-support</artifactId>
       <version>1</version>
       <scope>test</scope>
     </dependency>

@@ -4,28 +4,13 @@
 
   <parent>
     <groupId>com.example</groupId>
-    <artifactId>consumers</artifactId>
+    <artifactId>spring-parent</artifactId>
     <version>1</version>
+    <relativePath>../spring-parent</relativePath>
   </parent>
 
   <artifactId>jdbc-4.2</artifactId>
   <description>The manual's job and consumer, with their tests on one database and the pool's idle limit</description>
-
-  <properties>
-    <spring-boot.version>4.2.1</spring-boot.version>
-  </properties>
-
-  <dependencyManagement>
-    <dependencies>
-      <dependency>
-        <groupId>org.springframework.boot</groupId>
-        <artifactId>spring-boot-dependencies</artifactId>
-        <version>${spring-boot.version}</version>
-        <type>pom</type>
-        <scope>import</scope>
-      </dependency>
-    </dependencies>
-  </dependencyManagement>
 
   <dependencies>
     <dependency>
@@ -49,12 +34,6 @@
     <dependency>
       <groupId>org.postgresql</groupId>
       <artifactId>postgresql</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>com.example</groupId>
-      <artifactId>test-support</artifactId>
-      <version>1</version>
-      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>org.junit.platform</groupId>

@@ -4,28 +4,13 @@
 
   <parent>
     <groupId>com.example</groupId>
-    <artifactId>consumers</artifactId>
+    <artifactId>spring-parent</artifactId>
     <version>1</version>
+    <relativePath>../spring-parent</relativePath>
   </parent>
 
   <artifactId>jpa-4.2</artifactId>
   <description>The fenced transactions of docs/spring.md, with Spring Data JPA and Flyway</description>
-
-  <properties>
-    <spring-boot.version>4.2.1</spring-boot.version>
-  </properties>
-
-  <dependencyManagement>
-    <dependencies>
-      <dependency>
-        <groupId>org.springframework.boot</groupId>
-        <artifactId>spring-boot-dependencies</artifactId>
-        <version>${spring-boot.version}</version>
-        <type>pom</type>
-        <scope>import</scope>
-      </dependency>
-    </dependencies>
-  </dependencyManagement>
 
   <dependencies>
     <dependency>
@@ -58,12 +43,6 @@
     <dependency>
       <groupId>org.mariadb.jdbc</groupId>
       <artifactId>mariadb-java-client</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>com.example</groupId>
-      <artifactId>test-support</artifactId>
-      <version>1</version>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -2,7 +2,6 @@ package com.example.shop;
 
 import static java.util.Objects.requireNonNull;
 import static java.util.stream.Collectors.joining;
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.example.support.FreePorts;
@@ -77,11 +76,7 @@ final class Instances implements AutoCloseable {
   }
 
   void awaitStarted(String id) {
-    JavaProcess process = process(id);
-    await("the start of " + id)
-        .atMost(JavaProcess.TIMEOUT.multipliedBy(2))
-        .until(() -> !process.isAlive() || process.output().contains("Started ShopApplication"));
-    assertThat(process).matches(JavaProcess::isAlive);
+    process(id).awaitOutput("Started ShopApplication");
   }
 
   /** Sends SIGTERM to all instances together, and waits for their exit. */

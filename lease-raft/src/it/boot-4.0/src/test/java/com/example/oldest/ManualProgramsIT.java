@@ -1,8 +1,7 @@
 package com.example.oldest;
 
-import static com.example.support.JavaProcess.TIMEOUT;
+import static com.example.support.Waits.awaitAsserted;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import com.example.shop.ShopApplication;
 import com.example.support.FreePorts;
@@ -40,14 +39,12 @@ final class ManualProgramsIT {
               "--leasehold.dir=" + leases,
               "--spring.datasource.url=" + database.url(),
               "--spring.flyway.enabled=false")) {
-        await()
-            .atMost(TIMEOUT)
-            .untilAsserted(() -> {
-              assertThat(database.numbers("select count(*) from reports").getFirst()).isPositive();
-              assertThat(database.numbers("select seq from invoices")).containsExactly(7L);
-              assertThat(shop.getBean("leaseholdHealthIndicator", HealthIndicator.class).health())
-                  .hasFieldOrPropertyWithValue("status", Status.UP);
-            });
+        awaitAsserted(() -> {
+          assertThat(database.numbers("select count(*) from reports").getFirst()).isPositive();
+          assertThat(database.numbers("select seq from invoices")).containsExactly(7L);
+          assertThat(shop.getBean("leaseholdHealthIndicator", HealthIndicator.class).health())
+              .hasFieldOrPropertyWithValue("status", Status.UP);
+        });
 
         FencedLock lock = shop.getBean(LeaseLockRegistry.class).obtain("printer");
         lock.lock();

@@ -1,9 +1,9 @@
 package com.example.shop;
 
+import static com.example.support.Waits.awaitAsserted;
+import static com.example.support.Waits.awaitUntil;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
-import com.example.support.JavaProcess;
 import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
 import io.leasehold.memory.InMemoryLeases;
@@ -35,16 +35,14 @@ final class ShopIT {
   static void start(@TempDir Path directory) throws IOException {
     shop = SingleNode.start(ShopApplication.class, directory);
     Singleton poller = shop.getBean(Singleton.class);
-    await().atMost(JavaProcess.TIMEOUT).until(() -> poller.fencingToken().isPresent());
+    awaitUntil(() -> poller.fencingToken().isPresent());
   }
 
   @Test
   void reportsHealth() {
-    await()
-        .atMost(JavaProcess.TIMEOUT)
-        .untilAsserted(() ->
-            assertThat(actuator("health/leasehold"))
-                .contains("\"status\":\"UP\"", "\"leader\":\"n1\""));
+    awaitAsserted(() ->
+        assertThat(actuator("health/leasehold"))
+            .contains("\"status\":\"UP\"", "\"leader\":\"n1\""));
   }
 
   @Test
@@ -62,13 +60,11 @@ final class ShopIT {
             .start(context -> {})) {
       shop.getBeanFactory().registerSingleton("mail", worker);
 
-      await()
-          .atMost(JavaProcess.TIMEOUT)
-          .untilAsserted(() -> {
-            assertThat(actuator("health/leasehold"))
-                .contains("\"status\":\"UP\"", "unowned partitions: 0-2");
-            assertThat(actuator("leasehold")).contains("\"group\":\"mail\"", "\"unowned\":[0,1,2]");
-          });
+      awaitAsserted(() -> {
+        assertThat(actuator("health/leasehold"))
+            .contains("\"status\":\"UP\"", "unowned partitions: 0-2");
+        assertThat(actuator("leasehold")).contains("\"group\":\"mail\"", "\"unowned\":[0,1,2]");
+      });
     }
   }
 
@@ -119,11 +115,11 @@ final class ShopIT {
     var initiator = new LockRegistryLeaderInitiator(shop.getBean(RenewableLockRegistry.class));
 
     initiator.start();
-    await().atMost(JavaProcess.TIMEOUT).until(() -> initiator.getContext().isLeader());
+    awaitUntil(() -> initiator.getContext().isLeader());
     assertThat(isHeld("locks/leader")).isTrue();
 
     initiator.destroy();
-    await().atMost(JavaProcess.TIMEOUT).until(() -> !isHeld("locks/leader"));
+    awaitUntil(() -> !isHeld("locks/leader"));
   }
 
   @Test

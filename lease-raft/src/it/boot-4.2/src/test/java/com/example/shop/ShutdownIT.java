@@ -1,9 +1,8 @@
 package com.example.shop;
 
+import static com.example.support.Waits.awaitUntil;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
-import com.example.support.JavaProcess;
 import io.leasehold.LeaseSettings;
 import io.leasehold.raft.MemberConfig;
 import io.leasehold.raft.RaftLeases;
@@ -80,7 +79,7 @@ final class ShutdownIT {
       assertThat(application.containsBean("leaseholdHealthIndicator")).isFalse();
       config = application.getBean(MemberConfig.class);
       assertThat(acquire(application.getBean(RaftLeases.class), "idle")).isTrue();
-      await().atMost(JavaProcess.TIMEOUT).until(() -> RUNNING.getCount() == 0);
+      awaitUntil(() -> RUNNING.getCount() == 0);
     }
 
     try (RaftLeases next = RaftLeases.start(config)) {

@@ -1,7 +1,7 @@
 package com.example.client;
 
+import static com.example.support.Waits.awaitAsserted;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import com.example.support.FreePorts;
 import com.example.support.JavaProcess;
@@ -96,9 +96,7 @@ final class PollerIT {
   }
 
   private static Matcher awaitOutput(JavaProcess process, String regex) {
-    await()
-        .atMost(JavaProcess.TIMEOUT)
-        .untilAsserted(() -> assertThat(process.output()).containsPattern(regex));
+    awaitAsserted(() -> assertThat(process.output()).containsPattern(regex));
     Matcher matcher = Pattern.compile(regex).matcher(process.output());
     assertThat(matcher.find()).isTrue();
     return matcher;

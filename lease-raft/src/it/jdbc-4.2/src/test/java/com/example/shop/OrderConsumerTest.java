@@ -1,8 +1,7 @@
 package com.example.shop;
 
-import static com.example.support.JavaProcess.TIMEOUT;
+import static com.example.support.Waits.awaitAsserted;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.leasehold.partition.Partitions;
 import org.junit.jupiter.api.Test;
@@ -21,8 +20,6 @@ class OrderConsumerTest {
     long seq = producer.place(part);
 
     String invoices = "select * from invoices where part = ? and seq = ?";
-    await()
-        .atMost(TIMEOUT)
-        .untilAsserted(() -> assertThat(jdbc.queryForList(invoices, part, seq)).hasSize(1));
+    awaitAsserted(() -> assertThat(jdbc.queryForList(invoices, part, seq)).hasSize(1));
   }
 }

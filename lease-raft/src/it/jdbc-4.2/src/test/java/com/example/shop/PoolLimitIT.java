@@ -1,6 +1,8 @@
 package com.example.shop;
 
 import static com.example.support.JavaProcess.TIMEOUT;
+import static com.example.support.Waits.awaitAsserted;
+import static com.example.support.Waits.awaitUntil;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -110,7 +112,7 @@ final class PoolLimitIT {
     List<String> limit = documentedLimit();
     Future<?> first = threads.submit(() -> start(limit));
     String migrating = "select pid from pg_stat_activity where wait_event = 'PgSleep'";
-    await().atMost(TIMEOUT).until(() -> first.isDone() || !database.numbers(migrating).isEmpty());
+    awaitUntil(() -> first.isDone() || !database.numbers(migrating).isEmpty());
 
     start(limit);
 
@@ -204,9 +206,6 @@ final class PoolLimitIT {
     String invoices =
         "select count(invoices.seq) from orders left join invoices using (part, seq)"
             + " group by part, seq";
-    await()
-        .atMost(TIMEOUT)
-        .untilAsserted(
-            () -> assertThat(database.numbers(invoices)).hasSize(orders).containsOnly(1L));
+    awaitAsserted(() -> assertThat(database.numbers(invoices)).hasSize(orders).containsOnly(1L));
   }
 }

@@ -1,22 +1,17 @@
 package com.example.shop;
-import io.leasehold.LeaseProvider;
-import io.leasehold.fencing.FencingTable;
-import io.leasehold.spring.FencedTransactions;
-import javax.sql.DataSource;
-import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
-import org.springframework.context.annotation.Bean;
-import org.springframework.context.annotation.Import;
-import org.springframework.transaction.PlatformTransactionManager;
 
 import static com.example.support.JavaProcess.TIMEOUT;
+import static com.example.support.Waits.awaitUntil;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import com.example.shop.RecordedRuns.Run;
 import com.example.support.Manual;
 import com.example.support.Postgres;
+import io.leasehold.LeaseProvider;
+import io.leasehold.fencing.FencingTable;
 import io.leasehold.memory.InMemoryCluster;
 import io.leasehold.singleton.Singleton;
+import io.leasehold.spring.FencedTransactions;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -25,18 +20,20 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import javax.sql.DataSource;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.test.context.DynamicPropertyRegistry;
-import org.springframework.test.context.DynamicPropertySource;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Import;
+import org.springframework.transaction.PlatformTransactionManager;
 
 /**
  * Runs the example against a real PostgreSQL, and cancels it while one insert waits for a lock.
@@ -114,7 +111,7 @@ final class ReportJobIT {
       Run run = blockedRun(application);
       Singleton job = application.getBean(Singleton.class);
       var closed = CompletableFuture.runAsync(application::close);
-      await().atMost(TIMEOUT).until(() -> !job.isStarted());
+      awaitUntil(() -> !job.isStarted());
 
       assertThat(pagesAfterUnblocking(run)).containsExactlyInAnyOrder(1L, 2L, 3L);
       assertThat(closed).succeedsWithin(TIMEOUT);
@@ -126,7 +123,7 @@ final class ReportJobIT {
     database.execute("insert into fencing values ('report', " + Long.MAX_VALUE + ")");
     try (var application = start()) {
       Singleton job = application.getBean(Singleton.class);
-      await().atMost(TIMEOUT).until(() -> job.statistics().finishedRuns() > 0);
+      awaitUntil(() -> job.statistics().finishedRuns() > 0);
 
       assertThat(database.numbers("select page from reports")).isEmpty();
     }
@@ -174,12 +171,12 @@ final class ReportJobIT {
 
   private static Run blockedRun(ConfigurableApplicationContext application) {
     String waiters = "select pid from pg_locks where locktype = 'advisory' and not granted";
-    await().atMost(TIMEOUT).until(() -> !database.numbers(waiters).isEmpty());
+    awaitUntil(() -> !database.numbers(waiters).isEmpty());
     return application.getBean(RecordedRuns.class).latest();
   }
 
   private void assertRollsBackOnceCancelled(Run run) throws SQLException {
-    await().atMost(TIMEOUT).until(run.context()::isCancelled);
+    awaitUntil(run.context()::isCancelled);
     assertThat(pagesAfterUnblocking(run)).isEmpty();
   }
 

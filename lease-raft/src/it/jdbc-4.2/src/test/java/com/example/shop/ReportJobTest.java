@@ -1,8 +1,7 @@
 package com.example.shop;
 
-import static com.example.support.JavaProcess.TIMEOUT;
+import static com.example.support.Waits.awaitAsserted;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
@@ -19,8 +18,6 @@ class ReportJobTest {
     String pages = "select * from reports";
     int before = jdbc.queryForList(pages).size();
 
-    await()
-        .atMost(TIMEOUT)
-        .untilAsserted(() -> assertThat(jdbc.queryForList(pages)).hasSizeGreaterThan(before));
+    awaitAsserted(() -> assertThat(jdbc.queryForList(pages)).hasSizeGreaterThan(before));
   }
 }

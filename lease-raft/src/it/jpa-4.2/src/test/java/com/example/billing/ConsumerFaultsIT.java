@@ -1,6 +1,7 @@
 package com.example.billing;
 
 import static com.example.support.JavaProcess.TIMEOUT;
+import static com.example.support.Waits.awaitAsserted;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -93,10 +94,8 @@ final class ConsumerFaultsIT {
     awaitAllInvoices(); // so a successor has resumed during the pause
     int printed = paused.output().length();
     paused.signal("CONT");
-    await()
-        .atMost(TIMEOUT)
-        .untilAsserted(
-            () -> assertThat(paused.output().substring(printed)).contains("orders/partitions/0"));
+    awaitAsserted(
+        () -> assertThat(paused.output().substring(printed)).contains("orders/partitions/0"));
 
     insideABatch(JavaProcess::kill);
     awaitAllInvoices();
@@ -124,14 +123,7 @@ final class ConsumerFaultsIT {
               "--spring.profiles.active=" + profile,
               migrations));
     }
-    for (JavaProcess instance : instances) {
-      await()
-          .atMost(TIMEOUT.multipliedBy(2))
-          .failFast(() -> {
-            assertThat(instance).matches(JavaProcess::isAlive);
-          })
-          .untilAsserted(() -> assertThat(instance.output()).contains("Started Billing"));
-    }
+    instances.forEach(instance -> instance.awaitOutput("Started Billing"));
   }
 
   /** Adds orders, and injects a fault into the instance that has written half of a batch. */
@@ -155,12 +147,10 @@ final class ConsumerFaultsIT {
 
   private void awaitAllInvoices() throws SQLException {
     String finished = "select count(*) from checkpoints where seq = " + ordersPerPartition;
-    await()
-        .atMost(TIMEOUT)
-        .untilAsserted(() ->
-            assertThat(database.numbers(finished))
-                .as(() -> instances.stream().map(JavaProcess::toString).collect(joining("\n")))
-                .containsExactly((long) PARTITIONS));
+    awaitAsserted(() ->
+        assertThat(database.numbers(finished))
+            .as(() -> instances.stream().map(JavaProcess::toString).collect(joining("\n")))
+            .containsExactly((long) PARTITIONS));
     assertThat(database.numbers("select count(distinct (part, seq)) from invoices"))
         .containsExactly(PARTITIONS * ordersPerPartition);
   }

@@ -1,11 +1,10 @@
 package com.example.billing;
 
+import static com.example.support.Waits.awaitUntil;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
-import static org.awaitility.Awaitility.await;
 
-import com.example.support.JavaProcess;
 import com.example.support.Manual;
 import com.example.support.Postgres;
 import com.zaxxer.hikari.HikariDataSource;
@@ -251,7 +250,7 @@ final class JpaCommitIT {
     FencedTransactions.Work<Long, RuntimeException> work =
         () -> {
           long deposited = deposit();
-          await().atMost(JavaProcess.TIMEOUT).until(() -> database.numbers(sessions).isEmpty());
+          awaitUntil(() -> database.numbers(sessions).isEmpty());
           return deposited;
         };
 

@@ -1,9 +1,9 @@
 package com.example.cancellation;
 
 import static com.example.support.JavaProcess.TIMEOUT;
+import static com.example.support.Waits.awaitUntil;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
-import static org.awaitility.Awaitility.await;
 
 import com.example.support.Postgres;
 import io.leasehold.LeaseProvider;
@@ -256,7 +256,7 @@ final class CancelledTransactionIT {
     }
 
     SingletonContext awaitTransaction() {
-      await().atMost(TIMEOUT).until(open::isDone);
+      awaitUntil(open::isDone);
       return open.join();
     }
   }

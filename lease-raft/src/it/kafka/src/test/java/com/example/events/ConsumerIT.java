@@ -1,9 +1,10 @@
 package com.example.events;
 
+import static com.example.support.Waits.awaitAsserted;
+import static com.example.support.Waits.awaitUntil;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import com.example.support.JavaProcess;
 import io.leasehold.LeaseProvider;
@@ -54,9 +55,7 @@ final class ConsumerIT {
   }
 
   private void awaitHandled(List<String> values) {
-    await()
-        .atMost(JavaProcess.TIMEOUT)
-        .untilAsserted(() -> assertThat(List.copyOf(handled)).containsAll(values));
+    awaitAsserted(() -> assertThat(List.copyOf(handled)).containsAll(values));
   }
 
   /** The manual's consumer. Each test leaves the topic consumed and committed. */
@@ -69,7 +68,7 @@ final class ConsumerIT {
         Partitions first = startWorker(leases, "a");
         appendToAllPartitionsAndAwait("before ");
         Partitions second = startWorker(leases, "b");
-        await().atMost(JavaProcess.TIMEOUT).until(() -> second.owned().size() == 3);
+        awaitUntil(() -> second.owned().size() == 3);
         appendToAllPartitionsAndAwait("moved ");
         finish(first.shutdown());
         appendToAllPartitionsAndAwait("stopped ");
@@ -200,9 +199,7 @@ final class ConsumerIT {
 
       inRecord55.await();
       Partitions second = worker("b").priority(1).start(context -> consume("move", context, true));
-      await()
-          .atMost(JavaProcess.TIMEOUT)
-          .until(() -> first.owned().isEmpty() && !second.owned().isEmpty());
+      awaitUntil(() -> first.owned().isEmpty() && !second.owned().isEmpty());
 
       assertThat(handledAtTheEndOf("move")).isEqualTo(values);
     }

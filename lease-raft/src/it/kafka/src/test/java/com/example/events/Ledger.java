@@ -1,8 +1,7 @@
 package com.example.events;
 
-import static org.awaitility.Awaitility.await;
+import static com.example.support.Waits.awaitUntil;
 
-import com.example.support.JavaProcess;
 import com.example.support.Manual;
 import com.example.support.Postgres;
 import java.io.IOException;
@@ -62,7 +61,7 @@ final class Ledger {
 
   void awaitBlocked() {
     String waiting = "select pid from pg_locks where locktype = 'advisory' and not granted";
-    await().atMost(JavaProcess.TIMEOUT).until(() -> !postgres.numbers(waiting).isEmpty());
+    awaitUntil(() -> !postgres.numbers(waiting).isEmpty());
   }
 
   /** Copies all tables, like a standby that then stops replicating. */

@@ -1,10 +1,11 @@
 package com.example.events;
 
+import static com.example.support.Waits.awaitAsserted;
+import static com.example.support.Waits.awaitUntil;
 import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import com.example.support.FreePorts;
 import com.example.support.JavaProcess;
@@ -127,10 +128,8 @@ final class LedgerIT {
 
       int paused = holder.output().length();
       holder.signal("CONT");
-      await()
-          .atMost(JavaProcess.TIMEOUT)
-          .untilAsserted(
-              () -> assertThat(holder.output().substring(paused)).contains("Partition 0 failed"));
+      awaitAsserted(
+          () -> assertThat(holder.output().substring(paused)).contains("Partition 0 failed"));
       stop(successor);
 
       try (Connection _ = ledger.blockAt(last + 150)) {
@@ -191,7 +190,7 @@ final class LedgerIT {
       marker = producer.send(new ProducerRecord<>("events", 0, "key", "-1")).get().offset() + 1;
       producer.abortTransaction();
     }
-    await().atMost(JavaProcess.TIMEOUT).until(() -> ledger.checkpoint(0) > marker);
+    awaitUntil(() -> ledger.checkpoint(0) > marker);
     stop(first);
     deleteRecords();
 
@@ -287,12 +286,10 @@ final class LedgerIT {
   }
 
   private static void assertEachEventOnceAndInOrder() {
-    await()
-        .atMost(JavaProcess.TIMEOUT)
-        .untilAsserted(() -> {
-          for (int part = 0; part < PARTITIONS; part++) {
-            assertThat(ledger.events(part)).isEqualTo(EVENTS.get(part));
-          }
-        });
+    awaitAsserted(() -> {
+      for (int part = 0; part < PARTITIONS; part++) {
+        assertThat(ledger.events(part)).isEqualTo(EVENTS.get(part));
+      }
+    });
   }
 }

@@ -1,5 +1,6 @@
 package com.example.events;
 
+import static com.example.support.Waits.awaitAsserted;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -247,9 +248,7 @@ final class RelayIT {
                 throw e;
               }
             }));
-    await()
-        .atMost(JavaProcess.TIMEOUT)
-        .untilAsserted(() -> assertThat(failures.toString()).contains(message));
+    awaitAsserted(() -> assertThat(failures.toString()).contains(message));
   }
 
   /** Starts the only relay, in a child JVM, with three batches to publish. */

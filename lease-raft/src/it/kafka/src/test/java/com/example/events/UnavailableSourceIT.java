@@ -1,11 +1,12 @@
 package com.example.events;
 
+import static com.example.support.Waits.awaitAsserted;
+import static com.example.support.Waits.awaitUntil;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.catchThrowable;
-import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import com.example.support.JavaProcess;
@@ -66,7 +67,7 @@ final class UnavailableSourceIT {
     }
     leases.close();
     admin.deleteTopics(topics()).all().get();
-    await().atMost(JavaProcess.TIMEOUT).until(() -> topics().isEmpty());
+    awaitUntil(() -> topics().isEmpty());
     postgres.execute("truncate fencing, ledger, ledger_checkpoints");
   }
 
@@ -141,14 +142,12 @@ final class UnavailableSourceIT {
     }
     awaitEqualShares();
     appendToAll("1");
-    await().atMost(JavaProcess.TIMEOUT).until(() -> handled.size() == PARTITIONS);
+    awaitUntil(() -> handled.size() == PARTITIONS);
 
     broker.link().cutAt(UnavailableSourceIT::isForALeader);
     appendBeyondPendingFetches();
 
-    await()
-        .atMost(JavaProcess.TIMEOUT)
-        .untilAsserted(() -> assertThat(handled).hasSize(3 * PARTITIONS));
+    awaitAsserted(() -> assertThat(handled).hasSize(3 * PARTITIONS));
     assertThat(workers.get(0).statistics().taskFailures()).isPositive();
   }
 
@@ -179,9 +178,7 @@ final class UnavailableSourceIT {
   }
 
   private void awaitEqualShares() {
-    await()
-        .atMost(JavaProcess.TIMEOUT)
-        .until(() -> workers.stream().allMatch(it -> it.owned().size() == PARTITIONS / 2));
+    awaitUntil(() -> workers.stream().allMatch(it -> it.owned().size() == PARTITIONS / 2));
   }
 
   private static void appendToAll(String value) throws Exception {
@@ -197,13 +194,11 @@ final class UnavailableSourceIT {
   }
 
   private static void awaitInLedger(List<Long> events) {
-    await()
-        .atMost(JavaProcess.TIMEOUT)
-        .untilAsserted(() -> {
-          for (int part = 0; part < PARTITIONS; part++) {
-            assertThat(ledger.events(part)).as("partition %s", part).isEqualTo(events);
-          }
-        });
+    awaitAsserted(() -> {
+      for (int part = 0; part < PARTITIONS; part++) {
+        assertThat(ledger.events(part)).as("partition %s", part).isEqualTo(events);
+      }
+    });
   }
 
   private static Set<String> topics() throws Exception {

@@ -1,7 +1,7 @@
 package com.example.mail;
 
+import static com.example.support.Waits.awaitAsserted;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.abort;
 
 import com.example.support.FreePorts;
@@ -25,9 +25,7 @@ final class CheckpointIT {
     Path log = directory.resolve("redis.log");
     Process redis = startRedis(redisPort, log);
     try {
-      await()
-          .atMost(JavaProcess.TIMEOUT)
-          .untilAsserted(() -> assertThat(Files.readString(log)).contains("Ready to accept"));
+      awaitAsserted(() -> assertThat(Files.readString(log)).contains("Ready to accept"));
 
       try (JavaProcess first = start("-Dspring.aot.enabled=true", raftPort, redisPort)) {
         assertThat(awaitTasks(first)).allMatch(line -> line.endsWith("from start"));
@@ -50,15 +48,8 @@ final class CheckpointIT {
    * only once, so it runs only if the lock was free at the start.
    */
   private static List<String> awaitTasks(JavaProcess application) {
-    await()
-        .atMost(JavaProcess.TIMEOUT)
-        .failFast(() -> {
-          assertThat(application).matches(JavaProcess::isAlive);
-        })
-        .untilAsserted(() -> {
-          assertThat(application.output()).contains("Running export", "Started MailApplication");
-          assertThat(tasks(application)).as("%s", application).hasSize(7);
-        });
+    application.awaitOutput("Running export", "Started MailApplication");
+    awaitAsserted(() -> assertThat(tasks(application)).as("%s", application).hasSize(7));
     return tasks(application);
   }
 

@@ -1,8 +1,9 @@
 package com.example.mail;
 
+import static com.example.support.Waits.awaitAsserted;
+import static com.example.support.Waits.awaitUntil;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import com.example.mail.EventAppender.Event;
 import com.example.support.JavaProcess;
@@ -97,7 +98,7 @@ final class RedisScriptIT {
       Singleton task =
           Singleton.builder(leases, LeaseSettings.of("events", "a", Duration.ofMinutes(2)))
               .start(new EventAppender(redis, script, source));
-      await().atMost(JavaProcess.TIMEOUT).until(() -> positionAfterLoss.get() == last);
+      awaitUntil(() -> positionAfterLoss.get() == last);
       task.shutdown().toCompletableFuture().get(JavaProcess.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 
@@ -177,11 +178,9 @@ final class RedisScriptIT {
       RedisCommands<String, String> commands = killed.commands();
       call(commands, FORMER, "1", "e1", "0");
       commands.configSet("appendonly", "yes");
-      await()
-          .atMost(JavaProcess.TIMEOUT)
-          .untilAsserted(() ->
-              assertThat(commands.info("persistence"))
-                  .contains("aof_rewrite_in_progress:0", "aof_rewrite_scheduled:0"));
+      awaitAsserted(() ->
+          assertThat(commands.info("persistence"))
+              .contains("aof_rewrite_in_progress:0", "aof_rewrite_scheduled:0"));
     }
 
     try (RedisServer restarted = RedisServer.start(directory, advisedSettings())) {

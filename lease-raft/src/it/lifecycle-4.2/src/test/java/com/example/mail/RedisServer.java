@@ -1,11 +1,10 @@
 package com.example.mail;
 
+import static com.example.support.Waits.awaitAsserted;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.abort;
 
 import com.example.support.FreePorts;
-import com.example.support.JavaProcess;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.api.sync.RedisCommands;
 import java.io.IOException;
@@ -26,9 +25,7 @@ record RedisServer(Process process, RedisClient client, RedisCommands<String, St
         "bind 127.0.0.1\nport " + port + "\nsave \"\"\n" + String.join("\n", settings));
     Process process = launch(directory, log);
     try {
-      await()
-          .atMost(JavaProcess.TIMEOUT)
-          .untilAsserted(() -> assertThat(Files.readString(log)).contains("Ready to accept"));
+      awaitAsserted(() -> assertThat(Files.readString(log)).contains("Ready to accept"));
       RedisClient client = RedisClient.create("redis://127.0.0.1:" + port);
       return new RedisServer(process, client, client.connect().sync());
     } catch (RuntimeException e) {

@@ -1,8 +1,8 @@
 package com.example.shop;
 
+import static com.example.support.Waits.awaitAsserted;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import com.example.support.FreePorts;
 import com.example.support.JavaProcess;
@@ -79,9 +79,7 @@ final class FencedShops implements AutoCloseable {
   /** Sends SIGTERM to the job's holder during its next run, restarts it, and returns that tick. */
   Instant restartHolderDuringRun() throws IOException, InterruptedException {
     Files.createFile(directory.resolve(FencedReport.PAUSE_FILE));
-    await()
-        .atMost(JavaProcess.TIMEOUT)
-        .untilAsserted(() -> assertThat(pausedRun()).as(this::output).isPresent());
+    awaitAsserted(() -> assertThat(pausedRun()).as(this::output).isPresent());
     PausedRun run = pausedRun().orElseThrow();
     run.process().terminate();
     start(run.id());
@@ -114,13 +112,7 @@ final class FencedShops implements AutoCloseable {
 
   private void awaitReady() {
     for (JavaProcess shop : running.values()) {
-      await()
-          .atMost(JavaProcess.TIMEOUT)
-          .failFast(() -> {
-            assertThat(shop).matches(JavaProcess::isAlive);
-          })
-          .untilAsserted(
-              () -> assertThat(shop.output()).contains("Started ShopApplication", "Consuming"));
+      shop.awaitOutput("Started ShopApplication", "Consuming");
     }
   }
 

@@ -1,7 +1,7 @@
 package com.example.shop;
 
+import static com.example.support.Waits.awaitAsserted;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import com.example.support.FreePorts;
 import com.example.support.JavaProcess;
@@ -56,17 +56,13 @@ final class QuickStartIT {
   void threeMembersARemoteClientAndAFourthInstanceShareTheWork() throws Exception {
     int clientPort = FreePorts.next();
     startServices(clientPort, LocalDate.now(ZoneOffset.UTC));
-    await()
-        .atMost(JavaProcess.TIMEOUT)
-        .untilAsserted(() -> {
-          assertThat(owners()).hasSize(6).containsValues(started.toArray(JavaProcess[]::new));
-          assertThat(started).anyMatch(service -> REPORT.matcher(service.output()).find());
-        });
+    awaitAsserted(() -> {
+      assertThat(owners()).hasSize(6).containsValues(started.toArray(JavaProcess[]::new));
+      assertThat(started).anyMatch(service -> REPORT.matcher(service.output()).find());
+    });
 
     JavaProcess client = startDocumentedClient(clientPort);
-    await()
-        .atMost(JavaProcess.TIMEOUT)
-        .untilAsserted(() -> assertThat(owners()).containsValue(client));
+    awaitAsserted(() -> assertThat(owners()).containsValue(client));
 
     JavaProcess fourth =
         JavaProcess.start(
@@ -76,28 +72,22 @@ final class QuickStartIT {
             "--leasehold.id=n4",
             "--leasehold.connect=127.0.0.1:" + clientPort);
     started.add(fourth);
-    await()
-        .atMost(JavaProcess.TIMEOUT)
-        .untilAsserted(() -> assertThat(owners()).containsValue(fourth));
+    awaitAsserted(() -> assertThat(owners()).containsValue(fourth));
 
     JavaProcess stopped = started.get(2);
     stopped.terminate();
     assertThat(stopped.output()).containsOnlyOnce("leaving the group");
-    await()
-        .atMost(JavaProcess.TIMEOUT)
-        .untilAsserted(() -> assertThat(owners()).hasSize(6).doesNotContainValue(stopped));
+    awaitAsserted(() -> assertThat(owners()).hasSize(6).doesNotContainValue(stopped));
   }
 
   @Test
   void emptyVolumesFormNoClusterAfterTheDateOfTheFirstStart() throws Exception {
     startServices(FreePorts.next(), LocalDate.now(ZoneOffset.UTC).minusDays(2));
 
-    await()
-        .atMost(JavaProcess.TIMEOUT)
-        .untilAsserted(() ->
-            assertThat(started)
-                .map(JavaProcess::output)
-                .allMatch(output -> output.matches("(?s).*no listed member.*has passed.*")));
+    awaitAsserted(() ->
+        assertThat(started)
+            .map(JavaProcess::output)
+            .allMatch(output -> output.matches("(?s).*no listed member.*has passed.*")));
     assertThat(owners()).isEmpty();
   }
 
@@ -110,10 +100,8 @@ final class QuickStartIT {
 
     started.add(JavaProcess.start(directory, "-jar", JAR, "--spring.config.location=" + file));
 
-    await()
-        .atMost(JavaProcess.TIMEOUT)
-        .untilAsserted(
-            () -> assertThat(started.getFirst().output()).contains("date 2026-03-31 has passed"));
+    awaitAsserted(
+        () -> assertThat(started.getFirst().output()).contains("date 2026-03-31 has passed"));
   }
 
   @SuppressWarnings({"unchecked", "NullAway"}) // the Compose format fixes these keys and types

@@ -1,9 +1,8 @@
 package com.example.shop;
 
+import static com.example.support.Waits.awaitAsserted;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
-import com.example.support.JavaProcess;
 import com.example.support.Postgres;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -83,10 +82,8 @@ final class RollingRestartIT {
         signalled.add(shops.restartHolderDuringRun());
       }
       Instant last = Collections.max(signalled);
-      await()
-          .atMost(JavaProcess.TIMEOUT)
-          .untilAsserted(
-              () -> assertThat(finished(database)).as(shops::output).anyMatch(last::isBefore));
+      awaitAsserted(
+          () -> assertThat(finished(database)).as(shops::output).anyMatch(last::isBefore));
 
       List<Long> tokens = database.numbers("select token from reports order by id");
       assertThat(tokens).isSorted();

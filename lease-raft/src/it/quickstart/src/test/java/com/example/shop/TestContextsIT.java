@@ -1,9 +1,8 @@
 package com.example.shop;
 
+import static com.example.support.Waits.awaitAsserted;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
-import com.example.support.JavaProcess;
 import io.leasehold.LeaseProvider;
 import io.leasehold.memory.InMemoryLeases;
 import io.leasehold.partition.Partitions;
@@ -32,11 +31,7 @@ final class TestContextsIT {
   private static void assertRunsInMemory(ApplicationContext context) {
     assertThat(context.getBean(LeaseProvider.class)).isInstanceOf(InMemoryLeases.class);
     Singleton report = context.getBean(Singleton.class);
-    await()
-        .atMost(JavaProcess.TIMEOUT)
-        .untilAsserted(() -> assertThat(report.statistics().lastSuccess()).isPresent());
-    await()
-        .atMost(JavaProcess.TIMEOUT)
-        .untilAsserted(() -> assertThat(context.getBean(Partitions.class).owned()).hasSize(6));
+    awaitAsserted(() -> assertThat(report.statistics().lastSuccess()).isPresent());
+    awaitAsserted(() -> assertThat(context.getBean(Partitions.class).owned()).hasSize(6));
   }
 }

@@ -2,8 +2,6 @@ package com.example.billing;
 
 import static java.util.Objects.requireNonNull;
 import static java.util.stream.Collectors.joining;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import com.example.support.FreePorts;
 import com.example.support.JavaProcess;
@@ -87,11 +85,7 @@ final class Instances implements AutoCloseable {
   }
 
   private void awaitStarted(String id) {
-    JavaProcess process = process(id);
-    await()
-        .atMost(JavaProcess.TIMEOUT.multipliedBy(2))
-        .until(() -> !process.isAlive() || process.output().contains("Started BillingApplication"));
-    assertThat(process).matches(JavaProcess::isAlive);
+    process(id).awaitOutput("Started BillingApplication");
   }
 
   JavaProcess process(String id) {

@@ -1,6 +1,8 @@
 package com.example.support;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -69,6 +71,16 @@ public final class JavaProcess implements AutoCloseable {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  /** Waits until the output has all these texts. Fails as soon as the process exits. */
+  public void awaitOutput(String... texts) {
+    await()
+        .atMost(TIMEOUT.multipliedBy(2))
+        .failFast(() -> {
+          assertThat(this).matches(JavaProcess::isAlive);
+        })
+        .untilAsserted(() -> assertThat(output()).contains(texts));
   }
 
   /** Returns whether the process is running. */
