@@ -55,7 +55,7 @@ final class TidinessTest {
     RestrictedTechnique.STACK_INSPECTION.isUsedOnlyBy(MAIN, "concurrent.Threads");
     RestrictedTechnique.COMMON_POOL.isUsedOnlyBy(MAIN);
     RestrictedTechnique.THREAD_LOCAL.isUsedOnlyBy(
-        MAIN, "provider.CallbackThreads", "provider.Lockable");
+        MAIN, "provider.CallbackThreads", "provider.Lockable", "singleton.AbortWatch");
     RestrictedTechnique.OUT_OF_MEMORY_HANDLER.isUsedOnlyBy(
         MAIN,
         "concurrent.FullHeap",

@@ -4,10 +4,11 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CancellationException;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Tells a transaction whether the task on its thread was aborted after the transaction began. A
- * graceful stop is no abort until its grace ends. The task is a scoped value, because a transaction
+ * graceful stop is no abort until its grace ends. The task is a thread-local, because a transaction
  * manager's callbacks have no argument that could carry it.
  */
 public final class AbortWatch {
@@ -19,10 +20,8 @@ public final class AbortWatch {
     LOST
   }
 
-  /** Has the thread, because structured concurrency passes scoped values to other threads. */
-  private record Task(Thread thread, Supplier<Phase> phase) {}
-
-  private static final ScopedValue<Task> TASK = ScopedValue.newInstance();
+  /** Not a scoped value, because {@code .ci/windows-check} has only Java 24. */
+  private static final ThreadLocal<@Nullable Supplier<Phase>> TASK = new ThreadLocal<>();
 
   private final Supplier<Phase> phase;
   private final Phase atStart;
@@ -34,14 +33,18 @@ public final class AbortWatch {
 
   /** Runs a task that {@link #start} finds on this thread. */
   public static void runTask(Supplier<Phase> phase, Callable<?> task) throws Exception {
-    var _ = ScopedValue.where(TASK, new Task(Thread.currentThread(), phase)).call(task::call);
+    Supplier<Phase> outer = TASK.get();
+    TASK.set(phase);
+    try {
+      var _ = task.call();
+    } finally {
+      TASK.set(outer);
+    }
   }
 
   /** Watches this thread's task from now on. Empty on any other thread. */
   public static Optional<AbortWatch> start() {
-    return TASK.isBound() && TASK.get().thread().equals(Thread.currentThread())
-        ? Optional.of(new AbortWatch(TASK.get().phase()))
-        : Optional.empty();
+    return Optional.ofNullable(TASK.get()).map(AbortWatch::new);
   }
 
   /** Returns whether this thread runs a task that has been aborted at any time. */
